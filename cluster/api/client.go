@@ -48,6 +48,7 @@ type Client struct {
 	Cluster   rppv1connect.ClusterServiceClient
 	Keys      rppv1connect.KeyServiceClient
 	Incidents rppv1connect.IncidentServiceClient
+	Control   rppv1connect.ControlServiceClient
 	Audit     rppv1connect.AuditServiceClient
 	Join      internalv1connect.JoinServiceClient
 	Peer      internalv1connect.PeerServiceClient
@@ -77,6 +78,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Cluster = rppv1connect.NewClusterServiceClient(through, anywhere, options)
 	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
 	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
+	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
 	client.Audit = rppv1connect.NewAuditServiceClient(through, anywhere, options)
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
 	client.Peer = internalv1connect.NewPeerServiceClient(through, anywhere, options)

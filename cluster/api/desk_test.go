@@ -322,3 +322,19 @@ func (d *desk) ReadAudit(ctx context.Context, c Caller, r *rppv1.ReadAuditReques
 	}
 	return send(res)
 }
+
+func (d *desk) GetControl(ctx context.Context, c Caller, r *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error) {
+	return note(ctx, d, c, r, &rppv1.GetControlResponse{})
+}
+
+func (d *desk) SetApprovers(ctx context.Context, c Caller, r *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error) {
+	return note(ctx, d, c, r, &rppv1.SetApproversResponse{})
+}
+
+func (d *desk) Approve(ctx context.Context, c Caller, r *rppv1.ApproveRequest) (*rppv1.ApproveResponse, error) {
+	return note(ctx, d, c, r, &rppv1.ApproveResponse{})
+}
+
+func (d *desk) Reject(ctx context.Context, c Caller, r *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
+	return note(ctx, d, c, r, &rppv1.RejectResponse{})
+}

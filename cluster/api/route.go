@@ -115,6 +115,11 @@ var routes = actions(map[identity.Action]route{
 	identity.IncidentLift:       short(leader, repeatable),
 	identity.IncidentQuarantine: short(leader, repeatable),
 
+	identity.ControlGet:     short(leader, repeatable),
+	identity.ControlSet:     short(leader, repeatable),
+	identity.ControlApprove: short(leader, repeatable),
+	identity.ControlReject:  short(leader, once),
+
 	identity.AuditRead: streaming(here, smallBodyMax),
 
 	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout},
@@ -159,6 +164,7 @@ var contracts = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_jobs_proto,
 	rppv1.File_rpp_v1_cluster_proto,
 	rppv1.File_rpp_v1_incidents_proto,
+	rppv1.File_rpp_v1_control_proto,
 	rppv1.File_rpp_v1_audit_proto,
 	internalv1.File_rpp_internal_v1_internal_proto,
 }

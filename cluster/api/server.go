@@ -56,6 +56,8 @@ type Config struct {
 	Keys    Keys
 	// Incidents may be nil: then nobody contains any here.
 	Incidents Incidents
+	// Control may be nil: then nobody approves anything here.
+	Control Control
 	// Audit may be nil: then nobody reads the node's log through it.
 	Audit   Audit
 	Joiner  Joiner
@@ -120,6 +122,9 @@ func New(c Config) (*Server, error) {
 	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keys{s}, all))
 	if c.Incidents != nil {
 		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidents{s}, all))
+	}
+	if c.Control != nil {
+		s.mux.Handle(rppv1connect.NewControlServiceHandler(control{s}, all))
 	}
 	if c.Audit != nil {
 		s.mux.Handle(rppv1connect.NewAuditServiceHandler(audits{s}, all))

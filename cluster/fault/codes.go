@@ -17,6 +17,8 @@ const (
 	CodePassphrase      Code = "C109-passphrase"
 	CodeIdentityFile    Code = "C110-identity-file"
 	CodeIssuer          Code = "C111-issuer"
+	CodeApproval        Code = "C112-approval-needed"
+	CodeNoApprover      Code = "C113-no-approver"
 
 	CodeField   Code = "C201-field"
 	CodeTooBig  Code = "C202-too-big"
@@ -90,6 +92,8 @@ var codes = map[Code]struct {
 	CodePassphrase:      {Denied, "type the passphrase that the root was sealed with"},
 	CodeIdentityFile:    {Corrupt, "restore the file, or join again with a new data directory"},
 	CodeIssuer:          {Conflict, "let another voter sign, or sign anew with 'rpp-node root sign'"},
+	CodeApproval:        {Denied, "have it approved ('rpp-node cluster dual-control approve'), then do it again"},
+	CodeNoApprover:      {Denied, "ask somebody else whom 'rpp-node cluster dual-control show' names"},
 
 	CodeField:   {Invalid, ""},
 	CodeTooBig:  {Invalid, ""},

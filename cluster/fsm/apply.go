@@ -6,10 +6,12 @@ type Result struct {
 	Err error
 	// Job is the job that the command was about, as it is now.
 	Job *Job
-	// Existing says of a submit that the job was known already.
+	// Existing says that the job or the request was known already.
 	Existing bool
 	// Token is the one that was spent.
 	Token *Token
+	// Request is the one that the command was about.
+	Request *Request
 	// Expired is how much an Expire has removed. If it is not zero, another may find more.
 	Expired int
 	// Changes are what subscribers are told.

@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 2
+const CommandVersion = 3
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -75,6 +75,10 @@ const (
 	kindRecordCheck       kind = 101
 	kindLiftIncident      kind = 102
 	kindQuarantineWitness kind = 103
+	kindSetApprovers      kind = 110
+	kindAskApproval       kind = 111
+	kindApprove           kind = 112
+	kindCloseRequest      kind = 113
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -86,6 +90,11 @@ var later = map[kind]uint8{
 	kindRecordCheck:       2,
 	kindLiftIncident:      2,
 	kindQuarantineWitness: 2,
+
+	kindSetApprovers: 3,
+	kindAskApproval:  3,
+	kindApprove:      3,
+	kindCloseRequest: 3,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -125,6 +134,10 @@ var commands = map[kind]func() Command{
 	kindRecordCheck:       func() Command { return new(RecordCheck) },
 	kindLiftIncident:      func() Command { return new(LiftIncident) },
 	kindQuarantineWitness: func() Command { return new(QuarantineWitness) },
+	kindSetApprovers:      func() Command { return new(SetApprovers) },
+	kindAskApproval:       func() Command { return new(AskApproval) },
+	kindApprove:           func() Command { return new(Approve) },
+	kindCloseRequest:      func() Command { return new(CloseRequest) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -12,7 +12,7 @@ import (
 )
 
 func TestDecodeIsTheInverse(t *testing.T) {
-	all := append(samples(), laterSamples()...)
+	all := append(append(samples(), laterSamples()...), controlSamples()...)
 	for i, b := range laterLab(t).log {
 		c, err := Decode(b)
 		if err != nil {

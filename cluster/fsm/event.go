@@ -18,6 +18,7 @@ const (
 	ConfigurationChanged
 	VotersChanged
 	IncidentsChanged
+	ControlChanged
 )
 
 // Event tells a subscriber what changed at an index of the log. Whoever then reads finds

@@ -13,8 +13,7 @@ const maxLeaf = 1 << 24
 
 // SpendLeaf marks a leaf of a validator's signing key as spent, and all below it, before it
 // signs. A leaf that is spent is refused, also to whoever spent it: two signers may hold copies
-// of one key, and only one of them may use a leaf. So this command is the only one that does not
-// succeed twice.
+// of one key, and only one of them may use a leaf. So this command does not succeed twice.
 type SpendLeaf struct {
 	Header
 	ID        ValidatorID

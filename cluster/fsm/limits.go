@@ -29,6 +29,8 @@ const (
 	MaxSuspects = 1000
 	// MaxClass is the largest number of a priority class.
 	MaxClass = 15
+	// MaxApprovers bounds the people that dual control names.
+	MaxApprovers = 16
 
 	maxLiveJobs                  = 100_000
 	maxFinishedJobs              = 200_000
@@ -46,6 +48,8 @@ const (
 	maxValidators                = 1 << 16
 	maxRegistrations             = 16 // of one validator, kept at a time
 	maxIncidents                 = 256
+	maxRequests                  = 256
+	maxOwnRequests               = 16   // of one person
 	maxForgotten                 = 4096 // finished jobs, by one command
 	maxPage                      = 1000
 	maxPageScan                  = 20_000 // jobs looked at for one page
@@ -62,3 +66,6 @@ const (
 
 // tokenKeptMS is how long a token is still listed after it has expired.
 const tokenKeptMS = int64(time.Hour / time.Millisecond)
+
+// requestLifetimeMS is how long a request may be approved and used.
+const requestLifetimeMS = int64(24 * time.Hour / time.Millisecond)

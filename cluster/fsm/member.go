@@ -171,6 +171,10 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeNoMember, "node %s", c.NodeID)
 	case len(t.voters) == 1 && slices.Contains(t.voters, c.NodeID):
 		return fault.New(fault.CodeLastVoter, "node %s is the only voter", m.Name)
+	case t.control.names(c.NodeID):
+		err := fault.New(fault.CodeApproval, "%s is an approver", m.Name)
+		err.Remedy = "name others first, with 'rpp-node cluster dual-control on'"
+		return err
 	case len(t.revoked) >= maxRevoked:
 		return fault.New(fault.CodeTooBig, "%d removed nodes at most", maxRevoked)
 	}

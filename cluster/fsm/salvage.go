@@ -35,6 +35,7 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 			delete(s.tokens, id)
 		}
 	}
+	s.control.Requests = nil // an approval may have been used after the backup
 	// The backup may know of fewer leaves than have signed.
 	for id, v := range s.validators {
 		next := &Validator{ID: id, Registrations: slices.Clone(v.Registrations)}

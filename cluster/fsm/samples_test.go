@@ -51,7 +51,7 @@ func samples() []Command {
 	}
 }
 
-// laterSamples has one command of each kind that came later, to follow samples.
+// laterSamples has one command of each kind of version 2, to follow samples.
 func laterSamples() []Command {
 	return []Command{
 		&AnnounceVersion{NodeID: n(0), CommandVersion: 2}, &AnnounceVersion{NodeID: n(1), CommandVersion: 2}, &AnnounceVersion{NodeID: n(2), CommandVersion: 2},
@@ -68,29 +68,32 @@ func laterSamples() []Command {
 	}
 }
 
-// laterLab has applied samples and laterSamples.
-func laterLab(t testing.TB) *lab {
-	l := sampleLab(t)
-	for i, c := range laterSamples() {
-		l.nowMS++
-		if r := l.do(c); r.Err != nil {
-			t.Fatalf("later sample %d, %T: %v", i, c, r.Err)
-		}
-	}
-	if err := CheckInvariants(l.s); err != nil {
-		t.Fatal(err)
-	}
-	return l
+// controlSamples has one command of each kind of version 3, to follow laterSamples.
+func controlSamples() []Command {
+	list := append(announce(3, 0, 1, 2), &Finalise{Version: 3}, person(ann, RoleOperator), person(bob, RoleAuditor), approvers(ann, bob))
+	id := uint64(2 + len(samples()) + len(laterSamples()) + len(list))
+	return append(list,
+		asks(ann), &AskApproval{By: n(ann), Act: "restore"},
+		&Approve{ID: id, By: n(bob)}, &Approve{ID: id, By: n(ann), Root: true}, &CloseRequest{ID: id + 1, By: n(bob)},
+	)
 }
 
-// sampleLab has applied all samples.
-func sampleLab(t testing.TB) *lab {
+// samplesOf has the samples of each version.
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples}
+
+// sampleLab has applied the samples of version 1, laterLab those of all.
+func sampleLab(t testing.TB) *lab { return sampled(t, 1) }
+func laterLab(t testing.TB) *lab  { return sampled(t, CommandVersion) }
+
+func sampled(t testing.TB, version int) *lab {
 	l := &lab{s: New("cluster-1"), index: 1, nowMS: 1_000_000}
 	SetVoters(l.s, 1, []NodeID{n(0), n(1), n(2)})
-	for i, c := range samples() {
-		l.nowMS++
-		if r := l.do(c); r.Err != nil {
-			t.Fatalf("sample %d, %T: %v", i, c, r.Err)
+	for _, list := range samplesOf[:version] {
+		for i, c := range list() {
+			l.nowMS++
+			if r := l.do(c); r.Err != nil {
+				t.Fatalf("sample %d, %T: %v", i, c, r.Err)
+			}
 		}
 	}
 	if err := CheckInvariants(l.s); err != nil {
@@ -117,28 +120,52 @@ func golden(t *testing.T, name string, got []byte) {
 }
 
 func TestGoldenCommands(t *testing.T) {
-	var first, later strings.Builder
 	kinds := map[kind]bool{}
-	all := append(samples(), laterSamples()...)
-	for i, b := range laterLab(t).log {
-		c, text := all[i], &first
-		if i >= len(samples()) {
-			text = &later
+	log := laterLab(t).log
+	for v, list := range samplesOf {
+		var text strings.Builder
+		for _, c := range list() {
+			kinds[c.kind()] = true
+			fmt.Fprintf(&text, "%s %x\n", reflect.TypeOf(c).Elem().Name(), log[0])
+			log = log[1:]
 		}
-		kinds[c.kind()] = true
-		fmt.Fprintf(text, "%s %x\n", reflect.TypeOf(c).Elem().Name(), b)
+		golden(t, fmt.Sprintf("commands.v%d.txt", v+1), []byte(text.String()))
 	}
 	if len(kinds) != len(commands) {
 		t.Errorf("samples of %d kinds of %d", len(kinds), len(commands))
 	}
-	golden(t, "commands.v1.txt", []byte(first.String()))
-	golden(t, "commands.v2.txt", []byte(later.String()))
+}
+
+// The stored snapshot of each version goes on, through Finalise, to the state of the newest.
+func TestSnapshotsMigrate(t *testing.T) {
+	want := laterLab(t)
+	for v := 1; v < CommandVersion; v++ {
+		b, err := os.ReadFile(fmt.Sprintf("testdata/state.v%d.snapshot", v))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := ReadSnapshot(bytes.NewReader(b))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, entry := range want.log[s.applied-1:] {
+			c, err := Decode(entry)
+			if err != nil {
+				t.Fatal(err)
+			}
+			Apply(s, s.applied+1, c)
+		}
+		if s.Digest() != want.s.Digest() {
+			t.Errorf("the snapshot of version %d leads to another state", v)
+		}
+	}
 }
 
 // A snapshot is of the version that is in force: a release that knows only the first goes
 // on reading what it may have to apply.
 func TestGoldenSnapshot(t *testing.T) {
-	for name, l := range map[string]*lab{"state.v1.snapshot": sampleLab(t), "state.v2.snapshot": laterLab(t)} {
+	for v := 1; v <= CommandVersion; v++ {
+		name, l := fmt.Sprintf("state.v%d.snapshot", v), sampled(t, v)
 		b := snapshotOf(t, l.s)
 		golden(t, name, b)
 		s, err := ReadSnapshot(bytes.NewReader(b))

@@ -30,6 +30,7 @@ type Frozen struct {
 	voters     []NodeID
 	totals     Totals
 	keyring    GossipKeyring
+	control    DualControl
 	jobs       []*Job
 	families   []*Family
 	keys       []*Key
@@ -48,7 +49,7 @@ type Frozen struct {
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, leap: s.leap, version: s.CommandVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring,
+		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
 		validators: values(s.validators),
@@ -196,6 +197,9 @@ func (f *Frozen) walk(c *wire.Coder) {
 	if f.version >= 2 {
 		records(c, &f.incidents, maxIncidents, "incidents", (*Incident).walk)
 		records(c, &f.witnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).walkWitness)
+	}
+	if f.version >= 3 {
+		f.control.walk(c)
 	}
 }
 

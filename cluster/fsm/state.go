@@ -27,6 +27,7 @@ type State struct {
 	quarantine map[quarantineKey]*Quarantine
 	keyring    GossipKeyring
 	incidents  map[string]*Incident
+	control    DualControl
 
 	index
 }

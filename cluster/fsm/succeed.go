@@ -12,7 +12,7 @@ import (
 // Succeed makes the state of a backup one that may take the place of a cluster's present
 // state. Jobs, keys and validators are the backup's, but nothing that was stopped since goes
 // on because of it: who was removed stays so, no token can be spent again, revoked roots,
-// incidents, frozen families and what is quarantined stay as they are, and no epoch of keys comes
+// incidents, frozen families, quarantine and dual control stay as they are, and no epoch of keys comes
 // again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
 // run, and are the present ones; those that only the backup knows are members again.
 func (s *State) Succeed(present *State) *fault.Error {
@@ -24,7 +24,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 	}
 	s.version = present.version
 	s.nowMS, s.leap = max(s.nowMS, present.nowMS), leap{}
-	s.keyring, s.tokens = present.keyring, maps.Clone(present.tokens)
+	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
 	if err := s.succeedMembers(present); err != nil {
 		return err
 	}

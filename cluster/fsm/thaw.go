@@ -18,7 +18,7 @@ func (f *Frozen) thaw() (*State, error) {
 	if f.version > 1 {
 		s.version = f.version
 	}
-	s.voters, s.totals, s.keyring = f.voters, f.totals, f.keyring
+	s.voters, s.totals, s.keyring, s.control = f.voters, f.totals, f.keyring, f.control
 	for _, k := range f.keys {
 		s.keys[k.VariantID] = append(s.keys[k.VariantID], k)
 	}

@@ -57,6 +57,14 @@ const (
 	IncidentQuarantine Action = "/rpp.v1.IncidentService/Quarantine"
 )
 
+// ControlService.
+const (
+	ControlGet     Action = "/rpp.v1.ControlService/GetControl"
+	ControlSet     Action = "/rpp.v1.ControlService/SetApprovers"
+	ControlApprove Action = "/rpp.v1.ControlService/Approve"
+	ControlReject  Action = "/rpp.v1.ControlService/Reject"
+)
+
 // AuditRead is AuditService.
 const AuditRead Action = "/rpp.v1.AuditService/ReadAudit"
 
@@ -150,6 +158,11 @@ var rights = map[Action]map[Role]Scope{
 	IncidentList:       {Operator: All, Auditor: All},
 	IncidentLift:       {Operator: All},
 	IncidentQuarantine: {Operator: All},
+
+	ControlGet:     {Operator: All, Auditor: All},
+	ControlSet:     {Operator: All},
+	ControlApprove: {Operator: All, Auditor: All}, // of them, those whom the policy names
+	ControlReject:  {Operator: All, Auditor: All},
 
 	AuditRead: {Operator: All, Auditor: All},
 

@@ -70,6 +70,11 @@ func (c clusterService) Remove(ctx context.Context, caller api.Caller, req *rppv
 	if m.ID == n.id {
 		return nil, fault.New(fault.CodeLastVoter, "node %s leads: transfer leadership first ('rpp-node cluster transfer')", m.Name)
 	}
+	if m.Role == fsm.RoleVoter {
+		if err := n.approved(ctx, caller, "remove voter %s (%s)", m.Name, m.ID); err != nil {
+			return nil, err
+		}
+	}
 	// Until it is no member any more, nobody gives it the log back.
 	n.leaving.add(m.ID)
 	defer n.leaving.remove(m.ID)
@@ -196,6 +201,9 @@ func (c clusterService) Restore(ctx context.Context, caller api.Caller, receive 
 	if d := digestOf(b); string(d[:]) != string(first.Digest) {
 		return nil, fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
 	}
+	if err := c.n.approved(ctx, caller, "restore the backup with digest %x", first.Digest); err != nil {
+		return nil, err
+	}
 	// What outlives the restore must be all that there is: nothing is proposed meanwhile.
 	c.n.restoring.Lock()
 	defer c.n.restoring.Unlock()
@@ -262,6 +270,13 @@ func (c clusterService) ListQuarantine(ctx context.Context, _ api.Caller, _ *rpp
 }
 
 func (c clusterService) LiftQuarantine(ctx context.Context, caller api.Caller, req *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error) {
+	whose := ""
+	if req.Tenant != "" {
+		whose = " of tenant " + req.Tenant
+	}
+	if err := c.n.approved(ctx, caller, "lift the quarantine of %s %s%s", req.Kind, req.Subject, whose); err != nil {
+		return nil, err
+	}
 	if req.Kind == fsm.QuarantinedWitness.String() {
 		return &rppv1.LiftQuarantineResponse{}, c.n.liftWitness(ctx, caller, req.Subject)
 	}

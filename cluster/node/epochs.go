@@ -29,6 +29,9 @@ func (s keyService) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Ro
 	if err := n.linearize(ctx); err != nil {
 		return nil, err
 	}
+	if err := n.approved(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
+		return nil, err
+	}
 	now := n.familyOf(f.Name)
 	until := n.cfg.Now().Add(grace).UnixMilli()
 	if _, err := n.propose(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: max(now.Epoch, 1) + 1, GraceUntilMS: until}); err != nil {

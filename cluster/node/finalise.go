@@ -25,6 +25,9 @@ func (c clusterService) Finalise(ctx context.Context, caller api.Caller, req *rp
 		if err := n.leavesBehind(next); err != nil && !req.Force {
 			return nil, err
 		}
+		if err := n.approved(ctx, caller, "finalise version %d of the log (force: %t)", next, req.Force); err != nil {
+			return nil, err
+		}
 		if _, err := n.propose(ctx, caller, &fsm.Finalise{Version: next}); err != nil {
 			return nil, err
 		}

@@ -96,6 +96,11 @@ func (i incidentService) Lift(ctx context.Context, caller api.Caller, req *rppv1
 	if err != nil {
 		return nil, err
 	}
+	if before.LiftedMS == 0 {
+		if err := n.approved(ctx, caller, "lift incident %s of %s", before.ID, before.Family); err != nil {
+			return nil, err
+		}
+	}
 	var c fsm.Command = &fsm.LiftIncident{ID: req.Id}
 	if family, frozen := strings.CutPrefix(req.Id, frozenPrefix); frozen {
 		c = &fsm.UnfreezeFamily{Family: family}

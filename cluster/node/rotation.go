@@ -120,6 +120,9 @@ func (c clusterService) RotateGossipKey(ctx context.Context, caller api.Caller, 
 	if err := n.linearize(ctx); err != nil {
 		return nil, err
 	}
+	if err := n.approved(ctx, caller, "rotate the gossip key"); err != nil {
+		return nil, err
+	}
 	r, err := n.nextRotation()
 	if err != nil {
 		return nil, err

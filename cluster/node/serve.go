@@ -17,7 +17,8 @@ func (n *Node) openAPI() error {
 	server, err := api.New(api.Config{
 		Role: n.role, Families: families(), Identity: transport.HolderOf, Verify: n.verifier.Client, Now: n.cfg.Now,
 		Leader: n.leaderAddress, Transport: h.Transport,
-		Jobs: jobs{n}, Cluster: clusterService{n}, Keys: keyService{n}, Incidents: incidentService{n}, Audit: auditService{n}, Joiner: joiner{n}, Peer: peerService{n}, Workers: workers{n},
+		Jobs: jobs{n}, Cluster: clusterService{n}, Keys: keyService{n}, Incidents: incidentService{n}, Control: controlService{n},
+		Audit: auditService{n}, Joiner: joiner{n}, Peer: peerService{n}, Workers: workers{n},
 		Health: checker{n}, BodyBytes: int64(n.cfg.Config.Limits.Bodies), Log: n.log, Observer: n.metrics,
 	})
 	if err != nil {

@@ -29,6 +29,11 @@ func (c clusterService) CreateToken(ctx context.Context, caller api.Caller, req 
 	if role == identity.Voter && n.issuer.Load() == nil {
 		return nil, fault.New(fault.CodeIssuer, "this node has no issuer to let a voter in")
 	}
+	if role == identity.Voter || role == identity.Operator {
+		if err := n.approved(ctx, caller, "create a token for one %s, good for %s", role, ttl); err != nil {
+			return nil, err
+		}
+	}
 	expires := n.cfg.Now().Add(ttl)
 	t, err := identity.NewToken(n.member.Cluster, role, identity.RootDigest(n.keeper.Current().Root()), expires, seedsOf(n.voterAddresses()), n.cfg.Rand)
 	if err != nil {

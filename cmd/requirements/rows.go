@@ -108,7 +108,7 @@ var parts = []part{
 		{78, "A restart with cleared caches loses nothing", []string{"make gate-runbook"}, ""},
 		{79, "Every act leaves a record; a changed record is found", []string{"cluster/local.TestAuditLogs", "store/audit.TestVerifyFindsEveryChange"}, ""},
 		{80, "Nobody gets in without certificate or token", []string{"cluster/local.TestOutsiders", "cluster/api.TestEveryRouteAsksForTheRight"}, ""},
-		{81, "Dangerous acts can be made to need two people", nil, "one operator may do all that an operator may"},
+		{81, "Dangerous acts can be made to need two people", []string{"cluster/fsm.TestDualControl", "cmd/rpp-node/testdata/script/control.txt"}, ""},
 		{82, "One command packs signed evidence", []string{"cmd/rpp-node/internal/evidence.TestBundle"}, ""},
 		{83, "What happened between two times can be exported", []string{"cmd/rpp-node.TestFigures", "cmd/rpp-node/internal/evidence.TestBundle"}, ""},
 	}},

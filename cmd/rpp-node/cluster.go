@@ -28,6 +28,7 @@ type clusterCmd struct {
 	Restore    restoreCmd         `cmd:"" help:"Replace the replicated state by a backup."`
 	RotateKey  rotateGossipCmd    `cmd:"" name:"rotate-gossip-key" help:"Replace the key that gossip is encrypted with."`
 	Quarantine quarantineCmd      `cmd:"" help:"List, add to and lift quarantine."`
+	Control    controlCmd         `cmd:"" name:"dual-control" help:"Have dangerous acts need two people; approve them."`
 }
 
 // show prints an answer: as JSON, or in words.

@@ -171,8 +171,15 @@ func threePorts() (int, []net.Listener) {
 
 // scriptToEnv sets a variable to what a file holds, without the last line's end.
 func scriptToEnv(ts *testscript.TestScript, neg bool, args []string) {
-	synopsis(ts, !neg && len(args) == 2, "setenv VARIABLE FILE")
+	synopsis(ts, !neg && (len(args) == 2 || len(args) == 3), "setenv VARIABLE FILE [PATTERN]")
 	text := ts.ReadFile(args[1])
+	if len(args) == 3 {
+		found := regexp.MustCompile(args[2]).FindStringSubmatch(text)
+		if len(found) < 2 {
+			ts.Fatalf("no match for %#q in %s", args[2], args[1])
+		}
+		text = found[1]
+	}
 	for len(text) > 0 && text[len(text)-1] == '\n' {
 		text = text[:len(text)-1]
 	}

@@ -34,7 +34,7 @@ const scriptPatience = 12 * time.Minute
 //	signal SIGNAL NAME [CODE]    send it a signal; it must end, with that exit code
 //	outlive SIGNAL NAME          send it a signal; it must go on
 //	ports VARIABLE...            free ports of loopback, the two after each free as well
-//	setenv VARIABLE FILE         set a variable to what a file (or stdout) holds
+//	setenv VARIABLE FILE [RE]    set a variable to what a file (or stdout) holds, or to RE's group in it
 //	mode OCTAL FILE              FILE has these permissions
 func TestScripts(t *testing.T) {
 	p := scriptParams()

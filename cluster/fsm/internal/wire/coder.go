@@ -20,8 +20,8 @@ var (
 const (
 	// blockBytes is how much a stream writes at once.
 	blockBytes = 64 << 10
-	// maxMillis bounds times, so that sums of two cannot overflow: the year 37,648.
-	maxMillis = 1 << 50
+	// MaxMillis bounds times, so that sums of two cannot overflow: the year 37,648.
+	MaxMillis = 1 << 50
 )
 
 // Coder writes or reads fields, in memory or as a stream.
@@ -233,7 +233,7 @@ func (c *Coder) U64(p *uint64, what string) {
 func (c *Coder) Millis(p *int64, what string) {
 	v := uint64(*p)
 	c.U64(&v, what)
-	if v > maxMillis {
+	if v > MaxMillis {
 		c.fail(fmt.Errorf("%s: %d ms: %w", what, int64(v), ErrLimit))
 		v = 0
 	}

@@ -41,7 +41,7 @@ func (s *sample) walk(c *Coder) {
 
 func full() sample {
 	return sample{
-		U8: 1, U32: 2, U64: 1<<64 - 1, When: maxMillis, Flag: true, Fixed: [32]byte{3},
+		U8: 1, U32: 2, U64: 1<<64 - 1, When: MaxMillis, Flag: true, Fixed: [32]byte{3},
 		Bytes: []byte{4, 5}, Text: "größe", Color: 3, List: []uint32{6, 7},
 	}
 }
@@ -80,7 +80,7 @@ func TestRefused(t *testing.T) {
 		want   error
 	}{
 		{"negative time", func(s *sample) { s.When = -1 }, ErrLimit},
-		{"late time", func(s *sample) { s.When = maxMillis + 1 }, ErrLimit},
+		{"late time", func(s *sample) { s.When = MaxMillis + 1 }, ErrLimit},
 		{"long bytes", func(s *sample) { s.Bytes = make([]byte, 9) }, ErrLimit},
 		{"long text", func(s *sample) { s.Text = "123456789" }, ErrLimit},
 		{"not UTF-8", func(s *sample) { s.Text = "\xff" }, ErrForm},

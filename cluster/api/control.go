@@ -1,0 +1,51 @@
+package api
+
+import (
+	"context"
+	"crypto/ed25519"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// Control is ControlService.
+type Control interface {
+	GetControl(context.Context, Caller, *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error)
+	SetApprovers(context.Context, Caller, *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error)
+	Approve(context.Context, Caller, *rppv1.ApproveRequest) (*rppv1.ApproveResponse, error)
+	Reject(context.Context, Caller, *rppv1.RejectRequest) (*rppv1.RejectResponse, error)
+}
+
+// approverCountMax bounds the people of a policy.
+const approverCountMax = 16
+
+// control serves ControlService.
+type control struct{ s *Server }
+
+func (c control) GetControl(ctx context.Context, req *connect.Request[rppv1.GetControlRequest]) (*connect.Response[rppv1.GetControlResponse], error) {
+	return answer(ctx, c.s, req, anything[rppv1.GetControlRequest], c.s.Control.GetControl)
+}
+
+func (c control) SetApprovers(ctx context.Context, req *connect.Request[rppv1.SetApproversRequest]) (*connect.Response[rppv1.SetApproversResponse], error) {
+	return answer(ctx, c.s, req, checkApprovers, c.s.Control.SetApprovers)
+}
+
+func (c control) Approve(ctx context.Context, req *connect.Request[rppv1.ApproveRequest]) (*connect.Response[rppv1.ApproveResponse], error) {
+	return answer(ctx, c.s, req, checkApprove, c.s.Control.Approve)
+}
+
+func (c control) Reject(ctx context.Context, req *connect.Request[rppv1.RejectRequest]) (*connect.Response[rppv1.RejectResponse], error) {
+	return answer(ctx, c.s, req, anything[rppv1.RejectRequest], c.s.Control.Reject)
+}
+
+func checkApprovers(r *rppv1.SetApproversRequest) error {
+	return checkEach("approvers", r.Approvers, approverCountMax, checkNode)
+}
+
+func checkApprove(r *rppv1.ApproveRequest) error {
+	if n := len(r.RootSignature); n != 0 && n != ed25519.SignatureSize {
+		return badField("root_signature", "%d bytes, want %d", n, ed25519.SignatureSize)
+	}
+	return nil
+}

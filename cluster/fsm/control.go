@@ -1,0 +1,260 @@
+package fsm
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm/internal/wire"
+)
+
+// ConsentsNeeded is how many approvers must want a dangerous act.
+const ConsentsNeeded = 2
+
+// DualControl is who must agree to dangerous acts, and the acts that wait for them. Consent is
+// counted by the approvers' keys, never by role: whoever makes himself a second operator, with
+// a token or on a voter's machine, has gained nothing. Its lists are replaced, never written to.
+type DualControl struct {
+	Approvers []NodeID  // sorted; none while dual control is off
+	Requests  []Request // oldest first
+}
+
+// Request is an act that an operator has asked for, and may do once when it is approved.
+type Request struct {
+	ID       uint64 // the index of the entry that asked
+	Act      string // in words, with all that makes it differ from another
+	By       NodeID
+	UntilMS  int64
+	Consents []NodeID // sorted; an approver who asks is among them
+	Root     bool     // the holder of the sealed root has agreed, in place of the approvers
+}
+
+// Approved says that the act may be done.
+func (r Request) Approved() bool { return r.Root || len(r.Consents) >= ConsentsNeeded }
+
+// DualControl is the policy with its requests, some of which may have lapsed.
+func (s *State) DualControl() DualControl {
+	c := DualControl{slices.Clone(s.control.Approvers), slices.Clone(s.control.Requests)}
+	for i := range c.Requests {
+		c.Requests[i].Consents = slices.Clone(c.Requests[i].Consents)
+	}
+	return c
+}
+
+func walkApprovers(w *wire.Coder, list *[]NodeID) {
+	wire.List(w, list, MaxApprovers, "approvers", func(id *NodeID) { w.Fixed(id[:], "approver") })
+}
+
+func (c *DualControl) walk(w *wire.Coder) {
+	walkApprovers(w, &c.Approvers)
+	wire.List(w, &c.Requests, maxRequests, "requests", func(r *Request) {
+		w.U64(&r.ID, "request")
+		w.Text(&r.Act, maxReasonBytes, "act")
+		w.Fixed(r.By[:], "by")
+		w.Millis(&r.UntilMS, "until")
+		walkApprovers(w, &r.Consents)
+		w.Bool(&r.Root, "root")
+	})
+}
+
+func (c *DualControl) names(id NodeID) bool { return slices.Contains(c.Approvers, id) }
+
+// CheckApprovers refuses a sorted list that could never agree to anything.
+func (s *State) CheckApprovers(list []NodeID) *fault.Error {
+	if len(list) > 0 && (len(list) < ConsentsNeeded || !ascending(list, compareNodes)) {
+		return fault.New(fault.CodeField, "approvers: name at least %d people, each once", ConsentsNeeded)
+	}
+	for _, id := range list {
+		switch m := s.members[id]; {
+		case m == nil:
+			return fault.New(fault.CodeNoMember, "approver %s", id)
+		case m.Role != RoleOperator && m.Role != RoleAuditor:
+			return fault.New(fault.CodeField, "approvers: %s is a %s, want operators and auditors", m.Name, m.Role)
+		}
+	}
+	return nil
+}
+
+func (s *State) checkControl() error {
+	c := &s.control
+	if !ascending(c.Approvers, compareNodes) || !ascending(c.Requests, func(a, b Request) int { return cmp.Compare(a.ID, b.ID) }) {
+		return errors.New("dual control: out of order, or twice")
+	}
+	for _, r := range c.Requests {
+		if !ascending(r.Consents, compareNodes) || slices.ContainsFunc(r.Consents, func(id NodeID) bool { return !c.names(id) }) {
+			return fmt.Errorf("request %d: consents are no set of approvers", r.ID)
+		}
+	}
+	return nil
+}
+
+// SetApprovers turns dual control on, off with none, or hands it to other people. What the
+// former ones were asked is void.
+type SetApprovers struct {
+	Header
+	Approvers []NodeID // sorted
+}
+
+func (*SetApprovers) kind() kind { return kindSetApprovers }
+
+func (c *SetApprovers) walk(w *wire.Coder) { walkApprovers(w, &c.Approvers) }
+
+func (c *SetApprovers) apply(t *change) *fault.Error {
+	if err := t.CheckApprovers(c.Approvers); err != nil {
+		return err
+	}
+	if !slices.Equal(c.Approvers, t.control.Approvers) {
+		t.control.Approvers = slices.Clone(c.Approvers)
+		t.setRequests(nil)
+	}
+	return nil
+}
+
+func (t *change) setRequests(list []Request) {
+	t.control.Requests = list
+	t.event(Event{Kind: ControlChanged})
+}
+
+// openRequests is a copy of the list without those that have lapsed. As with tokens, the
+// command's own time counts where it is the later one: the cluster may have been off.
+func (t *change) openRequests() []Request {
+	return slices.DeleteFunc(slices.Clone(t.control.Requests), func(r Request) bool { return r.UntilMS <= max(t.nowMS, t.saidMS) })
+}
+
+// findRequest is openRequests, and where one of them stands.
+func (t *change) findRequest(id uint64) ([]Request, int, *fault.Error) {
+	list := t.openRequests()
+	at := slices.IndexFunc(list, func(r Request) bool { return r.ID == id })
+	if at < 0 {
+		return nil, 0, NoRequest(id)
+	}
+	return list, at, nil
+}
+
+// NoRequest is the answer to whoever names a request that is not open.
+func NoRequest(id uint64) *fault.Error {
+	return fault.New(fault.CodeNoEntry, "no request %d: it was used or rejected, or has lapsed; see 'rpp-node cluster dual-control show'", id)
+}
+
+func (t *change) answerRequest(r Request) {
+	r.Consents = slices.Clone(r.Consents)
+	t.result.Request = &r
+}
+
+// AskApproval finds a person's request for an act, or opens it. Without dual control the
+// result has none.
+type AskApproval struct {
+	Header
+	By  NodeID
+	Act string
+}
+
+func (*AskApproval) kind() kind { return kindAskApproval }
+
+func (c *AskApproval) walk(w *wire.Coder) {
+	w.Fixed(c.By[:], "by")
+	w.Text(&c.Act, maxReasonBytes, "act")
+}
+
+func (c *AskApproval) apply(t *change) *fault.Error {
+	if len(t.control.Approvers) == 0 {
+		return nil
+	}
+	list, own := t.openRequests(), 0
+	for _, r := range list {
+		if r.By != c.By {
+			continue
+		}
+		if r.Act == c.Act {
+			t.result.Existing = true
+			t.answerRequest(r)
+			return nil
+		}
+		own++
+	}
+	if own >= maxOwnRequests || len(list) >= maxRequests {
+		return fault.New(fault.CodeTooBig, "%d open requests a person at most, %d in all: reject some", maxOwnRequests, maxRequests)
+	}
+	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.saidMS)+requestLifetimeMS, wire.MaxMillis)}
+	if t.control.names(c.By) {
+		r.Consents = []NodeID{c.By}
+	}
+	t.setRequests(append(list, r))
+	t.answerRequest(r)
+	return nil
+}
+
+// Approve adds an approver's consent to a request, or the root's, whose signature the leader
+// has checked.
+type Approve struct {
+	Header
+	ID   uint64
+	By   NodeID
+	Root bool
+}
+
+func (*Approve) kind() kind { return kindApprove }
+
+func (c *Approve) walk(w *wire.Coder) {
+	w.U64(&c.ID, "request")
+	w.Fixed(c.By[:], "by")
+	w.Bool(&c.Root, "root")
+}
+
+func (c *Approve) apply(t *change) *fault.Error {
+	list, at, err := t.findRequest(c.ID)
+	if err != nil {
+		return err
+	}
+	r := &list[at]
+	switch {
+	case c.Root && r.Root:
+	case c.Root:
+		r.Root = true
+		t.setRequests(list)
+	case !t.control.names(c.By):
+		return fault.New(fault.CodeNoApprover, "the policy does not name you")
+	case c.By == r.By:
+		return fault.New(fault.CodeNoApprover, "request %d is your own", r.ID)
+	case !slices.Contains(r.Consents, c.By):
+		r.Consents = append(slices.Clone(r.Consents), c.By)
+		slices.SortFunc(r.Consents, compareNodes)
+		t.setRequests(list)
+	}
+	t.answerRequest(*r)
+	return nil
+}
+
+// CloseRequest ends a request: who asked uses it or takes it back, or an approver rejects it.
+// It succeeds once, so that one approval lets one act through.
+type CloseRequest struct {
+	Header
+	ID uint64
+	By NodeID
+}
+
+func (*CloseRequest) kind() kind { return kindCloseRequest }
+
+func (c *CloseRequest) walk(w *wire.Coder) {
+	w.U64(&c.ID, "request")
+	w.Fixed(c.By[:], "by")
+}
+
+func (c *CloseRequest) apply(t *change) *fault.Error {
+	list, at, err := t.findRequest(c.ID)
+	if err != nil {
+		return err
+	}
+	switch r := list[at]; {
+	case c.By == r.By:
+	case !t.control.names(c.By):
+		return fault.New(fault.CodeNoApprover, "the policy does not name you, and request %d is not yours", r.ID)
+	case r.Root: // else a stolen approver's key could keep itself from being replaced
+		return fault.New(fault.CodeDenied, "the root has approved request %d", r.ID)
+	}
+	t.answerRequest(list[at])
+	t.setRequests(slices.Delete(list, at, at+1))
+	return nil
+}

@@ -1,0 +1,116 @@
+package fsm
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"rpp-node/cluster/fault"
+)
+
+// The people of controlled: two approvers, and an operator whom the policy does not name.
+const ann, bob, eve = 4, 5, 3
+
+// firstRequest is the index of the first command after controlled.
+const firstRequest = 9
+
+func person(i int, role Role) *PutMember {
+	return &PutMember{NodeID: n(i), Name: fmt.Sprint(role, "-", i), Role: role, PublicKey: nodes[i].spki}
+}
+
+func approvers(who ...int) *SetApprovers {
+	c := &SetApprovers{}
+	for _, i := range who {
+		c.Approvers = append(c.Approvers, n(i))
+	}
+	slices.SortFunc(c.Approvers, compareNodes)
+	return c
+}
+
+func controlled() *lab {
+	l := newLab()
+	for _, c := range []Command{person(ann, RoleOperator), person(bob, RoleAuditor), person(eve, RoleOperator), approvers(ann, bob)} {
+		if r := l.do(c); r.Err != nil {
+			panic(r.Err)
+		}
+	}
+	return l
+}
+
+func asks(who int) Command   { return &AskApproval{By: n(who), Act: "rotate"} }
+func agrees(who int) Command { return &Approve{ID: firstRequest, By: n(who)} }
+func closes(who int) Command { return &CloseRequest{ID: firstRequest, By: n(who)} }
+
+// An act is approved by two of the people whom the policy names, or by the root, for one person,
+// once and for a day.
+func TestDualControl(t *testing.T) {
+	approved := func(want bool) func(*testing.T, *lab, Result) {
+		return func(t *testing.T, _ *lab, r Result) {
+			if r.Request.Approved() != want {
+				t.Errorf("%+v: approved is not %v", r.Request, want)
+			}
+		}
+	}
+	both := func(more ...Command) []Command { return append([]Command{asks(ann), agrees(bob)}, more...) }
+	root := &Approve{ID: firstRequest, By: n(eve), Root: true}
+	tomorrow := Header{NowMS: newLab().nowMS + requestLifetimeMS}
+	var many []Command
+	for i := range maxOwnRequests {
+		many = append(many, &AskApproval{By: n(eve), Act: fmt.Sprint(i)})
+	}
+	rows := []row{
+		{name: "one approver", when: asks(ann), then: approved(false)},
+		{name: "two", given: both(), when: asks(ann), then: approved(true)},
+		{name: "one twice", given: []Command{asks(ann)}, when: agrees(ann), want: fault.CodeNoApprover},
+		{name: "an operator who is not named", given: []Command{asks(ann)}, when: agrees(eve), want: fault.CodeNoApprover},
+		{name: "an approver for his second self", given: []Command{asks(eve), agrees(ann)}, when: agrees(ann), then: approved(false)},
+		{name: "two for a third", given: []Command{asks(eve), agrees(ann)}, when: agrees(bob), then: approved(true)},
+		{name: "the root", given: []Command{asks(eve)}, when: root, then: approved(true)},
+		{name: "nobody overrules the root", given: []Command{asks(eve), root}, when: closes(ann), want: fault.CodeDenied},
+		{name: "another's approval", given: both(), when: asks(eve), then: approved(false)},
+		{name: "another act", given: both(), when: &AskApproval{By: n(ann), Act: "restore"}, then: approved(false)},
+		{name: "used twice", given: both(closes(ann)), when: closes(ann), want: fault.CodeNoEntry},
+		{name: "rejected", given: both(closes(bob)), when: asks(ann), then: approved(false)},
+		{name: "rejected by a bystander", given: both(), when: closes(eve), want: fault.CodeNoApprover},
+		{name: "lapsed", given: both(), when: &AskApproval{Header: tomorrow, By: n(ann), Act: "rotate"}, then: approved(false)},
+		{name: "other approvers", given: both(approvers(ann, eve)), when: asks(ann), then: approved(false)},
+		{name: "too many", given: many, when: asks(eve), want: fault.CodeTooBig},
+		{name: "too many of another", given: many, when: asks(ann)},
+		{name: "a policy of one", when: approvers(ann), want: fault.CodeField},
+		{name: "a policy of one twice", when: approvers(ann, ann), want: fault.CodeField},
+		{name: "a policy with a node", when: approvers(ann, 0), want: fault.CodeField},
+		{name: "an approver is removed", when: &RemoveMember{NodeID: n(bob)}, want: fault.CodeApproval},
+		{name: "off", given: []Command{approvers()}, when: asks(ann), then: func(t *testing.T, _ *lab, r Result) {
+			if r.Request != nil {
+				t.Errorf("%+v", r.Request)
+			}
+		}},
+	}
+	for i := range rows {
+		rows[i].lab = controlled
+	}
+	run(t, append(rows, row{name: "before its version", lab: func() *lab { return labOf(2) }, when: approvers(), want: fault.CodeNotFinalised}))
+}
+
+// No backup turns dual control off, or brings an approval back that was used.
+func TestDualControlOutlivesBackups(t *testing.T) {
+	approved := func() *State {
+		l := controlled()
+		l.must(t, asks(ann))
+		l.must(t, agrees(bob))
+		return l.s
+	}
+	restore := func(s *State) *fault.Error { return s.Succeed(controlled().s) }
+	salvage := func(s *State) *fault.Error {
+		_, err := s.Salvage(Salvage{Voter: NodeID{1}})
+		return err
+	}
+	for s, back := range map[*State]func(*State) *fault.Error{newLab().s: restore, approved(): restore, approved(): salvage} {
+		if err := back(s); err != nil {
+			t.Fatal(err)
+		}
+		if c := s.DualControl(); len(c.Approvers) != 2 || len(c.Requests) != 0 {
+			t.Errorf("%+v", c)
+		}
+	}
+}
