@@ -19,7 +19,7 @@ type states struct {
 
 // count is the number of states.
 func (s *states) count() int {
-	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8}[s.set]
+	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8, kernels.NEON: 1}[s.set]
 }
 
 func (s *states) clear() { s.words = [25 * maxStates]uint64{} }

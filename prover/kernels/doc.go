@@ -1,4 +1,4 @@
-// Package kernels says which set of vector kernels runs in this process: AVX-512, AVX2
+// Package kernels says which set of vector kernels runs in this process: AVX-512, AVX2, NEON
 // or portable Go. Packages with kernels (field, poseidon2, keccak, ntt, air) ask Active
 // at each call; the choice never changes a byte of what they compute, only its speed.
 //

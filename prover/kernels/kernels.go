@@ -3,23 +3,25 @@ package kernels
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 )
 
 // Set is one set of kernels.
 type Set uint8
 
-// The sets, slowest first.
+// The sets; of one architecture, slowest first.
 const (
 	Portable Set = iota // Go over gnark-crypto's vectors, on every architecture
 	AVX2                // 8 lanes of 32 bits
 	AVX512              // 16 lanes: F, BW, DQ and VL
+	NEON                // arm64, 4 lanes: Poseidon2 and transforms; the rest is portable
 )
 
 // Variable is the environment variable that forces a set, by its name.
 const Variable = "RPP_KERNELS"
 
-var names = [...]string{"portable", "avx2", "avx512"}
+var names = [...]string{"portable", "avx2", "avx512", "neon"}
 
 func (s Set) String() string { return names[s] }
 
@@ -61,6 +63,9 @@ func Use(s Set) Set {
 // Supported lists the sets that this processor can run, slowest first.
 func Supported() []Set {
 	sets := []Set{Portable}
+	if runtime.GOARCH == "arm64" { // Go runs on none without it
+		sets = append(sets, NEON)
+	}
 	if hasAVX2 {
 		sets = append(sets, AVX2)
 		if hasAVX512 {

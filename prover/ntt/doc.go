@@ -20,7 +20,7 @@
 // inverse is the same walk backwards. Passes of up to four layers (pass) go depth first,
 // so that all but the ones at the root work in the second level of cache.
 //
-// Kernels of passes are written by internal/gen for AVX-512 and AVX2, for both fields;
+// Kernels of passes are written by internal/gen for AVX-512, AVX2 and NEON, for both fields;
 // elsewhere they are Go.
 //
 // Twiddles of columns are computed on first use and kept for the life of the process;

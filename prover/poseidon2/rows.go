@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 
@@ -27,7 +26,7 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 	if rate > p.width || p.width < DigestLen {
 		panic("poseidon2: the rate is above the permutation's width")
 	}
-	if kernels.Active() == kernels.Portable {
+	if !vectorised() {
 		p.spongeEach(dst, rate, segments, 0, n)
 		return
 	}
@@ -88,9 +87,9 @@ func (p *Perm) spongeLanes(s *states, rate int, segments []Segment, row, count i
 				p.kernels.load(s, rate, &seg.Values[row*seg.Stride+used], seg.Stride)
 				used += rate
 				if seg.Width-used >= rate {
-					p.permute(s, whole)
+					p.permute(s, count, whole)
 				} else {
-					p.permute(s, everything)
+					p.permute(s, count, everything)
 				}
 				continue
 			}
@@ -98,13 +97,13 @@ func (p *Perm) spongeLanes(s *states, rate int, segments []Segment, row, count i
 			s.set(at, seg, row, count, used, n)
 			used += n
 			if at += n; at == rate {
-				p.permute(s, everything)
+				p.permute(s, count, everything)
 				at = 0
 			}
 		}
 	}
 	if at > 0 {
-		p.permute(s, everything)
+		p.permute(s, count, everything)
 	}
 }
 
@@ -141,30 +140,25 @@ func (p *Perm) CompressPairs(dst, src []field.Elem) {
 		panic("poseidon2: pairs need width 16, and twice as many elements as their digests")
 	}
 	seg := Segment{Values: src, Width: pair, Stride: pair}
-	if kernels.Active() == kernels.Portable {
+	if !vectorised() {
 		p.spongeEach(dst, pair, []Segment{seg}, 0, n)
 		return
 	}
 	s := pool.Get().(*states)
 	for at := 0; at < n; at += Lanes {
 		count := min(Lanes, n-at)
-		switch {
-		case !p.kernels.loads(pair):
-			s.set(0, &seg, at, count, 0, pair)
-		case count == Lanes:
-			p.kernels.load(s, pair, &src[at*pair], pair)
-		default:
+		if count < Lanes {
 			p.compressTail(s, dst[at*DigestLen:][:count*DigestLen], src[at*pair:])
-			continue
+			break
 		}
-		p.permute(s, everything)
+		p.kernels.load(s, pair, &src[at*pair], pair)
+		p.permute(s, count, everything)
 		s.digests(dst[at*DigestLen:], count)
 	}
 	pool.Put(s)
 }
 
-// compressTail compresses fewer pairs than there are lanes where blocks can be loaded: it
-// makes them a block.
+// compressTail compresses fewer pairs than there are lanes: it makes them a block.
 func (p *Perm) compressTail(s *states, dst, src []field.Elem) {
 	const pair = 2 * DigestLen
 	var block [Lanes * pair]field.Elem
@@ -181,7 +175,7 @@ func (p *Perm) compressTail(s *states, dst, src []field.Elem) {
 	if few {
 		p.kernels.permuteFew(s, p)
 	} else {
-		p.permute(s, everything)
+		p.permute(s, count, everything)
 	}
 	s.digests(digests[:], Lanes)
 	for i := range count {

@@ -56,7 +56,7 @@ func (s *Search) firstAlone(from, to uint64) (uint64, bool) {
 		for l := range tried.elem(s.at) {
 			tried.elem(s.at)[l] = uint32(p.f.FromUint(x + uint64(l)))
 		}
-		p.permute(tried, everything)
+		p.permute(tried, Lanes, everything)
 		for l, v := range drawn {
 			drawn[l] = p.f.Uint(field.Elem(v))
 		}

@@ -35,13 +35,13 @@ const (
 	capacityOnly wanted = plan.CapacityOnly
 )
 
-// permute permutes all states.
-func (p *Perm) permute(s *states, w wanted) {
-	if p.kernels.permute(s, p, w) {
+// permute permutes the first count states. It may permute others too.
+func (p *Perm) permute(s *states, count int, w wanted) {
+	if p.kernels.permute(s, p, count, w) {
 		return
 	}
 	var state [MaxWidth]field.Elem
-	for j := range Lanes {
+	for j := range count {
 		for i := range p.width {
 			state[i] = field.Elem(s.elem(i)[j])
 		}
@@ -84,7 +84,7 @@ func (p *Perm) PermuteLanes(elems []field.Elem) {
 	s := pool.Get().(*states)
 	w := field.Words(elems)
 	copy(s[:], w)
-	p.permute(s, everything)
+	p.permute(s, Lanes, everything)
 	copy(w, s[:])
 	pool.Put(s)
 }

@@ -43,8 +43,8 @@ func newSuccessive(p *Perm, state []field.Elem, at int) *successive {
 }
 
 // afterFirstRound are the coefficients of the elements before the second round's S-box, of
-// w³, w², w and 1, if w stands at a place of the state. They carry the factor of the
-// kernel's words there: see table.full.
+// w³, w², w and 1, if w stands at a place of the state. For AVX-512 they have that round's
+// constants, and the factor of the kernel's words there: see table.full.
 func (p *Perm) afterFirstRound(state []field.Elem, at int) (q [4][]field.Elem) {
 	f := p.f
 	c, k := make([]field.Elem, p.width), append([]field.Elem(nil), state...)
@@ -64,6 +64,9 @@ func (p *Perm) afterFirstRound(state []field.Elem, at int) (q [4][]field.Elem) {
 	}
 	for i := range q {
 		p.ExternalLinear(q[i])
+		if !ifma() {
+			continue
+		}
 		if i == 3 {
 			f.AddVec(q[i], q[i], p.external[0][1])
 		}

@@ -4,6 +4,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
+	"rpp-node/prover/kernels"
 )
 
 // Program is a compiled table: its constraints are the outputs. It must not be copied.
@@ -18,7 +19,7 @@ type Program struct {
 	segments  []segment
 	registers int
 	outputs   int
-	encodings [3]encoding // by set of kernels
+	encodings [kernels.NEON + 1]encoding // by set of kernels
 }
 
 // instr is an instruction before its operands become offsets: registers, or a scalar in b,

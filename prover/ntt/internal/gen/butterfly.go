@@ -28,11 +28,7 @@ type butterfly struct {
 
 func newButterfly(f *asm.File, k kernel, r int) *butterfly {
 	n := 1 << r
-	all := 16
-	if f.ISA == asm.AVX512 {
-		all = 32
-	}
-	return &butterfly{File: f, kernel: k, r: r, values: f.Vs(0, n), p: f.V(n), spare: f.Vs(n+1, all)}
+	return &butterfly{File: f, kernel: k, r: r, values: f.Vs(0, n), p: f.V(n), spare: f.Vs(n+1, f.Registers())}
 }
 
 func (b *butterfly) load() {

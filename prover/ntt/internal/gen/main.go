@@ -11,7 +11,7 @@ import (
 func main() {
 	for _, isa := range []asm.ISA{asm.AVX2, asm.AVX512} {
 		f := asm.NewFile(isa)
-		kernel{name: "copy", read: true}.emit(f, 0)
+		copyKernel.emit(f, 0)
 		for r := 1; r <= maxRadix(isa); r++ {
 			for _, k := range kernels {
 				k.emit(f, r)
@@ -19,11 +19,12 @@ func main() {
 		}
 		f.Write("kernels_" + strings.ToLower(isa.Suffix()) + "_amd64.s")
 	}
+	writeNEON()
 }
 
 // maxRadix is the largest log2 of a radix whose butterfly fits the registers: 16 values
 // of 32 registers, 8 of 16.
-func maxRadix(isa asm.ISA) int { return [...]int{3, 4}[isa] }
+func maxRadix(isa asm.ISA) int { return [...]int{3, 4, 4}[isa] }
 
 // A kernel is one kind of pass; there is one for each radix.
 type kernel struct {
@@ -37,6 +38,8 @@ type kernel struct {
 	write     bool // outputs are prefetched
 	stream    bool // outputs fill cache lines, and go past the caches
 }
+
+var copyKernel = kernel{name: "copy", read: true}
 
 var kernels = []kernel{
 	{name: "forward"},

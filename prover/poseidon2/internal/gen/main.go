@@ -22,11 +22,14 @@ func main() {
 		k.permute("Few" + string(name))
 	}
 	f.Write("kernels_few_avx512_amd64.s")
-	f = asm.NewFile(asm.AVX2)
-	for _, name := range names() {
-		permuteNarrow(f, name)
+	for isa, path := range map[asm.ISA]string{asm.AVX2: "kernels_avx2_amd64.s", asm.NEON: "kernels_neon_arm64.s"} {
+		f = asm.NewFile(isa)
+		transposeNarrow(f)
+		for _, name := range names() {
+			permuteNarrow(f, name)
+		}
+		f.Write(path)
 	}
-	f.Write("kernels_avx2_amd64.s")
 }
 
 func names() (out []plan.Name) {

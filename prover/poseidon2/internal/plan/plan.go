@@ -105,3 +105,20 @@ func (p *Plan) partner(d Ratio) *Lane {
 	}
 	return nil
 }
+
+// Excess is the word by which the kernels of 32-bit words miss a lane's product. With
+// c = (p-1)/2^k, x/2^k is x>>k less c times its low k bits. They add c times the complement of
+// these bits instead: that is (2^k - 1)·c more, and lies in [0, p) without a correction.
+func (p *Plan) Excess(l *Lane) uint64 {
+	if l.Kind != Shift {
+		return 0
+	}
+	e := (1<<l.Shift - 1) * (p.P() >> l.Shift)
+	if l.Negative {
+		return p.P() - e
+	}
+	return e
+}
+
+// ConstantBytes is the size of a round constant of those kernels: a vector of AVX2.
+const ConstantBytes = 32

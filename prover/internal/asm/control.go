@@ -1,0 +1,71 @@
+package asm
+
+import (
+	"fmt"
+	"slices"
+)
+
+// What stands around flows, in the words of either architecture.
+
+func (f *File) either(amd64, arm64 string) string {
+	if f.ISA == NEON {
+		return arm64
+	}
+	return amd64
+}
+
+// R names general register i, of eight.
+func (f *File) R(i int) string {
+	return f.either([...]string{"DI", "SI", "BX", "CX", "DX", "R8", "R9", "AX"}[i], fmt.Sprint("R", i))
+}
+
+// Set emits reg = from, which is a register, an argument or "$" and a number.
+func (f *File) Set(reg, from string) { f.I("%s %s, %s", f.either("MOVQ", "MOVD"), from, reg) }
+
+// Advance emits reg += by.
+func (f *File) Advance(reg string, by int) { f.I("%s $%d, %s", f.either("ADDQ", "ADD"), by, reg) }
+
+// JumpIf emits a jump to a label that is taken if reg is v.
+func (f *File) JumpIf(reg string, v int, label string) {
+	f.I(f.either("CMPQ %[2]s, $%[1]d", "CMP $%d, %s"), v, reg)
+	f.I("%s %s", f.either("JEQ", "BEQ"), f.L(label))
+}
+
+// Loop emits a body that runs, and takes step from reg, until nothing is left of it.
+func (f *File) Loop(reg string, step int, body func()) {
+	f.loops++
+	label := fmt.Sprint("loop", f.loops)
+	f.Label(label)
+	body()
+	f.I("%s $%d, %s", f.either("SUBQ", "SUBS"), step, reg)
+	f.I("%s %s", f.either("JGT", "BGT"), f.L(label))
+}
+
+// A Pool has constants of a function, each in all lanes of a vector.
+type Pool struct {
+	f     *File
+	base  string
+	words []uint32
+}
+
+// Pool has a general register address the constants that build asks for.
+func (f *File) Pool(name, base string, build func(*Pool)) {
+	f.I(f.either("LEAQ %s%s<>(SB), %s", "MOVD $%s%s<>(SB), %s"), name, f.Suffix(), base)
+	p := &Pool{f: f, base: base}
+	build(p)
+	f.Words(name, p.words...)
+}
+
+// At is the address of a constant.
+func (p *Pool) At(v uint32) string {
+	if !slices.Contains(p.words, v) {
+		p.words = append(p.words, slices.Repeat([]uint32{v}, p.f.Lanes())...)
+	}
+	return fmt.Sprintf("%d(%s)", 4*slices.Index(p.words, v), p.base)
+}
+
+// Keep loads a constant into a vector register for good.
+func (p *Pool) Keep(v uint32, reg int) *Value {
+	p.f.I("%s %s, %s%d", p.f.move(), p.At(v), p.f.either("Y", "F"), reg)
+	return Fixed(reg)
+}

@@ -1,0 +1,66 @@
+package asm
+
+// Modular is a prime field's arithmetic in a Flow, with p and p^-1 mod 2^32 in all lanes. Words
+// are below p unless more is said.
+type Modular struct {
+	*Flow
+	P, MU *Value
+}
+
+// Reduce is x mod p, for x below 2p.
+func (m Modular) Reduce(x *Value) *Value { return m.Do(Min, x, m.Do(Sub, x, m.P)) }
+
+// Canonical is x mod p, for x in [-p, p).
+func (m Modular) Canonical(x *Value) *Value { return m.Do(Min, x, m.Do(Add, x, m.P)) }
+
+// Plus is x + y.
+func (m Modular) Plus(x, y *Value) *Value { return m.Reduce(m.Do(Add, x, y)) }
+
+// Minus is x - y.
+func (m Modular) Minus(x, y *Value) *Value { return m.Canonical(m.Do(Sub, x, y)) }
+
+// Product is what a chain of Montgomery products makes of x in [-p, p). Other factors must be
+// the same in all lanes. Within the chain words are signed and need no correction: a product of
+// two of them is in (-p, p) again (Seiler, eprint 2018/039, §3; for NEON Becker et al., eprint
+// 2021/986, §3.2).
+func (m Modular) Product(x *Value, chain func(x *Value, mul func(a, b *Value) *Value) *Value) *Value {
+	if m.ISA == NEON {
+		twisted := map[*Value]*Value{}
+		return m.Canonical(chain(x, func(a, b *Value) *Value {
+			if twisted[b] == nil {
+				twisted[b] = m.Do(MulLow, b, m.MU)
+			}
+			q := m.Do(MulLow, a, twisted[b])
+			return m.Do(subHalved, m.Do(mulHighTwice, a, b), m.Do(mulHighTwice, q, m.P))
+		}))
+	}
+	// AVX2 multiplies even lanes, and leaves results in odd ones.
+	moved := map[*Value]*Value{}
+	even := func(v *Value) *Value {
+		to, result := moved[v]
+		if !result {
+			return v
+		}
+		if to == nil {
+			moved[v] = m.oddToEven(v)
+		}
+		return moved[v]
+	}
+	mul := func(a, b *Value) *Value {
+		t := m.Do(mulEven, even(a), even(b))
+		r := m.Do(Sub, t, m.Do(mulEven, m.Do(mulEven, t, m.MU), m.P))
+		moved[r] = nil
+		return r
+	}
+	odd := m.oddToEven(x)
+	return m.Canonical(m.Do(blendOdd, even(chain(x, mul)), chain(odd, mul)))
+}
+
+// Shoup is x·w below 2p, for any x. The first two lanes of twiddle are floor(2^32·w/p) and w.
+// NEON only.
+func (m Modular) Shoup(x, twiddle *Value) *Value {
+	q := m.Do(oddLanes, m.Do(wideByFirst, x, twiddle), m.Do(wideByFirst2, x, twiddle))
+	r := m.step(product, func(d *Value) string { return m.spell(subProduct, d, q, m.P) }, m.Do(mulBySecond, x, twiddle), q, m.P)
+	r.tied = true
+	return r
+}

@@ -1,0 +1,153 @@
+package asm
+
+import "fmt"
+
+// An Op is an instruction on two vectors of 32-bit lanes. Go's assembler lacks most of NEON's, so
+// these are written as their words (Arm Architecture Reference Manual, DDI 0487, C7.2).
+type Op struct {
+	avx2, neon string
+	word       uint32
+	kind       kind
+}
+
+// Instructions of both sets.
+var (
+	Add    = Op{"VPADDD", "add", 0x4ea08400, simple}
+	Sub    = Op{"VPSUBD", "sub", 0x6ea08400, simple}
+	Min    = Op{"VPMINUD", "umin", 0x6ea06c00, simple}
+	MulLow = Op{"VPMULLD", "mul", 0x4ea09c00, product}
+
+	zipLow    = Op{"VPUNPCKLDQ", "zip1", 0x4e803800, simple}
+	zipHigh   = Op{"VPUNPCKHDQ", "zip2", 0x4e807800, simple}
+	zipLow64  = Op{"VPUNPCKLQDQ", "zip1.2d", 0x4ec03800, simple}
+	zipHigh64 = Op{"VPUNPCKHQDQ", "zip2.2d", 0x4ec07800, simple}
+	andNot    = Op{"VPANDN", "bic", 0x4e601c00, simple} // AVX2 inverts the first operand, NEON the second
+)
+
+// Instructions of one set.
+var (
+	mulEven    = Op{avx2: "VPMULDQ", kind: product}
+	blendOdd   = Op{avx2: "VPBLENDD $0xaa,"}
+	lowHalves  = Op{avx2: "VPERM2I128 $0x20,"}
+	highHalves = Op{avx2: "VPERM2I128 $0x31,"}
+
+	mulHighTwice = Op{neon: "sqdmulh", word: 0x4ea0b400, kind: product}
+	subHalved    = Op{neon: "shsub", word: 0x4ea02400}
+	oddLanes     = Op{neon: "uzp2", word: 0x4e805800}
+	subProduct   = Op{neon: "mls", word: 0x6ea09400, kind: product}
+	wideByFirst  = Op{neon: "umull.s[0]", word: 0x2f80a000, kind: product}
+	wideByFirst2 = Op{neon: "umull2.s[0]", word: 0x6f80a000, kind: product}
+	mulBySecond  = Op{neon: "mul.s[1]", word: 0x4fa08000, kind: product}
+)
+
+func (w *Flow) name(v *Value) string {
+	switch {
+	case v.address != "":
+		return v.address
+	case w.ISA == NEON:
+		return fmt.Sprintf("F%d", v.reg)
+	}
+	return w.V(v.reg)
+}
+
+func (w *Flow) spell(op Op, d, x, y *Value) string {
+	if w.ISA == NEON {
+		return fmt.Sprintf("WORD $%#08x // %s v%d, v%d, v%d", op.word|uint32(y.reg<<16|x.reg<<5|d.reg), op.neon, d.reg, x.reg, y.reg)
+	}
+	return fmt.Sprintf("%s %s, %s, %s", op.avx2, w.name(y), w.name(x), w.name(d))
+}
+
+// Do is x op y. Only y may be an Operand.
+func (w *Flow) Do(op Op, x, y *Value) *Value {
+	return w.step(op.kind, func(d *Value) string { return w.spell(op, d, x, y) }, x, y)
+}
+
+// ShiftRight is x / 2^k, rounded down.
+func (w *Flow) ShiftRight(x *Value, k uint) *Value {
+	return w.step(simple, func(d *Value) string {
+		if w.ISA == NEON {
+			return fmt.Sprintf("VUSHR $%d, V%d.S4, V%d.S4", k, x.reg, d.reg)
+		}
+		return fmt.Sprintf("VPSRLD $%d, %s, %s", k, w.name(x), w.name(d))
+	}, x)
+}
+
+// Missing are the bits of mask that x lacks.
+func (w *Flow) Missing(x, mask *Value) *Value {
+	if w.ISA == NEON {
+		return w.Do(andNot, mask, x)
+	}
+	return w.Do(andNot, x, mask)
+}
+
+// oddToEven has x's odd lanes in its even ones.
+func (w *Flow) oddToEven(x *Value) *Value {
+	return w.step(simple, func(d *Value) string { return "VMOVSHDUP " + w.name(x) + ", " + w.name(d) }, x)
+}
+
+func (f *File) move() string { return f.either("VMOVDQU", "FMOVQ") }
+
+// Load is the vector at an address.
+func (w *Flow) Load(address string) *Value { return w.LoadBy(w.move(), address) }
+
+// LoadBy is what another instruction loads.
+func (w *Flow) LoadBy(instruction, address string) *Value {
+	return w.reads(w.step(load, func(d *Value) string { return instruction + " " + address + ", " + w.name(d) }), address)
+}
+
+// Operand is Load for the next instruction, which reads memory itself where it can.
+func (w *Flow) Operand(address string) *Value {
+	if w.ISA == NEON {
+		return w.Load(address)
+	}
+	return &Value{address: address}
+}
+
+// Broadcast has the word at an address in all lanes.
+func (w *Flow) Broadcast(address string) *Value {
+	x := w.LoadBy(w.either("VPBROADCASTD", "FMOVS"), address)
+	if w.ISA != NEON {
+		return x
+	}
+	return w.step(simple, func(d *Value) string { return fmt.Sprintf("VDUP V%d.S[0], V%d.S4", x.reg, d.reg) }, x)
+}
+
+// Store writes x to an address.
+func (w *Flow) Store(x *Value, address string) {
+	w.writes(w.step(store, func(*Value) string { return w.move() + " " + w.name(x) + ", " + address }, x), address)
+}
+
+// LoadNext is the vector that a general register points to, which then goes on by another.
+func (w *Flow) LoadNext(at, stride string) *Value {
+	return w.writes(w.step(load, func(d *Value) string {
+		if w.ISA == NEON {
+			return fmt.Sprintf("VLD1.P (%s)(%s), [V%d.S4]", at, stride, d.reg)
+		}
+		return fmt.Sprintf("VMOVDQU (%s), %s; ADDQ %s, %[1]s", at, w.name(d), stride)
+	}), at)
+}
+
+// StoreNext is the same for writing. It does not wait for loads by other registers.
+func (w *Flow) StoreNext(x *Value, at, stride string) {
+	w.writes(w.step(store, func(*Value) string {
+		if w.ISA == NEON {
+			return fmt.Sprintf("VST1.P [V%d.S4], (%s)(%s)", x.reg, at, stride)
+		}
+		return fmt.Sprintf("VMOVDQU %s, (%s); ADDQ %s, %[2]s", w.name(x), at, stride)
+	}, x), at)
+}
+
+// Transpose turns as many rows as there are lanes into columns.
+func (w *Flow) Transpose(rows []*Value) []*Value {
+	var t []*Value
+	for r := rows; len(r) > 0; r = r[4:] {
+		for _, zip := range []Op{zipLow, zipHigh} {
+			a, b := w.Do(zip, r[0], r[1]), w.Do(zip, r[2], r[3])
+			t = append(t, w.Do(zipLow64, a, b), w.Do(zipHigh64, a, b))
+		}
+	}
+	for i := range len(t) - 4 { // AVX2 zips within halves
+		t[i], t[i+4] = w.Do(lowHalves, t[i], t[i+4]), w.Do(highHalves, t[i], t[i+4])
+	}
+	return t
+}

@@ -1,0 +1,133 @@
+package main
+
+import (
+	"fmt"
+	"math/big"
+	"math/bits"
+
+	"rpp-node/prover/internal/asm"
+	"rpp-node/prover/poseidon2/internal/plan"
+)
+
+// partialRounds works on the plan's lanes. Of a pair it keeps the sum S of this round and of the
+// one before, which take turns in the pair's two rows: the next S is D² times the earlier, plus
+// 2σ. A round updates the lanes by the σ of the round before while its S-box is at work.
+func (n *narrow) partialRounds() {
+	f := n.f
+	n.round(n.element, n.enter)
+	later := func(parity int) { n.round(n.load, func() laneFunc { return n.update(parity) }) }
+	f.Set(n.count, fmt.Sprint("$", (n.Rounds-1)/2))
+	f.Loop(n.count, 1, func() {
+		later(1)
+		later(0)
+	})
+	if n.Rounds%2 == 0 {
+		later(1)
+	}
+	n.each(n.leave)
+}
+
+// A laneFunc stores what a lane adds to a round's sum, and returns it.
+type laneFunc func(*plan.Lane) *asm.Value
+
+func (n *narrow) round(element func(int) *asm.Value, lanes func() laneFunc) {
+	n.each(func() {
+		y, lane := n.sbox(element(0), 0), lanes()
+		rest := lane(&n.Lanes[0])
+		for i := range n.Lanes[1:] {
+			rest = n.m.Plus(rest, lane(&n.Lanes[i+1]))
+		}
+		n.store(n.m.Minus(rest, y), 0) // its entry is -2
+		n.store(n.m.Plus(rest, y), sigmaRow)
+	})
+	n.f.Advance(n.constants, plan.ConstantBytes)
+}
+
+// enter makes a pair's earlier sum what would have led to its difference.
+func (n *narrow) enter() laneFunc {
+	return func(l *plan.Lane) *asm.Value {
+		x := n.element(l.Plus)
+		if l.Pair() {
+			y := n.element(l.Minus)
+			n.store(n.times(n.m.Do(asm.Sub, x, y), 1<<l.D.Shift, l.D.Num), l.Minus)
+			x = n.m.Plus(x, y)
+		}
+		n.store(x, l.Plus)
+		return x
+	}
+}
+
+// rowOf is where a lane stands in rounds of a parity.
+func rowOf(l *plan.Lane, parity int) int {
+	if l.Pair() && parity == 1 {
+		return l.Minus
+	}
+	return l.Plus
+}
+
+func (n *narrow) update(parity int) laneFunc {
+	once := n.load(sigmaRow)
+	twice := n.m.Plus(once, once)
+	return func(l *plan.Lane) *asm.Value {
+		sigma, with := once, n.m.Plus
+		if l.Pair() {
+			sigma = twice
+		}
+		if l.Negative {
+			with = n.m.Minus
+		}
+		x := with(sigma, n.scale(n.load(rowOf(l, parity)), l))
+		n.store(x, rowOf(l, parity))
+		return x
+	}
+}
+
+// leave is the last update; a pair's difference is D times its earlier sum.
+func (n *narrow) leave() {
+	parity := n.Rounds % 2
+	lane := n.update(parity)
+	for i := range n.Lanes {
+		if l := &n.Lanes[i]; l.Pair() {
+			a, b := n.times(lane(l), 1, 2), n.times(n.load(rowOf(l, 1-parity)), l.D.Num, 2<<l.D.Shift)
+			n.store(n.m.Plus(a, b), l.Plus)
+			n.store(n.m.Minus(a, b), l.Minus)
+		} else {
+			lane(l)
+		}
+	}
+	n.whole()
+}
+
+// doubledUpTo is the largest factor for which sums are cheaper than a product.
+const doubledUpTo = 16
+
+// scale multiplies by the size of a lane's factor. A shift adds plan.Excess.
+func (n *narrow) scale(x *asm.Value, l *plan.Lane) *asm.Value {
+	m := n.m
+	switch {
+	case l.Kind == plan.Keep:
+		return x
+	case l.Kind == plan.Shift:
+		low := m.Do(asm.MulLow, m.Missing(x, n.constant(1<<l.Shift-1)), n.constant(n.P()>>l.Shift))
+		return m.Do(asm.Add, m.ShiftRight(x, l.Shift), low)
+	case l.Factor > doubledUpTo:
+		return n.times(x, int64(l.Factor), 1)
+	}
+	y := x
+	for bit := bits.Len64(l.Factor) - 2; bit >= 0; bit-- {
+		if y = m.Plus(y, y); l.Factor>>bit&1 == 1 {
+			y = m.Plus(y, x)
+		}
+	}
+	return y
+}
+
+// times is x·num/den, for x in [-p, p).
+func (n *narrow) times(x *asm.Value, num, den int64) *asm.Value {
+	p := new(big.Int).SetUint64(n.P())
+	word := new(big.Int).ModInverse(big.NewInt(den), p)
+	word.Mul(word, big.NewInt(num<<32)).Mod(word, p)
+	return n.m.Product(x, func(x *asm.Value, mul func(a, b *asm.Value) *asm.Value) *asm.Value {
+		return mul(x, n.constant(word.Uint64()))
+	})
+}

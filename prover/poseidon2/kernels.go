@@ -1,0 +1,81 @@
+package poseidon2
+
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/kernels"
+	"rpp-node/prover/poseidon2/internal/plan"
+)
+
+//go:generate go run ./internal/gen
+
+// kernelSet are an instance's kernels, as far as the architecture has them.
+type kernelSet struct {
+	avx512 func(words *uint32, table *uint64, want uint64)
+	few    func(words *uint32, table *uint64, want uint64) // of avx512, for fewLanes states
+	narrow narrowKernel
+}
+
+// vectorised reports whether any kernels run.
+func vectorised() bool { return kernels.Active() != kernels.Portable }
+
+// permute permutes at least count states of s, or reports that there is no kernel.
+func (k *kernelSet) permute(s *states, p *Perm, count int, w wanted) bool {
+	switch {
+	case ifma():
+		k.avx512(&s[0], &p.table[0], uint64(w))
+	case vectorised():
+		k.narrow(&s[0], &p.flat[0], count, uint64(w))
+	default:
+		return false
+	}
+	return true
+}
+
+// draws reports whether draw has a kernel.
+func (k *kernelSet) draws(p *Perm) bool { return vectorised() && p.arranged.Degree == 3 }
+
+// draw permutes the states that s has come to, draws from them, and takes s to the next.
+func (k *kernelSet) draw(s *searchBuffer, p *Perm) {
+	if ifma() {
+		k.avx512(&s[0], &p.table[0], plan.Sampled)
+		return
+	}
+	k.narrow(&s[0], &p.flat[0], Lanes, plan.Sampled)
+	drawn := s.row(plan.DrawnRow)
+	for l, v := range s.row(p.width - plan.Capacity - 1) {
+		drawn[l] = p.f.Uint(field.Elem(v))
+	}
+}
+
+// hasFew reports whether permuteFew has a kernel.
+func (k *kernelSet) hasFew() bool { return ifma() }
+
+// permuteFew permutes the states of even numbers. It may write anything to the others.
+func (k *kernelSet) permuteFew(s *states, p *Perm) { k.few(&s[0], &p.table[0], 0) }
+
+// loads reports whether load has a kernel for blocks of rate elements.
+func (k *kernelSet) loads(rate int) bool { return vectorised() && (rate == 16 || rate == 8) }
+
+// load overwrites the first rate elements of all states by as many from each of Lanes
+// rows, stride elements apart.
+func (k *kernelSet) load(s *states, rate int, rows *field.Elem, stride int) {
+	if ifma() {
+		s.loadWide(rate, rows, stride)
+	} else {
+		s.loadNarrow(rate, rows, stride)
+	}
+}
+
+// storeDigests writes the digests of all states, or reports that there is no kernel.
+func storeDigests(dst []field.Elem, s *states) bool {
+	_ = dst[Lanes*DigestLen-1]
+	switch {
+	case ifma():
+		s.storeWide(dst)
+	case vectorised():
+		s.storeNarrow(dst)
+	default:
+		return false
+	}
+	return true
+}

@@ -1,0 +1,74 @@
+package poseidon2
+
+import (
+	"slices"
+	"unsafe"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/poseidon2/internal/plan"
+)
+
+// A narrowKernel permutes at least the first count states, on words of 32 bits: by AVX2 or NEON.
+type narrowKernel func(words, constants *uint32, count int, want uint64)
+
+// narrowConstants are the round constants of such a kernel, in the order of the rounds: each less
+// p and in all lanes. What its shifts add in the partial rounds (plan.Excess) does not depend on
+// the state, so it is followed through the rounds here, and taken from the constants.
+func narrowConstants(p *Perm) []uint32 {
+	f, lanes := p.f, p.arranged.Lanes
+	all := slices.Concat(p.external[0][:]...)
+	now, before := make([]field.Elem, len(lanes)), make([]field.Elem, len(lanes))
+	var sum field.Elem // the excess of σ, and of element 0
+	for _, c := range p.internal {
+		all = append(all, f.Sub(c, sum))
+		sum = 0
+		for _, e := range now {
+			sum = f.Add(sum, e)
+		}
+		for i := range lanes {
+			l, d := &lanes[i], p.diagonal[lanes[i].Plus]
+			next := f.Add(f.Mul(d, now[i]), sum)
+			if l.Pair() {
+				next = f.Add(f.Mul(f.Square(d), before[i]), f.Double(sum))
+			}
+			before[i], now[i] = now[i], f.Add(next, field.Elem(p.arranged.Excess(l)))
+		}
+	}
+	excess := make([]field.Elem, p.width)
+	excess[0] = sum
+	for i, l := range lanes {
+		excess[l.Plus] = now[i]
+		if l.Pair() {
+			excess[l.Plus] = f.Mul(f.Half(), f.Add(now[i], f.Mul(p.diagonal[l.Plus], before[i])))
+			excess[l.Minus] = f.Sub(now[i], excess[l.Plus])
+		}
+	}
+	last := slices.Concat(p.external[1][:]...)
+	f.SubVec(last[:p.width], last[:p.width], excess)
+	var words []uint32
+	for _, c := range append(all, last...) {
+		for range plan.ConstantBytes / 4 {
+			words = append(words, uint32(c)-f.Modulus())
+		}
+	}
+	return words
+}
+
+// side is that of the squares which the narrow kernels transpose.
+const side = 8
+
+// loadNarrow is kernelSet.load.
+func (s *states) loadNarrow(rate int, rows *field.Elem, stride int) {
+	for j := 0; j < Lanes; j += side {
+		for i := 0; i < rate; i += side {
+			transpose(&s[i*Lanes+j], (*uint32)(unsafe.Add(unsafe.Pointer(rows), 4*(j*stride+i))), plan.RowBytes, 4*stride)
+		}
+	}
+}
+
+// storeNarrow is storeDigests.
+func (s *states) storeNarrow(dst []field.Elem) {
+	for j := 0; j < Lanes; j += side {
+		transpose((*uint32)(&dst[j*DigestLen]), &s[j], 4*DigestLen, plan.RowBytes)
+	}
+}
