@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/x509"
 	"slices"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/fault"
@@ -70,6 +71,12 @@ func sameHolder(a, b *x509.Certificate) bool {
 	return bytes.Equal(a.RawSubject, b.RawSubject) && bytes.Equal(a.RawSubjectPublicKeyInfo, b.RawSubjectPublicKeyInfo)
 }
 
+// isBridge tells what Succeed signs from a voter's issuer, which the root signs too, and which
+// would otherwise be the bridge to a root that its voter makes of it.
+func isBridge(c *x509.Certificate) bool {
+	return c.IsCA && strings.HasPrefix(c.Subject.CommonName, kindRoot+" ")
+}
+
 // FollowRoots is what to pin by whoever pins some roots and is offered others, newest first.
 // An offered root counts if a certificate in the chain bridges it to a pinned one: nobody
 // but the holder of a former root can bring a new one. Pinned roots stay until they end.
@@ -80,7 +87,7 @@ func FollowRoots(pinned, offered, chain []*x509.Certificate, now time.Time) []*x
 	for range offered {
 		for _, root := range offered {
 			bridged := slices.ContainsFunc(chain, func(b *x509.Certificate) bool {
-				return b.IsCA && sameHolder(b, root) && slices.ContainsFunc(trusted, func(r *x509.Certificate) bool { return b.CheckSignatureFrom(r) == nil })
+				return isBridge(b) && sameHolder(b, root) && slices.ContainsFunc(trusted, func(r *x509.Certificate) bool { return b.CheckSignatureFrom(r) == nil })
 			})
 			if bridged && !has(trusted, root) && root.CheckSignatureFrom(root) == nil {
 				trusted = append([]*x509.Certificate{root}, trusted...)

@@ -94,3 +94,14 @@ func TestFollowRoots(t *testing.T) {
 		}
 	}
 }
+
+// A voter cannot make a root of its issuer, which would outlive its removal.
+func TestIssuerIsNoSuccessor(t *testing.T) {
+	root := newRoot(t, "alpha", 1)
+	key, owner := newKey(t, 10)
+	chain := must(root.IssueIssuer(must(identity.NewCSR(key))(t), owner))(t)
+	own := must(x509.ParseCertificate(must(x509.CreateCertificate(nil, chain[0], chain[0], key.Public(), key))(t)))(t)
+	if got := identity.FollowRoots(root.Chain(), []*x509.Certificate{own}, chain, epoch); !slices.Equal(got, root.Chain()) {
+		t.Errorf("%d roots are pinned, first %s", len(got), got[0].Subject)
+	}
+}
