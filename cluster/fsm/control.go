@@ -14,8 +14,8 @@ import (
 const ConsentsNeeded = 2
 
 // DualControl is who must agree to dangerous acts, and the acts that wait for them. Consent is
-// counted by the approvers' keys, never by role: whoever makes himself a second operator, with
-// a token or on a voter's machine, has gained nothing. Its lists are replaced, never written to.
+// counted by the approvers' keys, never by role: a second operator's certificate, from a token or
+// from a renewal on a voter's machine, is no second approver. Its lists are replaced, never written to.
 type DualControl struct {
 	Approvers []NodeID  // sorted; none while dual control is off
 	Requests  []Request // oldest first
@@ -117,6 +117,22 @@ func (t *change) setRequests(list []Request) {
 	t.event(Event{Kind: ControlChanged})
 }
 
+// dropConsents voids what a removed person has asked for and agreed to. The policy goes on naming
+// the key, so that removing approvers never turns dual control off.
+func (t *change) dropConsents(removed NodeID) {
+	var list []Request
+	for _, r := range t.control.Requests {
+		if r.By != removed {
+			r.Consents = slices.DeleteFunc(slices.Clone(r.Consents), func(id NodeID) bool { return id == removed })
+			list = append(list, r)
+		}
+	}
+	t.control.Requests = list
+}
+
+// approves says whether somebody's consent counts.
+func (s *State) approves(id NodeID) bool { return s.control.names(id) && s.members[id] != nil }
+
 // openRequests is a copy of the list without those that have lapsed. As with tokens, the
 // command's own time counts where it is the later one: the cluster may have been off.
 func (t *change) openRequests() []Request {
@@ -178,7 +194,7 @@ func (c *AskApproval) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeTooBig, "%d open requests a person at most, %d in all: reject some", maxOwnRequests, maxRequests)
 	}
 	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.saidMS)+requestLifetimeMS, wire.MaxMillis)}
-	if t.control.names(c.By) {
+	if t.approves(c.By) {
 		r.Consents = []NodeID{c.By}
 	}
 	t.setRequests(append(list, r))
@@ -214,7 +230,7 @@ func (c *Approve) apply(t *change) *fault.Error {
 	case c.Root:
 		r.Root = true
 		t.setRequests(list)
-	case !t.control.names(c.By):
+	case !t.approves(c.By):
 		return fault.New(fault.CodeNoApprover, "the policy does not name you")
 	case c.By == r.By:
 		return fault.New(fault.CodeNoApprover, "request %d is your own", r.ID)
@@ -249,9 +265,9 @@ func (c *CloseRequest) apply(t *change) *fault.Error {
 	}
 	switch r := list[at]; {
 	case c.By == r.By:
-	case !t.control.names(c.By):
+	case !t.approves(c.By):
 		return fault.New(fault.CodeNoApprover, "the policy does not name you, and request %d is not yours", r.ID)
-	case r.Root: // else a stolen approver's key could keep itself from being replaced
+	case r.Root:
 		return fault.New(fault.CodeDenied, "the root has approved request %d", r.ID)
 	}
 	t.answerRequest(list[at])

@@ -79,7 +79,9 @@ func TestDualControl(t *testing.T) {
 		{name: "a policy of one", when: approvers(ann), want: fault.CodeField},
 		{name: "a policy of one twice", when: approvers(ann, ann), want: fault.CodeField},
 		{name: "a policy with a node", when: approvers(ann, 0), want: fault.CodeField},
-		{name: "an approver is removed", when: &RemoveMember{NodeID: n(bob)}, want: fault.CodeApproval},
+		{name: "a removed approver's consent", given: both(&RemoveMember{NodeID: n(bob)}), when: asks(ann), then: approved(false)},
+		{name: "a removed approver agrees", given: both(&RemoveMember{NodeID: n(bob)}), when: agrees(bob), want: fault.CodeNoApprover},
+		{name: "all approvers are removed", given: both(&RemoveMember{NodeID: n(bob)}, &RemoveMember{NodeID: n(ann)}), when: asks(eve), then: approved(false)},
 		{name: "off", given: []Command{approvers()}, when: asks(ann), then: func(t *testing.T, _ *lab, r Result) {
 			if r.Request != nil {
 				t.Errorf("%+v", r.Request)
@@ -112,5 +114,16 @@ func TestDualControlOutlivesBackups(t *testing.T) {
 		if c := s.DualControl(); len(c.Approvers) != 2 || len(c.Requests) != 0 {
 			t.Errorf("%+v", c)
 		}
+	}
+}
+
+// An operator does not push an entry out of the quarantine by adding others.
+func TestQuarantineIsNotFlushed(t *testing.T) {
+	l := controlled()
+	for i := range maxQuarantinePerTenant + 1 {
+		l.must(t, &QuarantineSpec{Tenant: "acme", Spec: Digest(job(i))})
+	}
+	if got := len(l.s.Quarantine()); got != maxQuarantinePerTenant+1 {
+		t.Errorf("%d entries", got)
 	}
 }

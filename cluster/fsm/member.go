@@ -171,14 +171,11 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeNoMember, "node %s", c.NodeID)
 	case len(t.voters) == 1 && slices.Contains(t.voters, c.NodeID):
 		return fault.New(fault.CodeLastVoter, "node %s is the only voter", m.Name)
-	case t.control.names(c.NodeID):
-		err := fault.New(fault.CodeApproval, "%s is an approver", m.Name)
-		err.Remedy = "name others first, with 'rpp-node cluster dual-control on'"
-		return err
 	case len(t.revoked) >= maxRevoked:
 		return fault.New(fault.CodeTooBig, "%d removed nodes at most", maxRevoked)
 	}
 	delete(t.members, c.NodeID)
+	t.dropConsents(c.NodeID)
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.event(Event{Kind: MembersChanged})
 	return nil

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"strings"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm/internal/wire"
@@ -216,12 +217,19 @@ func (c *LiftQuarantine) apply(t *change) *fault.Error {
 }
 
 // makeRoom forgets the oldest quarantined spec of a tenant that has too many, so that a
-// tenant can fill only its own part of the list.
+// tenant can fill only its own part of the list. Under dual control what operators add neither makes
+// room nor is forgotten: that would be a way to lift an entry alone.
 func (t *change) makeRoom(tenant string) {
+	exempt := func(actor string) bool {
+		return len(t.control.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
+	}
+	if exempt(t.actor) {
+		return
+	}
 	var oldest *Quarantine
 	count := 0
 	for _, q := range t.quarantine { // any order: an index has one entry
-		if q.Kind == QuarantinedSpec && q.Tenant == tenant {
+		if q.Kind == QuarantinedSpec && q.Tenant == tenant && !exempt(q.By) {
 			count++
 			if oldest == nil || q.Index < oldest.Index {
 				oldest = q

@@ -65,7 +65,11 @@ func (n *Node) approvalMessage(r fsm.Request) *rppv1.Approval {
 
 func (n *Node) namesOf(ids []fsm.NodeID) (names []string) {
 	for _, id := range ids {
-		names = append(names, n.nameOf(id.String()))
+		name := n.nameOf(id.String())
+		if n.revoked(identity.NodeID(id)) {
+			name = "removed-" + id.String()[:16]
+		}
+		names = append(names, name)
 	}
 	slices.Sort(names)
 	return names
