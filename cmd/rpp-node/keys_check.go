@@ -96,7 +96,7 @@ func (c *keysVerifyCmd) verifyManifest(e *env) error {
 	if err := json.Unmarshal(want, &old); err != nil { // before what takes time
 		return fmt.Errorf("%w: %s: %w", errRejected, c.Manifest, err)
 	}
-	m, err := manifest()
+	m, err := manifest(e)
 	if err != nil {
 		return err
 	}

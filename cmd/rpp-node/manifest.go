@@ -10,8 +10,13 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/stark"
 )
 
 // keyManifest is the checksum manifest of circuits and parameters: what an operator
@@ -42,7 +47,7 @@ type manifestTable struct {
 }
 
 // manifest derives every key of the release.
-func manifest() (*keyManifest, error) {
+func manifest(e *env) (*keyManifest, error) {
 	list, err := everyCombination()
 	if err != nil {
 		return nil, err
@@ -53,8 +58,14 @@ func manifest() (*keyManifest, error) {
 	}
 	m := &keyManifest{Format: "rpp-keys-manifest-1", Upstream: upstreamCommit}
 	file := func(b []byte) manifestFile { return manifestFile{len(b), fmt.Sprintf("%x", blake3.Sum256(b))} }
-	for _, k := range list {
-		vk, pk, err := provingKey(k.variant, k.profile, k.hash, 0, "", dev)
+	notes := terminal.NewNotes(e.err)
+	defer notes.Clear()
+	var shared sharedColumns
+	for i, k := range list {
+		if notes.Rewritten() {
+			notes.Say(fmt.Sprintf("deriving key %d of %d", i+1, len(list)))
+		}
+		vk, pk, err := shared.keys(k, dev)
 		if err != nil {
 			return nil, err
 		}
@@ -67,9 +78,41 @@ func manifest() (*keyManifest, error) {
 			entry.Tables = append(entry.Tables, manifestTable{t.Name, t.Constraints.String()})
 		}
 		m.Keys = append(m.Keys, entry)
-		pk.Release()
 	}
 	return m, nil
+}
+
+// sharedColumns are the preprocessed columns of one variant, extended and committed once for all
+// profiles that do it alike.
+type sharedColumns struct {
+	variant *circuit.Variant
+	made    map[commitmentShape]*stark.Key
+}
+
+type commitmentShape struct {
+	hash                 merkle.Kind
+	logBlowup, capHeight int
+}
+
+// keys are good for being encoded, not for proving: the tree is gone.
+func (c *sharedColumns) keys(k combination, dev device.Device) (*key.Verifying, *stark.Key, error) {
+	v := k.variant
+	s, err := derive.Check(v, k.profile, k.hash)
+	if err != nil {
+		return nil, nil, err
+	}
+	if c.variant != v {
+		c.variant, c.made = v, map[commitmentShape]*stark.Key{}
+	}
+	shape := commitmentShape{k.hash, s.FRI.LogBlowup, s.FRI.CapHeight}
+	pk := c.made[shape]
+	if pk == nil {
+		pk = stark.NewKey(s, dev)
+		pk.Release()
+		c.made[shape] = pk
+	}
+	s.PrepCap = pk.Sys.PrepCap
+	return key.Describe(v.Family, v.Name, v.Version, s, k.profile, v.Heights), pk, nil
 }
 
 // difference names the first key that differs.
@@ -106,32 +149,44 @@ func (c *keysManifestCmd) Help() string {
 }
 
 func (c *keysManifestCmd) Run(e *env) error {
-	m, err := manifest()
+	before, err := c.before() // before what takes time
+	if err != nil {
+		return err
+	}
+	m, err := manifest(e)
 	if err != nil {
 		return err
 	}
 	if c.Update == "" {
 		return writeJSON(e.out, m)
 	}
-	old, err := readText(c.Update, key.MaxBytes)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-	case err != nil:
+	if err := m.allowedAfter(before); err != nil {
 		return err
-	default:
-		var before keyManifest
-		if err := json.Unmarshal(old, &before); err != nil {
-			return usageError{fmt.Errorf("%s: %w", c.Update, err)}
-		}
-		if err := m.allowedAfter(&before); err != nil {
-			return err
-		}
 	}
 	var b bytes.Buffer
 	if err := writeJSON(&b, m); err != nil {
 		return err
 	}
 	return writeFile(c.Update, b.Bytes())
+}
+
+// before is the manifest that is to be updated; empty if there is none.
+func (c *keysManifestCmd) before() (*keyManifest, error) {
+	m := &keyManifest{}
+	if c.Update == "" {
+		return m, nil
+	}
+	old, err := readText(c.Update, key.MaxBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return m, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(old, m); err != nil {
+		return nil, usageError{fmt.Errorf("%s: %w", c.Update, err)}
+	}
+	return m, nil
 }
 
 // allowedAfter refuses a manifest in which a circuit has changed but not its version, or a
