@@ -388,7 +388,7 @@ func TestThroughputGate(t *testing.T) {
 		voters, devices = voters+cpu(syscall.RUSAGE_SELF)-self, devices+deviceCPU(t, workers)-children
 	}
 	n := turns * max(jobs/turns, 2)
-	job := perJob(voters-time.Duration(resting*float64(cluster)), n)
+	job := perJob(voters, n)
 
 	// One job at a time: what the cluster adds to proving and verifying alone.
 	var alone, inCluster []time.Duration
@@ -407,10 +407,10 @@ func TestThroughputGate(t *testing.T) {
 	}
 	added, check := median(inCluster), median(verify)
 	bound := 15*time.Millisecond + 2*check
-	fmt.Printf("throughput jobs=%d ratio=%.3f local_ms=%d cluster_ms=%d voters_cpu_ms_per_job=%.2f devices_cpu_ms_per_job=%.2f verify_p50_ms=%.2f added_p50_ms=%.2f added_bound_ms=%.2f local_p50_ms=%.1f family=%s job_cpu_ms=%.2f job_cpu_bound_ms=%.0f resting_cpu_ms_per_s=%.1f\n",
-		n, float64(local)/float64(cluster), local.Milliseconds(), cluster.Milliseconds(), perJob(voters, n), perJob(devices, n),
+	fmt.Printf("throughput jobs=%d ratio=%.3f local_ms=%d cluster_ms=%d voters_cpu_ms_per_job=%.2f devices_cpu_ms_per_job=%.2f verify_p50_ms=%.2f added_p50_ms=%.2f added_bound_ms=%.2f local_p50_ms=%.1f family=%s voters_cpu_bound_ms=%.0f resting_cpu_ms_per_s=%.1f\n",
+		n, float64(local)/float64(cluster), local.Milliseconds(), cluster.Milliseconds(), job, perJob(devices, n),
 		check.Seconds()*1000, added.Seconds()*1000, bound.Seconds()*1000, median(alone).Seconds()*1000,
-		gateFamily(), job, jobCPU[gateFamily()], resting*1000)
+		gateFamily(), jobCPU[gateFamily()], resting*1000)
 	if !fullSize() {
 		return // too few jobs to judge speed by
 	}
@@ -426,7 +426,7 @@ func TestThroughputGate(t *testing.T) {
 var jobCPU = map[string]float64{"pruning": 18, "consensus": 40}
 
 // rest returns how much of a core this process takes while the cluster has no jobs: members
-// hear of each other all the time, and a job is not to blame for that.
+// hear of each other all the time. That is part of the voters' time for a job.
 func rest(long time.Duration) float64 {
 	began, used := time.Now(), cpu(syscall.RUSAGE_SELF)
 	time.Sleep(long)
