@@ -154,12 +154,12 @@ func (c *Cluster) start(ctx context.Context, members []string) error {
 // AwaitAll waits until all voters vote and all workers are connected.
 func (c *Cluster) AwaitAll(ctx context.Context) error {
 	return c.await(ctx, "every voter's vote and every worker's session", func(s *rppv1.StatusResponse) bool {
-		voting, working := 0, 0
+		voting, working, leader := 0, 0, c.Node(s.Node)
 		for _, m := range s.Members {
 			if m.RaftState == "leader" || m.RaftState == "follower" {
 				voting++
 			}
-			if m.Role == identity.Worker.String() && len(m.Devices) > 0 {
+			if m.Role == identity.Worker.String() && leader != nil && leader.Connected(ctx, m.Name) {
 				working++
 			}
 		}

@@ -210,6 +210,9 @@ func shared(t *testing.T) (context.Context, *world) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
+	if err := common.w.AwaitAll(ctx); err != nil { // the test before may have restarted nodes
+		t.Fatal(err)
+	}
 	return ctx, common.w
 }
 

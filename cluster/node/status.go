@@ -222,6 +222,14 @@ func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *leader.View) {
 	}
 }
 
+// Connected says whether this node leads and a worker has its session with it. Status lists a
+// worker's devices before that, while they are being measured.
+func (n *Node) Connected(ctx context.Context, worker string) bool {
+	v, err := n.leader.View(ctx)
+	_, ok := v.Workers[worker]
+	return err == nil && ok
+}
+
 // self is what this node says of itself.
 func (n *Node) self(level health.Level, reasons []string) *rppv1.Member {
 	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons}

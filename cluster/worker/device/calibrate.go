@@ -14,8 +14,8 @@ import (
 // calibrationProfile is what most jobs use; grinding is part of what they take.
 const calibrationProfile = "production"
 
-// calibrate proves a family's sample and answers with what that took. The first proof warms
-// the process up; the second one counts.
+// calibrate proves a family's sample and answers with what that took. The first proof of a
+// process warms it up, and is made again.
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
 	if err != nil {
@@ -51,7 +51,8 @@ func (s *server) measure(family string) (Usage, error) {
 	defer k.Release()
 	k.PK.Programs.Compile()
 	var usage Usage
-	for range 2 {
+	for counts := false; !counts; s.warm = true {
+		counts = s.warm
 		m := newMeter(s.o.Now)
 		made, err := p.Prove(k, 0, s.options(func(stage stark.Stage) { m.begin(stage) }))
 		usage = m.end()

@@ -78,6 +78,7 @@ type server struct {
 	cpu   *device.CPU
 	keys  []loadedKey // most recently used last
 	costs proving.Predictor
+	warm  bool // it has proved a sample
 }
 
 // handle does what a message asks. Its errors are those of the pipes: they end the device.
