@@ -25,7 +25,9 @@ const imageLast = 220
 // buildImage leaves tables, a MANIFEST with several edits, and a log with synced records.
 func buildImage(t *testing.T, fsys vfs.FS) (*store.DB, []byte) {
 	db, l := openLog(t, fsys)
-	snapshot := bytes.Repeat([]byte{1, 2, 3, 4, 5, 6, 7}, 20_000)
+	// Larger than a block, and not much: Pebble looks for the flipped bit of a damaged block by
+	// trying each, which takes the square of its size.
+	snapshot := bytes.Repeat([]byte{1, 2, 3, 4, 5, 6, 7}, 2_000)
 	index := uint64(1)
 	for round := range 4 {
 		for range 10 {

@@ -64,9 +64,7 @@ func (w *world) retrace(s *tables.Sheet) {
 func (w *world) resign(s *tables.Sheet, n int, by *signature.Key) {
 	r := &s.Rows[n*rowsOf]
 	r.ID = gadget.Hash(gadget.TransactionID, r.Transaction)
-	signed, err := by.Sign(r.Signature.Leaf, r.ID)
-	must("signature", err)
-	r.Signature = signed
+	r.Signature = sign(by, r.Signature.Leaf, r.ID)
 	copy(s.List[len(s.List)-(len(w.list)-n)*gadget.DigestLen:], r.ID[:])
 }
 

@@ -145,12 +145,6 @@ func (w *world) own(who int, edit func(r *account.Record)) {
 // first leaves but the first transaction.
 func first(w *world) { w.list = w.list[:1] }
 
-func key(seed byte, base uint32, first int) *signature.Key {
-	k, err := signature.Generate([32]byte{seed}, base, signature.Window{First: first, Count: window})
-	must("key", err)
-	return k
-}
-
 func (w *world) address(who int) gadget.Digest { return account.AddressOf(w.keys[who].Public()) }
 
 // slot is the slot of an address, or the next free one.
@@ -175,8 +169,7 @@ func (w *world) play() *tables.Input {
 		if p.claims != nil {
 			claims = p.claims
 		}
-		s, err := p.signer.Sign(p.Leaf, message.ID())
-		must("signature", err)
+		s := sign(p.signer, p.Leaf, message.ID())
 		slot := w.slot(p.From)
 		c := change{slot: uint32(slot), old: w.records[slot], new: w.records[slot]}
 		cost, _ := p.Amount.Add(gadget.U128{Lo: p.Fee})
