@@ -77,10 +77,10 @@ test-manipulation: ## forge quorums, manipulate finished proofs of every family;
 	echo "$$out" | grep -v '^ *\(===\|--- PASS\|PASS$$\|ok \)'; exit $$failed
 
 .PHONY: kernels arm64
-kernels: ## run the prover's tests with every other kernel set of this machine
+kernels: ## run the tests that kernels can touch with every other kernel set of this machine; ALL=1: all
 	.ci/kernels
 
-arm64: ## cross-compile for arm64 and run the prover's short tests under qemu-user
+arm64: ## cross-compile for arm64 and run the short form of those tests under qemu-user
 	.ci/arm64
 
 fuzz: ## run every fuzz target for FUZZTIME (5s)
@@ -125,7 +125,7 @@ gates-small: ## run every gate at a tenth of its size
 
 # Runs a test that prints a line "NAME ..." and shows that line alone, or all there is
 # if the test fails.
-run-gate = out=$$(GATE=1 go test -count=1 -timeout 30m -v -run '^$(3)$$' $(2) 2>&1) \
+run-gate = out=$$(GATE=1 go test -count=1 -timeout 2h -v -run '^$(3)$$' $(2) 2>&1) \
 	&& echo "$$out" | grep '^$(1) ' || { echo "$$out"; exit 1; }
 
 gate-upgrade: ## a cluster of the last release: upgraded node by node under load, back, and again

@@ -11,6 +11,7 @@ set -euo pipefail
 steps=(
   'test=scripts/test.sh --backend plonky3 --unit --integration'
   'race=make race'
+  'kernels=ALL=1 make kernels arm64'
   'gates=make gates'
   'release=make release-check'
 )
