@@ -61,6 +61,7 @@ type benchResult struct {
 	VerifyMS   float64            `json:"verify_ms"` // from the proof's bytes
 	DecodeMS   float64            `json:"decode_ms"` // of which decoding took
 	PeakBytes  int64              `json:"peak_memory_bytes"`
+	Pages      string             `json:"pages"`
 	Predicted  int64              `json:"predicted_memory_bytes"`
 	StopMicros float64            `json:"longest_stop_us"` // until all goroutines had stopped for a collection
 	ProofBytes int                `json:"proof_bytes"`
@@ -185,7 +186,7 @@ func (c *benchRunCmd) Run(e *env) error {
 	memory.Trim() // what the next proof would have used again
 	after, peak := usage()
 	r.StopMicros = longestStop()
-	r.ProveCPU, r.PeakBytes = after-cpu, peak
+	r.ProveCPU, r.PeakBytes, r.Pages = after-cpu, peak, memory.Pages()
 	r.Stages, r.Order = watch.Took, watch.Order
 	format := codec.Format{Ext: x, Hash: hash}
 	proof := format.Encode(nil, p)

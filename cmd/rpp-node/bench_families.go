@@ -11,6 +11,7 @@ import (
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -48,6 +49,7 @@ type familyFigures struct {
 	VerifyMS   quantiles `json:"verify_ms"`
 	ProofBytes quantiles `json:"proof_bytes"`
 	PeakBytes  int64     `json:"peak_memory_bytes"`
+	Pages      string    `json:"pages"`
 	Bits       float64   `json:"proven_bits"`
 }
 
@@ -179,6 +181,7 @@ func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile,
 		}
 	}
 	r.ProveMS, r.VerifyMS, r.ProofBytes, r.PeakBytes = quantilesOf(prove), quantilesOf(verify), quantilesOf(bytes), ownPeak()
+	r.Pages = memory.Pages()
 	return r, nil
 }
 

@@ -23,7 +23,7 @@ type cli struct {
 
 	ShowVersion versionFlag `name:"version" help:"Print version and device, as 'rpp-node version' does."`
 
-	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, portable), cpu-avx512, cpu-avx2 or cpu-portable. None changes a byte."`
+	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. None changes a byte."`
 
 	Init   initCmd   `cmd:"" help:"Found a cluster: make the data directory of its first voter."`
 	Join   joinCmd   `cmd:"" help:"Join a cluster with a token, as a node or as a person."`

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/interop"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -54,6 +55,7 @@ type proveResult struct {
 	ProveMS     float64            `json:"prove_ms"`
 	Stages      map[string]float64 `json:"stages_ms"`
 	PeakBytes   int64              `json:"peak_memory_bytes"`
+	Pages       string             `json:"pages"`
 	Soundness   soundness.Report   `json:"soundness"`
 }
 
@@ -167,7 +169,7 @@ func (c *proveCmd) Run(e *env) error {
 	r := proveResult{
 		Family: v.Family, Variant: v.Name, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: dev.Name(),
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
-		ProveMS: p.took, Stages: p.watch.Took, PeakBytes: ownPeak(), Soundness: p.Report,
+		ProveMS: p.took, Stages: p.watch.Took, PeakBytes: ownPeak(), Pages: memory.Pages(), Soundness: p.Report,
 	}
 	if c.JSON {
 		return writeJSON(e.out, &r)

@@ -21,7 +21,7 @@ func NewCPU(workers int) *CPU { return &CPU{max(1, workers)} }
 // Name implements Device.
 func (c *CPU) Name() string { return CPUName(kernels.Active()) }
 
-// CPUName names the device that runs a kernel set: cpu-avx512, cpu-avx2, cpu-portable.
+// CPUName names the device that runs a kernel set: cpu-avx512, cpu-avx2, cpu-neon, cpu-portable.
 func CPUName(s kernels.Set) string { return "cpu-" + s.String() }
 
 // Workers implements Device.

@@ -5,6 +5,8 @@ package memory
 // mapRegion takes the Go heap where there is no mapping of our own.
 func mapRegion(n int) region { return region{words: make([]uint32, n)} }
 
+func hugePages() bool { return false }
+
 func unmapRegion(region) {}
 
 func populate([]byte) error { return nil }

@@ -28,6 +28,14 @@ var clock atomic.Pointer[func() time.Time]
 // before it proves.
 func UseClock(now func() time.Time) { clock.Store(&now) }
 
+// Pages says which pages large buffers ask for: "huge" or "small".
+func Pages() string {
+	if hugePages() {
+		return "huge"
+	}
+	return "small"
+}
+
 // region is one mapping, of at least the words asked for.
 type region struct {
 	words []uint32
