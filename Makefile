@@ -45,7 +45,7 @@ compare: ## run this build and Plonky3's prove_prime_field_31 (UPSTREAM=path) in
 ##### Check
 
 # Packages in which one goroutine works alone.
-alone := /prover/(codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
+alone := /(scheduler|cmd/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
 
 .PHONY: test check race fuzz lint licence-check vuln
 test: ## run all tests
