@@ -86,7 +86,7 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 	// Matrices are extended one after another, each with its own scratch memory, narrow ones
 	// side by side (device.Extend): into a buffer beside their values, or where these lie.
 	var held int64
-	extend := func(stage Stage, mats []system.Mat, inPlace bool, heap int64) {
+	extend := func(stage Stage, mats []system.Mat, inPlace bool) {
 		var narrow []int64 // scratch memory
 		for i, m := range mats {
 			learn(m.LogHeight, true, 0)
@@ -104,14 +104,14 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 				narrow = append(narrow, int64(ntt.ScratchBytes(m.Width, m.LogHeight, b, 1)))
 				continue
 			}
-			at(stage, held+scratch, heap)
+			at(stage, held+scratch, 0)
 		}
 		slices.Sort(narrow)
 		var scratch int64
 		for _, bytes := range narrow[max(0, len(narrow)-workers):] {
 			scratch += bytes
 		}
-		at(stage, held+scratch, heap)
+		at(stage, held+scratch, 0)
 	}
 	rounds := map[system.RoundKind][]system.Mat{}
 	for _, r := range s.Rounds(logHeights) {
@@ -129,7 +129,7 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 	}
 	*where += traces
 	f.Peak, f.Stage = loadedBytes+held+heapHeld, StagePrepare
-	extend(StageTrace, main, inPlace, 0)
+	extend(StageTrace, main, inPlace)
 	if consume && !inPlace && len(perm) == 0 {
 		*where -= traces
 	}
@@ -140,7 +140,7 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 		if consume {
 			*where -= traces
 		}
-		extend(StageLookup, perm, true, 0)
+		extend(StageLookup, perm, true)
 		held += tree(perm)
 	}
 	var values, longest int64 // quotient values; all codewords
@@ -154,9 +154,9 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 			longest += elementBytes << (h + b)
 		}
 	}
-	at(StageQuotient, held, values)
 	chunks := rounds[system.Quotient]
-	extend(StageCommit, chunks, false, values)
+	at(StageQuotient, held+size(chunks, b), values)
+	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, values+longest>>(b-1)) // barycentric weights at two points
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.

@@ -187,8 +187,9 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.begin(StageCommit)
-	c.commitQuotient(values)
+	chunks := c.splitQuotient(values)
+	c.begin(StageCommit) // whoever bounds the memory can have that of the values back
+	c.commitQuotient(chunks)
 	p.Quotient = c.trees[system.Quotient].cap()
 	c.ch.Zeta = s.Zeta(c.t, p.Quotient)
 	if err := c.exec.SetChallenges(&c.ch); err != nil {
@@ -280,9 +281,9 @@ func (c *conductor) quotient() ([][]field.E, error) {
 	return out, nil
 }
 
-// commitQuotient splits each table's quotient into its chunks and commits to them: chunk
+// splitQuotient moves each table's quotient into the buffers of its chunks: chunk
 // c is committed rows [br(c)·N, (br(c)+1)·N), the values on the coset g·w^c·H.
-func (c *conductor) commitQuotient(values [][]field.E) {
+func (c *conductor) splitQuotient(values [][]field.E) []device.Extension {
 	j, x, f := c.job, c.job.Sys.Ext, c.job.Sys.Ext.Base
 	mats := j.Round(system.Quotient).Mats
 	c.chunkLDE = make([]matrix.Matrix, len(mats))
@@ -303,7 +304,13 @@ func (c *conductor) commitQuotient(values [][]field.E) {
 		}
 	}
 	clear(values)
-	c.dev.Extend(f, list)
+	return list
+}
+
+// commitQuotient extends the chunks and commits to them.
+func (c *conductor) commitQuotient(chunks []device.Extension) {
+	j := c.job
+	c.dev.Extend(j.Sys.Ext.Base, chunks)
 	memory.Trim()
 	logMax := j.LogMax()
 	c.trees[system.Quotient] = &cutTree{
