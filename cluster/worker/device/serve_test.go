@@ -259,6 +259,19 @@ func TestServeKeepsKeys(t *testing.T) {
 	}
 }
 
+// A sample of witnesses that takes a second stands for all that a proof tries on average.
+func TestMeanGrind(t *testing.T) {
+	j, err := smallJob()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var clock time.Time
+	got := meanGrind(j.keys.PK.Sys, 20, 1, func() time.Time { clock = clock.Add(time.Second); return clock })
+	if most := time.Second << 20 / grindSample; got > most || got < most*3/4 {
+		t.Errorf("%v, want a little less than %v", got, most)
+	}
+}
+
 func TestServeCalibrates(t *testing.T) {
 	if testing.Short() {
 		t.Skip("derives a key and proves twice")
