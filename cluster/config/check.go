@@ -118,6 +118,8 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.queue_jobs", "%d: want 1 to 100000", l.QueueJobs)
 	case l.TenantJobs < 1 || l.TenantJobs > l.QueueJobs:
 		return wrong("limits.tenant_jobs", "%d: want 1 to limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
+	case l.QueueWait < Duration(time.Second) || l.QueueWait > Duration(time.Hour):
+		return wrong("limits.queue_wait", "%s: want 1s to 1h", l.QueueWait)
 	case l.Bodies < 80<<20:
 		return wrong("limits.request_bytes", "%s: one request may have 64MiB; want 80MiB at least", l.Bodies)
 	case l.KeyGrace < 0 || l.KeyGrace > Duration(7*24*time.Hour):

@@ -67,6 +67,7 @@ func TestErrorsNameTheKey(t *testing.T) {
 	for text, key := range map[string]string{
 		"[node]\nname = \"Node A\"":                   "node.name",
 		"[node]\ndata = \"\"":                         "node.data",
+		"[limits]\nqueue_wait = \"0s\"":               "limits.queue_wait",
 		"[limits]\nkey_grace = \"169h\"":              "limits.key_grace",
 		"[node]\nnmae = \"a\"":                        "node.nmae",
 		"[listen]\napi = \"7400\"":                    "listen.api",

@@ -103,10 +103,13 @@ func (j *journal) String() string {
 // count says how often nodes have logged a text.
 func (j *journal) count(text string) int { return strings.Count(j.String(), text) }
 
+// worlds counts those that were made. It seeds their samples, whose grinding is luck.
+var worlds atomic.Uint64
+
 // newWorld starts a cluster whose devices obey rules.
 func newWorld(ctx context.Context, dir string, voters, workers int, change ...func(*Options)) (*world, error) {
 	w := &world{callers: map[string]*node.Caller{}}
-	w.nonce.Store(uint64(time.Now().UnixNano()) % 1e9 * 1000)
+	w.nonce.Store(worlds.Add(1) << 32)
 	if os.Getenv("RPP_TEST_LOG") != "" {
 		w.log.also = os.Stderr
 	}
@@ -127,6 +130,8 @@ func newWorld(ctx context.Context, dir string, voters, workers int, change ...fu
 		// The machine is shared: an election a second is soon enough.
 		c.Advanced.Election = config.Duration(time.Second)
 		c.Advanced.Lease, c.Advanced.Heartbeat = config.Duration(2*time.Second), config.Duration(200*time.Millisecond)
+		// What is admitted must not depend on how fast the machine is.
+		c.Limits.QueueWait = config.Duration(time.Hour)
 	}
 	for _, f := range change {
 		f(&o)

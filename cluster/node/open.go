@@ -263,6 +263,7 @@ func (n *Node) schedulerConfig() scheduler.Config {
 	c.DeliveryGrace = min(c.DeliveryGrace, c.Lease)
 	c.JobsMax = n.cfg.Config.Limits.QueueJobs
 	c.TenantJobsMax = n.cfg.Config.Limits.TenantJobs
+	c.WaitMax = time.Duration(n.cfg.Config.Limits.QueueWait)
 	c.TimeLimitMax = time.Duration(n.cfg.Config.Devices.TimeLimit)
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c
