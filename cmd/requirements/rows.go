@@ -22,7 +22,7 @@ var parts = []part{
 		{4, "A node takes no mock proof", []string{"prover/proving.TestJudgeRejects"}, ""},
 		{5, "A wrong configuration ends before the start, with exit code 2 and the key's name", []string{"cmd/rpp-node.TestEveryConfigurationErrorNamesItsKey"}, ""},
 		{6, "The bits of security that are asked for are attained, or the start is refused", []string{"prover/soundness.TestFloorOfTheProfiles", "prover/proving.TestFloor"}, ""},
-		{7, "A circuit never changes under its version", []string{"cmd/rpp-node/testdata/script/manifest.txt", "prover/circuit.TestVersions"}, ""},
+		{7, "A circuit never changes under its version", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node.TestEditedManifests", "prover/circuit.TestVersions"}, ""},
 		{8, "Nodes are upgraded one by one under load", []string{"make gate-upgrade"}, ""},
 	}},
 	{"Keys", []row{
@@ -31,7 +31,7 @@ var parts = []part{
 		{11, "The first proof brings a key that is not there", []string{"cluster/local.TestClusterProves"}, ""},
 		{12, "Keys survive a restart", []string{"cluster/local.TestStartedAgain"}, ""},
 		{13, "A damaged key is never used", []string{"store/keycache.TestDamage", "store/keydir.TestEveryFlipIsMended"}, ""},
-		{14, "Circuits and keys are checked against a manifest of checksums", []string{"cmd/rpp-node/testdata/script/manifest.txt"}, ""},
+		{14, "Circuits and keys are checked against a manifest of checksums", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node.TestEditedManifests"}, ""},
 		{15, "A new node gets its keys from others", []string{"cluster/local.TestVotersComeAndGo"}, ""},
 		{16, "Evictions from memory are bounded and counted", []string{"store/keycache/lru.TestEvictsWhatWasUnusedForLongest", "cluster/worker/child.TestKeys"}, ""},
 		{17, "A half-written key is never served", []string{"store/keydir.TestGC", "store/keydir.TestPutFails"}, ""},

@@ -100,12 +100,8 @@ func (c *keysVerifyCmd) verifyManifest(e *env) error {
 	if err != nil {
 		return err
 	}
-	var got bytes.Buffer
-	if err := writeJSON(&got, m); err != nil {
+	if err := m.describedBy(c.Manifest, want, &old); err != nil {
 		return err
-	}
-	if !bytes.Equal(got.Bytes(), want) {
-		return fmt.Errorf("%w: %s does not describe this release: %s", errRejected, c.Manifest, m.difference(&old))
 	}
 	fmt.Fprintf(e.out, "ok %s: %d keys\n", c.Manifest, len(m.Keys))
 	return nil
