@@ -10,25 +10,35 @@ import (
 // grindChunk witnesses are tried by a worker before it asks for more.
 const grindChunk = 1 << 11
 
-// Grind implements Transcript. Workers take chunks in ascending order and stop once no
-// smaller witness can turn up, so that the result is the smallest one whatever their
-// number.
+// Grind implements Transcript.
 func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 	if bits == 0 {
 		return 0
 	}
 	f := t.x.Base
-	var next atomic.Uint64
-	var best atomic.Uint64
-	best.Store(uint64(f.Modulus()))
+	found := smallest(t.s, bits, 0, uint64(f.Modulus()), workers)
+	if found == uint64(f.Modulus()) {
+		panic("challenger: no element of the field is a witness") // see MaxPoWBits
+	}
+	w := f.FromUint(found)
+	t.CheckWitness(label, bits, w)
+	return w
+}
+
+// smallest is the smallest witness in [begin, end), or end. Workers take chunks in ascending order
+// and stop once no smaller witness can turn up, so that their number does not matter.
+func smallest(s source, bits int, begin, end uint64, workers int) uint64 {
+	var next, best atomic.Uint64
+	next.Store(begin)
+	best.Store(end)
 	search := func() {
-		first := t.s.search(bits)
+		first := s.search(bits)
 		for {
 			from := next.Add(grindChunk) - grindChunk
 			if from >= best.Load() {
 				return
 			}
-			w, ok := first(from, min(from+grindChunk, uint64(f.Modulus())))
+			w, ok := first(from, min(from+grindChunk, end))
 			if !ok {
 				continue
 			}
@@ -41,10 +51,5 @@ func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 		wg.Go(search)
 	}
 	wg.Wait()
-	if best.Load() == uint64(f.Modulus()) {
-		panic("challenger: no element of the field is a witness") // see MaxPoWBits
-	}
-	w := f.FromUint(best.Load())
-	t.CheckWitness(label, bits, w)
-	return w
+	return best.Load()
 }

@@ -17,6 +17,9 @@ type source interface {
 	// vanish, and whether there is one; and it is fastest if the next range follows the last.
 	// The source stays as it is: several goroutines search on one.
 	search(n int) func(from, to uint64) (uint64, bool)
+	// puzzle is what search reads; resume gives it to a new source, if it is one.
+	puzzle() Puzzle
+	resume(Puzzle) bool
 	// copyFrom takes over the state of a source of the same kind.
 	copyFrom(source)
 	clone() source

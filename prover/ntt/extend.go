@@ -1,6 +1,9 @@
 package ntt
 
-import "rpp-node/prover/field"
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/memory"
+)
 
 // For calls body over disjoint ranges that cover [0, n), perhaps concurrently.
 type For = func(n int, body func(from, to int))
@@ -23,6 +26,34 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 	panels(f, each, width, log, buffers(logBlowup), func(w *worker, at int) {
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
+	})
+}
+
+// ExtendCosets is ExtendTo for a part of the rows: cosets[k] receives rows [k·|H|, (k+1)·|H|),
+// unless it is nil. Their number is the blow-up.
+func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []field.Elem, width, log int, in Order, from, shift field.Elem) {
+	inverse := treeOf(treeKey{f, log, f.One(), true})
+	last := lastNodes(f, log, inverse)
+	forward := treeOf(treeKey{f, log + Log(len(cosets)), f.Mul(shift, f.Inv(from)), false})
+	var wanted []int
+	for k := range cosets {
+		if cosets[k] != nil {
+			wanted = append(wanted, k)
+		}
+	}
+	if wanted == nil {
+		return
+	}
+	panels(f, each, width, log, min(2, len(wanted)), func(w *worker, at int) {
+		w.interpolate(view{values, at, width}, in, inverse, last, view{})
+		for i, k := range wanted {
+			by := w.values
+			if i == len(wanted)-1 {
+				by = w.coeffs
+			}
+			memory.Ready(field.Words(cosets[k]))
+			w.evaluate(view{cosets[k], at, width}, forward, len(cosets)+k, by)
+		}
 	})
 }
 

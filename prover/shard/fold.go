@@ -2,15 +2,12 @@ package shard
 
 import (
 	"slices"
-
 	"unsafe"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
 )
 
 // CodewordRows lays a codeword out as the matrix that a folding round commits to: rows
@@ -52,88 +49,39 @@ func blocks(dev device.Device, n int, body func(from, to int)) {
 	dev.For((n+foldRows-1)/foldRows, func(a, b int) { body(a*foldRows, min(b*foldRows, n)) })
 }
 
-// tallest is the log height of the codeword being folded.
-func (p *Participant) tallest(shard int) int {
-	top := 0
-	for h := range p.codewords[shard] {
-		top = max(top, h)
-	}
-	return top
-}
+type wordKey struct{ log, shard int }
 
-// commitFold commits to the shard of the codeword.
-func (p *Participant) commitFold(t *Task) Result {
+// codeword returns the shard of the codeword after so many rounds, with the input of its height
+// rolled in if that is cut.
+func (p *Participant) codeword(seen *Seen, rounds, shard int) []field.E {
 	j := p.job
-	h := p.tallest(t.Shard)
-	word := p.codewords[t.Shard][h]
-	id := TreeID{Folding: true, Index: t.Tree.Index}
-	stop := 1 << (min(j.logCrown, h-t.LogArity) - j.Plan.LogShards)
-	tr := p.dev.Tree(j.Suite, nil, []matrix.Matrix{CodewordRows(j.Sys.Ext, word, t.LogArity)}, stop)
-	p.trees[treeKey{id, t.Shard}] = tr
-	p.folded[treeKey{id, t.Shard}] = word
-	return Result{Digests: slices.Clone(tr.Top())}
-}
-
-// fold folds the shard of the codeword and rolls in the input of the new height.
-func (p *Participant) fold(t *Task) Result {
-	x := p.job.Sys.Ext
-	words := p.codewords[t.Shard]
-	h := p.tallest(t.Shard)
-	rows := len(words[h]) >> t.LogArity
-	out := FoldWord(p.dev, x, words[h], h, t.LogArity, t.Shard*rows, t.Beta)
-	delete(words, h)
-	h -= t.LogArity
-	if input, ok := words[h]; ok {
-		RollIn(x, out, input, t.LogArity, t.Beta)
-	}
-	words[h] = out
-	return Result{}
-}
-
-// gather gives up the shard's codewords.
-func (p *Participant) gather(t *Task) Result {
-	out := Result{Values: p.codewords[t.Shard]}
-	delete(p.codewords, t.Shard)
-	return out
-}
-
-// query returns rows and nodes of a tree that lie in the shard.
-func (p *Participant) query(t *Task) Result {
-	j := p.job
-	var out Result
-	key := treeKey{t.Tree, t.Shard}
-	tr := p.trees[key]
-	nodes := make([]tree.Node, len(t.Nodes))
-	for k, n := range t.Nodes {
-		width := n.Width >> j.Plan.LogShards
-		nodes[k] = tree.Node{Width: width, Index: n.Index & (width - 1)}
-	}
-	out.Digests = tr.Digests(nodes)
-	if t.Tree.Folding {
-		word := p.folded[key]
-		logArity := ntt.Log(len(word) / tr.Width())
-		for _, r := range t.Rows {
-			i := r & (tr.Width() - 1)
-			row := make([]field.Elem, 0, j.Sys.Ext.D<<logArity)
-			for _, e := range word[i<<logArity : (i+1)<<logArity] {
-				row = append(row, e[:j.Sys.Ext.D]...)
-			}
-			out.Opened = append(out.Opened, [][]field.Elem{row})
+	key := wordKey{j.logFolded(p.arities[:rounds]), shard}
+	word := p.words[key]
+	switch {
+	case word != nil:
+	case rounds == 0:
+		word = p.reduce(seen, key.log, shard)
+	default:
+		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
+		word = FoldWord(p.dev, j.Sys.Ext, before, key.log+a, a, shard*(len(before)>>a), beta)
+		if slices.Contains(j.CutHeights(), key.log) {
+			RollIn(j.Sys.Ext, word, p.reduce(seen, key.log, shard), a, beta)
+			delete(p.reduced, key) // only a step that comes again needs it
 		}
-		return out
 	}
-	r := j.Round(t.Tree.Round)
-	shape := j.Sys.Shape(r)
-	for _, row := range t.Rows {
-		opened := make([][]field.Elem, len(r.Mats))
-		for i := range r.Mats {
-			if m := &r.Mats[i]; j.Sharded(m) {
-				at := row >> (shape.LogMax() - j.LDELog(m))
-				rows := p.shardRows(t.Tree.Round, i, t.Shard)
-				opened[i] = append([]field.Elem(nil), rows.Row(at&(rows.Height()-1))...)
-			}
+	p.words[key] = word
+	return word
+}
+
+// gather returns the shard of the codeword, and of every shorter input.
+func (p *Participant) gather(seen *Seen, shard int) Result {
+	rounds := len(seen.Betas)
+	top := p.job.logFolded(p.arities[:rounds])
+	out := Result{Values: map[int][]field.E{top: p.codeword(seen, rounds, shard)}}
+	for _, h := range p.job.CutHeights() {
+		if h < top {
+			out.Values[h] = p.reduce(seen, h, shard)
 		}
-		out.Opened = append(out.Opened, opened)
 	}
 	return out
 }

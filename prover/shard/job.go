@@ -1,6 +1,8 @@
 package shard
 
 import (
+	"slices"
+
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
@@ -16,18 +18,84 @@ type Job struct {
 	Plan       Plan
 	Suite      merkle.Suite
 	Rounds     []system.Round
+	Arities    []int // of the rounds of folding, as logs
 
 	logCrown int
+	cutFolds int // rounds that the shards make
 }
 
 // NewJob puts a job together. Heights and public values have been checked.
 func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights []int, publics [][]field.Elem, plan Plan) *Job {
-	return &Job{
+	j := &Job{
 		Sys: s, Prep: prep, Programs: programs, LogHeights: logHeights, Publics: publics, Plan: plan,
 		Suite:    merkle.NewSuite(s.Hash, s.Ext.Base),
 		Rounds:   s.Rounds(logHeights),
 		logCrown: plan.CrownLog(s.FRI.CapHeight),
 	}
+	var heights []int
+	for _, h := range logHeights {
+		heights = append(heights, h+s.FRI.LogBlowup)
+	}
+	j.Arities = s.FRI.Schedule(heights)
+	for k, a := range j.Arities {
+		if h := j.LogCodeword(k); h <= max(plan.LogGather, j.logCrown) || a > h-plan.LogShards {
+			break
+		}
+		j.cutFolds++
+	}
+	return j
+}
+
+// Shards is their number.
+func (j *Job) Shards() int { return 1 << j.Plan.LogShards }
+
+// Cut reports whether the lower levels of a tree lie with the shards.
+func (j *Job) Cut(id TreeID) bool {
+	if id.Folding {
+		return id.Index < j.cutFolds
+	}
+	r := j.Round(id.Round)
+	return r != nil && r.Kind != system.Preprocessed && j.ShardedRound(r)
+}
+
+// LogLeaves is the log width of a tree's widest level.
+func (j *Job) LogLeaves(id TreeID) int {
+	if id.Folding {
+		return j.LogCodeword(id.Index + 1)
+	}
+	return j.Sys.Shape(j.Round(id.Round)).LogMax()
+}
+
+// LogCodeword is the log length of the codeword after so many rounds of folding.
+func (j *Job) LogCodeword(rounds int) int { return j.logFolded(j.Arities[:rounds]) }
+
+func (j *Job) logFolded(arities []int) int {
+	h := j.LogMax()
+	for _, a := range arities {
+		h -= a
+	}
+	return h
+}
+
+// CutHeights are the log heights of the committed matrices that are cut, ascending.
+func (j *Job) CutHeights() (heights []int) {
+	for _, m := range j.Round(system.Main).Mats {
+		if j.Sharded(&m) {
+			heights = append(heights, j.LDELog(&m))
+		}
+	}
+	slices.Sort(heights)
+	return slices.Compact(heights)
+}
+
+// Among returns those of the first 2^log committed rows of a matrix that a shard has: none of a
+// matrix that is not cut.
+func (j *Job) Among(m *system.Mat, log, shard int) (from, to int) {
+	if !j.Sharded(m) {
+		return 0, 0
+	}
+	rows := 1 << (j.LDELog(m) - j.Plan.LogShards)
+	return min(shard*rows, 1<<log), min((shard+1)*rows, 1<<log)
 }
 
 // Round returns the commitment of that kind, or nil.

@@ -5,7 +5,7 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// Local is the executor of one process: participants that share its device. Tasks run one
+// Local is the Runner of one process: participants that share its device. Tasks run one
 // after the other, each on all of the device's workers.
 type Local struct{ parts []*Participant }
 
@@ -13,37 +13,35 @@ type Local struct{ parts []*Participant }
 // go round, and what one participant needs of another's shard it makes again. With one,
 // consume lets it use up the traces (Part.Consume).
 func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
-	l := &Local{}
 	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
-	for range max(1, count) {
-		l.parts = append(l.parts, NewParticipant(j, traces, dev, part))
+	parts := make([]*Participant, max(1, count))
+	for i := range parts {
+		parts[i] = NewParticipant(j, traces, dev, part)
 	}
-	return l
+	return LocalOf(parts...)
 }
+
+// LocalOf runs steps on participants of one job, at least one.
+func LocalOf(parts ...*Participant) *Local { return &Local{parts} }
 
 // Conductor is the participant on whose device the crown is made.
 func (l *Local) Conductor() *Participant { return l.parts[0] }
 
-// SetChallenges implements Executor.
-func (l *Local) SetChallenges(c *Challenges) error {
-	for _, p := range l.parts {
-		if err := p.SetChallenges(c); err != nil {
-			return err
+// RunStep implements Runner.
+func (l *Local) RunStep(s *Step) ([]Result, error) {
+	out := make([]Result, l.Conductor().job.Shards())
+	for i, p := range l.parts[:min(len(l.parts), len(out))] {
+		var shards []int
+		for shard := i; shard < len(out); shard += len(l.parts) {
+			shards = append(shards, shard)
 		}
-	}
-	return nil
-}
-
-// Run implements Executor.
-func (l *Local) Run(tasks []Task) ([]Result, error) {
-	out := make([]Result, len(tasks))
-	for i := range tasks {
-		p := l.parts[tasks[i].Shard%len(l.parts)]
-		r, err := p.Run(&tasks[i])
+		results, err := p.Do(s, shards...)
 		if err != nil {
 			return nil, err
 		}
-		out[i] = r
+		for k, shard := range shards {
+			out[shard] = results[k]
+		}
 	}
 	return out, nil
 }

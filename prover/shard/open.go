@@ -10,22 +10,15 @@ import (
 
 // open evaluates, for every matrix that is cut, the part of its polynomials that its rows
 // in the shard contribute.
-func (p *Participant) open(t *Task) Result {
+func (p *Participant) open(seen *Seen, shard int) Result {
 	j := p.job
 	o := NewOpener(j, p.dev.For, p.ch.Zeta)
 	var out Result
 	for _, r := range j.Rounds {
-		if r.Kind == system.Quotient {
-			continue // the conductor's
-		}
 		for i := range r.Mats {
 			m := &r.Mats[i]
-			if !j.Sharded(m) {
-				continue
-			}
-			rows := p.shardRows(r.Kind, i, t.Shard)
-			if sums := o.Sums(m, rows, t.Shard*rows.Height()); sums != nil {
-				out.Sums = append(out.Sums, OpenSum{Round: r.Kind, Mat: i, Points: sums})
+			if from, to := j.Among(m, m.LogHeight, shard); from < to && seen.has(r.Kind) {
+				out.Sums = append(out.Sums, OpenSum{Round: r.Kind, Mat: i, Points: o.Sums(m, p.shardRows(r.Kind, i, shard), from)})
 			}
 		}
 	}

@@ -7,46 +7,45 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
 
 // Participant is one device's part in one job.
 type Participant struct {
-	job    *Job
-	dev    device.Device
-	part   Part
-	traces []matrix.Matrix // until the lookup columns are made
+	job  *Job
+	dev  device.Device
+	part Part
+	ch   Challenges
 
-	coeffs map[system.RoundKind][]matrix.Matrix // by matrix of the commitment, unless alone
-	rows   map[rowsKey]matrix.Matrix
-	trees  map[treeKey]*tree.Tree
-	ch     Challenges
+	// What rows are made of, by matrix. One that is alone gives each up at its last use.
+	traces, lookups, chunks []matrix.Matrix
+	ownChunks               bool       // made by Split
+	terminals               []*field.E // of the lookup columns, by table
 
-	lookups   []matrix.Matrix // the lookup columns, until they are extended
-	terminals []*field.E      // of the lookup columns, by table
+	// What has been made, and is made again where it is missing.
+	rows    map[rowsKey]matrix.Matrix
+	trees   map[treeKey]*tree.Tree
+	reduced map[wordKey][]field.E
+	words   map[wordKey][]field.E // as committed to
 
-	codewords map[int]map[int][]field.E // shard, log height
-	folded    map[treeKey][]field.E     // codewords as committed
-
-	ran map[Kind]int // tasks run, for reports
+	held    int           // the shard of the traces that a frugal participant holds
+	arities []int         // of the job, unless tasks say otherwise
+	told    map[int]*Seen // by shard, what tasks have said
+	ran     map[Kind]int  // tasks run, for reports
 }
 
 // Part says how much of a job a participant does.
 type Part struct {
 	// Alone is set where every shard is this participant's: it extends each matrix once,
-	// whole, and keeps no coefficients.
+	// whole, and keeps nothing to make rows again from.
 	Alone bool
 	// Consume lets it extend a trace where it lies, if its buffer has room, and give the
 	// buffers of the traces back (matrix.Put) at their last use.
 	Consume bool
-}
-
-type rowsKey struct {
-	round      system.RoundKind
-	mat, shard int
+	// Frugal has one that is alone hold a single shard of the traces' extension, and turn that into
+	// the next. It counts only where there are as many shards as the blow-up.
+	Frugal bool
 }
 
 type treeKey struct {
@@ -57,205 +56,125 @@ type treeKey struct {
 // NewParticipant prepares a job. Unless Consume is set, the caller keeps the traces
 // unchanged until the proof is made.
 func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
-	p := &Participant{
-		job: j, dev: dev, part: part, traces: slices.Clone(traces),
-		coeffs:    map[system.RoundKind][]matrix.Matrix{},
-		rows:      map[rowsKey]matrix.Matrix{},
-		trees:     map[treeKey]*tree.Tree{},
-		codewords: map[int]map[int][]field.E{},
-		folded:    map[treeKey][]field.E{},
-		ran:       map[Kind]int{},
-	}
-	if !part.Alone {
-		p.keepCoefficients(system.Main, traces)
-	}
-	return p
-}
-
-// keepCoefficients interpolates matrices of values on the trace domains.
-func (p *Participant) keepCoefficients(k system.RoundKind, mats []matrix.Matrix) {
-	for _, m := range mats {
-		c := matrix.Get(m.Height(), m.Width)
-		copy(c.Values, m.Values)
-		p.dev.Interpolate(p.job.Sys.Ext.Base, c, ntt.Natural)
-		p.coeffs[k] = append(p.coeffs[k], c)
+	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
+	return &Participant{
+		job: j, dev: dev, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
+		rows:    map[rowsKey]matrix.Matrix{},
+		trees:   map[treeKey]*tree.Tree{},
+		reduced: map[wordKey][]field.E{},
+		words:   map[wordKey][]field.E{},
+		told:    map[int]*Seen{},
+		ran:     map[Kind]int{},
 	}
 }
 
 // Ran is how many tasks of each kind have run here.
 func (p *Participant) Ran() map[Kind]int { return p.ran }
 
-// SetChallenges takes the challenges so far. The lookup columns are made as soon as their
-// challenges are known; nothing needs the traces afterwards.
+// SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
+// as soon as theirs are known.
 func (p *Participant) SetChallenges(c *Challenges) error {
-	first := p.ch.Lookups == nil && c.Lookups != nil
 	p.ch = *c
-	if !first {
+	if c.Lookups == nil || p.terminals != nil {
 		return nil
 	}
 	if err := p.makeLookups(); err != nil {
+		putAll(p.lookups)
+		p.lookups, p.terminals = nil, nil
 		return err
 	}
 	if p.part.Alone {
-		p.wholeRows(system.Main, 0) // by now committed to, but for a task out of order
-	} else {
-		p.keepCoefficients(system.Permutation, p.lookups)
-		for _, m := range p.lookups {
-			m.Put()
-		}
-		p.lookups = nil
+		p.extendAll(system.Main) // by now committed to, but for a step out of order
+		p.dropTraces()
 	}
-	p.dropTraces()
 	return nil
+}
+
+// Do returns the results of a step for some shards. They depend on the job, the step and the shard
+// alone: not on what this participant has done before. The caller does not change their Values.
+func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
+	if err := p.job.Check(s); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(shards, func(i int) bool { return i < 0 || i >= p.job.Shards() }) {
+		return nil, fmt.Errorf("%w: shards %v of %d", ErrStep, shards, p.job.Shards())
+	}
+	if err := p.SetChallenges(&s.Seen.Challenges); err != nil {
+		return nil, err
+	}
+	if p.chunks == nil {
+		p.chunks = slices.Clone(s.Seen.Chunks)
+	}
+	if s.Kind == Commit && !p.part.Alone {
+		p.extendShards(s.Tree.Round, shards) // together, they share an interpolation
+	}
+	out := make([]Result, len(shards))
+	first := max(0, slices.Index(shards, p.held))
+	for k := range shards {
+		i := (first + k) % len(shards)
+		var err error
+		if out[i], err = p.do(s, shards[i]); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+func (p *Participant) do(s *Step, shard int) (r Result, err error) {
+	j, seen := p.job, &s.Seen
+	p.ran[s.Kind]++
+	switch s.Kind {
+	case Commit, CommitFold:
+		r.Digests = slices.Clone(p.subtree(seen, s.Tree, shard).Top()) // the tree may go before the result
+	case Evaluate:
+		r = p.evaluate(shard)
+	case Open:
+		r = p.open(seen, shard)
+	case Reduce:
+		for _, h := range j.CutHeights() {
+			p.reduce(seen, h, shard)
+		}
+	case Fold:
+		p.codeword(seen, len(seen.Betas), shard)
+	case Gather:
+		r = p.gather(seen, shard)
+	case Query:
+		r = p.query(s, shard)
+	case Grind:
+		from, to := j.Nonces(s.Batch, shard)
+		r.Nonce, err = s.Puzzle.Solve(j.Sys.Hash, j.Sys.Ext.Base, j.Sys.FRI.QueryPoWBits, from, to, p.dev.Workers())
+	default:
+		err = fmt.Errorf("shard: unknown task %d", s.Kind)
+	}
+	return r, err
 }
 
 // dropTraces ends the use of the traces.
 func (p *Participant) dropTraces() {
 	if p.part.Consume {
-		for _, t := range p.traces {
-			t.Put()
-		}
+		putAll(p.traces)
 	}
 	p.traces = nil
 }
 
-// whole is the shard number under which matrices are kept that are not cut, and all
-// matrices of a participant that is alone.
-const whole = -1
-
-// shardRows returns the rows of one shard of a matrix, from memory or made again: the
-// values on the coset that the shard is.
-func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
-	j := p.job
-	if p.part.Alone || k == system.Preprocessed {
-		all := p.wholeRows(k, mat)
-		if shard == whole {
-			return all
-		}
-		h := all.Height() >> j.Plan.LogShards
-		return all.Rows(shard*h, (shard+1)*h)
-	}
-	key := rowsKey{k, mat, shard}
-	if rows, ok := p.rows[key]; ok {
-		return rows
-	}
-	f, log := j.Sys.Ext.Base, j.LDELog(&j.Round(k).Mats[mat])
-	shift := f.Generator()
-	if shard != whole {
-		s := j.Plan.LogShards
-		shift = f.Mul(shift, f.Exp(f.Root(log), uint64(field.ReverseBits(shard, s))))
-		log -= s
-	}
-	rows := p.dev.Evaluate(f, p.coeffs[k][mat], shift, log)
-	p.rows[key] = rows
-	return rows
-}
-
-// wholeRows returns all rows of a matrix, extending all of its commitment on first use.
-func (p *Participant) wholeRows(k system.RoundKind, mat int) matrix.Matrix {
-	j := p.job
-	if k == system.Preprocessed {
-		return j.Prep.LDE[mat]
-	}
-	key := rowsKey{k, mat, whole}
-	if rows, ok := p.rows[key]; ok {
-		return rows
-	}
-	f, mats := j.Sys.Ext.Base, j.Round(k).Mats
-	values, last := p.traces, p.part.Consume && !j.Sys.Circuit.HasLookups()
-	if k == system.Permutation {
-		values, last = p.lookups, true
-	}
-	list := make([]device.Extension, len(mats))
-	var used []matrix.Matrix
-	for i := range mats {
-		height := 1 << j.LDELog(&mats[i])
-		rows, inPlace := matrix.Matrix{}, false
-		if last { // where the values lie, if there is room
-			rows, inPlace = values[i].Grow(height)
-		}
-		if !inPlace {
-			rows = matrix.Get(height, values[i].Width)
-		}
-		list[i] = device.Extension{Rows: rows, Values: values[i], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
-		p.rows[rowsKey{k, i, whole}] = rows
-		if last {
-			values[i] = matrix.Matrix{}
-			if !inPlace {
-				used = append(used, list[i].Values)
-			}
-		}
-	}
-	p.dev.Extend(f, list)
-	for _, m := range used {
-		m.Put()
-	}
-	memory.Trim() // what the extension needed beside its result, before the tree needs more
-	return p.rows[key]
-}
-
-// Whole returns a matrix that is not cut, all rows.
-func (p *Participant) Whole(k system.RoundKind, mat int) matrix.Matrix {
-	return p.shardRows(k, mat, whole)
-}
-
-// Run does one task.
-func (p *Participant) Run(t *Task) (Result, error) {
-	p.ran[t.Kind]++
-	switch t.Kind {
-	case Commit:
-		return p.commit(t), nil
-	case Evaluate:
-		return p.evaluate(t), nil
-	case Open:
-		return p.open(t), nil
-	case Reduce:
-		return p.reduce(t), nil
-	case CommitFold:
-		return p.commitFold(t), nil
-	case Fold:
-		return p.fold(t), nil
-	case Gather:
-		return p.gather(t), nil
-	case Query:
-		return p.query(t), nil
-	}
-	return Result{}, fmt.Errorf("shard: unknown task %d", t.Kind)
-}
-
-// commit makes the shard's rows and subtree of a commitment.
-func (p *Participant) commit(t *Task) Result {
-	j := p.job
-	r := j.Round(t.Round)
-	var mats []matrix.Matrix
-	for i := range r.Mats {
-		if j.Sharded(&r.Mats[i]) {
-			mats = append(mats, p.shardRows(t.Round, i, t.Shard))
-		}
-	}
-	tr := p.dev.Tree(j.Suite, nil, mats, 1<<(j.logCrown-j.Plan.LogShards))
-	p.trees[treeKey{TreeID{Round: t.Round}, t.Shard}] = tr
-	return Result{Digests: slices.Clone(tr.Top())} // the tree may go before the result
-}
-
 // Release gives all buffers back. The participant must not be used again.
 func (p *Participant) Release() {
-	for k, m := range p.rows {
-		delete(p.rows, k)
+	for _, m := range p.rows {
 		m.Put()
 	}
-	for k, t := range p.trees {
-		delete(p.trees, k)
+	for _, t := range p.trees {
 		t.Release()
 	}
-	for _, mats := range p.coeffs {
-		for _, m := range mats {
-			m.Put()
-		}
+	putAll(p.lookups)
+	if p.ownChunks {
+		putAll(p.chunks)
 	}
-	for _, m := range p.lookups {
+	p.rows, p.trees, p.lookups, p.chunks = nil, nil, nil, nil
+	p.dropTraces()
+}
+
+func putAll(mats []matrix.Matrix) {
+	for _, m := range mats {
 		m.Put()
 	}
-	p.coeffs, p.lookups = nil, nil
-	p.dropTraces()
 }

@@ -11,18 +11,12 @@ import (
 
 // evaluate computes the quotient values of the shard: for each table that is cut, those
 // of its rows that lie in the quotient domain, the first Q·N committed rows.
-func (p *Participant) evaluate(t *Task) Result {
+func (p *Participant) evaluate(shard int) Result {
 	j := p.job
 	out := Result{Values: map[int][]field.E{}}
 	for i := range j.Sys.Circuit.Tables {
 		m := &j.Round(system.Main).Mats[i]
-		if !j.Sharded(m) {
-			continue
-		}
-		rows := 1 << (j.LDELog(m) - j.Plan.LogShards)
-		quotient := 1 << (m.LogHeight + j.Sys.Layout.Tables[i].LogChunks)
-		from, to := t.Shard*rows, min((t.Shard+1)*rows, quotient)
-		if from < to {
+		if from, to := j.Among(m, m.LogHeight+j.Sys.Layout.Tables[i].LogChunks, shard); from < to {
 			out.Values[i] = p.Quotient(i, from, to)
 		}
 	}

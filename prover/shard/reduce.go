@@ -7,7 +7,6 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/system"
 )
 
 // NewClaims prepares the opened values for the reduction: values[r][m][k] are those of
@@ -40,35 +39,24 @@ func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
 	return c
 }
 
-// reduce computes the reduced openings of the shard's rows for every height that is cut,
-// adds the conductor's part, and keeps them.
-func (p *Participant) reduce(t *Task) Result {
-	j := p.job
-	words := map[int][]field.E{}
-	for h, add := range t.Addends {
-		words[h] = add
+// reduce returns the reduced openings of the shard's rows of one log height.
+func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
+	j, key := p.job, wordKey{h, shard}
+	if word := p.reduced[key]; word != nil {
+		return word
 	}
-	red := p.NewReducer(t.Claims)
-	for r := range j.Rounds {
-		kind := j.Rounds[r].Kind
-		if kind == system.Quotient {
-			continue
-		}
-		for m := range j.Rounds[r].Mats {
-			if j.Sharded(&j.Rounds[r].Mats[m]) {
-				red.Take(r, m, p.shardRows(kind, m, t.Shard))
+	red := p.NewReducer(seen.Claims)
+	for r, round := range j.Rounds {
+		for m := range round.Mats {
+			if seen.has(round.Kind) && j.LDELog(&round.Mats[m]) == h {
+				red.Take(r, m, p.shardRows(round.Kind, m, shard))
 			}
 		}
 	}
-	for _, h := range red.Heights() {
-		n := 1 << (h - j.Plan.LogShards)
-		if words[h] == nil {
-			words[h] = make([]field.E, n)
-		}
-		red.AddTo(words[h], h, t.Shard*n, p.ch.Zeta)
-	}
-	p.codewords[t.Shard] = words
-	return Result{}
+	word := make([]field.E, 1<<(h-j.Plan.LogShards))
+	red.AddTo(word, h, shard*len(word), p.ch.Zeta)
+	p.reduced[key] = word
+	return word
 }
 
 // Reducer adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a

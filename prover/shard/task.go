@@ -4,7 +4,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
@@ -19,27 +18,13 @@ const (
 	Reduce                 // reduced openings of the shard's rows → codewords, kept
 	Fold                   // folds the codeword with a challenge, rolls inputs in
 	CommitFold             // rows and subtree of the codeword → digests
-	Gather                 // gives the codewords up
+	Gather                 // the codeword, and the inputs that are not rolled in yet
 	Query                  // rows and nodes of one tree
+	Grind                  // a range of witnesses for the proof of work → the smallest
 )
 
 func (k Kind) String() string {
-	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query"}[k]
-}
-
-// Task is one kernel over one shard. Only the fields that its Kind reads are set.
-type Task struct {
-	Kind  Kind
-	Shard int
-
-	Round    system.RoundKind  // Commit
-	Claims   *Claims           // Reduce
-	Addends  map[int][]field.E // Reduce: by log height, the conductor's part of the shard's rows; the task's to change
-	LogArity int               // CommitFold, Fold
-	Beta     field.E           // Fold
-	Tree     TreeID            // Query
-	Rows     []int             // Query: global row indices of the tallest matrix of the tree
-	Nodes    []tree.Node       // Query: of the whole tree
+	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query", "grind"}[k]
 }
 
 // TreeID names a tree that is cut into shards: of a commitment, or of folding round
@@ -71,6 +56,7 @@ type Result struct {
 	Values  map[int][]field.E // Evaluate: by table; Gather: by log height
 	Sums    []OpenSum         // Open
 	Opened  [][][]field.Elem  // Query: for each row asked for, the row of every matrix
+	Nonce   uint32            // Grind: the smallest witness of the range, or its end
 }
 
 // OpenSum is a partial sum of the openings of one matrix: for each point, each column.
@@ -78,11 +64,4 @@ type OpenSum struct {
 	Round  system.RoundKind
 	Mat    int
 	Points [][]field.E
-}
-
-// Executor runs tasks, in any order and anywhere, and returns their results in the
-// order of the tasks. Challenges arrive before the tasks that depend on them.
-type Executor interface {
-	SetChallenges(c *Challenges) error
-	Run(tasks []Task) ([]Result, error)
 }

@@ -39,18 +39,8 @@ func TestPlan(t *testing.T) {
 // one that does all shards in order, one that does a single shard and has to make
 // everything else again. Their results must be the same, and so must a second run.
 func TestTasksArePure(t *testing.T) {
-	const circuit = "batch2/mixed_p2_d5_odd.circuit.json"
-	s, err := interop.DecodeCircuit(vectors.Bytes(t, circuit), func(name string) ([]byte, error) {
-		return vectors.Bytes(t, path.Join(path.Dir(circuit), name)), nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	in, err := interop.DecodeInstance(vectors.Bytes(t, "batch2/instances/mixed2.instance.json"), s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	k := stark.NewKey(s, device.NewCPU(1))
+	k, in := mixed(t)
+	s := k.Sys
 	x := s.Ext
 	element := func(seed uint64) (e field.E) {
 		for i := range x.D {
@@ -100,5 +90,86 @@ func TestTasksArePure(t *testing.T) {
 	}
 	if _, err := shard.NewParticipant(shard.NewJob(s, k.Prep, k.Programs, in.LogHeights, in.Publics, shard.Plan{}), in.Traces, device.NewCPU(1), shard.Part{}).Run(&shard.Task{Kind: 99}); err == nil {
 		t.Error("an unknown task ran")
+	}
+}
+
+func mixed(t *testing.T) (*stark.Key, *interop.Instance) {
+	t.Helper()
+	const circuit = "batch2/mixed_p2_d5_odd.circuit.json"
+	s, err := interop.DecodeCircuit(vectors.Bytes(t, circuit), func(name string) ([]byte, error) {
+		return vectors.Bytes(t, path.Join(path.Dir(circuit), name)), nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	in, err := interop.DecodeInstance(vectors.Bytes(t, "batch2/instances/mixed2.instance.json"), s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stark.NewKey(s, device.NewCPU(1)), in
+}
+
+// byTasks runs the low-degree test as tasks beside its steps, and wants the same results.
+type byTasks struct {
+	t            *testing.T
+	job          *shard.Job
+	steps, tasks *shard.Local
+}
+
+func (b *byTasks) RunStep(s *shard.Step) ([]shard.Result, error) {
+	want, err := b.steps.RunStep(s)
+	if err != nil || s.Kind < shard.Reduce || s.Kind == shard.Grind || s.Tree.Round == system.Quotient {
+		return want, err
+	}
+	if err := b.tasks.SetChallenges(&s.Seen.Challenges); err != nil {
+		return nil, err
+	}
+	tasks := make([]shard.Task, len(want))
+	for i := range tasks {
+		tasks[i] = shard.Task{Kind: s.Kind, Shard: i, Claims: s.Seen.Claims, Tree: s.Tree, Rows: s.Rows, Nodes: s.Nodes}
+		switch round := len(s.Seen.Betas); s.Kind {
+		case shard.Reduce:
+			tasks[i].Addends = b.quotientsPart(s, i)
+		case shard.CommitFold:
+			tasks[i].LogArity = b.job.Arities[round]
+		case shard.Fold:
+			tasks[i].LogArity, tasks[i].Beta = b.job.Arities[round-1], s.Seen.Betas[round-1]
+		}
+	}
+	got, err := b.tasks.Run(tasks)
+	if !reflect.DeepEqual(got, want) {
+		b.t.Errorf("%s differs", s.Kind)
+	}
+	return got, err
+}
+
+func (b *byTasks) quotientsPart(s *shard.Step, i int) map[int][]field.E {
+	const round = 1 // the quotient's
+	own, words := b.steps.Conductor(), map[int][]field.E{}
+	red := own.NewReducer(s.Seen.Claims)
+	for m := range b.job.Rounds[round].Mats {
+		red.Take(round, m, own.Whole(system.Quotient, m))
+	}
+	for _, h := range b.job.CutHeights() {
+		word, n := make([]field.E, 1<<h), 1<<h/b.job.Shards()
+		red.AddTo(word, h, 0, s.Seen.Zeta)
+		words[h] = word[i*n:][:n]
+	}
+	return words
+}
+
+// A conductor that is written against Executor gets the results of the steps.
+func TestTasksAreSteps(t *testing.T) {
+	k, in := mixed(t)
+	dev, b := device.NewCPU(1), &byTasks{t: t}
+	_, err := stark.Prove(k, &stark.Witness{Traces: in.Traces, Publics: in.Publics}, stark.Options{
+		Device: dev, Plan: shard.Plan{LogShards: 1},
+		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+			b.job, b.steps, b.tasks = j, shard.LocalOf(own), shard.NewLocal(j, in.Traces, dev, 2, false)
+			return b
+		},
+	})
+	if err != nil || b.tasks.Ran()[shard.Fold] == 0 {
+		t.Errorf("%v after the tasks %v", err, b.tasks.Ran())
 	}
 }

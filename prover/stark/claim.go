@@ -23,12 +23,12 @@ var ErrContradiction = errors.New("stark: the proof contradicts the circuit")
 // proof is one that every verifier accepts.
 func (c *conductor) checkClaim(p *codec.Proof) error {
 	s := c.job.Sys
-	point, err := s.PointAt(c.ch.Zeta, c.job.LogHeights)
+	point, err := s.PointAt(c.seen.Zeta, c.job.LogHeights)
 	if err != nil {
 		return err
 	}
 	return contradiction(s.CheckClaim(&system.Claim{
-		Lookups: c.ch.Lookups, Alpha: c.ch.Alpha, Point: point,
+		Lookups: c.seen.Lookups, Alpha: c.seen.Alpha, Point: point,
 		Publics: c.job.Publics, Opened: p.Instances, Terminals: p.Terminals,
 	}))
 }

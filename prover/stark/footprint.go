@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
@@ -39,6 +40,16 @@ const (
 // they lie outside the Go heap, with room for their extension unless lookups need them
 // (matrix.GetWithin). The key is counted; what else the process holds is not.
 func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Footprint {
+	return k.footprint(logHeights, workers, consume, mapped, false)
+}
+
+// FrugalFootprint is Footprint for Options.Frugal with the default plan, and traces outside the Go
+// heap that may be used up. They need no room.
+func (k *Key) FrugalFootprint(logHeights []int, workers int) Footprint {
+	return k.footprint(logHeights, workers, true, true, true)
+}
+
+func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal bool) Footprint {
 	s := k.Sys
 	b := s.FRI.LogBlowup
 	f := Footprint{Mapped: map[Stage]int64{}}
@@ -85,10 +96,17 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 	}
 	// Matrices are extended one after another, each with its own scratch memory, narrow ones
 	// side by side (device.Extend): into a buffer beside their values, or where these lie.
-	var held int64
+	var held, again int64 // again: scratch memory for the next coset, in every later stage
 	extend := func(stage Stage, mats []system.Mat, inPlace bool) {
 		var narrow []int64 // scratch memory
 		for i, m := range mats {
+			b := b
+			if frugal && stage == StageTrace && m.LogHeight+b > shard.DefaultPlan().CrownLog(s.FRI.CapHeight) {
+				for c := range 1 << b {
+					learn(m.LogHeight, false, -1-c)
+				}
+				b, again = 0, max(again, int64(ntt.ScratchBytes(m.Width, m.LogHeight, 0, workers)))
+			}
 			learn(m.LogHeight, true, 0)
 			if stage == StageCommit {
 				learn(m.LogHeight+b, false, 1+m.Chunk)
@@ -133,7 +151,7 @@ func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Foo
 	if consume && !inPlace && len(perm) == 0 {
 		*where -= traces
 	}
-	held += tree(main)
+	held += tree(main) + again
 	if len(perm) > 0 {
 		held += size(perm, 0)
 		at(StageLookup, held, 0)

@@ -42,6 +42,9 @@ func sameForAnyCut(t *testing.T, k *stark.Key, w *stark.Witness) {
 	if err := verifier.VerifyBytes(k.Sys, &verifier.Statement{LogHeights: heights, Publics: w.Publics}, want, codec.MaxProofBytes); err != nil {
 		t.Fatal(err)
 	}
+	if got := encode(stark.Options{Device: device.NewCPU(2), Plan: shard.DefaultPlan(), Frugal: true}); !bytes.Equal(got, want) {
+		t.Fatalf("frugal: proof differs at byte %d of %d", diff(got, want), len(want))
+	}
 	for s := range 5 {
 		for _, plan := range []shard.Plan{{LogShards: s}, {LogShards: s, LogCrown: 12, LogGather: 13}} {
 			name := fmt.Sprintf("s=%d crown=%d gather=%d", s, plan.LogCrown, plan.LogGather)
@@ -67,7 +70,7 @@ func sameForAnyCut(t *testing.T, k *stark.Key, w *stark.Witness) {
 
 func TestShardsLargePoseidon2(t *testing.T) {
 	if testing.Short() {
-		t.Skip("2^14 rows, eleven proofs")
+		t.Skip("2^14 rows, twelve proofs")
 	}
 	b, err := circuit.BenchmarkByName("poseidon2")
 	if err != nil {
@@ -91,13 +94,13 @@ func TestShardsLargePoseidon2(t *testing.T) {
 
 func TestShardsPruning(t *testing.T) {
 	if testing.Short() {
-		t.Skip("eleven proofs of 512 transactions with 20 bits of grinding")
+		t.Skip("twelve proofs of 512 transactions with 20 bits of grinding")
 	}
 	f, err := circuit.ByName("pruning")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := f.Sample(f.DefaultSize, 7)
+	w, err := f.Sample(f.DefaultSize, 1) // its proof of work is found early
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,8 +1,11 @@
 package stark
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -10,7 +13,6 @@ import (
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/system"
 )
 
 // foldRound is one folding round as made: by the shards, or here.
@@ -32,7 +34,8 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 	}
 	alpha := c.t.SampleExt("fri-alpha")
 	c.begin(StageReduce)
-	words, err := c.reduce(shard.NewClaims(j, alpha, opened))
+	c.seen.Claims = shard.NewClaims(j, alpha, opened)
+	words, err := c.reduce()
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +51,9 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 	}
 	c.begin(StageGrind)
 	p := &f.proof
-	p.QueryPoW = c.t.Grind("query-pow", j.Sys.FRI.QueryPoWBits, c.dev.Workers())
+	if p.QueryPoW, err = c.grind(); err != nil {
+		return nil, err
+	}
 	c.begin(StageQuery)
 	indices := make([]int, j.Sys.FRI.NumQueries)
 	for q := range indices {
@@ -57,52 +62,54 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 	return p, c.answer(p, f.rounds, indices)
 }
 
-// reduce makes the codewords of all heights: here those that are not cut, and the
-// quotient's part of all, which the shards add to theirs.
-func (c *conductor) reduce(claims *shard.Claims) (map[int][]field.E, error) {
-	j := c.job
-	words := map[int][]field.E{}
-	red := c.own.NewReducer(claims)
-	sharded := false
-	for r := range j.Rounds {
-		kind := j.Rounds[r].Kind
-		for m := range j.Rounds[r].Mats {
-			mat := &j.Rounds[r].Mats[m]
-			if j.Sharded(mat) {
-				sharded = true
-				if kind != system.Quotient {
-					continue
-				}
+// ErrResult is wrapped by Prove's error where a Runner has returned what is plainly false. Not
+// every false result is noticed: whoever does not trust the participants verifies the proof.
+var ErrResult = errors.New("stark: a shard's result is false")
+
+// grind finds the proof of work before the queries, with the shards if they have other devices.
+func (c *conductor) grind() (field.Elem, error) {
+	const label = "query-pow"
+	j, bits := c.job, c.job.Sys.FRI.QueryPoWBits
+	live, ok := c.t.(*challenger.Live)
+	if !ok || !c.shared || bits == 0 {
+		return c.t.Grind(label, bits, c.dev.Workers()), nil
+	}
+	for batch := range j.Batches() {
+		results, err := c.step(true, shard.Step{Kind: shard.Grind, Puzzle: live.Puzzle(), Batch: batch})
+		if err != nil {
+			return 0, err
+		}
+		for i, res := range results {
+			if _, end := j.Nonces(batch, i); res.Nonce == end {
+				continue
 			}
-			red.Take(r, m, c.whole(kind, m))
+			if w := j.Sys.Ext.Base.FromUint(uint64(res.Nonce)); live.CheckWitness(label, bits, w) {
+				return w, nil
+			}
+			return 0, fmt.Errorf("%w: %d of shard %d is no proof of work", ErrResult, res.Nonce, i)
 		}
 	}
+	return 0, fmt.Errorf("%w: none has found a proof of work", ErrResult)
+}
+
+// reduce has the shards make their codewords, and returns those that are not cut, by log height.
+func (c *conductor) reduce() (map[int][]field.E, error) {
+	j := c.job
+	red := c.own.NewReducer(c.seen.Claims)
+	for r, round := range j.Rounds {
+		for m := range round.Mats {
+			if !j.Sharded(&round.Mats[m]) {
+				red.Take(r, m, c.own.Whole(round.Kind, m))
+			}
+		}
+	}
+	words := map[int][]field.E{}
 	for _, h := range red.Heights() {
 		words[h] = make([]field.E, 1<<h)
-		red.AddTo(words[h], h, 0, c.ch.Zeta)
+		red.AddTo(words[h], h, 0, c.seen.Zeta)
 	}
-	if !sharded {
-		return words, nil
-	}
-	tasks := make([]shard.Task, 1<<j.Plan.LogShards)
-	for i := range tasks {
-		tasks[i] = shard.Task{Kind: shard.Reduce, Shard: i, Claims: claims, Addends: map[int][]field.E{}}
-		for h, w := range words {
-			if h > j.CrownLog() {
-				n := len(w) >> j.Plan.LogShards
-				tasks[i].Addends[h] = w[i*n : (i+1)*n : (i+1)*n]
-			}
-		}
-	}
-	if _, err := c.exec.Run(tasks); err != nil {
-		return nil, err
-	}
-	for h := range words {
-		if h > j.CrownLog() {
-			delete(words, h)
-		}
-	}
-	return words, nil
+	_, err := c.step(c.cut(), shard.Step{Kind: shard.Reduce})
+	return words, err
 }
 
 // folding is the commit phase.
@@ -110,70 +117,50 @@ type folding struct {
 	*conductor
 	words  map[int][]field.E // held here, by log height
 	cur    int               // log height of the codeword being folded
-	here   bool              // it is held here
 	rounds []*foldRound
 	proof  codec.FRIProof
 }
 
+// next is the tree of the round to come.
+func (f *folding) next() shard.TreeID { return shard.TreeID{Folding: true, Index: len(f.rounds)} }
+
 func (f *folding) run() error {
 	j := f.job
-	var heights []int
-	for _, h := range j.LogHeights {
-		heights = append(heights, h+j.Sys.FRI.LogBlowup)
-	}
-	arities := j.Sys.FRI.Schedule(heights)
 	f.cur = j.LogMax()
-	f.here = f.cur <= j.CrownLog()
-	for _, a := range arities {
-		if !f.here && (f.cur <= max(j.Plan.LogGather, j.CrownLog()) || a > f.cur-j.Plan.LogShards) {
-			if err := f.gather(); err != nil {
-				return err
-			}
-		}
+	if err := f.gather(); err != nil {
+		return err
+	}
+	for _, a := range j.Arities {
 		if err := f.round(a); err != nil {
 			return err
 		}
 	}
-	if !f.here {
-		if err := f.gather(); err != nil {
-			return err
-		}
-	}
-	f.finish(arities)
+	f.finish(j.Arities)
 	return nil
 }
 
-// gather takes the shards' codewords over.
+// gather takes the shards' codewords over, unless they make the next round too.
 func (f *folding) gather() error {
-	results, err := f.everyShard(shard.Task{Kind: shard.Gather})
-	if err != nil {
-		return err
-	}
+	results, err := f.step(f.cut() && !f.job.Cut(f.next()), shard.Step{Kind: shard.Gather})
 	for _, res := range results {
 		for h, v := range res.Values {
 			f.words[h] = append(f.words[h], v...)
 		}
 	}
-	f.here = true
-	return nil
+	return err
 }
 
 func (f *folding) round(a int) error {
 	j, x := f.job, f.job.Sys.Ext
-	r := &foldRound{cutTree: cutTree{logMax: f.cur - a, cut: !f.here}, logArity: a}
-	var base []merkle.Digest
+	ct, base, err := f.subtrees(shard.CommitFold, f.next())
+	if err != nil {
+		return err
+	}
+	r := &foldRound{cutTree: *ct, logArity: a}
 	var mats []matrix.Matrix
-	if f.here {
+	if !r.cut {
 		r.word = f.words[f.cur]
 		mats = []matrix.Matrix{shard.CodewordRows(x, r.word, a)}
-	} else {
-		results, err := f.everyShard(shard.Task{Kind: shard.CommitFold, LogArity: a, Tree: shard.TreeID{Folding: true, Index: len(f.rounds)}})
-		if err != nil {
-			return err
-		}
-		for _, res := range results {
-			base = append(base, res.Digests...)
-		}
 	}
 	r.crown = f.dev.Tree(j.Suite, base, mats, 1<<merkle.LogCap(j.Sys.FRI.CapHeight, r.logMax))
 	f.rounds = append(f.rounds, r)
@@ -181,26 +168,23 @@ func (f *folding) round(a int) error {
 	f.t.ObserveCap("fri-commit", r.cap())
 	f.proof.CommitPoW = append(f.proof.CommitPoW, f.t.Grind("commit-pow", j.Sys.FRI.CommitPoWBits, f.dev.Workers()))
 	beta := f.t.SampleExt("beta")
-	next := f.cur - a
-	if f.here {
-		word := shard.FoldWord(f.dev, x, r.word, f.cur, a, 0, beta)
-		if input, ok := f.words[next]; ok {
-			shard.RollIn(x, word, input, a, beta)
-		}
-		f.words[next] = word
-	} else {
-		if _, err := f.everyShard(shard.Task{Kind: shard.Fold, LogArity: a, Beta: beta}); err != nil {
+	f.cur -= a
+	input := f.words[f.cur] // after a round of the shards, one in the crown: then it was their last
+	delete(f.words, f.cur)
+	if r.cut {
+		f.seen.Betas = append(f.seen.Betas, beta)
+		if _, err := f.step(true, shard.Step{Kind: shard.Fold}); err != nil {
 			return err
 		}
-		if input, ok := f.words[next]; ok { // of a height that is not cut
-			delete(f.words, next)
-			if err := f.gather(); err != nil {
-				return err
-			}
-			shard.RollIn(x, f.words[next], input, a, beta)
+		if err := f.gather(); err != nil {
+			return err
 		}
+	} else {
+		f.words[f.cur] = shard.FoldWord(f.dev, x, r.word, f.cur+a, a, 0, beta)
 	}
-	f.cur = next
+	if input != nil {
+		shard.RollIn(x, f.words[f.cur], input, a, beta)
+	}
 	return nil
 }
 
@@ -249,7 +233,7 @@ func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int
 				if ct.cut && j.Sharded(mat) {
 					in.Rows[q][m] = rows[i][m]
 				} else {
-					in.Rows[q][m] = slices.Clone(c.whole(round.Kind, m).Row(i >> (ct.logMax - j.LDELog(mat))))
+					in.Rows[q][m] = slices.Clone(c.own.Whole(round.Kind, m).Row(i >> (ct.logMax - j.LDELog(mat))))
 				}
 			}
 		}
@@ -295,54 +279,34 @@ func (c *conductor) elements(flat []field.Elem) []field.E {
 func (c *conductor) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int][][]field.Elem, []merkle.Digest, error) {
 	j := c.job
 	frontier := slices.Compact(slices.Sorted(slices.Values(at)))
-	leaves := slices.Clone(frontier)
-	logCap := merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax)
-	var siblings []merkle.Digest
-	type want struct{ place, shard int }
-	var wants []want
-	shards := 1 << j.Plan.LogShards
-	tasks := make([]shard.Task, shards)
-	crown := ct.crown.Width()
-	var inCrown []tree.Node
-	var places []int
-	merkle.Multiproof(frontier, ct.logMax-logCap, func(level, index int) {
+	query := shard.Step{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
+	var nodes, inCrown []tree.Node
+	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax), func(level, index int) {
 		n := tree.Node{Width: 1 << (ct.logMax - level), Index: index}
-		if n.Width <= crown {
+		if nodes = append(nodes, n); n.Width <= ct.crown.Width() {
 			inCrown = append(inCrown, n)
-			places = append(places, len(siblings))
 		} else {
-			s := index / (n.Width / shards)
-			tasks[s].Nodes = append(tasks[s].Nodes, n)
-			wants = append(wants, want{len(siblings), s})
+			query.Nodes = append(query.Nodes, n)
 		}
-		siblings = append(siblings, merkle.Digest{})
 	})
-	for k, d := range ct.crown.Digests(inCrown) {
-		siblings[places[k]] = d
-	}
-	if !ct.cut {
-		return nil, siblings, nil
-	}
-	for _, i := range leaves {
-		s := i / (1 << ct.logMax / shards)
-		tasks[s].Rows = append(tasks[s].Rows, i)
-	}
-	for s := range tasks {
-		tasks[s].Kind, tasks[s].Shard, tasks[s].Tree = shard.Query, s, id
-	}
-	results, err := c.exec.Run(tasks)
+	results, err := c.step(ct.cut, query)
 	if err != nil {
 		return nil, nil, err
 	}
-	rows := map[int][][]field.Elem{}
-	for s, res := range results {
-		for k, i := range tasks[s].Rows {
-			rows[i] = res.Opened[k]
+	var siblings []merkle.Digest
+	crown := ct.crown.Digests(inCrown)
+	for _, n := range nodes {
+		from := &crown
+		if n.Width > ct.crown.Width() {
+			from = &results[j.Owner(n)].Digests
 		}
+		siblings, *from = append(siblings, (*from)[0]), (*from)[1:]
 	}
-	for _, w := range wants {
-		siblings[w.place] = results[w.shard].Digests[0]
-		results[w.shard].Digests = results[w.shard].Digests[1:]
+	rows := map[int][][]field.Elem{}
+	for _, res := range results { // leaves ascend, like the shards
+		for _, opened := range res.Opened {
+			rows[query.Rows[len(rows)]] = opened
+		}
 	}
 	return rows, siblings, nil
 }

@@ -40,6 +40,12 @@ type Options struct {
 	Device       device.Device
 	Plan         shard.Plan
 	Participants int // in this process; at least one
+	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
+	// it may be given shards like any other, and is left alone between steps.
+	Runner func(job *shard.Job, own *shard.Participant) shard.Runner
+	// Frugal has a single participant hold one coset of the traces' extension at a time, and make
+	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
+	Frugal bool
 	// Consume gives the traces away: they are extended where they lie, if their buffers
 	// have room (matrix.GetWithin), and put back. The witness must not be used again, even
 	// after an error.
@@ -59,12 +65,13 @@ type Options struct {
 // before the low-degree test begins.
 func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	s := k.Sys
-	handed := false
+	var kept []matrix.Matrix // to be put back here
+	if o.Consume {
+		kept = w.Traces
+	}
 	defer func() {
-		if o.Consume && !handed {
-			for _, t := range w.Traces {
-				t.Put()
-			}
+		for _, t := range kept {
+			t.Put()
 		}
 	}()
 	if err := o.Plan.Validate(); err != nil {
@@ -83,21 +90,30 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	if o.Begin == nil {
 		o.Begin = func(Stage) {}
 	}
-	var t challenger.Transcript = challenger.New(s.Hash, s.Ext)
-	if o.Transcript != nil {
-		t = o.Transcript(t)
+	if o.Frugal {
+		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	o.Begin(StagePrepare)
-	handed = o.Participants <= 1 // a participant that is not alone needs them to the end
-	local := shard.NewLocal(job, w.Traces, o.Device, o.Participants, o.Consume)
+	alone := o.Participants <= 1 && o.Runner == nil // others need the traces to the end
+	parts := make([]*shard.Participant, max(1, o.Participants))
+	for i := range parts {
+		parts[i] = shard.NewParticipant(job, w.Traces, o.Device, shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal})
+	}
+	local := shard.LocalOf(parts...)
 	defer local.Release()
-	if handed && o.Consume {
-		clear(w.Traces) // or whoever holds the list would keep them in the heap
+	if alone {
+		clear(kept) // they are the participant's: whoever holds the list would keep them in the heap
 	}
 	c := &conductor{
-		job: job, dev: o.Device, exec: local, own: local.Conductor(), t: t, begin: o.Begin, force: o.Force,
-		trees: map[system.RoundKind]*cutTree{},
+		job: job, dev: o.Device, runner: local, own: parts[0], t: challenger.New(s.Hash, s.Ext), begin: o.Begin, force: o.Force,
+		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil,
+	}
+	if o.Transcript != nil {
+		c.t = o.Transcript(c.t)
+	}
+	if c.shared {
+		c.runner = o.Runner(job, c.own)
 	}
 	defer c.release()
 	p, err := c.prove()
@@ -113,24 +129,21 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 
 // conductor runs one job's transcript and makes its crown.
 type conductor struct {
-	job   *shard.Job
-	dev   device.Device
-	exec  shard.Executor
-	own   *shard.Participant
-	t     challenger.Transcript
-	begin func(Stage)
-	force bool
+	job    *shard.Job
+	dev    device.Device
+	runner shard.Runner
+	shared bool // with other devices
+	own    *shard.Participant
+	t      challenger.Transcript
+	begin  func(Stage)
+	force  bool
 
-	ch       shard.Challenges
-	trees    map[system.RoundKind]*cutTree
-	chunkLDE []matrix.Matrix // of the quotient, by matrix; whole
+	seen  shard.Seen
+	trees map[system.RoundKind]*cutTree
 }
 
 // release gives back what the conductor holds.
 func (c *conductor) release() {
-	for _, m := range c.chunkLDE {
-		m.Put()
-	}
 	for k, t := range c.trees {
 		if k != system.Preprocessed { // the key's
 			t.crown.Release()
@@ -167,34 +180,28 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	p.Terminals = make([]*field.E, len(j.LogHeights))
 	if s.Circuit.HasLookups() {
 		c.begin(StageLookup)
-		c.ch.Lookups = s.Lookup(c.t)
-		if err := c.exec.SetChallenges(&c.ch); err != nil {
-			return nil, contradiction(err)
-		}
+		c.seen.Lookups = s.Lookup(c.t)
 		if err := c.commit(system.Permutation); err != nil {
-			return nil, err
+			return nil, contradiction(err)
 		}
 		p.Permutation = c.trees[system.Permutation].cap()
 		p.Terminals = c.own.Terminals()
 		s.Permutation(c.t, p.Permutation, p.Terminals)
 	}
 	c.begin(StageQuotient)
-	c.ch.Alpha = s.Alpha(c.t)
-	if err := c.exec.SetChallenges(&c.ch); err != nil {
-		return nil, err
-	}
+	c.seen.Alpha = s.Alpha(c.t)
 	values, err := c.quotient()
 	if err != nil {
 		return nil, err
 	}
-	chunks := c.splitQuotient(values)
+	c.seen.Chunks = c.own.Split(values)
+	clear(values)
 	c.begin(StageCommit) // whoever bounds the memory can have that of the values back
-	c.commitQuotient(chunks)
-	p.Quotient = c.trees[system.Quotient].cap()
-	c.ch.Zeta = s.Zeta(c.t, p.Quotient)
-	if err := c.exec.SetChallenges(&c.ch); err != nil {
+	if err := c.commit(system.Quotient); err != nil {
 		return nil, err
 	}
+	p.Quotient = c.trees[system.Quotient].cap()
+	c.seen.Zeta = s.Zeta(c.t, p.Quotient)
 	c.begin(StageOpen)
 	opened, err := c.open()
 	if err != nil {
@@ -214,31 +221,38 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	return p, nil
 }
 
-// everyShard runs one task on every shard.
-func (c *conductor) everyShard(t shard.Task) ([]shard.Result, error) {
-	tasks := make([]shard.Task, 1<<c.job.Plan.LogShards)
-	for i := range tasks {
-		tasks[i] = t
-		tasks[i].Shard = i
+// step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
+// participant is ready for the rest: not before, or the others would wait for its lookup columns.
+func (c *conductor) step(cut bool, s shard.Step) (results []shard.Result, err error) {
+	s.Seen = c.seen
+	if cut {
+		if results, err = c.runner.RunStep(&s); err != nil {
+			return nil, err
+		}
 	}
-	return c.exec.Run(tasks)
+	return results, c.own.SetChallenges(&c.seen.Challenges)
+}
+
+// cut reports whether any table is.
+func (c *conductor) cut() bool { return c.job.LogMax() > c.job.CrownLog() }
+
+// subtrees has the shards make their parts of a tree, and returns the level at which they end.
+func (c *conductor) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, base []merkle.Digest, err error) {
+	ct = &cutTree{logMax: c.job.LogLeaves(id), cut: c.job.Cut(id)}
+	results, err := c.step(ct.cut, shard.Step{Kind: k, Tree: id})
+	for _, res := range results {
+		base = append(base, res.Digests...)
+	}
+	return ct, base, err
 }
 
 // commit commits to the matrices of one kind: subtrees by the shards, the rest here.
 func (c *conductor) commit(k system.RoundKind) error {
 	j := c.job
 	r := j.Round(k)
-	shape := j.Sys.Shape(r)
-	ct := &cutTree{logMax: shape.LogMax(), cut: j.ShardedRound(r)}
-	var base []merkle.Digest
-	if ct.cut {
-		results, err := c.everyShard(shard.Task{Kind: shard.Commit, Round: k})
-		if err != nil {
-			return err
-		}
-		for _, res := range results {
-			base = append(base, res.Digests...)
-		}
+	ct, base, err := c.subtrees(shard.Commit, shard.TreeID{Round: k})
+	if err != nil {
+		return err
 	}
 	var small []matrix.Matrix
 	for i := range r.Mats {
@@ -256,18 +270,16 @@ func (c *conductor) quotient() ([][]field.E, error) {
 	j := c.job
 	out := make([][]field.E, len(j.LogHeights))
 	main := j.Round(system.Main)
-	if j.ShardedRound(main) {
-		results, err := c.everyShard(shard.Task{Kind: shard.Evaluate})
-		if err != nil {
-			return nil, err
-		}
-		for _, res := range results {
-			for i, v := range res.Values {
-				if out[i] == nil {
-					out[i] = v
-				} else {
-					out[i] = append(out[i], v...)
-				}
+	results, err := c.step(c.cut(), shard.Step{Kind: shard.Evaluate})
+	if err != nil {
+		return nil, err
+	}
+	for _, res := range results {
+		for i, v := range res.Values {
+			if out[i] == nil {
+				out[i] = slices.Clip(v)
+			} else {
+				out[i] = append(out[i], v...)
 			}
 		}
 	}
@@ -281,68 +293,23 @@ func (c *conductor) quotient() ([][]field.E, error) {
 	return out, nil
 }
 
-// splitQuotient moves each table's quotient into the buffers of its chunks: chunk
-// c is committed rows [br(c)·N, (br(c)+1)·N), the values on the coset g·w^c·H.
-func (c *conductor) splitQuotient(values [][]field.E) []device.Extension {
-	j, x, f := c.job, c.job.Sys.Ext, c.job.Sys.Ext.Base
-	mats := j.Round(system.Quotient).Mats
-	c.chunkLDE = make([]matrix.Matrix, len(mats))
-	list := make([]device.Extension, len(mats))
-	for i := range mats {
-		m := &mats[i]
-		lc := j.Sys.Layout.Tables[m.Table].LogChunks
-		n := 1 << m.LogHeight
-		rows := values[m.Table][field.ReverseBits(m.Chunk, lc)*n:][:n]
-		c.chunkLDE[i] = matrix.Get(1<<j.LDELog(m), x.D)
-		coset := f.Mul(f.Generator(), f.Exp(f.Root(m.LogHeight+lc), uint64(m.Chunk)))
-		for r := range rows {
-			copy(c.chunkLDE[i].Row(r), rows[r][:x.D])
-		}
-		list[i] = device.Extension{
-			Rows: c.chunkLDE[i], Values: c.chunkLDE[i].Rows(0, n),
-			Order: ntt.Reversed, From: coset, Shift: f.Generator(),
-		}
-	}
-	clear(values)
-	return list
-}
-
-// commitQuotient extends the chunks and commits to them.
-func (c *conductor) commitQuotient(chunks []device.Extension) {
-	j := c.job
-	c.dev.Extend(j.Sys.Ext.Base, chunks)
-	memory.Trim()
-	logMax := j.LogMax()
-	c.trees[system.Quotient] = &cutTree{
-		logMax: logMax,
-		crown:  c.dev.Tree(j.Suite, nil, c.chunkLDE, 1<<merkle.LogCap(j.Sys.FRI.CapHeight, logMax)),
-	}
-}
-
 // open evaluates every polynomial at its points. Shards give partial sums.
 func (c *conductor) open() ([][][][]field.E, error) {
 	j, x := c.job, c.job.Sys.Ext
 	out := make([][][][]field.E, len(j.Rounds))
 	place := map[system.RoundKind]int{}
-	sharded := false
-	opener := shard.NewOpener(j, c.dev.For, c.ch.Zeta)
+	opener := shard.NewOpener(j, c.dev.For, c.seen.Zeta)
 	for r := range j.Rounds {
 		kind := j.Rounds[r].Kind
 		place[kind] = r
 		out[r] = make([][][]field.E, len(j.Rounds[r].Mats))
 		for m := range j.Rounds[r].Mats {
-			mat := &j.Rounds[r].Mats[m]
-			if kind != system.Quotient && j.Sharded(mat) {
-				sharded = true
-				continue
+			if mat := &j.Rounds[r].Mats[m]; !j.Sharded(mat) {
+				out[r][m] = opener.Sums(mat, c.own.Whole(kind, m), 0)
 			}
-			out[r][m] = opener.Sums(mat, c.whole(kind, m), 0)
 		}
 	}
-	if !sharded {
-		return out, nil
-	}
-	results, err := c.everyShard(shard.Task{Kind: shard.Open})
+	results, err := c.step(c.cut(), shard.Step{Kind: shard.Open})
 	if err != nil {
 		return nil, err
 	}
@@ -361,14 +328,6 @@ func (c *conductor) open() ([][][][]field.E, error) {
 		}
 	}
 	return out, nil
-}
-
-// whole returns all rows of a matrix that is not cut.
-func (c *conductor) whole(k system.RoundKind, mat int) matrix.Matrix {
-	if k == system.Quotient {
-		return c.chunkLDE[mat]
-	}
-	return c.own.Whole(k, mat)
 }
 
 func (c *conductor) fillOpened(p *codec.Proof, opened [][][][]field.E) {

@@ -1,0 +1,55 @@
+package challenger
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+)
+
+// Puzzle is as much of a transcript as a search for its next proof of work needs, so that
+// others can share the search: a duplex's state and input, or the bytes since the last squeeze.
+type Puzzle []uint32
+
+// ErrPuzzle refuses what no transcript of that hash gives, and a search outside the field.
+var ErrPuzzle = errors.New("challenger: malformed puzzle")
+
+// Puzzle returns what Grind would solve. The transcript stays as it is.
+func (t *Live) Puzzle() Puzzle { return t.s.puzzle() }
+
+// Solve returns the smallest witness in [from, to), as an integer, or to if there is none.
+func (p Puzzle) Solve(k merkle.Kind, f *field.Field, bits int, from, to uint32, workers int) (uint32, error) {
+	s := newSource(k, f)
+	if bits < 1 || bits > MaxPoWBits || from > to || to > f.Modulus() || !s.resume(p) {
+		return 0, ErrPuzzle
+	}
+	return uint32(smallest(s, bits, uint64(from), uint64(to), workers)), nil
+}
+
+func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.state[:], d.in[:d.inLen])) }
+
+func (d *duplex) resume(p Puzzle) bool {
+	d.inLen = len(p) - len(d.state)
+	if d.inLen < 0 || d.inLen >= d.rate || slices.Max(p) >= d.perm.Field().Modulus() {
+		return false
+	}
+	copy(field.Words(d.state[:]), p)
+	copy(field.Words(d.in[:]), p[len(d.state):])
+	return true
+}
+
+func (s *serial) puzzle() (p Puzzle) {
+	for word := range slices.Chunk(s.in, 4) {
+		p = append(p, binary.LittleEndian.Uint32(word))
+	}
+	return p
+}
+
+func (s *serial) resume(p Puzzle) bool {
+	for _, word := range p {
+		s.in = binary.LittleEndian.AppendUint32(s.in, word)
+	}
+	return true
+}

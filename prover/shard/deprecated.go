@@ -1,0 +1,93 @@
+package shard
+
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/system"
+)
+
+// Task is one kernel over one shard. Only the fields that its Kind reads are set. The quotient is
+// its conductor's, and the tasks of a shard from Reduce on run once, in order, on one participant.
+//
+// Deprecated: a Step has no such conditions.
+type Task struct {
+	Kind  Kind
+	Shard int
+
+	Round    system.RoundKind  // Commit
+	Claims   *Claims           // Reduce
+	Addends  map[int][]field.E // Reduce: by log height, the conductor's part of the shard's rows
+	LogArity int               // CommitFold, Fold
+	Beta     field.E           // Fold
+	Tree     TreeID            // Query
+	Rows     []int             // Query: global row indices of the tallest matrix of the tree
+	Nodes    []tree.Node       // Query: of the whole tree
+}
+
+// Executor runs tasks and returns their results in the order of the tasks. Challenges arrive
+// before the tasks that depend on them.
+//
+// Deprecated: use Runner.
+type Executor interface {
+	SetChallenges(c *Challenges) error
+	Run(tasks []Task) ([]Result, error)
+}
+
+// Run does one task.
+//
+// Deprecated: use Do.
+func (p *Participant) Run(t *Task) (Result, error) {
+	if p.told[t.Shard] == nil || t.Kind == Reduce {
+		p.told[t.Shard] = &Seen{Claims: t.Claims}
+	}
+	seen, id := p.told[t.Shard], t.Tree
+	switch round := len(seen.Betas); t.Kind {
+	case Commit:
+		id = TreeID{Round: t.Round}
+	case Reduce:
+		for _, h := range p.job.CutHeights() {
+			delete(p.reduced, wordKey{h, t.Shard})
+			if add := t.Addends[h]; add != nil {
+				p.job.Sys.Ext.ScaleAddVec(p.reduce(seen, h, t.Shard), p.job.Sys.Ext.One(), add)
+			}
+		}
+	case CommitFold, Fold:
+		if round == len(p.arities) {
+			p.arities = append(p.arities, 0)
+		}
+		id, p.arities[round] = TreeID{Folding: true, Index: round}, t.LogArity
+		if t.Kind == Fold {
+			seen.Betas = append(seen.Betas, t.Beta)
+		}
+	}
+	return p.do(&Step{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
+}
+
+// SetChallenges implements Executor.
+//
+// Deprecated: a Step has them.
+func (l *Local) SetChallenges(c *Challenges) error {
+	for _, p := range l.parts {
+		if err := p.SetChallenges(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Run implements Executor.
+//
+// Deprecated: use RunStep.
+func (l *Local) Run(tasks []Task) ([]Result, error) {
+	out := make([]Result, len(tasks))
+	for i := range tasks {
+		var err error
+		if out[i], err = l.parts[tasks[i].Shard%len(l.parts)].Run(&tasks[i]); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// has reports whether shards open a commitment: all, but for tasks.
+func (s *Seen) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }

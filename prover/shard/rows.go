@@ -1,0 +1,200 @@
+package shard
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+type rowsKey struct {
+	round      system.RoundKind
+	mat, shard int
+}
+
+// whole is the shard number under which matrices are kept that are not cut, and all
+// matrices of a participant that is alone.
+const whole = -1
+
+// Whole returns a matrix that is not cut, all rows.
+func (p *Participant) Whole(k system.RoundKind, mat int) matrix.Matrix {
+	return p.shardRows(k, mat, whole)
+}
+
+// Split cuts each table's quotient into its chunks, for Seen: chunk c is committed rows
+// [br(c)·N, (br(c)+1)·N). They stay the participant's; one that is alone extends them where they lie.
+func (p *Participant) Split(values [][]field.E) []matrix.Matrix {
+	j := p.job
+	var chunks []matrix.Matrix
+	for _, m := range j.Round(system.Quotient).Mats {
+		n, room := 1<<m.LogHeight, 1<<m.LogHeight
+		if p.part.Alone {
+			room = 1 << j.LDELog(&m)
+		}
+		chunk := matrix.GetWithin(n, room, m.Width)
+		rows := values[m.Table][field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks)*n:][:n]
+		for r := range rows {
+			copy(chunk.Row(r), rows[r][:])
+		}
+		chunks = append(chunks, chunk)
+	}
+	p.chunks, p.ownChunks = append([]matrix.Matrix(nil), chunks...), true
+	return chunks
+}
+
+// shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
+// coset that the shard is.
+func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
+	j := p.job
+	var all matrix.Matrix
+	switch {
+	case k == system.Preprocessed:
+		all = j.Prep.LDE[mat]
+	case p.part.Alone:
+		p.extendAll(k)
+		all = p.rows[rowsKey{k, mat, whole}]
+		if p.frugal(k, mat) {
+			p.hold(shard)
+			return all
+		}
+	default:
+		p.extendMatrix(k, mat, []int{shard})
+		return p.rows[rowsKey{k, mat, shard}]
+	}
+	if shard == whole {
+		return all
+	}
+	h := all.Height() >> j.Plan.LogShards
+	return all.Rows(shard*h, (shard+1)*h)
+}
+
+// values are what the matrices of a commitment extend, and whether that is the last use of them
+// for a participant that is alone.
+func (p *Participant) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+	switch k {
+	case system.Permutation:
+		return p.lookups, true
+	case system.Quotient:
+		return p.chunks, p.ownChunks
+	}
+	return p.traces, p.part.Consume && !p.job.Sys.Circuit.HasLookups()
+}
+
+// extension says how a matrix is extended, but not to where. Chunk c of a quotient has its values
+// on the coset g·w^c·H.
+func (p *Participant) extension(k system.RoundKind, mat int) device.Extension {
+	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
+	values, _ := p.values(k)
+	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
+	if k == system.Quotient {
+		root := f.Root(m.LogHeight + p.job.Sys.Layout.Tables[m.Table].LogChunks)
+		e.Order, e.From = ntt.Reversed, f.Mul(f.Generator(), f.Exp(root, uint64(m.Chunk)))
+	}
+	return e
+}
+
+// shift is the first point of a shard.
+func (j *Job) shift(m *system.Mat, shard int) field.Elem {
+	f := j.Sys.Ext.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(j.LDELog(m)), uint64(field.ReverseBits(shard, j.Plan.LogShards))))
+}
+
+// extendAll makes the matrices of a commitment for a participant that is alone, once.
+func (p *Participant) extendAll(k system.RoundKind) {
+	if _, ok := p.rows[rowsKey{k, 0, whole}]; ok {
+		return
+	}
+	j := p.job
+	values, last := p.values(k)
+	var list []device.Extension
+	var used []matrix.Matrix
+	for i, m := range j.Round(k).Mats {
+		e, height, inPlace := p.extension(k, i), 1<<j.LDELog(&m), false
+		if p.frugal(k, i) {
+			height = 1 << m.LogHeight // the first shard
+		}
+		if last { // where the values lie, if there is room
+			if e.Rows, inPlace = e.Values.Grow(height); !inPlace {
+				used = append(used, e.Values)
+			}
+			values[i] = matrix.Matrix{}
+		}
+		if !inPlace {
+			e.Rows = matrix.Get(height, m.Width)
+		}
+		list, p.rows[rowsKey{k, i, whole}] = append(list, e), e.Rows
+	}
+	p.dev.Extend(j.Sys.Ext.Base, list)
+	putAll(used)
+	memory.Trim() // what the extension needed beside its result, before the tree needs more
+}
+
+// frugal reports whether a single shard of a matrix is held.
+func (p *Participant) frugal(k system.RoundKind, mat int) bool {
+	return p.part.Frugal && k == system.Main && p.job.Sharded(&p.job.Round(k).Mats[mat])
+}
+
+// hold turns the shard that is held into another: as high as the trace, it determines them all.
+func (p *Participant) hold(shard int) {
+	if shard == p.held {
+		return
+	}
+	j := p.job
+	var list []device.Extension
+	for i, m := range j.Round(system.Main).Mats {
+		if rows := p.rows[rowsKey{system.Main, i, whole}]; j.Sharded(&m) {
+			list = append(list, device.Extension{Rows: rows, Values: rows, Order: ntt.Reversed, From: j.shift(&m, p.held), Shift: j.shift(&m, shard)})
+		}
+	}
+	p.dev.Extend(j.Sys.Ext.Base, list)
+	memory.Trim()
+	p.held = shard
+}
+
+// extendShards makes some shards of every matrix of a commitment that is cut.
+func (p *Participant) extendShards(k system.RoundKind, shards []int) {
+	for i, m := range p.job.Round(k).Mats {
+		if p.job.Sharded(&m) {
+			p.extendMatrix(k, i, shards)
+		}
+	}
+}
+
+// extendMatrix makes those of some shards of a matrix that are missing.
+func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
+	j := p.job
+	f, m, e := j.Sys.Ext.Base, &j.Round(k).Mats[mat], p.extension(k, mat)
+	var cosets [][]field.Elem // of the trace's height; nil for those that are not wanted
+	var coeffs matrix.Matrix  // for lower shards
+	for _, shard := range shards {
+		key, log := rowsKey{k, mat, shard}, j.LDELog(m)-j.Plan.LogShards
+		if _, ok := p.rows[key]; ok {
+			continue
+		}
+		if shard == whole {
+			shard, log = 0, j.LDELog(m)
+		}
+		if log < m.LogHeight {
+			if coeffs.Values == nil {
+				coeffs = matrix.Get(1<<m.LogHeight, m.Width)
+				ntt.Interpolate(f, p.dev.For, coeffs.Values, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From)
+			}
+			p.rows[key] = p.dev.Evaluate(f, coeffs, j.shift(m, shard), log)
+			continue
+		}
+		if cosets == nil {
+			cosets = make([][]field.Elem, 1<<j.Sys.FRI.LogBlowup)
+		}
+		rows, n := matrix.Get(1<<log, m.Width), 1<<(log-m.LogHeight)
+		for c := range n {
+			cosets[shard*n+c] = rows.Rows(c<<m.LogHeight, (c+1)<<m.LogHeight).Values
+		}
+		p.rows[key] = rows
+	}
+	coeffs.Put()
+	if cosets != nil {
+		ntt.ExtendCosets(f, p.dev.For, cosets, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From, e.Shift)
+	}
+}

@@ -1,0 +1,112 @@
+package shard
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/system"
+)
+
+// Step is one barrier of a proof: the same task for every shard, with all that the conductor has
+// decided before it. Nobody changes a step, so it can be given to anyone, at any later time.
+type Step struct {
+	Kind Kind
+	Seen Seen
+
+	Tree  TreeID      // Commit, CommitFold, Query
+	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
+	Nodes []tree.Node // Query: likewise
+
+	Puzzle challenger.Puzzle // Grind
+	Batch  int               // Grind: see Job.Nonces
+}
+
+// Seen is what the conductor has decided so far. Each part is set once.
+type Seen struct {
+	Challenges
+	Chunks []matrix.Matrix // of the quotient, by matrix of its commitment: Participant.Split
+	Claims *Claims
+	Betas  []field.E // by round of folding
+}
+
+// Runner has every shard do a step, anywhere, in any order and as often as it likes, and returns
+// the results in the order of the shards.
+type Runner interface {
+	RunStep(s *Step) ([]Result, error)
+}
+
+// ErrStep is wrapped by the error for a step that is none of its job.
+var ErrStep = errors.New("shard: invalid step")
+
+// Check refuses a step that asks for what the job does not have, or lacks a decision that it
+// depends on. The lengths of the decisions themselves are their maker's to get right.
+func (j *Job) Check(s *Step) error {
+	seen := &s.Seen
+	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
+	opened := lookups && seen.Chunks != nil && seen.Zeta != field.E{seen.Zeta[0]} // outside every domain
+	claimed := opened && seen.Claims != nil && j.LogMax() > j.logCrown
+	ok := false
+	switch s.Kind {
+	case Evaluate:
+		ok = lookups
+	case Open:
+		ok = opened
+	case Reduce, Fold, Gather:
+		ok = claimed
+	case Grind:
+		ok = s.Batch >= 0 && s.Batch < j.Batches()
+	case Commit, CommitFold, Query:
+		switch id := s.Tree; id {
+		case TreeID{Round: system.Main}:
+			ok = true
+		case TreeID{Round: system.Permutation}:
+			ok = seen.Lookups != nil
+		case TreeID{Round: system.Quotient}:
+			ok = seen.Chunks != nil
+		case TreeID{Folding: true, Index: id.Index}:
+			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
+		}
+		ok = ok && j.Cut(s.Tree) && j.within(s)
+	}
+	if !ok || len(seen.Betas) > j.cutFolds {
+		return fmt.Errorf("%w: of kind %d", ErrStep, s.Kind)
+	}
+	return nil
+}
+
+// within reports whether all that a query asks for lies with the shards.
+func (j *Job) within(s *Step) bool {
+	leaves := 1 << j.LogLeaves(s.Tree)
+	for _, r := range s.Rows {
+		if r < 0 || r >= leaves {
+			return false
+		}
+	}
+	for _, n := range s.Nodes {
+		if n.Width <= 1<<j.logCrown || n.Width > leaves || n.Width&(n.Width-1) != 0 || n.Index < 0 || n.Index >= n.Width {
+			return false
+		}
+	}
+	return true
+}
+
+// Owner is the shard in which a node lies, of a level that is at least as wide as there are shards.
+func (j *Job) Owner(n tree.Node) int { return n.Index / (n.Width >> j.Plan.LogShards) }
+
+// logBatch is the log of the witnesses that all shards try in one step: a sixteenth of those
+// that are tried on average, so that a thirty-second is tried in vain.
+func (j *Job) logBatch() int { return max(j.Sys.FRI.QueryPoWBits-4, j.Plan.LogShards) }
+
+// Batches is how many steps of grinding try every element of the field.
+func (j *Job) Batches() int { return int(j.Sys.Ext.Base.Modulus()-1)>>j.logBatch() + 1 }
+
+// Nonces are the witnesses that a shard tries in a batch. They ascend with both.
+func (j *Job) Nonces(batch, shard int) (from, to uint32) {
+	n, p := uint32(1)<<(j.logBatch()-j.Plan.LogShards), j.Sys.Ext.Base.Modulus()
+	from = uint32(batch<<j.Plan.LogShards+shard) * n
+	return min(from, p), min(from+n, p)
+}

@@ -1,0 +1,74 @@
+package shard
+
+import (
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
+)
+
+// cutRows are the shard's rows of a commitment, by matrix; none of those that are not cut.
+func (p *Participant) cutRows(id TreeID, shard int) []matrix.Matrix {
+	mats := p.job.Round(id.Round).Mats
+	rows := make([]matrix.Matrix, len(mats))
+	for i := range mats {
+		if p.job.Sharded(&mats[i]) {
+			rows[i] = p.shardRows(id.Round, i, shard)
+		}
+	}
+	return rows
+}
+
+// subtree returns the shard's part of a tree, up to the crown.
+func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
+	j, key := p.job, treeKey{id, shard}
+	if t := p.trees[key]; t != nil {
+		return t
+	}
+	var mats []matrix.Matrix
+	stop := 1 << (j.logCrown - j.Plan.LogShards)
+	if id.Folding {
+		mats = append(mats, CodewordRows(j.Sys.Ext, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
+		stop = min(stop, mats[0].Height())
+	} else {
+		mats = slices.DeleteFunc(p.cutRows(id, shard), func(m matrix.Matrix) bool { return m.Width == 0 })
+	}
+	p.trees[key] = p.dev.Tree(j.Suite, nil, mats, stop)
+	return p.trees[key]
+}
+
+// query returns those of the rows and nodes of a tree that lie in the shard.
+func (p *Participant) query(s *Step, shard int) (out Result) {
+	j := p.job
+	t := p.subtree(&s.Seen, s.Tree, shard)
+	var mats []matrix.Matrix
+	if !s.Tree.Folding {
+		mats = p.cutRows(s.Tree, shard) // before the tree reads them: a frugal participant may hold others
+	}
+	var nodes []tree.Node
+	for _, n := range s.Nodes {
+		if width := n.Width >> j.Plan.LogShards; j.Owner(n) == shard {
+			nodes = append(nodes, tree.Node{Width: width, Index: n.Index % width})
+		}
+	}
+	out.Digests = t.Digests(nodes)
+	for _, leaf := range s.Rows {
+		if leaf/t.Width() != shard {
+			continue
+		}
+		leaf %= t.Width()
+		opened := make([][]field.Elem, len(mats))
+		for i, m := range mats {
+			if m.Width > 0 {
+				opened[i] = slices.Clone(m.Row(leaf / (t.Width() / m.Height())))
+			}
+		}
+		if s.Tree.Folding {
+			a, word := p.arities[s.Tree.Index], p.codeword(&s.Seen, s.Tree.Index, shard)
+			opened = append(opened, slices.Clone(CodewordRows(j.Sys.Ext, word[leaf<<a:(leaf+1)<<a], a).Values))
+		}
+		out.Opened = append(out.Opened, opened)
+	}
+	return out
+}
