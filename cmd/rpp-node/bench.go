@@ -37,6 +37,7 @@ type benchRunCmd struct {
 	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
 	Shards  int      `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
 	Memory  byteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
+	Frugal  bool     `help:"Take less memory and more time: rows are made again instead of kept."`
 	JSON    bool     `help:"Print the result as JSON."`
 }
 
@@ -153,6 +154,9 @@ func (c *benchRunCmd) Run(e *env) error {
 	// lookups cannot be extended where they lie, and room would be of no use.
 	room := !built.HasLookups()
 	predicted := k.Footprint(heights, dev.Workers(), true, room)
+	if c.Frugal {
+		predicted, room = k.FrugalFootprint(heights, dev.Workers()), false
+	}
 	keep, err := proving.Admit(predicted, int64(c.Memory))
 	if err != nil {
 		return memoryLimit(err)
@@ -178,7 +182,7 @@ func (c *benchRunCmd) Run(e *env) error {
 	}
 	cpu, _ := usage()
 	start = time.Now()
-	p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{Device: dev, Plan: plan, Begin: eachOf(keep, watch.begin), Consume: true})
+	p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{Device: dev, Plan: plan, Begin: eachOf(keep, watch.begin), Consume: true, Frugal: c.Frugal})
 	if err != nil {
 		return err
 	}

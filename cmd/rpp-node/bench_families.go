@@ -29,6 +29,8 @@ type benchFamiliesCmd struct {
 	Hash    string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
 	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
 	JSON    bool     `help:"Print the result as JSON."`
+
+	Participants int `help:"Processes that share each proof, with --threads each; without that they share the cores." default:"1"`
 }
 
 func (c *benchFamiliesCmd) Help() string {
@@ -51,6 +53,8 @@ type familyFigures struct {
 	PeakBytes  int64     `json:"peak_memory_bytes"`
 	Pages      string    `json:"pages"`
 	Bits       float64   `json:"proven_bits"`
+
+	Helpers []helperFigures `json:"helpers,omitempty"` // over all runs
 }
 
 // quantiles are of a few runs; p95 is the smallest value that 95 % of them do not exceed.
@@ -91,7 +95,7 @@ func (c *benchFamiliesCmd) Run(e *env) error {
 	if c.Variant != "" && len(c.Family) != 1 {
 		return usageError{errors.New("--variant: name its family with --family, and no other")}
 	}
-	dev, err := threads(c.Threads)
+	dev, err := threadsOfEach(c.Threads, c.Participants)
 	if err != nil {
 		return err
 	}
@@ -113,7 +117,7 @@ func (c *benchFamiliesCmd) Run(e *env) error {
 	}
 	notes := terminal.NewNotes(e.err)
 	for _, f := range families {
-		figures, err := c.measure(f, profile, hash, dev, notes.Say)
+		figures, err := c.measure(e, f, profile, hash, dev, notes.Say)
 		if err != nil {
 			return fmt.Errorf("%s: %w", f.Name, err)
 		}
@@ -127,7 +131,7 @@ func (c *benchFamiliesCmd) Run(e *env) error {
 }
 
 // measure proves and verifies samples of one family.
-func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile, hash merkle.Kind, dev *device.CPU, say func(string)) (*familyFigures, error) {
+func (c *benchFamiliesCmd) measure(e *env, f *circuit.Family, profile soundness.Profile, hash merkle.Kind, dev *device.CPU, say func(string)) (*familyFigures, error) {
 	size, err := sampleSize(f, c.Variant, c.Size)
 	if err != nil {
 		return nil, err
@@ -135,6 +139,8 @@ func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile,
 	floor := floorFor(nil, c.Profile)
 	judge := proving.NewVerifier(floor)
 	var keys *proving.Keys
+	var others helpers
+	defer others.stop()
 	var prove, verify, bytes []float64
 	r := &familyFigures{Family: f.Name, Runs: c.Runs}
 	resetPeak()
@@ -152,6 +158,9 @@ func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile,
 		}
 		prepared := millis(start)
 		if keys == nil {
+			if err := others.start(c.Participants-1, in.Variant, c.Profile, c.Hash, 0, dev); err != nil {
+				return nil, err
+			}
 			vk, pk, err := provingKey(in.Variant, profile, hash, 0, "", dev)
 			if err != nil {
 				return nil, err
@@ -164,7 +173,7 @@ func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile,
 			return nil, err
 		}
 		start = time.Now()
-		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true})
+		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Helpers: others.all})
 		if err != nil {
 			return nil, err
 		}
@@ -181,12 +190,15 @@ func (c *benchFamiliesCmd) measure(f *circuit.Family, profile soundness.Profile,
 		}
 	}
 	r.ProveMS, r.VerifyMS, r.ProofBytes, r.PeakBytes = quantilesOf(prove), quantilesOf(verify), quantilesOf(bytes), ownPeak()
-	r.Pages = memory.Pages()
+	r.Pages, r.Helpers = memory.Pages(), others.report(e.err)
 	return r, nil
 }
 
 func (r *familiesResult) print(e *env) error {
 	fmt.Fprintf(e.out, "%s, revision %s, %s, %d threads, %s, %s tree; times in ms\n", r.Date, r.Revision, r.Device, r.Threads, r.Profile, r.Hash)
+	if others := len(r.Families[0].Helpers); others > 0 {
+		fmt.Fprintf(e.out, "%d participants; threads and peak are the first one's\n", 1+others)
+	}
 	t := newTable(e.out, "FAMILY", "RUNS", "ROWS", "COLUMNS", "CELLS", "PROVE P50", "P95", "MAX", "VERIFY P50", "P95", "MAX", "BYTES P95", "PEAK", "BITS")
 	ms := func(v float64) string { return strings.TrimSuffix(fmt.Sprintf("%.1f", v), ".0") }
 	for _, f := range r.Families {

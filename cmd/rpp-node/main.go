@@ -57,6 +57,7 @@ type cli struct {
 	Man        manCmd        `cmd:"" help:"Print or write manual pages."`
 
 	Complete    completeCmd    `cmd:"" hidden:"" help:"Print what may stand in place of the last word; for the scripts of 'completion'."`
+	Participant participantCmd `cmd:"" hidden:"" help:"Take part in the proofs of another process; speaks on standard input and output."`
 	ServeDevice serveDeviceCmd `cmd:"" name:"device" hidden:"" help:"Own one device of a worker; speaks on standard input and output."`
 }
 

@@ -67,6 +67,10 @@ func TestMemoryGate(t *testing.T) {
 			}
 		}
 	}
+	if cells != nil {
+		off := checkPrediction(t, bin, "poseidon2", "bench", 16, "keccak", 2, "--frugal")
+		runs, worst = runs+1, max(worst, math.Abs(off))
+	}
 	jobs := jobsWithinTheLimit
 	if small {
 		jobs = 2
@@ -80,9 +84,10 @@ func TestMemoryGate(t *testing.T) {
 
 // checkPrediction returns how far the prediction is from the measured peak, as a part of
 // it.
-func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash string, threads int) float64 {
+func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash string, threads int, flags ...string) float64 {
 	t.Helper()
 	args := []string{"bench", "--circuit", circuit, "--profile", profile, "--log-rows", fmt.Sprint(rows), "--hash", hash, "--threads", fmt.Sprint(threads), "--json"}
+	args = append(args, flags...)
 	cell := strings.Join(args[1:], " ")
 	run := func(limit int64) benchResult {
 		out, err := exec.Command(bin, append(args, "--memory-limit", fmt.Sprint(limit))...).Output()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -31,14 +32,18 @@ type proveCmd struct {
 	Threads  int      `help:"Worker threads; 0 for all cores." default:"0"`
 	Shards   int      `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
 	Memory   byteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
+	Frugal   bool     `help:"Take less memory and more time: rows are made again instead of kept."`
 	JSON     bool     `help:"Print the result as JSON."`
+
+	Participants int `help:"Processes that share each proof, with --threads each; without that they share the cores." default:"1"`
 }
 
 func (c *proveCmd) Help() string {
 	return "Examples:\n" +
 		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
 		"  rpp-node prove --family pruning --witness block.json -o block.proof\n" +
-		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof"
+		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof\n" +
+		"  rpp-node prove --family pruning --witness block.json --participants 2 -o same.proof"
 }
 
 // proveResult is what the command prints.
@@ -57,6 +62,7 @@ type proveResult struct {
 	PeakBytes   int64              `json:"peak_memory_bytes"`
 	Pages       string             `json:"pages"`
 	Soundness   soundness.Report   `json:"soundness"`
+	Helpers     []helperFigures    `json:"helpers,omitempty"`
 }
 
 // proofJob is one proof to make.
@@ -69,6 +75,8 @@ type proofJob struct {
 	floor   float64
 	shards  int
 	memory  byteSize
+	frugal  bool
+	helpers []*proving.Helper
 	dev     *device.CPU
 	show    io.Writer
 	log     *slog.Logger
@@ -98,6 +106,7 @@ func (j *proofJob) run() (*proved, error) {
 	plan.LogShards = j.shards
 	made, err := j.input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, proving.Options{
 		Device: j.dev, Plan: plan, Floor: j.floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.begin,
+		Frugal: j.frugal, Helpers: j.helpers,
 	})
 	if err != nil {
 		return nil, memoryLimit(witnessError(lowerFloor(err)))
@@ -134,12 +143,20 @@ func (c *proveCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	dev, err := threads(c.Threads)
+	dev, err := threadsOfEach(c.Threads, c.Participants)
 	if err != nil {
 		return err
 	}
+	if c.Participants > 1 && (c.Memory != 0 || c.Frugal) {
+		return usageError{errors.New("--participants: --memory-limit and --frugal are for a proof by one process; leave them out")}
+	}
 	in, err := loadWitness(c.Family, c.Witness)
 	if err != nil {
+		return err
+	}
+	var others helpers
+	defer others.stop()
+	if err := others.start(c.Participants-1, in.Variant, c.Profile, c.Hash, c.ChainID, dev); err != nil {
 		return err
 	}
 	show := e.err
@@ -147,7 +164,7 @@ func (c *proveCmd) Run(e *env) error {
 		show = nil
 	}
 	job := proofJob{
-		input: in, profile: profile, hash: hash, chainID: c.ChainID, keys: c.Keys,
+		input: in, profile: profile, hash: hash, chainID: c.ChainID, keys: c.Keys, frugal: c.Frugal, helpers: others.all,
 		floor: floorFor(c.Floor, c.Profile), shards: c.Shards, memory: c.Memory, dev: dev, show: show, log: e.log,
 	}
 	p, err := job.run()
@@ -170,6 +187,7 @@ func (c *proveCmd) Run(e *env) error {
 		Family: v.Family, Variant: v.Name, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: dev.Name(),
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
 		ProveMS: p.took, Stages: p.watch.Took, PeakBytes: ownPeak(), Pages: memory.Pages(), Soundness: p.Report,
+		Helpers: others.report(e.err),
 	}
 	if c.JSON {
 		return writeJSON(e.out, &r)

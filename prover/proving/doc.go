@@ -6,7 +6,7 @@
 // other than the spec's, and what would not fit in memory. Judge is the other side: a
 // proof file is accepted only if each of its fields is the spec's and the verifier accepts
 // the proof. A proof file decides nothing about how it is judged. Predict says beforehand
-// what a spec will cost.
+// what a spec will cost. Help is the other end of Options.Helpers: one proof by several processes.
 //
 // The command line, the device process of a worker and the voters call it. No clock, no
 // files: a caller that measures stages is told of them. With Options.MemoryLimit it sets

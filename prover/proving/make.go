@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/verifier"
 )
 
 // Keys are a variant's two keys; PK is for the chain of the proofs to make.
@@ -41,6 +42,11 @@ type Options struct {
 	// KeepMemory says that the process will go on making proofs: it keeps, within
 	// MemoryLimit, what the next one can use.
 	KeepMemory bool
+	// Frugal takes less memory and more time: see stark.Options.
+	Frugal bool
+	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
+	// helper's false result that spoils it is an ErrFault. Not with MemoryLimit or Frugal.
+	Helpers []*Helper
 	// Checked, if set, is told the bits that the proof will have, before it is made.
 	Checked func(soundness.Report)
 	// Begin, if set, is told when a stage begins.
@@ -83,9 +89,32 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if err != nil {
 		return nil, err
 	}
-	if err := fitsAny(k.PK, p.Variant.Heights, o.Device.Workers(), o.MemoryLimit); err != nil {
+	if err := fitsAny(k.PK, p.Variant.Heights, &o); err != nil {
 		return nil, err
 	}
+	if len(o.Helpers) == 0 {
+		return p.conduct(k, chainID, want, o, nil)
+	}
+	helpers, err := p.invite(k, chainID, &o)
+	if err != nil {
+		return nil, err
+	}
+	defer helpers.Dismiss()
+	made, err := p.conduct(k, chainID, want, o, helpers.Runner)
+	if err == nil {
+		f := made.File
+		err = verifier.VerifyBytes(k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
+	} else if !errors.Is(err, stark.ErrResult) {
+		return nil, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w, or of a helper: %v", ErrFault, err)
+	}
+	return made, nil
+}
+
+// conduct expands the witness and proves it, alone unless there is a runner.
+func (p *Prepared) conduct(k *Keys, chainID uint64, want [][]field.Elem, o Options, runner func(*shard.Job, *shard.Participant) shard.Runner) (*Made, error) {
 	traces, publics, err := p.Witness.Traces()
 	if err != nil {
 		return nil, &InvalidWitness{Err: err}
@@ -122,7 +151,7 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if o.KeepMemory {
 		admit = admitRoomy
 	}
-	keep, err := admit(footprint(k.PK, heights, o.Device.Workers()), o.MemoryLimit)
+	keep, err := admit(footprint(k.PK, heights, o.Device.Workers(), o.Frugal), o.MemoryLimit)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +161,7 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	}
 	consumed = true
 	proof, err := stark.Prove(k.PK, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{
-		Device: o.Device, Plan: o.Plan, Consume: true,
+		Device: o.Device, Plan: o.Plan, Consume: true, Frugal: o.Frugal, Runner: runner,
 		Begin: func(s stark.Stage) {
 			keep(s)
 			if o.Begin != nil {

@@ -203,7 +203,7 @@ func TestPredictor(t *testing.T) {
 	}
 	var fromKey int64
 	for _, h := range f.keys.VK.Heights {
-		fromKey = max(fromKey, footprint(f.keys.PK, h, 1).Peak)
+		fromKey = max(fromKey, footprint(f.keys.PK, h, 1, false).Peak)
 	}
 	if small.PeakBytes != fromKey {
 		t.Errorf("%d bytes without a key, %d with it", small.PeakBytes, fromKey)

@@ -23,8 +23,11 @@ const (
 const witnessBytes = 22 << 20
 
 // footprint predicts the memory of a family's proof: its traces lie outside the Go heap.
-func footprint(pk *stark.Key, heights []int, workers int) stark.Footprint {
+func footprint(pk *stark.Key, heights []int, workers int, frugal bool) stark.Footprint {
 	f := pk.Footprint(heights, workers, true, true)
+	if frugal {
+		f = pk.FrugalFootprint(heights, workers)
+	}
 	f.Peak += witnessBytes
 	return f
 }
@@ -39,13 +42,13 @@ func fits(f stark.Footprint, limit int64) error {
 
 // fitsAny refuses, before a witness is expanded, what would not fit the limit at any of
 // the heights that its variant may have.
-func fitsAny(pk *stark.Key, heights [][]int, workers int, limit int64) error {
-	if limit == 0 {
+func fitsAny(pk *stark.Key, heights [][]int, o *Options) error {
+	if o.MemoryLimit == 0 {
 		return nil
 	}
 	var err error
 	for _, h := range heights {
-		if err = fits(footprint(pk, h, workers), limit); err == nil {
+		if err = fits(footprint(pk, h, o.Device.Workers(), o.Frugal), o.MemoryLimit); err == nil {
 			return nil
 		}
 	}

@@ -53,7 +53,7 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (Cost, error) {
 			cells += uint64(sh.sys.Circuit.Tables[i].Width) << h
 		}
 		c.Cells = max(c.Cells, cells)
-		c.PeakBytes = max(c.PeakBytes, footprint(&pk, heights, workers).Peak)
+		c.PeakBytes = max(c.PeakBytes, footprint(&pk, heights, workers, false).Peak)
 	}
 	return c, nil
 }

@@ -1,0 +1,131 @@
+package crew
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"rpp-node/prover/field"
+)
+
+type mode int
+
+const (
+	counting mode = iota
+	writing
+	reading
+)
+
+// A coder visits the values of a message, so that one function says its size, writes it and reads
+// it. Only reading changes the values, and after its first error it leaves them zero.
+type coder struct {
+	mode mode
+	size int
+	b    []byte // written so far, or left to read
+	err  error
+}
+
+func sizeOf(visit func(*coder)) int {
+	c := &coder{mode: counting}
+	visit(c)
+	return c.size
+}
+
+func decode(b []byte, visit func(*coder)) error {
+	c := &coder{mode: reading, b: b}
+	visit(c)
+	c.want(len(c.b) == 0, "bytes follow")
+	return c.err
+}
+
+func (c *coder) want(ok bool, otherwise string) bool {
+	if !ok && c.err == nil {
+		c.err = fmt.Errorf("%w: %s", ErrFrame, otherwise)
+	}
+	return c.err == nil
+}
+
+// next returns the place of the next n bytes, or nil if there is nothing to do with them.
+func (c *coder) next(n int) (b []byte) {
+	c.size += n
+	if c.mode == writing {
+		c.b = append(c.b, make([]byte, n)...)
+		return c.b[len(c.b)-n:]
+	}
+	if c.mode == reading && c.want(n <= len(c.b), "too short") {
+		b, c.b = c.b[:n], c.b[n:]
+	}
+	return b
+}
+
+func (c *coder) bytes(v []byte) {
+	if b := c.next(len(v)); c.mode == reading {
+		copy(v, b)
+	} else {
+		copy(b, v)
+	}
+}
+
+// words visits words of at most a value.
+func (c *coder) words(v []uint32, most uint32) {
+	b := c.next(4 * len(v))
+	for i := range len(b) / 4 {
+		if c.mode == writing {
+			binary.LittleEndian.PutUint32(b[4*i:], v[i])
+		} else if w := binary.LittleEndian.Uint32(b[4*i:]); w <= most {
+			v[i] = w
+		} else {
+			c.want(false, "a word is out of range")
+		}
+	}
+}
+
+func (c *coder) elems(x *field.Ext, v []field.Elem) { c.words(field.Words(v), x.Base.Modulus()-1) }
+
+func (c *coder) ext(x *field.Ext, v *field.E) { c.elems(x, v[:x.D]) }
+
+func (c *coder) exts(x *field.Ext, v []field.E) {
+	for i := range v {
+		c.ext(x, &v[i])
+	}
+}
+
+// flag visits whether something is so, and returns it.
+func (c *coder) flag(is bool) bool {
+	var n int
+	if is {
+		n = 1
+	}
+	number(c, &n, 1)
+	return n == 1
+}
+
+func number[T ~int | ~uint32](c *coder, v *T, most T) {
+	w := [1]uint32{uint32(*v)}
+	if c.words(w[:], uint32(most)); c.mode == reading {
+		*v = T(w[0])
+	}
+}
+
+// sized returns a list whose length the job gives.
+func sized[S ~[]T, T any](c *coder, v *S, n int) S {
+	if c.mode == reading {
+		*v = make(S, n)
+	}
+	return *v
+}
+
+// counted visits the length of a list, and returns the list.
+func counted[S ~[]T, T any](c *coder, v *S, most int) S {
+	n := len(*v)
+	number(c, &n, min(most, len(c.b)))
+	return sized(c, v, n)
+}
+
+// optional visits whether there is a value.
+func optional[T any](c *coder, v **T) bool {
+	is := c.flag(*v != nil)
+	if is && c.mode == reading {
+		*v = new(T)
+	}
+	return is
+}
