@@ -3,8 +3,7 @@ package device
 import (
 	"errors"
 	"math"
-	"sync"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"rpp-node/prover/challenger"
@@ -70,28 +69,27 @@ func (s *server) measure(family string) (Usage, error) {
 		}
 		usage.Cells = made.Cells
 	}
-	usage.Wall += meanGrind(k.PK.Sys, bits, s.cpu.Workers(), s.o.Now)
-	return usage, nil
+	grind, err := meanGrind(k.PK.Sys, bits, s.cpu.Workers(), s.o.Now)
+	usage.Wall += grind
+	return usage, err
 }
 
-// grindSample is how many witnesses each worker tries for meanGrind.
-const grindSample = 1 << 15
+// grindSample is how many witnesses each worker tries at a time for meanGrind.
+const grindSample = 1 << 14
 
-// meanGrind is the time of 2^bits tries. A search finds the smallest witness, which so says how
-// many it has tried; each worker has searches of its own, so that none tries more than that.
-func meanGrind(s *system.System, bits, workers int, now func() time.Time) time.Duration {
-	const sampleBits = 11
-	var tried atomic.Uint64
-	var all sync.WaitGroup
-	began := now()
-	for range workers {
-		all.Go(func() {
-			t := challenger.New(s.Hash, s.Ext)
-			for tried.Load() < uint64(workers)*grindSample {
-				tried.Add(uint64(s.Ext.Base.Uint(t.Grind("calibration", sampleBits, 1))) + 1)
-			}
-		})
+// meanGrind is the time of 2^bits tries: by the median of a few short searches, because one stall of
+// the machine would count many times over.
+func meanGrind(s *system.System, bits, workers int, now func() time.Time) (time.Duration, error) {
+	puzzle := challenger.New(s.Hash, s.Ext).Puzzle()
+	var times [5]float64
+	for i := range times {
+		began := now()
+		tried, err := puzzle.Solve(s.Hash, s.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindSample, workers)
+		if err != nil {
+			return 0, err
+		}
+		times[i] = float64(now().Sub(began)) / float64(tried)
 	}
-	all.Wait()
-	return time.Duration(math.Ldexp(float64(now().Sub(began)), bits) / float64(tried.Load()))
+	slices.Sort(times[:])
+	return time.Duration(math.Ldexp(times[len(times)/2], bits)), nil
 }

@@ -259,16 +259,24 @@ func TestServeKeepsKeys(t *testing.T) {
 	}
 }
 
-// A sample of witnesses that takes a second stands for all that a proof tries on average.
+// A sample of witnesses that takes a second stands for all that a proof tries on average,
+// though the machine stalls in one.
 func TestMeanGrind(t *testing.T) {
 	j, err := smallJob()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var clock time.Time
-	got := meanGrind(j.keys.PK.Sys, 20, 1, func() time.Time { clock = clock.Add(time.Second); return clock })
-	if most := time.Second << 20 / grindSample; got > most || got < most*3/4 {
-		t.Errorf("%v, want a little less than %v", got, most)
+	calls := 0
+	got, err := meanGrind(j.keys.PK.Sys, 20, 1, func() time.Time {
+		if calls++; calls == 2 {
+			clock = clock.Add(time.Hour)
+		}
+		clock = clock.Add(time.Second)
+		return clock
+	})
+	if want := time.Second << 20 / grindSample; got != want || err != nil {
+		t.Errorf("%v, %v, want %v", got, err, want)
 	}
 }
 
