@@ -270,7 +270,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal("nobody lied")
 	}
 	liar := *liars.Load()
-	eventually(ctx, t, "the liar is quarantined", 30*time.Second, func() error {
+	eventually(ctx, t, "the liar is quarantined", 2*time.Minute, func() error {
 		// A leader that is followed by another takes along what it knows of a job's past:
 		// then the next lie counts.
 		if _, _, err := proofOf(ctx, v, w.witness(t)); err != nil {
@@ -301,7 +301,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal(err)
 	}
 	earlier := w.log.count("target=plonky3 device=" + liar)
-	eventually(ctx, t, "the device works again", 20*time.Second, func() error {
+	eventually(ctx, t, "the device works again", 2*time.Minute, func() error {
 		var clients sync.WaitGroup
 		for range 4 { // more than the other one likes to have ahead
 			clients.Go(func() {

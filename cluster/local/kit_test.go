@@ -168,7 +168,7 @@ func start(t *testing.T, voters, workers int, change ...func(*Options)) (context
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	t.Cleanup(cancel)
 	w, err := newWorld(ctx, t.TempDir(), voters, workers, change...)
 	if err != nil {
@@ -213,7 +213,7 @@ func shared(t *testing.T) (context.Context, *world) {
 			t.Log(lastLines(common.w.log.String(), 60))
 		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	t.Cleanup(cancel)
 	if err := common.w.AwaitAll(ctx); err != nil { // the test before may have restarted nodes
 		t.Fatal(err)

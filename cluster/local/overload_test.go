@@ -92,7 +92,11 @@ func TestOverload(t *testing.T) {
 func TestQueueWait(t *testing.T) {
 	t.Parallel()
 	ctx, w := start(t, 1, 1, func(o *Options) {
-		o.Adapt = func(_ string, c *config.Config) { c.Limits.QueueWait = config.Duration(time.Second) }
+		adapt := o.Adapt
+		o.Adapt = func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Limits.QueueWait = config.Duration(time.Second)
+		}
 	})
 	w.validator(ctx, t, "acme")
 	impatient := w.callAt(t, w.validatorDir("acme"), w.Addresses()...)
@@ -101,7 +105,7 @@ func TestQueueWait(t *testing.T) {
 	for err == nil {
 		_, err = submit(ctx, impatient, w.witness(t), "")
 	}
-	if !fault.Is(err, fault.CodeOverload) || !strings.Contains(err.Error(), "the limit is 1") || fault.Of(err).RetryAfter <= 0 {
+	if !fault.Is(err, fault.CodeOverload) || !strings.Contains(err.Error(), "the limit is 1s") || fault.Of(err).RetryAfter <= 0 {
 		t.Errorf("%v, again after %v", err, fault.Of(err).RetryAfter)
 	}
 }

@@ -130,7 +130,12 @@ func (o *operator) submit(name string, size int, wait bool) error {
 	if wait {
 		line += " --wait"
 	}
-	if out, err := o.machines["a"].run(o.ctx, line); err != nil {
+	out, err := o.machines["a"].run(o.ctx, line)
+	for end := time.Now().Add(time.Minute); err != nil && strings.Contains(out, "C306") && time.Now().Before(end); {
+		time.Sleep(200 * time.Millisecond) // a worker that has just started measures its device
+		out, err = o.machines["a"].run(o.ctx, line)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w: %s", name, err, out)
 	}
 	return nil

@@ -256,12 +256,17 @@ func (r *roll) submit(ctx context.Context, program string, client int) {
 		}
 		var b []byte
 		var err error
-		for range 3 { // who is cut off asks again: the key finds the job
+		for tries, end := 0, time.Now().Add(2*time.Minute); tries < 3; { // who is cut off asks again: the key finds the job
 			b, err = r.command(program, "validator", "proofs", "submit", "--as", "me", "--family", "pruning", "--witness", name+".json",
 				"--idempotency-key", name, "--retry", "--timeout", "60s", "-o", name+".proof").CombinedOutput()
 			if err == nil {
 				break
 			}
+			if strings.Contains(string(b), "C306") && time.Now().Before(end) { // not accepted: the only worker restarts
+				time.Sleep(500 * time.Millisecond)
+				continue
+			}
+			tries++
 			r.t.Logf("job %s: %v: %s", name, err, b)
 		}
 		var file []byte

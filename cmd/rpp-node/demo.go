@@ -12,6 +12,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
@@ -35,7 +36,7 @@ func (c *demoCmd) Help() string {
 
 // Figures of the demo.
 const (
-	demoTimeout = 5 * time.Minute
+	demoTimeout = 10 * time.Minute
 	demoTenant  = "demo"
 	demoVoters  = 3
 	demoWorkers = 2
@@ -103,6 +104,8 @@ func (c *demoCmd) run(ctx context.Context, e *env, dir string) (*demoResult, err
 		return nil, err
 	}
 	o.Progress = d.say
+	// On a slow machine the state proof alone is a longer wait than a cluster admits by default.
+	o.Adapt = func(_ string, k *config.Config) { k.Limits.QueueWait = config.Duration(time.Hour) }
 	if d.cluster, err = local.Start(ctx, o); err != nil {
 		return nil, startUpError{err}
 	}

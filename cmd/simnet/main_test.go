@@ -158,6 +158,9 @@ func TestRun(t *testing.T) {
 	if code, _, errs := simnet("run", file, "--artifacts-dir", dir); code != exitUsage || !strings.Contains(errs, "4096 processors") {
 		t.Errorf("a machine that is too small: exit %d: %s", code, errs)
 	}
+	// How long a proof takes is the machine's matter; TestAnalyze has the limit.
+	defer func(l summary.Limits) { defaultLimits = l }(defaultLimits)
+	defaultLimits.ProveP95MS = 120_000
 	code, out, errs := simnet("--scenario", file, "--artifacts-dir", dir, "--allow-insufficient-resources")
 	if code != exitOK {
 		t.Fatalf("exit %d: %s%s", code, out, errs)
