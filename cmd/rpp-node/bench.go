@@ -37,7 +37,7 @@ type benchRunCmd struct {
 	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
 	Shards  int      `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
 	Memory  byteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
-	Frugal  bool     `help:"Take less memory and more time: rows are made again instead of kept."`
+	Frugal  bool     `help:"Take less memory and more time: rows are made again instead of kept. Overrides --log-shards."`
 	JSON    bool     `help:"Print the result as JSON."`
 }
 

@@ -30,7 +30,7 @@ type benchFamiliesCmd struct {
 	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
 	JSON    bool     `help:"Print the result as JSON."`
 
-	Participants int `help:"Processes that share each proof, with --threads each; without that they share the cores." default:"1"`
+	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
 }
 
 func (c *benchFamiliesCmd) Help() string {

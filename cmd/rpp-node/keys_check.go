@@ -100,8 +100,17 @@ func (c *keysVerifyCmd) verifyManifest(e *env) error {
 	if err != nil {
 		return err
 	}
-	if err := m.describedBy(c.Manifest, want, &old); err != nil {
+	return c.compare(e, m, &old, want)
+}
+
+// compare refuses a file, which reads as old, unless it is m byte for byte.
+func (c *keysVerifyCmd) compare(e *env, m, old *keyManifest, want []byte) error {
+	var got bytes.Buffer
+	if err := writeJSON(&got, m); err != nil {
 		return err
+	}
+	if !bytes.Equal(got.Bytes(), want) {
+		return fmt.Errorf("%w: %s does not describe this release: %s", errRejected, c.Manifest, m.difference(old))
 	}
 	fmt.Fprintf(e.out, "ok %s: %d keys\n", c.Manifest, len(m.Keys))
 	return nil

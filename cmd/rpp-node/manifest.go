@@ -115,18 +115,6 @@ func (c *sharedColumns) keys(k combination, dev device.Device) (*key.Verifying, 
 	return key.Describe(v.Family, v.Name, v.Version, s, k.profile, v.Heights), pk, nil
 }
 
-// describedBy refuses a file, which reads as old, unless it is m byte for byte.
-func (m *keyManifest) describedBy(name string, text []byte, old *keyManifest) error {
-	var own bytes.Buffer
-	if err := writeJSON(&own, m); err != nil {
-		return err
-	}
-	if !bytes.Equal(own.Bytes(), text) {
-		return fmt.Errorf("%w: %s does not describe this release: %s", errRejected, name, m.difference(old))
-	}
-	return nil
-}
-
 // difference names the first key that differs.
 func (m *keyManifest) difference(old *keyManifest) string {
 	type version struct {

@@ -50,7 +50,7 @@ func TestEditedManifests(t *testing.T) {
 		if err := errors.Join(writeJSON(&text, edited), os.WriteFile(cmd.Update, text.Bytes(), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if err := own.describedBy(cmd.Update, text.Bytes(), edited); !rejected(err, c.verify) {
+		if err := (&keysVerifyCmd{Manifest: cmd.Update}).compare(&env{out: &printed}, own, edited, text.Bytes()); !rejected(err, c.verify) {
 			t.Errorf("verify: %v, want %q", err, c.verify)
 		}
 		before, err := cmd.before()

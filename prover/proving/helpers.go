@@ -38,6 +38,9 @@ func (p *Prepared) invite(k *Keys, chainID uint64, o *Options) (*crew.Crew, erro
 	if err := o.Plan.Validate(); err != nil {
 		return nil, err
 	}
+	if 1<<o.Plan.LogShards <= len(o.Helpers) {
+		return nil, fmt.Errorf("%w: shards: 2^%d, want one at least for each of %d participants", shard.ErrPlan, o.Plan.LogShards, 1+len(o.Helpers))
+	}
 	var links []*crew.Link
 	for _, h := range o.Helpers {
 		links = append(links, &h.link)

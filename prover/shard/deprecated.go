@@ -1,13 +1,15 @@
 package shard
 
 import (
+	"maps"
+
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
 // Task is one kernel over one shard. Only the fields that its Kind reads are set. The quotient is
-// its conductor's, and the tasks of a shard from Reduce on run once, in order, on one participant.
+// its conductor's, and the tasks of a shard from Reduce on run in order, on one participant.
 //
 // Deprecated: a Step has no such conditions.
 type Task struct {
@@ -19,7 +21,7 @@ type Task struct {
 	Addends  map[int][]field.E // Reduce: by log height, the conductor's part of the shard's rows
 	LogArity int               // CommitFold, Fold
 	Beta     field.E           // Fold
-	Tree     TreeID            // Query
+	Tree     TreeID            // CommitFold, Query: rounds of folding count from 0
 	Rows     []int             // Query: global row indices of the tallest matrix of the tree
 	Nodes    []tree.Node       // Query: of the whole tree
 }
@@ -45,6 +47,7 @@ func (p *Participant) Run(t *Task) (Result, error) {
 	case Commit:
 		id = TreeID{Round: t.Round}
 	case Reduce:
+		maps.DeleteFunc(p.words, func(k wordKey, _ []field.E) bool { return k.shard == t.Shard })
 		for _, h := range p.job.CutHeights() {
 			delete(p.reduced, wordKey{h, t.Shard})
 			if add := t.Addends[h]; add != nil {
@@ -58,6 +61,9 @@ func (p *Participant) Run(t *Task) (Result, error) {
 		id, p.arities[round] = TreeID{Folding: true, Index: round}, t.LogArity
 		if t.Kind == Fold {
 			seen.Betas = append(seen.Betas, t.Beta)
+		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // of another codeword or arity
+			p.trees[key].Release()
+			delete(p.trees, key)
 		}
 	}
 	return p.do(&Step{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)

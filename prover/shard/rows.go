@@ -167,7 +167,7 @@ func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
 	j := p.job
 	f, m, e := j.Sys.Ext.Base, &j.Round(k).Mats[mat], p.extension(k, mat)
 	var cosets [][]field.Elem // of the trace's height; nil for those that are not wanted
-	var coeffs matrix.Matrix  // for lower shards
+	var coeffs matrix.Matrix  // for lower shards, and for devices with transforms of their own
 	for _, shard := range shards {
 		key, log := rowsKey{k, mat, shard}, j.LDELog(m)-j.Plan.LogShards
 		if _, ok := p.rows[key]; ok {
@@ -176,12 +176,13 @@ func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
 		if shard == whole {
 			shard, log = 0, j.LDELog(m)
 		}
-		if log < m.LogHeight {
+		if _, cpu := p.dev.(*device.CPU); log < m.LogHeight || !cpu {
 			if coeffs.Values == nil {
 				coeffs = matrix.Get(1<<m.LogHeight, m.Width)
-				ntt.Interpolate(f, p.dev.For, coeffs.Values, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From)
+				copy(coeffs.Values, e.Values.Values)
+				p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
 			}
-			p.rows[key] = p.dev.Evaluate(f, coeffs, j.shift(m, shard), log)
+			p.rows[key] = p.dev.Evaluate(f, coeffs, f.Mul(j.shift(m, shard), f.Inv(e.From)), log)
 			continue
 		}
 		if cosets == nil {

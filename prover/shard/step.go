@@ -12,7 +12,8 @@ import (
 )
 
 // Step is one barrier of a proof: the same task for every shard, with all that the conductor has
-// decided before it. Nobody changes a step, so it can be given to anyone, at any later time.
+// decided before it. Nobody changes a step, so it can be given to anyone, at any time until the
+// proof ends: then the memory of its chunks is gone.
 type Step struct {
 	Kind Kind
 	Seen Seen
@@ -34,7 +35,7 @@ type Seen struct {
 }
 
 // Runner has every shard do a step, anywhere, in any order and as often as it likes, and returns
-// the results in the order of the shards.
+// the results in the order of the shards. They become the caller's, who changes all but their Values.
 type Runner interface {
 	RunStep(s *Step) ([]Result, error)
 }

@@ -129,6 +129,10 @@ func (b *byTasks) RunStep(s *shard.Step) ([]shard.Result, error) {
 		tasks[i] = shard.Task{Kind: s.Kind, Shard: i, Claims: s.Seen.Claims, Tree: s.Tree, Rows: s.Rows, Nodes: s.Nodes}
 		switch round := len(s.Seen.Betas); s.Kind {
 		case shard.Reduce:
+			// What an earlier reduction has left does not count.
+			if _, err := b.tasks.Run([]shard.Task{tasks[i], {Kind: shard.CommitFold, Shard: i, LogArity: 1}}); err != nil {
+				return nil, err
+			}
 			tasks[i].Addends = b.quotientsPart(s, i)
 		case shard.CommitFold:
 			tasks[i].LogArity = b.job.Arities[round]

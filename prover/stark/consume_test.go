@@ -32,9 +32,10 @@ func TestConsumeGivesBack(t *testing.T) {
 	k := stark.NewKey(s, device.NewCPU(2))
 	for name, o := range map[string]struct {
 		rows, shards, participants int
-		fails, breaks              bool
+		fails, breaks, frugal      bool
 	}{
 		"proof":             {rows: 1 << logRows},
+		"frugal":            {rows: 1 << logRows, frugal: true},
 		"two participants":  {rows: 1 << logRows, shards: 1, participants: 2},
 		"a row too few":     {rows: 1<<logRows - 1, fails: true},
 		"a false witness":   {rows: 1 << logRows, fails: true, breaks: true},
@@ -52,10 +53,9 @@ func TestConsumeGivesBack(t *testing.T) {
 		if o.breaks {
 			trace.Values[0] = f.Add(trace.Values[0], f.One())
 		}
-		plan := shard.DefaultPlan()
-		plan.LogShards = o.shards
+		plan := shard.Plan{LogShards: o.shards}
 		_, err := stark.Prove(k, &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{nil}},
-			stark.Options{Device: device.NewCPU(2), Plan: plan, Participants: o.participants, Consume: true})
+			stark.Options{Device: device.NewCPU(2), Plan: plan, Participants: o.participants, Consume: true, Frugal: o.frugal})
 		if (err != nil) != o.fails {
 			t.Errorf("%s: %v", name, err)
 		}

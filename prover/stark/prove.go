@@ -90,12 +90,12 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	if o.Begin == nil {
 		o.Begin = func(Stage) {}
 	}
-	if o.Frugal {
+	alone := o.Participants <= 1 && o.Runner == nil // others need the traces to the end
+	if o.Frugal && alone {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	o.Begin(StagePrepare)
-	alone := o.Participants <= 1 && o.Runner == nil // others need the traces to the end
 	parts := make([]*shard.Participant, max(1, o.Participants))
 	for i := range parts {
 		parts[i] = shard.NewParticipant(job, w.Traces, o.Device, shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal})
@@ -287,7 +287,7 @@ func (c *conductor) quotient() ([][]field.E, error) {
 		if n := 1 << (j.LogHeights[i] + j.Sys.Layout.Tables[i].LogChunks); !j.Sharded(&main.Mats[i]) {
 			out[i] = c.own.Quotient(i, 0, n)
 		} else if len(out[i]) != n {
-			return nil, fmt.Errorf("stark: shards gave %d quotient values, want %d", len(out[i]), n)
+			return nil, fmt.Errorf("%w: %d quotient values, want %d", ErrResult, len(out[i]), n)
 		}
 	}
 	return out, nil

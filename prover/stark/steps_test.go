@@ -27,7 +27,7 @@ func TestStepsRepeatAnywhere(t *testing.T) {
 		}
 		unruly := func(j *shard.Job, own *shard.Participant) shard.Runner {
 			fresh := func() *shard.Participant { return shard.NewParticipant(j, v.in.Traces, device.NewCPU(1), shard.Part{}) }
-			parts := []*shard.Participant{own, fresh(), fresh()}
+			parts := []*shard.Participant{own, shard.NewParticipant(j, v.in.Traces, struct{ device.Device }{device.NewCPU(1)}, shard.Part{}), fresh()}
 			anywhere := func(s *shard.Step, i int) shard.Result {
 				r, err := parts[rng.IntN(len(parts))].Do(s, i)
 				if err != nil {

@@ -1,6 +1,7 @@
 package crew
 
 import (
+	"errors"
 	"slices"
 	"sync"
 
@@ -19,6 +20,7 @@ type member struct {
 	shards    []int
 	due       []int // those of which the step at hand has no result yet
 	hasChunks bool
+	asked     bool // and not heard yet
 }
 
 // Invite asks helpers into a proof; they expand its witness while the conductor does. Dismiss
@@ -34,7 +36,12 @@ func Invite(helpers []*Link, in *Invitation) *Crew {
 
 // Dismiss ends the proof for the helpers, however far it has come. They wait for the next.
 func (c *Crew) Dismiss() {
-	c.eachHelper(func(m *member) error { return m.link.send(dismissal) })
+	c.eachHelper(func(m *member) error {
+		if m.asked { // it would not listen before it has been heard
+			return m.link.fail(errors.New("crew: the conductor has given up in the middle of a step"))
+		}
+		return m.link.send(dismissal)
+	})
 }
 
 // dismissal is the request for no shards.
@@ -108,7 +115,7 @@ func (c *Crew) RunStep(s *shard.Step) ([]shard.Result, error) {
 }
 
 func (m *member) ask(j *shard.Job, s *shard.Step) error {
-	if len(m.due) == 0 {
+	if m.asked = len(m.due) > 0; !m.asked {
 		return nil
 	}
 	r := &request{j, m.due, *s}
@@ -120,9 +127,10 @@ func (m *member) ask(j *shard.Job, s *shard.Step) error {
 }
 
 func (m *member) hear(j *shard.Job, s *shard.Step) ([]shard.Result, error) {
-	if len(m.due) == 0 {
+	if !m.asked {
 		return nil, nil
 	}
+	m.asked = false
 	a := answer{job: j}
 	for _, i := range m.due {
 		a.results = append(a.results, blank(j, s, i))

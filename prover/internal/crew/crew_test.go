@@ -67,7 +67,9 @@ func (s tapped) Write(b []byte) (int, error) {
 			defer s.Close()
 			return s.Conn.Write(b[:-s.bit%len(b)])
 		}
-		b[s.bit/8%len(b)] ^= 1 << (s.bit % 8)
+		spoilt := bytes.Clone(b)
+		spoilt[s.bit/8%len(b)] ^= 1 << (s.bit % 8)
+		return s.Conn.Write(spoilt)
 	}
 	return s.Conn.Write(b)
 }
