@@ -127,7 +127,9 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 	switch {
 	case others:
 		s.fail(j, CodeInvalidWitness, reason+"; a second worker agrees")
-	case s.another(j), slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.avoids(l.device) }):
+	case j.need() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.avoids(l.device) }):
+		// Another worker is at it already.
+	case s.another(j):
 		s.again(j, reason+"; another worker is to say")
 	default:
 		s.askWitness(j, d, reason)
