@@ -6,7 +6,7 @@
 # exit code is 0 only if every test has passed.
 set -euo pipefail
 
-unit=(./prover/... ./scheduler/... ./store/...) integration=(./cluster/... ./cmd/...)
+unit=(./prover/... ./scheduler/... ./store/...) integration=(./cmd/... ./cluster/...)
 packages=() logs=logs
 usage() { echo "test: $1" >&2; sed -n '3p' "$0" | cut -c5- >&2; exit 2; }
 while [ $# -gt 0 ]; do

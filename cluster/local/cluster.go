@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -54,7 +55,8 @@ type Cluster struct {
 	nodes map[string]*node.Node // guarded by mu; those that run
 	names []string              // of all, voters first
 
-	sealed []byte // the root, if this founded the cluster
+	sealed []byte      // the root, if this founded the cluster
+	claims []io.Closer // guarded by mu; on ports, which nodes may come back to after Close too
 }
 
 // passphrase seals the root of a cluster that nobody is to recover.

@@ -18,6 +18,7 @@ import (
 // Any gRPC client may watch a node's health: it is told when the node stops serving, as one
 // does that is left without a quorum, when it serves again, and of a service that is none.
 func TestHealthIsWatched(t *testing.T) {
+	t.Parallel()
 	ctx, w := start(t, 2, 0)
 	own, err := identity.OpenDir(identity.OS, filepath.Join(w.opt.Dir, "voter-2", "identity")).Load("test")
 	if err != nil {

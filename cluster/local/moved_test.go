@@ -20,10 +20,11 @@ import (
 // told of is enough for a leader, who writes down where all are; whoever calls from a voter's
 // directory finds the others when that one is down.
 func TestAllVotersMove(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 0))
 	if err != nil {

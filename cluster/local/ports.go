@@ -3,6 +3,7 @@ package local
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"io/fs"
 	"math/rand/v2"
 	"net"
@@ -21,9 +22,13 @@ func (c *Cluster) keepPorts(name string, k *config.Config) error {
 	file := filepath.Join(c.opt.Dir, name+".ports")
 	b, _, err := identity.OS.Read(file, 1<<10)
 	if errors.Is(err, fs.ErrNotExist) {
-		if k.Listen, err = freePorts(); err != nil {
+		var claim io.Closer
+		if k.Listen, claim, err = ClaimPorts(); err != nil {
 			return err
 		}
+		c.mu.Lock()
+		c.claims = append(c.claims, claim)
+		c.mu.Unlock()
 		if b, err = json.Marshal(k.Listen); err != nil {
 			return err
 		}
@@ -42,15 +47,21 @@ const (
 	lastPort  = 32000
 )
 
-// freePorts finds three ports that nobody listens on now, one of them for UDP too.
-func freePorts() (l config.Listen, err error) {
+// ClaimPorts finds three ports in a row that nobody listens on, the second for UDP too. No other
+// call, in any process, returns them before the claim is closed or collected, although their node
+// may not run yet, or be down: the claim is the first of them for UDP, which nodes do not use.
+func ClaimPorts() (l config.Listen, claim io.Closer, err error) {
 	for range 100 {
-		at := firstPort + rand.IntN(lastPort-firstPort-3)
-		if l, err = tryPorts(at); err == nil {
-			return l, nil
+		at := firstPort + 3*rand.IntN((lastPort-firstPort)/3)
+		if claim, err = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: at}); err != nil {
+			continue
 		}
+		if l, err = tryPorts(at); err == nil {
+			return l, claim, nil
+		}
+		claim.Close()
 	}
-	return l, err
+	return l, nil, err
 }
 
 func tryPorts(at int) (l config.Listen, err error) {

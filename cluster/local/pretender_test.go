@@ -76,6 +76,7 @@ func (w *world) pretender(ctx context.Context, t *testing.T, worker string) *pre
 // What a worker says in gossip leads nobody to it, and whoever calls it by mistake gives it
 // neither a token nor a witness.
 func TestWorkerThatSaysItIsAVoter(t *testing.T) {
+	t.Parallel()
 	ctx, w := start(t, 1, 1)
 	i := w.pretender(ctx, t, "worker-1")
 	k, _ := w.newToken(ctx, t, &rppv1.CreateTokenRequest{Role: "operator"})

@@ -69,6 +69,7 @@ func unpack(t *testing.T, archive, dir string) {
 // and verifies; what was accepted is proved; the audit logs hold; validators and operators
 // are who they were; and the cluster goes on, before and after its log is finalised.
 func TestDataOfReleasesOpen(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}

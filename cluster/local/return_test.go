@@ -18,6 +18,7 @@ import (
 // themselves, the operator by the word of a voter, which the audit log keeps; an operator who
 // was removed does not.
 func TestBackAfterAHundredDays(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}

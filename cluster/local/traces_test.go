@@ -13,6 +13,7 @@ import (
 
 // What happens to a job arrives at the collector as one trace, from whichever node it is.
 func TestTraceOfAJob(t *testing.T) {
+	t.Parallel()
 	type span struct{ TraceID, SpanID, ParentSpanID, Name string }
 	var mu sync.Mutex
 	var spans []span

@@ -69,10 +69,11 @@ func await(ctx context.Context, t *testing.T, what string, try func() error) {
 // TestVotersComeAndGo: a voter that was away, and comes back at other addresses, serves what
 // was released meanwhile, and the cluster outlives the voter that founded it, whose issuer let all the others in.
 func TestVotersComeAndGo(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, testOptions(t, 3, 1))
 	if err != nil {
@@ -142,10 +143,11 @@ func TestVotersComeAndGo(t *testing.T) {
 // TestStartedAgain: a cluster that was closed goes on where it was, with all the voters that
 // it had, and with one worker more if that is asked for.
 func TestStartedAgain(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	o := testOptions(t, 3, 1)
 	c, err := Start(ctx, o)

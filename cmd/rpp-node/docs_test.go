@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -124,18 +123,12 @@ until [ "$(bin/rpp-node cluster members --data a | grep -c -e follower -e leader
 bin/rpp-node cluster status --data a
 ` + blocks[1]
 	ports := map[string]string{}
-	var held []net.Listener // until all ports are drawn
 	script = regexp.MustCompile(`127\.0\.0\.1:74[0-9]0`).ReplaceAllStringFunc(script, func(shown string) string {
 		if ports[shown] == "" {
-			port, listeners := threePorts()
-			held = append(held, listeners...)
-			ports[shown] = "127.0.0.1:" + strconv.Itoa(port)
+			ports[shown] = "127.0.0.1:" + strconv.Itoa(threePorts(t.Cleanup))
 		}
 		return ports[shown]
 	})
-	for _, l := range held {
-		l.Close()
-	}
 	out, err := paste(t, script)
 	for _, want := range []string{`(?m)^a +voter +alive`, `(?m)^c +voter +alive`, `job [0-9a-f]{64} is released after `, `(?m)^verified pruning/block-512 production`} {
 		if !regexp.MustCompile(want).MatchString(out) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -77,18 +76,12 @@ wait_for 'rpp-node cluster members --data /var/lib/rpp | grep "^w .* alive"'
 	script = regexp.MustCompile(`(?m)^(rpp-node start --data /var/lib/rpp)$`).ReplaceAllString(script, "$1 --listen 10.0.0.1:7400 &")
 	script = strings.ReplaceAll(script, "/var/lib/rpp", "data")
 	ports := map[string]string{}
-	var held []net.Listener // until all ports are drawn
 	script = regexp.MustCompile(`10\.0\.[01]\.[0-9]:7400`).ReplaceAllStringFunc(script, func(shown string) string {
 		if ports[shown] == "" {
-			port, listeners := threePorts()
-			held = append(held, listeners...)
-			ports[shown] = "127.0.0.1:" + strconv.Itoa(port)
+			ports[shown] = "127.0.0.1:" + strconv.Itoa(threePorts(t.Cleanup))
 		}
 		return ports[shown]
 	})
-	for _, l := range held {
-		l.Close()
-	}
 	out, err := paste(t, script)
 	_, after, _ := strings.Cut(out, "==== all voters are gone")
 	for _, want := range []string{ // workers get the new gossip key by themselves

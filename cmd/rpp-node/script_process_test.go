@@ -2,7 +2,7 @@ package main
 
 import (
 	"errors"
-	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"rpp-node/cluster/local"
 )
 
 // processPatience bounds the wait for what a process says, and for its end.
@@ -132,41 +134,21 @@ func scriptOutlive(ts *testscript.TestScript, neg bool, args []string) {
 // it.
 func scriptPorts(ts *testscript.TestScript, neg bool, args []string) {
 	synopsis(ts, !neg && len(args) >= 1, "ports VARIABLE...")
-	var held []net.Listener
-	defer func() {
-		for _, l := range held {
-			l.Close()
-		}
-	}()
 	for _, name := range args {
-		port, listeners := threePorts()
-		held = append(held, listeners...) // so that the next ones differ
+		port := threePorts(ts.Defer)
 		ts.Setenv(name, strconv.Itoa(port))
 		ts.Setenv(name+"_HTTP", strconv.Itoa(port+portsBehind))
 	}
 }
 
-// threePorts finds three free ports in a row and holds them.
-func threePorts() (int, []net.Listener) {
-	for {
-		first, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			panic(err) // a machine without loopback
-		}
-		port := first.Addr().(*net.TCPAddr).Port
-		held := []net.Listener{first}
-		for i := 1; i <= portsBehind; i++ {
-			if l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port+i))); err == nil {
-				held = append(held, l)
-			}
-		}
-		if len(held) == 1+portsBehind {
-			return port, held
-		}
-		for _, l := range held {
-			l.Close()
-		}
+// threePorts finds three free ports in a row, which are a test's own until it ends.
+func threePorts(atEnd func(func())) int {
+	l, claim, err := local.ClaimPorts()
+	if err != nil {
+		panic(err) // a machine without loopback
 	}
+	atEnd(func() { claim.Close() })
+	return int(netip.MustParseAddrPort(l.API).Port())
 }
 
 // scriptToEnv sets a variable to what a file holds, without the last line's end.
