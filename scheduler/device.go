@@ -138,8 +138,13 @@ func (d *device) inTime(at time.Time) bool {
 // rest keeps the device from more work for a while, longer with each failure in a row.
 func (s *Scheduler) rest(d *device) {
 	d.failures++
+	s.pause(d, d.failures)
+}
+
+// pause is the rest after so many failures.
+func (s *Scheduler) pause(d *device, failures int) {
 	pause := s.config.RestMax
-	if shift := d.failures - 1; shift < 16 {
+	if shift := failures - 1; shift < 16 {
 		pause = min(pause, s.config.RestMin<<shift)
 	}
 	d.restUntil = s.now.Add(pause)

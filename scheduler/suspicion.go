@@ -52,13 +52,18 @@ func (j *job) blame(w WorkerID) {
 // setback has the job run elsewhere, and alone, and the device rest if that happens to it
 // again and again.
 func (s *Scheduler) setback(j *job, d *device) {
+	repeated := slices.Contains(j.avoided, d.id)
 	j.attempts++
 	j.avoid(d)
 	s.setAlone(j)
-	if d.failures > 0 {
-		s.rest(d) // not the first in a row: it may be the device
-	} else {
+	switch {
+	case d.failures == 0:
 		d.failures++
+	case repeated:
+		// That says nothing new of the device, or a few bad jobs would keep the only one at rest.
+		s.pause(d, j.attempts)
+	default:
+		s.rest(d) // not the first in a row: it may be the device
 	}
 }
 
