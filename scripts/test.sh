@@ -30,8 +30,9 @@ log=$(realpath -- "$logs")/test.log
 
 cd "$(dirname "$0")/.."
 code=0
-# Vetting is left to 'make check' and 'make lint'.
-go test -vet=off -timeout 20m "${packages[@]}" 2>&1 | tee "$log" || code=$?
+# Vetting is left to 'make check' and 'make lint'. Tests have small heaps, which the collector would
+# sweep all the time.
+GOGC=${GOGC:-400} go test -vet=off -timeout 20m "${packages[@]}" 2>&1 | tee "$log" || code=$?
 passed=$(grep -c '^ok ' "$log" || true)
 failed=$(grep -c $'^FAIL\t' "$log" || true)
 [ "$code" != 0 ] || [ "$passed" != 0 ] || { echo 'test: no test has run' >&2; code=1; }

@@ -74,6 +74,7 @@ func leading(t *testing.T, n *Node) {
 // TestCollectionKnowsWhatTheLogKnows: a voter that starts a long time after a job was
 // accepted must not take the job's witness for unreferenced before it has read its log.
 func TestCollectionKnowsWhatTheLogKnows(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("waits for two elections")
 	}

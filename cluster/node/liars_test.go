@@ -78,6 +78,7 @@ func leader(ctx context.Context, t *testing.T, c *local.Cluster) *node.Node {
 
 // One voter of three leads and lies: docs/threat-model.md says what it gets.
 func TestLeaderLies(t *testing.T) {
+	t.Parallel()
 	ctx, c := voters(t, 3)
 	v, err := c.Validator(ctx, "acme")
 	if err != nil {
@@ -235,6 +236,7 @@ func TestLeaderLies(t *testing.T) {
 // Whoever writes a node's audit log anew while it is down is found out by the anchor, and does
 // not replace it.
 func TestAuditLogIsRewritten(t *testing.T) {
+	t.Parallel()
 	ctx, c := voters(t, 1)
 	name := c.Names()[0]
 	if _, err := c.Validator(ctx, "acme"); err != nil { // something to record

@@ -10,6 +10,7 @@ import (
 // TestVoterWithoutItsLogDoesNotStart: what it has voted for and acknowledged is forgotten,
 // so that it must join anew.
 func TestVoterWithoutItsLogDoesNotStart(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("waits for an election")
 	}

@@ -82,6 +82,7 @@ func recovery(t *testing.T, data string, disk identity.FS) Recovery {
 // A recovery may stop anywhere and be run again. Its state has the old jobs and members, and
 // nobody of the lost voters.
 func TestRecoverIsRepeatable(t *testing.T) {
+	t.Parallel()
 	steps := 0
 	for done := false; !done; steps++ {
 		if testing.Short() && steps%4 != 3 && steps < 12 {

@@ -107,6 +107,7 @@ func parses(t *testing.T, file, line string) int {
 // The README's commands, pasted one after the other, make a cluster of three and a proof.
 // Only the ports are others, and the program is this test.
 func TestReadmeMakesACluster(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}

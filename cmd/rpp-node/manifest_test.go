@@ -28,6 +28,9 @@ func TestEditedManifests(t *testing.T) {
 	if err := new(keysManifestCmd).write(&env{out: &printed}, own, nil); err != nil || !bytes.Equal(printed.Bytes(), committed) {
 		t.Errorf("another manifest is printed: %v", err)
 	}
+	if m, err := (&keysManifestCmd{Update: filepath.Join(t.TempDir(), "new.json")}).before(); err != nil || m.Keys != nil {
+		t.Errorf("a file that is not there yet reads as %v, %v", m, err)
+	}
 	rejected := func(err error, why string) bool {
 		return errors.Is(err, errRejected) && regexp.MustCompile(why).MatchString(err.Error())
 	}

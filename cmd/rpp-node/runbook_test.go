@@ -27,6 +27,7 @@ func section(t *testing.T, file, heading string) string {
 // back a cluster that lists the old jobs, has their proofs, knows its validators and workers,
 // and proves what was lost.
 func TestRunbookRecovers(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}

@@ -37,6 +37,7 @@ const scriptPatience = 12 * time.Minute
 //	setenv VARIABLE FILE [RE]    set a variable to what a file (or stdout) holds, or to RE's group in it
 //	mode OCTAL FILE              FILE has these permissions
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	p := scriptParams()
 	p.Dir = filepath.Join("testdata", "script")
 	testscript.Run(t, p)

@@ -95,7 +95,7 @@ func TestUnknown(t *testing.T) {
 // traces of heights that the variant allows and that its circuit accepts.
 func TestSample(t *testing.T) {
 	for _, f := range Families() {
-		w, err := f.Sample(f.DefaultSize, 11)
+		w, err := fullSample(&f, 11)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +106,7 @@ func TestSample(t *testing.T) {
 		if err != nil || !bytes.Equal(again.Binary(), w.Binary()) {
 			t.Errorf("%s: a second sample differs (%v)", f.Name, err)
 		}
-		other, err := f.Sample(f.DefaultSize, 12)
+		other, err := fullSample(&f, 12)
 		if err != nil || bytes.Equal(other.Binary(), w.Binary()) {
 			t.Errorf("%s: the seed does not matter (%v)", f.Name, err)
 		}
