@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"strings"
@@ -27,11 +28,11 @@ type WorkerID string
 type Fence struct{ Term, Sequence uint64 }
 
 // Less orders fences by the time of their grants.
-func (f Fence) Less(g Fence) bool {
-	if f.Term != g.Term {
-		return f.Term < g.Term
-	}
-	return f.Sequence < g.Sequence
+func (f Fence) Less(g Fence) bool { return f.Compare(g) < 0 }
+
+// Compare is Less for sorting.
+func (f Fence) Compare(g Fence) int {
+	return cmp.Or(cmp.Compare(f.Term, g.Term), cmp.Compare(f.Sequence, g.Sequence))
 }
 
 func (f Fence) String() string { return fmt.Sprintf("%d.%d", f.Term, f.Sequence) }

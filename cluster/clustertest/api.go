@@ -7,11 +7,12 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/leader"
 	"rpp-node/cluster/raft"
 	"rpp-node/store/artifact"
 )
 
-// What follows does what cluster/node does for the API, in its order, without the API.
+// What follows stands for the API of cluster/node.
 
 const (
 	applyTimeout   = 5 * time.Second
@@ -45,50 +46,24 @@ func (l *life) propose(ctx context.Context, who string, c fsm.Command) (a answer
 	return a, r.Err
 }
 
-// submit reserves a place for a job, stores its witness on a quorum and has the cluster
-// agree to it.
-func (l *life) submit(ctx context.Context, key string, o order) (answer, error) {
-	if err := l.leader.Admit(ctx, o.id, o.ask()); err != nil {
-		return answer{}, err
-	}
-	err := l.replicate(ctx, o)
-	var a answer
-	if err == nil {
-		a, err = l.propose(ctx, "client", o.submit(key))
-	}
-	if err != nil {
-		l.leader.Forget(context.WithoutCancel(ctx), o.id)
-	}
+// submit has the leader take a job.
+func (l *life) submit(ctx context.Context, key string, o order) (a answer, err error) {
+	c := o.submit(key)
+	_, err = l.leader.Submit(ctx, leader.Submission{
+		Command: c,
+		Store: func(voter fsm.NodeID, done func(error)) {
+			l.do(func(ctx context.Context) {
+				ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
+				defer cancel()
+				done(l.storeOn(ctx, l.c.voterByID(voter), o.witness))
+			})
+		},
+		Propose: func() (_ *fsm.Result, err error) {
+			a, err = l.propose(ctx, "client", c)
+			return &a.result, err
+		},
+	})
 	return a, err
-}
-
-// replicate stores a witness on a quorum of voters.
-func (l *life) replicate(ctx context.Context, o order) error {
-	all := raftAdapter{l.raft, l.log}.Voters()
-	done := make(chan error, len(all))
-	for _, id := range all {
-		l.do(func(ctx context.Context) { // it goes on when a quorum has answered
-			ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
-			defer cancel()
-			done <- l.storeOn(ctx, l.c.voterByID(id), o.witness)
-		})
-	}
-	need := len(all)/2 + 1
-	for failed, stored := 0, 0; stored < need; {
-		select {
-		case err := <-done:
-			if err == nil {
-				stored++
-			} else if failed++; failed > len(all)-need {
-				return fault.New(fault.CodeNoQuorum, "the witness: %w", err)
-			}
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-l.ctx.Done():
-			return errNoAnswer
-		}
-	}
-	return nil
 }
 
 func (l *life) storeOn(ctx context.Context, v *Voter, witness []byte) error {

@@ -1,9 +1,9 @@
 // Package clustertest runs a whole cluster in one process and one bubble of
 // testing/synctest, where an hour takes a second: the real Raft, gossip, state machine,
-// leader, scheduler, workers and stores, on disks that lose what was not synced and on
+// leader, scheduler, receipts, workers and stores, on disks that lose what was not synced and on
 // networks that delay, lose and cut. Only the devices, which prove by the clock, the
 // verifier, which knows the one proof of a spec, and the API between processes are its own;
-// what cluster/node does for a submit, a receipt and a repair stands here in a few lines.
+// what cluster/node does for a repair stands here in a few lines.
 //
 // Tests make a cluster with Start, put it under Load, have faults injected by Torment, and
 // ask CheckAll what went wrong. A fault is a crash of one to all voters at once, a cut in

@@ -56,10 +56,6 @@ func (o order) submit(key string) *fsm.SubmitJob {
 	}
 }
 
-func (o order) ask() scheduler.Ask {
-	return scheduler.Ask{Tenant: tenant, Spec: o.id, RateKey: variant.String(), Class: scheduler.Pruning, Cells: cellsCount, MemoryBytes: 1 << 20}
-}
-
 // prove is the proof of a job: a function of its spec and nothing else, as with any
 // device, so that everybody can verify it.
 func prove(job fsm.JobID) []byte {

@@ -107,7 +107,7 @@ func (l *life) open(d disk) (err error) {
 		return nil
 	}
 	l.leader = leader.New(leader.Config{
-		Node: l.id, Name: l.name, Build: buildName, Now: l.now, Log: c.conf.Log,
+		Name: l.name, Now: l.now, Log: c.conf.Log,
 		Raft: raftAdapter{l.raft, l.log}, Machine: l.machine.Machine, Voters: l.receipts(), Witnesses: witnesses{l}, Reference: reference{},
 		Scheduler: schedulerConfig(), Heartbeat: 300 * time.Millisecond,
 	})

@@ -111,6 +111,9 @@ func (m *Machine) SetVoters(index uint64, voters []NodeID) {
 	}
 }
 
+// Viewer is a state that can be read: a Machine, for those who need no more of it.
+type Viewer interface{ View(read func(*State)) }
+
 // View lets read see the state, which stays as it is meanwhile. It must be brief, keep
 // nothing of the state itself, and call nothing that waits: Apply waits for it.
 func (m *Machine) View(read func(*State)) {

@@ -14,10 +14,11 @@ import (
 	"github.com/zeebo/blake3"
 	"go.uber.org/goleak"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
 )
 
@@ -56,7 +57,7 @@ func within(t *testing.T, test func(*testing.T, *lab)) {
 		config := scheduler.DefaultConfig()
 		config.HoldOff = 0
 		l.leader = leader.New(leader.Config{
-			Node: voter, Name: "v", Build: "b", Now: time.Now, Log: slog.New(slog.DiscardHandler), Raft: l, Machine: l.machine,
+			Name: "v", Now: time.Now, Log: slog.New(slog.DiscardHandler), Raft: l, Machine: l.machine,
 			Voters: l, Witnesses: l, Reference: l, Scheduler: config, Heartbeat: time.Second,
 		})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -114,7 +115,7 @@ func (l *lab) Term() uint64                  { return 1 }
 func (l *lab) Leadership() <-chan bool       { return l.leads }
 func (l *lab) Voters() []fsm.NodeID          { return []fsm.NodeID{voter} }
 
-func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, ask leader.Ask) (fsm.Receipt, error) {
+func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
 	if err := l.verify(ask.File); err != nil {
 		return fsm.Receipt{}, err
 	}
@@ -329,7 +330,7 @@ func TestRejectedProofIsMadeAnew(t *testing.T) {
 	within(t, func(t *testing.T, l *lab) {
 		l.verify = func(file []byte) error {
 			if string(file) != "proof" {
-				return &leader.Rejection{Code: "V001", Reason: "false"}
+				return &release.Rejection{Code: "V001", Reason: "false"}
 			}
 			return nil
 		}

@@ -11,9 +11,10 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
 )
 
@@ -21,6 +22,7 @@ import (
 type log struct {
 	machine *fsm.Machine
 	changes chan bool
+	asked   chan release.Ask
 	voter   fsm.NodeID
 
 	mu    sync.Mutex // guards the rest
@@ -40,9 +42,10 @@ func (r *log) Leadership() <-chan bool       { return r.changes }
 func (r *log) Voters() []fsm.NodeID          { return []fsm.NodeID{r.voter} }
 
 // silence answers no question.
-type silence struct{}
+type silence struct{ asked chan<- release.Ask }
 
-func (silence) Receipt(ctx context.Context, _ fsm.NodeID, _ Ask) (fsm.Receipt, error) {
+func (s silence) Receipt(ctx context.Context, _ fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
+	s.asked <- ask
 	<-ctx.Done()
 	return fsm.Receipt{}, ctx.Err()
 }
@@ -81,11 +84,12 @@ func leading(t *testing.T) (*Leader, *log) {
 	t.Helper()
 	key := ed25519.NewKeyFromSeed(make([]byte, 32))
 	r := &log{machine: fsm.NewMachine("test", func(error) {}), changes: make(chan bool, 1), voter: fsm.NodeIDOf(fsm.SPKI(key.Public().(ed25519.PublicKey)))}
+	r.asked = make(chan release.Ask, 1)
 	c := scheduler.DefaultConfig()
 	c.HoldOff = 0
 	l := New(Config{
-		Node: r.voter, Name: "voter", Build: "b", Now: time.Now, Log: slog.New(slog.DiscardHandler),
-		Raft: r, Machine: r.machine, Voters: silence{}, Witnesses: silence{}, Reference: silence{}, Scheduler: c, Heartbeat: time.Second,
+		Name: "voter", Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Raft: r, Machine: r.machine, Voters: silence{r.asked}, Witnesses: silence{}, Reference: silence{}, Scheduler: c, Heartbeat: time.Second,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -178,7 +182,7 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 	other := scheduler.Fence{Term: 1, Sequence: 1}
 	mole, _ := connect(t, l, "mole",
 		&internalv1.Resident{Job: job[:], Fence: g.Fence, Device: "mole/0", Started: true},
-		&internalv1.Resident{Job: job[:], Fence: protoFence(other), Device: "mole/0", Started: true})
+		&internalv1.Resident{Job: job[:], Fence: &internalv1.Fence{Term: 1, Sequence: 1}, Device: "mole/0", Started: true})
 	for _, f := range []scheduler.Fence{fence, other} {
 		if err := l.MayRead(t.Context(), "mole", job, f); !fault.Is(err, fault.CodeNoLease) {
 			t.Errorf("mole reads the witness under %s: %v", f, err)
@@ -187,7 +191,7 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 	if err := l.MayRead(t.Context(), "good", job, fence); err != nil {
 		t.Errorf("the holder does not: %v", err)
 	}
-	for i := range 2 * arrivalsCount {
+	for i := range 8 {
 		f := &internalv1.Fence{Term: 1, Sequence: uint64(i + 1)}
 		mole.up <- proof("mole/0", job, f, string(rune('a'+i)))
 		for m := range mole.down {
@@ -196,23 +200,17 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 			}
 		}
 	}
-	look := func(see func(*term)) {
-		if err := l.do(t.Context(), see); err != nil {
+	kept := func() (proofs int) {
+		if err := l.do(t.Context(), func(tm *term) { _, proofs = tm.Kept() }); err != nil {
 			t.Fatal(err)
 		}
+		return proofs
 	}
-	look(func(tm *term) {
-		if n := len(tm.arrivals[job]); n != 0 {
-			t.Errorf("%d proofs are kept of who holds nothing", n)
-		}
-	})
+	if n := kept(); n != 0 {
+		t.Errorf("%d proofs are kept of who holds nothing", n)
+	}
 	good.up <- proof("good/0", job, g.Fence, "genuine")
-	for assembled := false; !assembled; {
-		look(func(tm *term) {
-			a := tm.assemblies[job]
-			if assembled = a != nil; assembled && (string(a.file) != "genuine" || len(tm.arrivals) != 0) {
-				t.Errorf("assembled is %q, and %d jobs have proofs waiting", a.file, len(tm.arrivals))
-			}
-		})
+	if ask := <-r.asked; string(ask.File) != "genuine" || kept() != 0 {
+		t.Errorf("assembled is %q, and %d proofs wait", ask.File, kept())
 	}
 }

@@ -1,66 +1,109 @@
 package leader
 
 import (
+	"context"
+	"sync"
+	"time"
+
 	"rpp-node/cluster/fsm"
-	"rpp-node/scheduler"
+	"rpp-node/cluster/internal/core"
 )
 
-// step lets the scheduler decide about an event, and does what it says. An event that comes
-// of an action waits until the actions before it are done.
-func (t *term) step(e scheduler.Event) {
-	t.events = append(t.events, e)
-	if len(t.events) > 1 {
-		return // within the loop below
-	}
-	for ; len(t.events) > 0; t.events = t.events[1:] {
-		for _, a := range t.scheduler.Step(t.l.cfg.Now(), t.events[0]) {
-			t.perform(a)
-		}
-	}
+// term is one node's time as the leader. Term and streams belong to the loop.
+type term struct {
+	*core.Term
+	streams map[*core.Session]*session
+
+	cfg     *Config
+	ctx     context.Context // ends with the term; for its goroutines
+	cancel  context.CancelFunc
+	calls   chan func(*term) // functions for the loop
+	ended   chan struct{}    // closed when the loop runs no more of them
+	workers sync.WaitGroup   // the term's goroutines
 }
 
-// perform does one thing that the scheduler decided.
-func (t *term) perform(a scheduler.Action) {
-	switch a := a.(type) {
-	case scheduler.WakeAt:
-		t.wake = a.At
-	case scheduler.Grant:
-		t.grant(a)
-	case scheduler.Revoke:
-		t.send(a.Worker, revokeMessage(a))
-	case scheduler.Renew:
-		t.renewal(a)
-	case scheduler.Directive:
-		t.directive(a)
-	case scheduler.Assembled:
-		t.assembled(a)
-	case scheduler.Discard:
-		t.l.cfg.Log.Debug("report discarded", "fence", a.Fence, "reason", a.Reason)
-		t.taken(a.Fence)
-	case scheduler.RunReference:
-		t.reference(a)
-	case scheduler.DrainDevice:
-		t.l.cfg.Log.Warn("device drained", "device", a.Device, "reason", a.Reason)
+func newTerm(ctx context.Context, l *Leader, number uint64) *term {
+	c := &l.cfg
+	t := &term{cfg: c, calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*core.Session]*session{}}
+	t.ctx, t.cancel = context.WithCancel(ctx)
+	t.Term = core.New(core.Config{
+		Name: c.Name, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
+		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since,
+	}, number)
+	return t
+}
+
+// end stops everything that the term started.
+func (t *term) end() {
+	t.cancel()
+	close(t.ended)
+	t.workers.Wait()
+}
+
+// do runs f on the loop and returns when it has run.
+func (t *term) do(ctx context.Context, f func(*term)) error {
+	done := make(chan struct{})
+	select {
+	case t.calls <- func(t *term) { f(t); close(done) }:
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-t.ctx.Done():
+		return errNotLeading()
+	}
+	select {
+	case <-done:
+		return nil
+	case <-t.ended: // not before f has run, if it has begun: the caller reads what f writes
+	}
+	select {
+	case <-done:
+		return nil
 	default:
-		t.performProposal(a)
+		return errNotLeading()
 	}
 }
 
-// performProposal proposes what only the whole cluster can decide.
-func (t *term) performProposal(a scheduler.Action) {
-	switch a := a.(type) {
-	case scheduler.Fail:
-		if a.Code == scheduler.CodeInvalidWitness {
-			t.refusedInput("witness", fsm.JobID(a.Job))
+// perform does what was decided, and says how long the loop may sleep.
+func (t *term) perform() time.Duration {
+	effects, tick := t.Effects()
+	for _, e := range effects {
+		switch e := e.(type) {
+		case core.Send:
+			t.streams[e.To].post(e)
+		case core.Close:
+			t.streams[e.Session].cancel(e.Why)
+		case core.Question:
+			t.workers.Go(func() {
+				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Ask)
+				t.do(t.ctx, func(t *term) { t.Answered(e, r, err) })
+			})
+		case core.Propose:
+			t.workers.Go(func() {
+				err := t.commit(e)
+				t.do(t.ctx, func(t *term) { t.Proposed(e, err) })
+			})
+		case core.Reference:
+			t.workers.Go(func() {
+				d, err := t.cfg.Reference.Prove(t.ctx, e.Job)
+				t.do(t.ctx, func(t *term) { t.Referenced(e, d, err) })
+			})
 		}
-		t.propose(&fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason})
-	case scheduler.QuarantineSpec:
-		t.propose(&fsm.QuarantineSpec{Tenant: a.Tenant, Spec: a.Spec, Reason: a.Reason})
-	case scheduler.CloseIntake:
-		t.propose(&fsm.CloseIntake{Tenant: a.Tenant, UntilMS: a.Until.UnixMilli(), Reason: a.Reason})
-	case scheduler.QuarantineDevice:
-		t.propose(&fsm.QuarantineDevice{Device: string(a.Device), Node: t.nodeOf(a.Worker), Reason: a.Reason})
-	case scheduler.QuarantineNode:
-		t.propose(&fsm.QuarantineNode{Node: t.nodeOf(a.Worker), Reason: a.Reason})
 	}
+	return tick
+}
+
+// commit makes one attempt. Its error is the state machine's, or the log's.
+func (t *term) commit(p core.Propose) error {
+	select {
+	case <-t.ctx.Done():
+		return t.ctx.Err()
+	case <-time.After(p.Pause):
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, core.ProposeTimeout)
+	defer cancel()
+	result, err := t.cfg.Raft.Apply(ctx, p.Data)
+	if r, ok := result.(fsm.Result); ok && err == nil {
+		return r.Err
+	}
+	return err
 }

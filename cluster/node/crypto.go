@@ -11,16 +11,6 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// ed25519Of reads a public key in SPKI form.
-func ed25519Of(spki []byte) (ed25519.PublicKey, bool) {
-	k, err := x509.ParsePKIXPublicKey(spki)
-	if err != nil {
-		return nil, false
-	}
-	public, ok := k.(ed25519.PublicKey)
-	return public, ok
-}
-
 func errOtherCluster(got, want string) error {
 	return fault.New(fault.CodeWrongCluster, "it is of cluster %q, this is %q", got, want)
 }

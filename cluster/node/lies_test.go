@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
 	"rpp-node/store/artifact"
 )
 
@@ -49,7 +50,7 @@ func (n *Node) ReleaseAlone(ctx context.Context, id fsm.JobID, file []byte) erro
 	n.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return n.Say(ctx, &fsm.ReleaseJob{
 		Job: id, ProofDigest: d, ProofBytes: uint64(len(file)), Assembler: n.id,
-		Receipts: []fsm.Receipt{fsm.SignReceipt(n.key, n.id, n.claim(j, d, n.cfg.Build))},
+		Receipts: []fsm.Receipt{fsm.SignReceipt(n.key, n.id, release.Claim(n.member.Cluster, j, d, n.cfg.Build))},
 	}, n.cfg.Now().UnixMilli())
 }
 

@@ -247,7 +247,7 @@ func (n *Node) openRaft() (err error) {
 		}
 	}
 	n.leader = leader.New(leader.Config{
-		Node: n.id, Name: n.member.Name, Now: n.cfg.Now, Log: n.log,
+		Name: n.member.Name, Now: n.cfg.Now, Log: n.log,
 		Raft: proposer{raftAdapter{n.raft}, n}, Machine: n.machine, Voters: voters{n}, Witnesses: witnesses{n}, Reference: reference{n},
 		Scheduler: n.schedulerConfig(), Heartbeat: time.Duration(n.cfg.Config.Advanced.Heartbeat), Observer: leaderObserver{n},
 		Since: keys.Since,

@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 	"rpp-node/store/artifact"
 )
 
@@ -121,8 +121,8 @@ func (n *Node) judgeAgain(ctx context.Context, j *fsm.Job) verdict {
 		return v
 	}
 	for _, voter := range (raftAdapter{n.raft}).Voters() {
-		_, err := voters{n}.Receipt(ctx, voter, leader.Ask{Job: j.ID, File: file, Digest: d})
-		var rejection *leader.Rejection
+		_, err := voters{n}.Receipt(ctx, voter, release.Ask{Job: j.ID, File: file, Digest: d})
+		var rejection *release.Rejection
 		switch {
 		case err == nil:
 			v.judged++

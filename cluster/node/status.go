@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/core"
 	"rpp-node/scheduler"
 )
 
@@ -69,7 +69,7 @@ func (n *Node) askLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 }
 
 // status says what this node knows; v is the leader's view, if this node leads.
-func (n *Node) status(v *leader.View) *rppv1.StatusResponse {
+func (n *Node) status(v *core.View) *rppv1.StatusResponse {
 	resp := &rppv1.StatusResponse{Cluster: n.member.Cluster, ChainId: n.member.ChainID, Node: n.member.Name, NowMs: n.cfg.Now().UnixMilli()}
 	if n.machine != nil {
 		n.replicated(resp)
@@ -180,7 +180,7 @@ func (n *Node) more(m *rppv1.Member, payload []byte) {
 }
 
 // queue adds the scheduler's figures.
-func queue(resp *rppv1.StatusResponse, v *leader.View) {
+func queue(resp *rppv1.StatusResponse, v *core.View) {
 	q := resp.Queue
 	q.Waiting, q.Running, q.Assembled = uint32(v.Queued), uint32(v.Leased), uint32(v.Assembled+v.Ended)
 	q.OldestUnprovenMs, q.Steals = v.OldestUnproven.Milliseconds(), uint64(v.Counters.Steals)
@@ -200,7 +200,7 @@ func queue(resp *rppv1.StatusResponse, v *leader.View) {
 func ms(d time.Duration) float64 { return d.Seconds() * 1000 }
 
 // deviceStates adds what the leader knows of the devices.
-func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *leader.View) {
+func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *core.View) {
 	for _, m := range resp.Members {
 		if w, ok := v.Workers[m.Name]; ok {
 			m.Version, m.Devices = w.Version, nil

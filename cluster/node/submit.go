@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/keys"
+	"rpp-node/cluster/leader"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/key"
 	"rpp-node/prover/proving"
@@ -44,16 +45,9 @@ func (j jobs) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitRe
 	} else if job != nil {
 		return &rppv1.SubmitResponse{Job: n.jobMessage(ctx, job), Existing: true}, nil
 	}
-	if err := n.leader.Admit(ctx, id, o.ask(req.Tenant)); err != nil {
-		return nil, err
-	}
 	result, err := n.accept(ctx, caller, req, id, o)
 	if err != nil {
-		n.leader.Forget(context.WithoutCancel(ctx), id)
 		return nil, err
-	}
-	if !result.Job.Live() { // it was released long ago: its place is for others
-		n.leader.Forget(context.WithoutCancel(ctx), id)
 	}
 	if !result.Existing {
 		n.traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: n.cfg.Now(), Attributes: []string{"tenant", req.Tenant}})
@@ -104,13 +98,6 @@ type order struct {
 	witness []byte // in its binary form
 	cost    proving.Cost
 	class   scheduler.Class
-}
-
-func (o *order) ask(tenant string) scheduler.Ask {
-	return scheduler.Ask{
-		Tenant: tenant, Spec: o.spec.ID(), RateKey: o.variant.String(), Class: o.class, Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
-		Level: keys.Since(o.variant),
-	}
 }
 
 // prepare finds out which circuit a witness is for, and what it proves: a good part of the work
@@ -184,19 +171,20 @@ func (n *Node) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitR
 	if err := n.admit(int64(len(o.witness))); err != nil {
 		return nil, n.diskError(err)
 	}
-	// Who is cut off from the others hears from none of them for long, and need not wait for it.
-	leading, done := n.leader.While(ctx)
-	err := n.replicateWitness(leading, id, digest, o.witness)
-	done()
-	if err != nil {
-		return nil, err
-	}
-	return n.propose(ctx, caller, &fsm.SubmitJob{
+	c := &fsm.SubmitJob{
 		Tenant: req.Tenant, IdempotencyKey: or(req.IdempotencyKey, id.String()),
 		Statement: fsm.Statement{
 			Spec: o.spec.Encode(), VariantID: o.variant, Fingerprint: o.spec.Fingerprint, WitnessDigest: digest, WitnessBytes: uint64(len(o.witness)),
 		},
 		Demand: fsm.Demand{Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes)},
+	}
+	return n.leader.Submit(ctx, leader.Submission{
+		Command: c, Propose: func() (*fsm.Result, error) { return n.propose(ctx, caller, c) },
+		Store: func(voter fsm.NodeID, done func(error)) {
+			if !n.loop(func(ctx context.Context) { done(n.storeOn(ctx, voter, id, digest, o.witness)) }) {
+				done(fault.New(fault.CodeStarting, "the node stops"))
+			}
+		},
 	})
 }
 

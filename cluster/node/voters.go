@@ -8,11 +8,11 @@ import (
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/tracing"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
@@ -22,9 +22,9 @@ import (
 // voters asks voters for receipts, this node included.
 type voters struct{ n *Node }
 
-func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask leader.Ask) (r fsm.Receipt, err error) {
+func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (r fsm.Receipt, err error) {
 	defer func() {
-		var rejection *leader.Rejection
+		var rejection *release.Rejection
 		switch {
 		case err == nil:
 			v.n.metrics.ReceiptCame("signed")
@@ -52,89 +52,36 @@ func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask leader.Ask) (
 	return v.n.checkReceipt(voter, ask, resp.Msg)
 }
 
-// checkReceipt believes a voter's answer only if it is signed and about the question.
-func (n *Node) checkReceipt(voter fsm.NodeID, ask leader.Ask, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
+// checkReceipt reads a voter's answer.
+func (n *Node) checkReceipt(voter fsm.NodeID, ask release.Ask, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
 	if m.Rejected != "" {
-		return fsm.Receipt{}, &leader.Rejection{Code: m.Rejected, Reason: m.Reason}
+		return fsm.Receipt{}, &release.Rejection{Code: m.Rejected, Reason: m.Reason}
 	}
 	if len(m.Signature) != 64 || len(m.Build) > receiptBuildBytes {
 		return fsm.Receipt{}, fault.New(fault.CodeReceipts, "voter %s: a signature of %d bytes, a build of %d", voter, len(m.Signature), len(m.Build))
 	}
 	r := fsm.Receipt{Voter: voter, Signature: [64]byte(m.Signature), Build: m.Build}
-	var j *fsm.Job
-	var key []byte
-	n.machine.View(func(s *fsm.State) {
-		j, _ = s.Job(ask.Job)
-		if m, ok := s.Member(voter); ok {
-			key = m.PublicKey
+	var err error
+	n.machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, ask, r) })
+	return r, err
+}
+
+// receipt is this voter's answer to a question that is checked.
+func (n *Node) receipt(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
+	store := func() error { return n.artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }
+	return release.Voter{ID: n.id, Key: n.key, Build: n.cfg.Build}.Receipt(ctx, n.machine, ask, store, func(j *fsm.Job) error {
+		err := n.verify(ctx, j, ask.File)
+		if err == nil {
+			n.vouched.add(vouchedProof{j.ID, ask.Digest})
+		} else {
+			n.vouched.forget(vouchedProof{j.ID, ask.Digest})
 		}
+		return err
 	})
-	public, ok := ed25519Of(key)
-	if j == nil || !ok || !fsm.VerifyReceipt(public, n.claim(j, ask.Digest, m.Build), r.Signature) {
-		return r, fault.New(fault.CodeReceipts, "voter %s: the signature of its receipt does not verify", voter)
-	}
-	return r, nil
-}
-
-func (n *Node) claim(j *fsm.Job, proof fsm.Digest, build string) fsm.ReceiptClaim {
-	return fsm.ReceiptClaim{
-		Cluster: n.member.Cluster, Job: j.ID, Spec: fsm.Digest(j.ID), Proof: proof, Fingerprint: j.Fingerprint, Build: build,
-	}
-}
-
-// receipt stores a proof, verifies it against this voter's own record of the job, and
-// signs. Storing and verifying go on side by side; the signature waits for both. The caller
-// has made sure that the file has the digest.
-func (n *Node) receipt(ctx context.Context, ask leader.Ask) (fsm.Receipt, error) {
-	j, err := n.awaitJob(ctx, ask.Job)
-	if err != nil {
-		return fsm.Receipt{}, err
-	}
-	stored := make(chan error, 1)
-	go func() { stored <- n.artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }()
-	err = n.verify(ctx, j, ask.File)
-	if failed := <-stored; failed != nil && err == nil {
-		return fsm.Receipt{}, failed
-	}
-	if err != nil {
-		n.vouched.forget(vouchedProof{j.ID, ask.Digest})
-		return fsm.Receipt{}, err
-	}
-	n.vouched.add(vouchedProof{j.ID, ask.Digest})
-	return fsm.SignReceipt(n.key, n.id, n.claim(j, ask.Digest, n.cfg.Build)), nil
-}
-
-// awaitJob waits until this node's state has a job that wants a proof, or had one.
-func (n *Node) awaitJob(ctx context.Context, id fsm.JobID) (*fsm.Job, error) {
-	wanted := func() *fsm.Job {
-		var j *fsm.Job
-		n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
-		if j != nil && (j.Live() || j.State == fsm.Released) {
-			return j
-		}
-		return nil
-	}
-	if j := wanted(); j != nil {
-		return j, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, receiptWait)
-	defer cancel()
-	events := n.machine.SubscribeJob(id)
-	defer events.Close()
-	for {
-		if j := wanted(); j != nil {
-			return j, nil
-		}
-		select {
-		case <-ctx.Done():
-			return nil, fault.New(fault.CodeNoJob, "this voter knows no job %s that wants a proof", id)
-		case <-events.C:
-		}
-	}
 }
 
 // verify judges a proof file by a job. A file that is not what the job asks for is a
-// *leader.Rejection.
+// *release.Rejection.
 func (n *Node) verify(ctx context.Context, j *fsm.Job, file []byte) error {
 	s, err := spec.Decode(j.Spec)
 	if err != nil {
@@ -161,7 +108,7 @@ func (n *Node) verify(ctx context.Context, j *fsm.Job, file []byte) error {
 	n.note(n.member.Name, "proof.verify", j.ID.String(), "family", j.Family, "code", code)
 	n.log.Debug("verified", "target", "plonky3", "job", j.ID, "family", j.Family, "epoch", j.Epoch, "ms", took.Seconds()*1000, "code", code)
 	if code != "" {
-		return &leader.Rejection{Code: code, Reason: err.Error()}
+		return &release.Rejection{Code: code, Reason: err.Error()}
 	}
 	return nil
 }

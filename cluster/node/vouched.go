@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 	"rpp-node/prover/key"
 )
 
@@ -69,7 +69,7 @@ func (n *Node) vouch(ctx context.Context, j *fsm.Job, file []byte) error {
 		return nil
 	}
 	err := n.verify(ctx, j, file)
-	var rejection *leader.Rejection
+	var rejection *release.Rejection
 	if errors.As(err, &rejection) {
 		n.metrics.TamperAccepted()
 		n.log.Error("a job was released with a file that is no proof of it: a voter lies", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "proof", p.proof, "code", rejection.Code, "receipts", len(j.Release.Receipts))

@@ -9,10 +9,10 @@ import (
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/core"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
@@ -45,46 +45,9 @@ func (n *Node) diskError(err error) error {
 	return err
 }
 
-// replicateWitness stores a witness on a quorum of voters, this one among them.
-func (n *Node) replicateWitness(ctx context.Context, job fsm.JobID, digest fsm.Digest, b []byte) error {
-	all := raftAdapter{n.raft}.Voters()
-	done := make(chan error, len(all))
-	for _, v := range all {
-		store := func(ctx context.Context) { // it goes on when a quorum has answered
-			ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
-			defer cancel()
-			done <- n.storeOn(ctx, v, job, digest, b)
-		}
-		if !n.loop(store) {
-			return fault.New(fault.CodeStarting, "the node stops")
-		}
-	}
-	need := len(all)/2 + 1
-	var last error
-	for failed, stored := 0, 0; ; {
-		var err error
-		select {
-		case err = <-done:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-		if err == nil {
-			if stored++; stored >= need {
-				return nil
-			}
-			continue
-		}
-		last = err
-		if failed++; failed > len(all)-need {
-			if f := fault.Of(last); f.Kind == fault.NoSpace {
-				return f
-			}
-			return fault.New(fault.CodeNoQuorum, "the witness could not be stored on a majority of voters: %w", last)
-		}
-	}
-}
-
 func (n *Node) storeOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
+	defer cancel()
 	if voter == n.id {
 		_, err := n.storeWitness(b)
 		return err
@@ -170,7 +133,7 @@ func (r reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
 	made, err := d.Run(ctx, &worker.Task{Spec: s, Key: key, Witness: b, TimeLimit: time.Duration(r.n.cfg.Config.Devices.TimeLimit)}, func(string) {})
 	var failed *device.Error
 	if errors.As(err, &failed) && failed.Outcome == device.InvalidWitness {
-		return fsm.Digest{}, fmt.Errorf("%w: %s", leader.ErrInvalidWitness, failed.Reason)
+		return fsm.Digest{}, fmt.Errorf("%w: %s", core.ErrInvalidWitness, failed.Reason)
 	}
 	if err != nil {
 		return fsm.Digest{}, err

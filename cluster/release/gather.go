@@ -137,11 +137,10 @@ func (g *Gather) Verdict() Verdict {
 		}
 	}
 	n := len(g.voters)
-	quorum := n/2 + 1
 	switch {
-	case signed >= quorum && (others > 0 || n == 1):
+	case signed >= quorum(n) && (others > 0 || n == 1):
 		return Released
-	case n > 0 && rejected > n-quorum:
+	case n > 0 && rejected > n-quorum(n):
 		return Refused
 	}
 	return Pending

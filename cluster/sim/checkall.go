@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"rpp-node/cluster/fsm"
 )
 
@@ -14,11 +16,11 @@ func (w *world) stuck() (n int) {
 	}
 	for _, j := range v.state.LiveJobs() {
 		n++
-		view, known := v.term.scheduler.Job([32]byte(j.ID))
+		view, known := v.term.Job(j.ID)
 		w.violate("stuck: job %x of kind %d; the scheduler knows it: %v, %+v", j.ID[:4], w.spec(j.ID).kind, known, view)
 	}
 	if n > 0 && w.trace != nil {
-		w.tracef("%+v", v.term.scheduler.View())
+		w.tracef("%+v", v.term.View())
 	}
 	for _, q := range w.requests {
 		if !q.answered {
@@ -44,13 +46,10 @@ func (w *world) checkAll() (lost int) {
 			w.violate("%s does not catch up: applied %d, log to %d", v.name, v.applied, v.log.last())
 		}
 	}
-	if v := w.leading(); v != nil {
-		w.oracle.settled(v.term)
-	}
 	var checked []fsm.Digest
 	for _, v := range w.voters {
 		w.oracle.compare(v, v.applied)
-		if d := v.state.Digest(); !has(checked, func(e fsm.Digest) bool { return e == d }) {
+		if d := v.state.Digest(); !slices.Contains(checked, d) {
 			checked = append(checked, d)
 			if err := fsm.CheckInvariants(v.state); err != nil {
 				w.violate("%s: %v", v.name, err)

@@ -6,7 +6,8 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/scheduler"
+	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/release"
 )
 
 // request is a client's wish: a submit that is tried until it is answered, or given up.
@@ -99,122 +100,74 @@ func (w *world) heard(r *request, a answer, again func(time.Duration)) {
 	}
 }
 
-// submit is what a node does with one: the leader admits it, the witness goes to a quorum of
-// voters, the command into the log, the answer to the client, in that order.
+// submit takes a job through the steps of release.Submit.
 func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	t := v.term
 	if t == nil {
 		reply(answer{err: fault.New(fault.CodeNoLeader, "this node does not lead"), hint: v.leader})
 		return
 	}
-	if err := t.admit(sp, tenant); err != nil {
-		v.w.hit(seenRefusal)
-		reply(answer{err: err})
-		return
-	}
-	done := func(a answer) {
-		if a.err != nil && !t.ended {
-			t.loop(func() {
-				if r := t.reservation(sp.id); r != 0 {
-					t.scheduler.Release(r)
-				}
-			})
-		}
-		reply(a)
-	}
-	if v.w.seams.AckEarly {
-		reply(answer{job: sp.id})
-		done = func(answer) {}
-	}
-	v.storeWitness(sp, func(ok bool) {
-		if !ok {
-			done(answer{err: fault.New(fault.CodeNoQuorum, "no quorum stores the witness")})
-			return
-		}
-		v.order(&fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand}, func(r fsm.Result, err error) {
-			done(answer{job: sp.id, err: err})
-		})
-	})
-}
-
-// admit follows Leader.Admit.
-func (t *term) admit(sp *spec, tenant string) (err error) {
-	t.loop(func() {
-		if t.known[sp.id] != 0 {
-			return
-		}
-		a := t.scheduler.Admit(t.v.wall(), scheduler.Ask{
-			Tenant: tenant, Spec: sp.id, RateKey: rateKey, Class: scheduler.Class(sp.demand.Class),
-			Cells: sp.demand.Cells, MemoryBytes: sp.demand.MemoryBytes,
-		})
-		if a.OK {
-			t.reserve(sp.id, a.Reservation)
-			return
-		}
-		code := fault.CodeOverload
-		if a.Code == scheduler.CodeQuarantined {
-			code = fault.CodeQuarantined
-		}
-		err = fault.New(code, "%s", a.Reason).After(a.RetryAfter)
-	})
-	return err
-}
-
-// storeWitness has a quorum of voters store and sync the witness.
-func (v *voter) storeWitness(sp *spec, done func(bool)) {
-	w, stored, over := v.w, 0, false
-	finish := func(ok bool) {
-		if !over {
-			over = true
-			done(ok)
+	c := &fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand}
+	s := release.NewSubmit(len(v.w.voters))
+	var do func(release.Next)
+	do = func(next release.Next) {
+		switch next {
+		case release.Admit:
+			err := t.Admit(c)
+			if err != nil {
+				v.w.hit(seenRefusal)
+			} else if v.w.seams.AckEarly {
+				reply(answer{job: sp.id})
+			}
+			do(s.Admitted(err))
+		case release.Store:
+			for _, o := range v.w.voters {
+				call(v.node, o.node, storeTimeout, func(reply func(any, error)) {
+					o.disk.put(sp.witness, v.w.seams.LaxStore, func(err error) { reply(nil, err) })
+				}, func(_ any, err error) { do(s.Stored(err)) })
+			}
+		case release.Propose:
+			v.order(c, func(r fsm.Result, err error) { do(s.Proposed(&r, err)) })
+		case release.Forget:
+			t.soon(func() { t.Forget(sp.id) })
+			do(release.Answer)
+		case release.Answer:
+			_, err := s.Outcome()
+			reply(answer{job: sp.id, err: err})
 		}
 	}
-	seen := make([]bool, len(w.voters))
-	life := v.life
-	for i, o := range w.voters {
-		w.net.send(v.node, o.node, func() {
-			o.disk.put(sp.witness, w.seams.LaxStore, func(err error) {
-				if err != nil {
-					return
-				}
-				w.net.send(o.node, v.node, func() {
-					if v.life != life || seen[i] {
-						return
-					}
-					seen[i] = true
-					if stored++; stored == w.quorum() {
-						finish(true)
-					}
-				})
-			})
-		})
-	}
-	v.after(storeTimeout, func() { finish(false) })
+	do(release.Admit)
 }
 
 // order proposes a command for somebody who waits for what comes of it.
 func (v *voter) order(c fsm.Command, done func(fsm.Result, error)) {
 	*c.Stamp() = fsm.Header{NowMS: v.wall().UnixMilli(), Actor: "client"}
-	data, err := fsm.Encode(c)
-	if err != nil {
+	if data, err := fsm.Encode(c); err != nil {
 		done(fsm.Result{}, err)
-		return
+	} else {
+		v.commitOnce(data, done)
 	}
+}
+
+// commitOnce makes one attempt, of which done hears once.
+func (v *voter) commitOnce(data []byte, done func(fsm.Result, error)) {
 	over := false
-	finish := func(r fsm.Result, err error) {
+	finish := func(a applied, err error) {
+		if err != nil {
+			a.Err = fault.New(fault.CodeNoQuorum, "%w", err)
+		}
 		if !over {
 			over = true
-			done(r, err)
+			done(a.Result, a.Err)
 		}
 	}
-	v.propose(data, func(a applied, err error) {
-		if err != nil {
-			finish(fsm.Result{}, fault.New(fault.CodeNoQuorum, "%w", err))
-			return
+	v.propose(data, finish)
+	v.after(core.ProposeTimeout, func() {
+		if !over {
+			v.w.hit(seenUncertain)
+			finish(applied{}, errUncertain)
 		}
-		finish(a.Result, a.Err)
 	})
-	v.after(proposeTimeout, func() { finish(fsm.Result{}, fault.New(fault.CodeNoQuorum, "no answer in time")) })
 }
 
 // cancel withdraws a request's subscription, at most a few times.

@@ -7,7 +7,11 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/scheduler"
+	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/proving"
+	proofspec "rpp-node/prover/spec"
 )
 
 // kind is what a job does to a device.
@@ -31,20 +35,21 @@ type spec struct {
 	witnessDigest fsm.Digest
 }
 
-const (
-	family  = "pruning"
-	rateKey = family + "/block-512/production/poseidon2"
-)
+const family = "pruning"
 
 // newSpec makes a spec; those of one witness number share the witness.
 func newSpec(name string, k kind, witness byte, class uint8, cells, memory uint64) *spec {
 	s := &spec{kind: k, witness: []byte{'w', byte(k), witness}}
 	s.witnessDigest = blake3.Sum256(s.witness)
 	s.statement = fsm.Statement{
-		Spec:        []byte(name),
 		VariantID:   fsm.VariantID{Family: family, Variant: "block-512", Profile: "production", Hash: "poseidon2"},
 		Fingerprint: fsm.Digest{1}, WitnessDigest: s.witnessDigest, WitnessBytes: uint64(len(s.witness)),
 	}
+	v := s.statement.VariantID
+	s.statement.Spec = (&proofspec.Spec{
+		Family: v.Family, Variant: v.Variant, Profile: v.Profile, Hash: v.Hash, Field: field.KoalaBear.Name(),
+		ChainID: hashOf([]byte(name)), Fingerprint: s.statement.Fingerprint, Witness: s.witnessDigest,
+	}).Encode()
 	s.id = fsm.JobIDOf(s.statement.Spec)
 	s.demand = fsm.Demand{Class: class, Cells: cells, MemoryBytes: memory}
 	return s
@@ -62,47 +67,58 @@ type deviceFaults struct {
 	mute                             bool    // never ends anything, nor says so
 }
 
-// compute is what a device makes of a part, and how long it takes.
-func (w *world) compute(o *worker, s *slot, p *part) (time.Duration, *report) {
-	sp := w.spec(p.job)
-	took := time.Duration(float64(sp.demand.Cells) / s.rate * s.slow * math.Exp(w.rng.NormFloat64()*w.noise) * float64(time.Second))
-	some := time.Duration(w.rng.Float64() * float64(took))
-	fails := func(share float64) bool { return share > 0 && w.chance(share) }
+func (w *world) cost(s *proofspec.Spec, _ int) (proving.Cost, error) {
+	d := w.spec(fsm.JobID(s.ID())).demand
+	return proving.Cost{Cells: d.Cells, PeakBytes: int64(d.MemoryBytes)}, nil
+}
+
+// ending is what a device makes of a part, and how long it takes.
+type ending struct {
+	took   time.Duration
+	result *books.Result
+	err    error
+}
+
+func failing(took time.Duration, o device.Outcome) ending {
+	return ending{took: took, err: &device.Error{Outcome: o}}
+}
+
+func (w *worker) compute(p *books.Part) ending {
+	world, s := w.w, w.slots[p.Device.Index]
+	sp := world.spec(p.Job)
+	took := time.Duration(float64(sp.demand.Cells) / s.rate * s.slow * math.Exp(world.rng.NormFloat64()*world.noise) * float64(time.Second))
+	some := world.upTo(took)
+	fails := func(share float64) bool { return share > 0 && world.chance(share) }
 	switch f := &s.faults; {
 	case f.mute:
-		return 24 * time.Hour, &report{outcome: scheduler.TimeLimit}
-	case p.failed:
-		return time.Millisecond, &report{outcome: scheduler.Unavailable, reason: "no key"}
+		return failing(24*time.Hour, device.TimeLimit)
+	case fails(f.unavailable):
+		return failing(time.Millisecond, device.Unavailable)
 	case sp.kind == crashes, fails(f.crash):
-		w.hit(faultCrashedDevice)
-		return some, &report{outcome: scheduler.Crashed}
+		world.hit(faultCrashedDevice)
+		return failing(some, device.Crashed)
 	case sp.kind == greedy, fails(f.memory):
-		w.hit(faultMemory)
-		return some, &report{outcome: scheduler.OutOfMemory}
+		world.hit(faultMemory)
+		return failing(some, device.OutOfMemory)
 	case sp.kind == hangs, fails(f.hang):
-		w.hit(faultHang)
-		return p.limit, &report{outcome: scheduler.TimeLimit}
-	case took > p.limit:
-		return p.limit, &report{outcome: scheduler.TimeLimit}
+		world.hit(faultHang)
+		return failing(p.TimeLimit, device.TimeLimit)
+	case took > p.TimeLimit:
+		return failing(p.TimeLimit, device.TimeLimit)
 	case fails(f.invalid):
-		w.hit(faultCallsInvalid)
-		return some, &report{outcome: scheduler.InvalidWitness}
+		world.hit(faultCallsInvalid)
+		return failing(some, device.InvalidWitness)
 	case sp.kind == invalid:
-		return some, &report{outcome: scheduler.InvalidWitness}
+		return failing(some, device.InvalidWitness)
 	}
-	r := &report{outcome: scheduler.Proved, file: proofOf(p.job)}
+	file := proofOf(p.Job)
 	switch {
-	case o.build != build:
-		w.hit(faultOtherBuild)
-		r.file = append(r.file, o.build...)
+	case w.build != build:
+		world.hit(faultOtherBuild)
+		file = append(file, w.build...)
 	case fails(s.faults.flip):
-		w.hit(faultWrongProof)
-		r.file[w.rng.IntN(len(r.file))] ^= 1 << w.rng.IntN(8)
+		world.hit(faultWrongProof)
+		file[world.rng.IntN(len(file))] ^= 1 << world.rng.IntN(8)
 	}
-	r.digest = blake3.Sum256(r.file)
-	if fails(s.faults.lie) {
-		w.hit(faultLie)
-		r.digest[0] ^= 1
-	}
-	return took, r
+	return ending{took: took, result: &books.Result{ProofFile: file, Usage: device.Usage{Wall: took, Cells: sp.demand.Cells}}}
 }

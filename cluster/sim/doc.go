@@ -1,13 +1,12 @@
 // Package sim runs a whole cluster in one goroutine, from one seed, bit by bit the same
 // every time. It is layer L0 of the tests (docs/testing.md).
 //
-// What decides is the product's own: scheduler (Step, Admit), cluster/fsm (Apply, commands,
-// snapshots, invariants) and cluster/release (Gather). What surrounds it is a model: a log
-// that is replicated as Raft does it, a network that delays, drops, doubles and cuts, disks
-// that lose what was not synced, clocks that disagree, processes that stop and die, devices
-// that are slow, wrong or crash, clients that try again. The leader and the workers are
-// twins of cluster/leader and cluster/worker in model time; their comments name the
-// functions that they follow.
+// What decides is the product's own: the leader (cluster/internal/core, with scheduler), the
+// workers (cluster/internal/books), the messages between them, submits and receipts
+// (cluster/release), and cluster/fsm. What surrounds it is a model: a log that is replicated as
+// Raft does it, a network that delays, drops, doubles and cuts, disks that lose what was not
+// synced, clocks that disagree, processes that stop and die, devices that are slow, wrong or
+// crash, clients that try again.
 //
 // A run has two phases. In the first, faults are injected, in a mix that the seed draws;
 // never more copies are destroyed than the design tolerates. In the second a core is

@@ -210,8 +210,8 @@ func (w *world) reclaimWorker() {
 		return
 	}
 	w.hit(faultReclaim)
-	o.reclaim = o.wall().Add(notice)
-	o.refuse()
+	o.reclaimed = true
+	o.input(func() { o.books.Reclaim(o.wall().Add(notice)) })
 	life := o.life
 	w.plan(event{at: w.now + notice, do: func() {
 		if o.up && o.life == life {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/books"
 )
 
 // repair ends all faults and makes a core whole: all voters but some weak ones, and one or
@@ -33,13 +34,13 @@ func (w *world) repair() (dead []*voter) {
 			}
 			continue
 		}
-		if o.build != build || o.drain {
+		if o.build != build || o.reclaimed {
 			o.build = build
 			o.crash(false)
 		}
-		for _, s := range o.slots {
+		for k, s := range o.slots {
 			s.faults = deviceFaults{}
-			if p := s.busy; p != nil && s.slow > 1 && o.up {
+			if p := o.books.Devices[k].Busy(); p != nil && s.slow > 1 && o.up {
 				w.finishSoon(o, p)
 			}
 			s.slow = 1
@@ -59,12 +60,11 @@ func (w *world) repair() (dead []*voter) {
 }
 
 // finishSoon lets a part that a slow device runs go on at full speed.
-func (w *world) finishSoon(o *worker, p *part) {
-	sp := w.spec(p.job)
-	took := time.Duration(float64(sp.demand.Cells) / p.slot.rate * float64(time.Second))
-	if p.ends > w.now+took && sp.kind == good {
-		_, r := w.compute(o, p.slot, p)
-		o.endAfter(p, took, r)
+func (w *world) finishSoon(o *worker, p *books.Part) {
+	s := o.slots[p.Device.Index]
+	s.slow = 1
+	if e := o.compute(p); s.ends > w.now+e.took && e.err == nil {
+		o.plan(p, e)
 	}
 }
 

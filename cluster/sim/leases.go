@@ -5,14 +5,35 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/scheduler"
 )
 
 // What follows holds the scheduler's actions against what its doc promises.
 
+// Step shows the oracle what goes in and what comes out.
+func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	o, lives := s.t.w.oracle, false
+	switch e := e.(type) {
+	case scheduler.Report:
+		if lives = o.heard(s.t, e); e.Code == string(fault.CodeCorrupt) {
+			o.w.hit(seenLie)
+		}
+	case scheduler.JobAccepted:
+		j, _ := s.t.v.state.Job(fsm.JobID(e.Job.ID))
+		s.lives[e.Job.ID] = j.AcceptIndex
+	}
+	actions := s.Scheduler.Step(now, e)
+	o.stepped(s.t, e, lives, actions)
+	return actions
+}
+
 // heard says, before a report is stepped, whether its lease lives.
 func (o *oracle) heard(t *term, r scheduler.Report) bool {
-	v, ok := t.scheduler.Job(r.Job)
+	v, ok := o.terms[t].Job(r.Job)
 	return ok && slices.Contains(v.Devices, r.Device) && o.terms[t].latest[place{r.Job, r.Device}] == r.Fence
 }
 
@@ -98,7 +119,7 @@ func (o *oracle) granted(t *term, p place, f scheduler.Fence) {
 	w, watch := o.w, o.terms[t]
 	o.fence(t, f)
 	watch.latest[p] = f
-	v, _ := t.scheduler.Job(p.job)
+	v, _ := o.terms[t].Job(p.job)
 	b := watch.grants[p.job]
 	if b == nil || w.now-b.since > time.Second {
 		b = &burst{since: w.now}
@@ -120,7 +141,7 @@ func (o *oracle) granted(t *term, p place, f scheduler.Fence) {
 	if _, ok := watch.repeat[p.job]; ok {
 		return
 	}
-	if !slices.ContainsFunc(t.scheduler.View().Decisions, func(d scheduler.Decision) bool {
+	if !slices.ContainsFunc(o.terms[t].View().Decisions, func(d scheduler.Decision) bool {
 		return d.Kind == "hedge" && d.Job == p.job
 	}) {
 		w.violate("%s: job %x is leased to %v, and is neither hedged nor repeated", t.v.name, p.job[:4], v.Devices)
@@ -129,16 +150,16 @@ func (o *oracle) granted(t *term, p place, f scheduler.Fence) {
 }
 
 // welcomed says that every part that a worker has kept gets an answer, once.
-func (o *oracle) welcomed(t *term, s *session, h hello) {
-	for _, r := range h.resident {
+func (o *oracle) welcomed(l *link, m *internalv1.Welcome) {
+	for _, r := range l.Hello.GetHello().Resident {
 		n := 0
-		for _, d := range s.directives {
-			if d.Fence == r.Fence && d.Order != scheduler.Idle {
+		for _, d := range m.Directives {
+			if books.FenceOf(d.Fence) == books.FenceOf(r.Fence) {
 				n++
 			}
 		}
 		if n != 1 {
-			o.w.violate("%s: part %v of %s gets %d answers", t.v.name, r.Fence, s.worker, n)
+			o.w.violate("%s: part %v of %s gets %d answers", m.Leader, books.FenceOf(r.Fence), l.w.name, n)
 		}
 	}
 }
@@ -151,20 +172,13 @@ const grantsMost = 10
 const partsMost = 400
 
 // reportedAgain looks at an old report that answers a new lease.
-func (o *oracle) reportedAgain(w *worker, p *part, f scheduler.Fence) {
+func (o *oracle) reportedAgain(w *worker, p *books.Part, term uint64) {
 	w.w.hit(seenRepeatedReport)
 	for t, watch := range o.terms { // any order: a term has one leader
-		r, ok := watch.repeat[scheduler.JobID(p.job)]
-		if ok && t.number == f.Term && p.ends < r.at && p.slot.name == r.device {
-			w.w.violate("%s reports its old proof of job %x, which it is to repeat", w.name, p.job[:4])
+		r, ok := watch.repeat[scheduler.JobID(p.Job)]
+		if ok && t.number == term && w.ended[p] < r.at && p.Device.Name == string(r.device) {
+			w.w.violate("%s reports its old proof of job %x, which it is to repeat", w.name, p.Job[:4])
 		}
-	}
-}
-
-// settled says that a leader without jobs remembers no leases.
-func (o *oracle) settled(t *term) {
-	if n := len(t.parts); n > 0 && len(t.known) == 0 {
-		o.w.violate("%s keeps books on %d parts, of no job", t.v.name, n)
 	}
 }
 
@@ -176,22 +190,17 @@ func (o *oracle) audit() {
 		if t == nil {
 			continue
 		}
-		for _, id := range sortedIDs(t.arrivals) {
-			if len(t.arrivals[id]) > arrivalsCount || t.known[id] == 0 {
-				w.violate("%s keeps %d proofs of job %x, which it knows: %v", v.name, len(t.arrivals[id]), id[:4], t.known[id] != 0)
-			}
+		if err := t.Check(); err != nil {
+			w.violate("%s: %v", v.name, err)
 		}
-		if n := len(t.parts); n > partsMost {
+		if n, _ := t.Kept(); n > partsMost {
 			w.violate("%s keeps books on %d parts", v.name, n)
-		}
-		if len(t.assemblies) > len(t.known) {
-			w.violate("%s judges %d proofs of %d jobs", v.name, len(t.assemblies), len(t.known))
 		}
 	}
 	for _, x := range w.workers {
-		for _, s := range x.slots {
-			if len(s.queue) > workerWaiting {
-				w.violate("%s has %d parts waiting", s.name, len(s.queue))
+		for _, d := range x.books.Devices {
+			if d.Waiting() > books.MaxWaiting {
+				w.violate("%s has %d parts waiting", d.Name, d.Waiting())
 			}
 		}
 	}

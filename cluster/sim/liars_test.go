@@ -79,6 +79,11 @@ func withLiar(t *testing.T, seed uint64, faults *deviceFaults) (released map[fsm
 			s.faults, s.claims = *faults, 25e9
 		}
 	}
+	for _, o := range w.workers {
+		if o.up { // with what it is to say of itself
+			o.open()
+		}
+	}
 	released = map[fsm.JobID]time.Duration{}
 	w.run(w.swarm.healAt+2*time.Minute, 100*time.Millisecond, func() bool {
 		if v := w.leading(); v != nil {

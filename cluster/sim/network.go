@@ -56,6 +56,21 @@ func (n *network) send(from, to *node, do func()) {
 	}
 }
 
+// call has another node serve something. done hears once: of the answer, or that none has come.
+func call[T any](from, to *node, timeout time.Duration, serve func(reply func(T, error)), done func(T, error)) {
+	life, answered := from.life, false
+	answer := func(v T, err error) {
+		if !answered && from.life == life {
+			answered = true
+			done(v, err)
+		}
+	}
+	from.w.net.send(from, to, func() {
+		serve(func(v T, err error) { from.w.net.send(to, from, func() { answer(v, err) }) })
+	})
+	from.after(timeout, func() { answer(*new(T), errUncertain) })
+}
+
 // sever cuts the links from one group to the other; with both, also back. It returns what
 // heals them.
 func (n *network) sever(from, to []*node, both bool) (heal func()) {

@@ -45,3 +45,24 @@ func (n *node) stop() { n.up = false }
 
 // pause is SIGSTOP, then SIGCONT.
 func (n *node) pause(d time.Duration) { n.pausedUntil = max(n.pausedUntil, n.w.now+d) }
+
+// timer plans one thing again and again.
+type timer struct {
+	at      time.Duration
+	planned bool
+}
+
+// within has it happen after d, unless it is planned for sooner.
+func (t *timer) within(n *node, d time.Duration, do func()) {
+	at := n.w.now + max(d, 0)
+	if t.planned && t.at <= at {
+		return
+	}
+	t.at, t.planned = at, true
+	n.after(d, func() {
+		if t.planned && t.at == at {
+			t.planned = false
+			do()
+		}
+	})
+}

@@ -8,7 +8,9 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/core"
 	"rpp-node/scheduler"
 )
 
@@ -34,8 +36,11 @@ type ack struct {
 	job         fsm.JobID
 }
 
-// watch is what the oracle remembers of a term.
+// watch is the oracle around a term's scheduler.
 type watch struct {
+	core.Scheduler
+	t      *term
+	lives  map[scheduler.JobID]uint64 // with which entry the jobs came that it was told of
 	last   scheduler.Fence
 	latest map[place]scheduler.Fence
 	grants map[scheduler.JobID]*burst
@@ -176,19 +181,39 @@ func (o *oracle) acknowledged(r *request, job fsm.JobID) {
 }
 
 // began notes a term.
-func (o *oracle) began(t *term) {
-	o.terms[t] = &watch{latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{}, proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{}}
+func (o *oracle) began(t *term, s core.Scheduler) *watch {
+	o.terms[t] = &watch{
+		Scheduler: s, t: t, lives: map[scheduler.JobID]uint64{}, latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{},
+		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
+	}
+	return o.terms[t]
 }
 
-// verdict notes which life of a job a proposal is about.
-func (o *oracle) verdict(data []byte, acceptIndex uint64) { o.lives[hashOf(data)] = acceptIndex }
+// proposed notes which life of a job a verdict is about.
+func (o *oracle) proposed(t *term, p core.Propose) {
+	if f, ok := p.Command.(*fsm.FailJob); ok && p.Pause == 0 {
+		o.lives[hashOf(p.Data)] = o.terms[t].lives[scheduler.JobID(f.Job)]
+	}
+}
 
-// received looks at a grant that has reached a worker.
-func (o *oracle) received(w *worker, g grant) {
+// received looks at a message that has reached a worker.
+func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
+	w, g := l.w, m.GetGrant()
+	if welcome := m.GetWelcome(); welcome != nil {
+		o.welcomed(l, welcome)
+	}
+	if g == nil {
+		return
+	}
 	if !slices.ContainsFunc(w.slots, func(s *slot) bool { return s.name == g.Device }) {
 		o.w.violate("%s gets a part for %s", w.name, g.Device)
 	}
-	if !bytes.Equal(g.witness, o.w.spec(fsm.JobID(g.Job)).witness) {
+	if !bytes.Equal(g.Witness, o.w.spec(fsm.JobID(g.Job)).witness) {
 		o.w.violate("%s gets a witness that is not the job's", w.name)
+	}
+	for _, p := range w.books.Parts() {
+		if w.ended[p] != 0 && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
+			o.reportedAgain(w, p, g.Fence.Term)
+		}
 	}
 }

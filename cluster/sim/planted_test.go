@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/core"
 	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
 )
@@ -33,26 +34,26 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			return Seams{Verify: func(bool) bool { return true }}
 		}, unverified},
 		{"one receipt is enough, for the leader and for the state machine", 0, func() Seams {
-			return Seams{Gather: func(g *release.Gather) Gather { return hasty{g} }, Apply: fewReceipts}
+			return Seams{Gather: func(g *release.Gather) core.Gather { return hasty{g} }, Apply: fewReceipts}
 		}, unverified},
 		{"one receipt is enough for the leader", 0, func() Seams {
-			return Seams{Gather: func(g *release.Gather) Gather { return impatient{g} }}
+			return Seams{Gather: func(g *release.Gather) core.Gather { return impatient{g} }}
 		}, stuck},
 		{"a release counts twice", 400, func() Seams { return Seams{Apply: releasedTwice()} }, duplicated},
 		{"one voter applies by its own clock", 0, func() Seams { return Seams{Apply: ownClock} }, diverged},
 		{"one voter forgets to apply cancels", 0, func() Seams { return Seams{Apply: deaf} }, diverged},
 		{"an accepted job is not told to the leader", 0, func() Seams { return Seams{Event: dropAccepted()} }, stuck},
 		{"a leader forgets resident parts", 0, func() Seams {
-			return Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return forgetful{s} }}
+			return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return forgetful{s} }}
 		}, says("answers")},
 		{"a stale fence is accepted", 0, func() Seams {
-			return Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return credulous{s, map[place]scheduler.Fence{}} }}
+			return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return credulous{s, map[place]scheduler.Fence{}} }}
 		}, says("is heard")},
 		{"fences repeat", 0, func() Seams {
-			return Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return repeating{s} }}
+			return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return repeating{s} }}
 		}, says("fence")},
 		{"a job is leased to all devices", 0, func() Seams {
-			return Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return spendthrift{s} }}
+			return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return spendthrift{s} }}
 		}, says("is leased to")},
 	} {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {

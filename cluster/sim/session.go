@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"io"
+	"slices"
 	"time"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/scheduler"
+	"rpp-node/cluster/internal/core"
 )
 
 // stream is a worker's connection to the leader: two pipes that break together.
@@ -42,218 +45,92 @@ func (s *stream) reset() {
 	}
 }
 
-// The messages of a session, as cluster/api/proto/rpp/internalv1 has them.
-type (
-	hello struct {
-		devices  []scheduler.Device
-		resident []scheduler.Resident
-		build    string
-		draining bool
-	}
-	welcome struct {
-		term       uint64
-		directives []scheduler.Directive
-	}
-	grant struct {
-		scheduler.Grant
-		witness []byte
-	}
-	revoke struct {
-		fence       scheduler.Fence
-		ifUnstarted bool
-	}
-	renewal struct {
-		heartbeat uint64
-		fences    []scheduler.Fence
-	}
-	taken struct{ fence scheduler.Fence }
-
-	heartbeat struct {
-		sequence uint64
-		scheduler.Heartbeat
-	}
-	dropped struct {
-		fence   scheduler.Fence
-		started bool
-	}
-	report struct {
-		job     fsm.JobID
-		fence   scheduler.Fence
-		device  scheduler.DeviceID
-		outcome scheduler.Outcome
-		file    []byte
-		digest  fsm.Digest
-		reason  string
-		wall    time.Duration
-	}
-)
-
-// session is the twin of cluster/leader/session.go.
+// session is the leader's end of a stream.
 type session struct {
-	t          *term
-	worker     scheduler.WorkerID
-	node       fsm.NodeID
-	stream     *stream
-	directives []scheduler.Directive
-	welcomed   bool
-	early      []outgoing
-	out        []outgoing
-	writing    bool // a grant waits for its witness
-	heartbeat  uint64
-	heardAt    time.Duration
+	*core.Session
+	t       *term
+	stream  *stream
+	out     []core.Send
+	writing bool // a grant waits for its witness
+	heardAt time.Duration
 }
 
-type outgoing struct {
-	message any
-	grant   *scheduler.Grant
+func (t *term) join(st *stream, hello *internalv1.WorkerMessage) {
+	c, err := core.NewSession(st.worker.nodeID, st.worker.name, hello)
+	if err != nil {
+		t.w.violate("%s does not understand %s: %v", t.v.name, st.worker.name, err)
+		return
+	}
+	st.server = &session{Session: c, t: t, stream: st, heardAt: t.w.now}
+	t.sessions = append(t.sessions, st.server)
+	t.input(func() { t.Join(c) })
+	st.server.watch()
 }
 
-// join follows Session and join.
-func (t *term) join(st *stream, h hello) {
-	s := &session{t: t, worker: st.worker.id, node: st.worker.nodeID, stream: st, heardAt: t.w.now}
-	if old := t.sessions[s.worker]; old != nil {
-		old.stream.reset()
-	}
-	st.server = s
-	t.sessions[s.worker] = s
-	for _, r := range h.resident {
-		if p := t.parts[r.Fence]; p != nil && p.worker != s.worker {
-			continue
-		}
-		t.parts[r.Fence] = &lease{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device}
-	}
-	t.step(scheduler.WorkerJoined{Worker: s.worker, Build: h.build, Devices: h.devices, Resident: h.resident, Draining: h.draining})
-	t.w.oracle.welcomed(t, s, h)
-	s.send(welcome{t.number, s.directives})
-	s.welcomed, s.directives = true, nil
-	early := s.early
-	s.early = nil
-	for _, o := range early {
-		s.post(o)
-	}
-	t.watchSession(s)
+func (t *term) session(c *core.Session) *session {
+	return t.sessions[slices.IndexFunc(t.sessions, func(s *session) bool { return s.Session == c })]
 }
 
 // keepAlive is after how long of silence the transport gives a connection up.
 const keepAlive = 15 * time.Second
 
-func (t *term) watchSession(s *session) {
-	t.v.after(keepAlive, func() {
-		switch {
-		case t.ended || t.sessions[s.worker] != s:
-		case t.w.now-s.heardAt >= keepAlive:
-			s.stream.reset()
-			s.left()
-		default:
-			t.watchSession(s)
+func (s *session) watch() {
+	s.t.v.after(keepAlive, func() {
+		if s.t.w.now-s.heardAt < keepAlive {
+			s.watch()
+			return
 		}
+		s.stream.reset()
+		s.left()
 	})
 }
 
 func (s *session) left() {
-	t := s.t
-	if t.ended || t.sessions[s.worker] != s {
-		return
-	}
-	t.loop(func() {
-		delete(t.sessions, s.worker)
-		t.step(scheduler.WorkerLost{Worker: s.worker, Reason: "the stream broke"})
-	})
+	s.t.input(func() { s.t.Left(s.Session, io.ErrUnexpectedEOF) })
+	s.t.sessions = remove(s.t.sessions, s)
 }
 
-// receive follows receive.
-func (s *session) receive(m any) {
-	t := s.t
-	if t.ended {
+func (s *session) receive(raw *internalv1.WorkerMessage) {
+	s.heardAt = s.t.w.now
+	m, err := s.Read(raw)
+	if err != nil {
+		s.t.w.violate("%s does not understand %s: %v", s.t.v.name, s.stream.worker.name, err)
 		return
 	}
-	s.heardAt = t.w.now
-	t.loop(func() {
-		switch m := m.(type) {
-		case heartbeat:
-			if t.sessions[s.worker] == s {
-				s.heartbeat = m.sequence
-				t.step(m.Heartbeat)
-			}
-		case *report:
-			t.reported(s, m)
-		case dropped:
-			p := t.parts[m.fence]
-			if t.sessions[s.worker] != s || p != nil && p.worker != s.worker {
-				return
-			}
-			if !m.started {
-				delete(t.parts, m.fence)
-			}
-			t.step(scheduler.Dropped{Worker: s.worker, Fence: m.fence, Started: m.started})
-		}
-	})
+	s.t.input(func() { s.t.Receive(s.Session, m) })
 }
 
-// post follows post and write: in order, welcome first, a grant waits for its witness.
-func (s *session) post(o outgoing) {
-	if !s.welcomed {
-		s.early = append(s.early, o)
-		return
-	}
-	if len(s.out) >= outgoingCount {
+func (s *session) post(m core.Send) {
+	if s.out = append(s.out, m); len(s.out) > core.OutgoingCount {
 		s.stream.reset()
-		return
 	}
-	s.out = append(s.out, o)
 	s.write()
 }
 
+// write sends in order: what comes after a grant waits for its witness.
 func (s *session) write() {
 	for len(s.out) > 0 && !s.writing && !s.stream.broken {
-		o := s.out[0]
-		s.out = s.out[1:]
-		if o.grant == nil {
-			s.send(o.message)
+		m := s.out[0]
+		if s.out = s.out[1:]; !m.Inline {
+			s.send(m.Message)
 			continue
 		}
-		s.fill(o.grant)
-	}
-}
-
-func (s *session) send(m any) {
-	client := s.stream.client
-	s.stream.down.send(func() { client.receive(m) })
-}
-
-// fill follows grantMessage and withdraw.
-func (s *session) fill(a *scheduler.Grant) {
-	t := s.t
-	j := t.job(fsm.JobID(a.Job))
-	if j == nil {
-		t.withdraw(s, a)
-		return
-	}
-	s.writing = true
-	t.v.witness(j.WitnessDigest, func(b []byte, err error) {
-		s.writing = false
-		if t.ended {
-			return
-		}
-		if err != nil {
-			t.withdraw(s, a)
-		} else {
-			s.send(grant{*a, b})
-		}
-		s.write()
-	})
-}
-
-func (t *term) withdraw(s *session, a *scheduler.Grant) {
-	t.w.hit(seenWithdrawn)
-	t.v.after(0, func() {
-		t.loop(func() {
-			delete(t.parts, a.Fence)
-			t.step(scheduler.Report{
-				Worker: s.worker, Device: a.Device, Job: a.Job, Fence: a.Fence, Outcome: scheduler.Unavailable, Reason: "no witness",
-			})
+		s.writing = true
+		g := m.Message.GetGrant()
+		s.t.v.witness(fsm.Digest(g.WitnessDigest), func(b []byte, err error) {
+			if s.writing, g.Witness = false, b; err == nil {
+				s.send(m.Message)
+			} else {
+				s.t.w.hit(seenWithdrawn)
+				s.t.soon(func() { s.t.Withdraw(s.Session, g, err) })
+			}
+			s.write()
 		})
-	})
+	}
+}
+
+func (s *session) send(m *internalv1.LeaderMessage) {
+	s.stream.down.send(func() { s.stream.client.receive(m) })
 }
 
 // witness reads from this voter's disk, or from another's.

@@ -57,11 +57,11 @@ func (w *world) populate() {
 		compact = 8 + r.Uint64N(40)
 	}
 	for i := range workers {
-		o := &worker{id: scheduler.WorkerID(fmt.Sprintf("w%d", i)), nodeID: fsm.NodeIDOf(workerSPKI(i)), build: build, next: r.IntN(voters)}
-		o.node = place(&node{}, voters+i, string(o.id))
+		o := &worker{nodeID: fsm.NodeIDOf(workerSPKI(i)), build: build, next: r.IntN(voters)}
+		o.node = place(&node{}, voters+i, fmt.Sprintf("w%d", i))
 		for k := range 1 + r.IntN(3) {
 			o.slots = append(o.slots, &slot{
-				name: scheduler.DeviceID(string(o.id) + "/" + strconv.Itoa(k)), memory: 8 << 30, slow: 1,
+				name: o.name + "/" + strconv.Itoa(k), memory: 8 << 30, slow: 1,
 				rate: 5e6 * (0.5 + r.Float64()),
 			})
 		}

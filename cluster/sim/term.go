@@ -1,251 +1,118 @@
 package sim
 
 import (
+	"log/slog"
 	"time"
 
-	"rpp-node/cluster/fault"
+	"github.com/zeebo/blake3"
+
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/core"
 	"rpp-node/scheduler"
 )
 
-// Limits of cluster/leader (limits.go) that shape what it does.
-const (
-	arrivalsCount  = 4
-	outgoingCount  = 256
-	proposeTimeout = 5 * time.Second
-	proposePause   = 100 * time.Millisecond
-	refusedPause   = time.Second
-	tickMost       = time.Second
-)
-
-// term is the twin of cluster/leader's: one voter's time as the leader, from the moment at
-// which its state holds everything that was committed before.
+// term runs a core.Term in model time.
 type term struct {
-	w      *world
-	v      *voter
-	number uint64
-	ended  bool
-
-	scheduler  Scheduler
-	wake       time.Time     // when the scheduler wants a tick
-	asking     time.Time     // when a voter may be asked again
-	tickAt     time.Duration // when a look at the clock is planned
-	tickSeq    int
-	known      map[fsm.JobID]uint64
-	sessions   map[scheduler.WorkerID]*session
-	parts      map[scheduler.Fence]*lease
-	assemblies map[fsm.JobID]*assembly
-	arrivals   map[fsm.JobID][]*arrival
-
-	reservations map[fsm.JobID]uint64
-	drained      map[scheduler.WorkerID]bool
-	banned       []fsm.Quarantine
+	*core.Term
+	w        *world
+	v        *voter
+	number   uint64
+	ended    bool
+	sessions []*session
+	timer    timer
 }
 
-// newTerm follows newTerm and the beginning of lead.
+// receiptTimeout is how long a voter may take to answer.
+const receiptTimeout = 3 * time.Second
+
+// newTerm begins one when the voter's state holds everything that was committed before.
 func newTerm(v *voter, number uint64) *term {
-	t := &term{
-		w: v.w, v: v, number: number, tickAt: -1,
-		known: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*session{},
-		parts: map[scheduler.Fence]*lease{}, assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
-		reservations: map[fsm.JobID]uint64{}, drained: map[scheduler.WorkerID]bool{},
-	}
-	t.scheduler = v.w.seams.scheduler(scheduler.New(v.w.config, number, v.wall()))
-	v.w.oracle.began(t)
-	v.w.tracef("%s begins term %d with %d jobs", v.name, number, len(v.state.LiveJobs()))
-	v.after(0, func() {
-		t.loop(func() {
-			t.readQuarantine()
-			t.readMembers()
-			t.readJobs()
-		})
-	})
+	w := v.w
+	t := &term{w: w, v: v, number: number}
+	w.tracef("%s begins term %d", v.name, number)
+	t.Term = core.New(core.Config{
+		Name: v.name, Now: v.wall, Log: silent, State: v, Voters: func() []fsm.NodeID { return w.voterIDs },
+		Scheduler: w.config, Heartbeat: time.Second,
+		Seams: core.Seams{Gather: w.seams.Gather, Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return w.oracle.began(t, w.seams.scheduler(s)) }},
+	}, number)
+	t.soon(t.Tick)
 	return t
 }
+
+var silent = slog.New(slog.DiscardHandler)
 
 // end is the term's: sessions break, answers that come later find nobody.
 func (t *term) end() {
 	t.ended = true
-	for _, w := range sortedKeys(t.sessions) {
-		t.sessions[w].stream.reset()
+	for _, s := range t.sessions {
+		s.stream.reset()
 	}
 }
 
-// loop is one round of lead's: something is done, voters are asked, the timer is set.
-func (t *term) loop(do func()) {
+// input gives the core something, and does what it says.
+func (t *term) input(give func()) {
 	if t.ended {
 		return
 	}
-	do()
-	if t.ended {
-		return
+	give()
+	effects, tick := t.Effects()
+	for _, e := range effects {
+		t.perform(e)
 	}
-	t.ask()
-	t.arm()
+	t.timer.within(t.v.node, tick, func() { t.input(t.Tick) })
 }
 
-// arm plans the next look at the clock, as untilWake says.
-func (t *term) arm() {
-	wait := tickMost
-	for _, at := range []time.Time{t.wake, t.asking} {
-		if !at.IsZero() {
-			wait = min(wait, max(at.Sub(t.v.wall()), 0))
-		}
+// soon is input for who may be called while effects are performed.
+func (t *term) soon(give func()) { t.v.after(0, func() { t.input(give) }) }
+
+func (t *term) perform(e core.Effect) {
+	switch e := e.(type) {
+	case core.Send:
+		t.session(e.To).post(e)
+	case core.Close:
+		t.session(e.Session).stream.reset()
+	case core.Question:
+		t.question(e)
+	case core.Propose:
+		t.w.oracle.proposed(t, e)
+		t.v.after(e.Pause, func() { t.propose(e) })
+	case core.Reference:
+		t.reference(e)
 	}
-	at := t.w.now + wait
-	if t.tickAt >= 0 && t.tickAt <= at {
-		return
+}
+
+func (t *term) propose(p core.Propose) {
+	if !t.ended {
+		t.v.commitOnce(p.Data, func(_ fsm.Result, err error) { t.soon(func() { t.Proposed(p, err) }) })
 	}
-	t.tickAt = at
-	t.tickSeq++
-	seq := t.tickSeq
-	t.v.after(wait, func() {
-		if t.tickSeq != seq {
-			return
-		}
-		t.tickAt = -1
-		if !t.wake.After(t.v.wall()) {
-			t.wake = time.Time{}
-		}
-		t.loop(func() { t.step(scheduler.Tick{}) })
+}
+
+func (t *term) question(q core.Question) {
+	o := t.w.voterNamed(q.Voter)
+	call(t.v.node, o.node, receiptTimeout, func(reply func(fsm.Receipt, error)) { o.receipt(q.Ask, reply) }, func(r fsm.Receipt, err error) {
+		t.input(func() { t.Answered(q, r, err) })
 	})
 }
 
-// step follows step and perform.
-func (t *term) step(e scheduler.Event) {
-	if t.ended {
-		return
+// reference has a voter's portable kernels prove the job: slow, and right.
+func (t *term) reference(r core.Reference) {
+	t.w.hit(seenReference)
+	var err error
+	if t.w.spec(r.Job.ID).kind == invalid {
+		err = core.ErrInvalidWitness
 	}
-	r, isReport := e.(scheduler.Report)
-	lives := isReport && t.w.oracle.heard(t, r)
-	actions := t.scheduler.Step(t.v.wall(), e)
-	t.w.oracle.stepped(t, e, lives, actions)
-	for _, a := range actions {
-		t.perform(a)
-	}
-}
-
-func (t *term) perform(a scheduler.Action) {
-	switch a := a.(type) {
-	case scheduler.WakeAt:
-		t.wake = a.At
-	case scheduler.Grant:
-		t.parts[a.Fence] = &lease{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device}
-		if s := t.sessions[a.Worker]; s != nil {
-			s.post(outgoing{grant: &a})
-		}
-	case scheduler.Revoke:
-		t.send(a.Worker, revoke{a.Fence, a.IfUnstarted})
-	case scheduler.Renew:
-		if s := t.sessions[a.Worker]; s != nil {
-			s.post(outgoing{message: renewal{s.heartbeat, a.Fences}})
-		}
-	case scheduler.Directive:
-		t.directive(a)
-	case scheduler.Assembled:
-		t.assembled(a)
-	case scheduler.Discard:
-		t.taken(a.Fence)
-	case scheduler.RunReference:
-		t.reference(a)
-	case scheduler.Fail:
-		t.propose(&fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: fault.CodeAttempts, Reason: a.Reason})
-	case scheduler.QuarantineSpec:
-		t.propose(&fsm.QuarantineSpec{Tenant: a.Tenant, Spec: a.Spec, Reason: a.Reason})
-	case scheduler.CloseIntake:
-		t.propose(&fsm.CloseIntake{Tenant: a.Tenant, UntilMS: a.Until.UnixMilli(), Reason: a.Reason})
-	case scheduler.QuarantineDevice:
-		t.propose(&fsm.QuarantineDevice{Device: string(a.Device), Node: t.w.workerNamed(a.Worker), Reason: a.Reason})
-	case scheduler.QuarantineNode:
-		t.propose(&fsm.QuarantineNode{Node: t.w.workerNamed(a.Worker), Reason: a.Reason})
-	}
-}
-
-// propose follows propose and commit: again and again, until the command is answered or the
-// term is over.
-func (t *term) propose(c fsm.Command) {
-	*c.Stamp() = fsm.Header{NowMS: t.v.wall().UnixMilli(), Actor: t.v.name}
-	data, err := fsm.Encode(c)
-	if err != nil {
-		t.w.violate("%s proposes what cannot be encoded: %v", t.v.name, err)
-		return
-	}
-	if f, ok := c.(*fsm.FailJob); ok {
-		t.w.oracle.verdict(data, t.known[f.Job])
-	}
-	t.attempt(c, data)
-}
-
-func (t *term) attempt(c fsm.Command, data []byte) {
-	if t.ended {
-		return
-	}
-	answered := false
-	again := func() { t.v.after(proposePause, func() { t.attempt(c, data) }) }
-	t.v.propose(data, func(a applied, err error) {
-		if answered {
-			return
-		}
-		answered = true
-		var answer *fault.Error
-		if err == nil && a.Err != nil {
-			answer = fault.Of(a.Err)
-		}
-		switch {
-		case err != nil || answer != nil && answer.Kind == fault.Unavailable:
-			again()
-		case answer != nil:
-			t.loop(func() { t.refused(c) })
-		default:
-			t.loop(func() { t.settled(c) })
-		}
-	})
-	t.v.after(proposeTimeout, func() {
-		if !answered {
-			answered = true
-			t.w.hit(seenUncertain)
-			again()
-		}
+	t.v.after(t.w.between(time.Second, 3*time.Second), func() {
+		t.input(func() { t.Referenced(r, blake3.Sum256(proofOf(r.Job.ID)), err) })
 	})
 }
 
-// settled and refused follow their namesakes.
-func (t *term) settled(c fsm.Command) {
-	q, ok := c.(*fsm.QuarantineSpec)
-	if !ok {
-		return
-	}
-	j := t.job(fsm.JobID(q.Spec))
-	if j == nil || !j.Live() || t.known[j.ID] != j.AcceptIndex {
-		return
-	}
-	if v, ok := t.scheduler.Job(scheduler.JobID(j.ID)); ok && v.State == scheduler.JobEnded {
-		t.over(j.ID, nil)
-		t.accepted(j)
-	}
-}
-
-func (t *term) refused(c fsm.Command) {
-	r, ok := c.(*fsm.ReleaseJob)
-	if !ok {
-		return
-	}
-	if a := t.assemblies[r.Job]; a != nil && a.digest == r.ProofDigest {
-		a.proposing, a.refused = false, true
-		a.gather.SetVoters(t.w.voterIDs)
-		a.again = t.v.wall().Add(refusedPause)
-	}
-}
-
-// notify is the machine's subscription: the loop hears of changes a moment later.
+// notify is the machine's subscription: the term hears of changes a moment later.
 func (t *term) notify(events []fsm.Event) {
 	t.v.after(50*time.Microsecond, func() {
-		t.loop(func() {
-			for _, e := range events {
-				if t.w.seams.Event == nil || t.w.seams.Event(e) {
-					t.changed(e)
-				}
+		for _, e := range events {
+			if t.w.seams.Event == nil || t.w.seams.Event(e) {
+				t.input(func() { t.Changed(e) })
 			}
-		})
+		}
 	})
 }

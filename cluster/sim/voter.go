@@ -2,15 +2,13 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"slices"
 	"time"
 
-	"github.com/zeebo/blake3"
-
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 )
 
 // clusterName is what receipts are signed for.
@@ -120,37 +118,39 @@ func (v *voter) restore(index, term uint64, snapshot []byte) {
 	v.w.hit(seenInstall)
 }
 
-// receipt answers a leader that asks for one: it reads the job in its own state, verifies,
-// stores, syncs, signs, in that order. reply hears a *leader.Rejection if the proof is false.
-func (v *voter) receipt(ask leader.Ask, reply func(fsm.Receipt, error)) {
-	if blake3.Sum256(ask.File) != ask.Digest {
-		reply(fsm.Receipt{}, fault.New(fault.CodeCorrupt, "the file is not what its digest says"))
+// View implements fsm.Viewer.
+func (v *voter) View(read func(*fsm.State)) { read(v.state) }
+
+// receipt gives a release.Ballot this voter's disk, and a verifier that knows the only proof.
+func (v *voter) receipt(ask release.Ask, reply func(fsm.Receipt, error)) {
+	b, err := release.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, ask)
+	if err = cmp.Or(ask.Check(), err); err != nil {
+		reply(fsm.Receipt{}, err)
 		return
 	}
-	j, ok := v.state.Job(ask.Job)
-	if !ok {
-		reply(fsm.Receipt{}, fault.New(fault.CodeNoJob, "not known here yet"))
-		return
+	honest := bytes.Equal(ask.File, proofOf(ask.Job))
+	stored, verified := false, false
+	answer := func() {
+		if stored && verified {
+			v.w.oracle.verified(v.index, ask.Job)
+		}
+		if r, err := b.Receipt(); err != release.ErrPending {
+			reply(r, err)
+		}
 	}
-	honest := bytes.Equal(ask.File, proofOf(j.ID))
-	if !v.w.seams.verify(honest) {
-		v.w.hit(seenRejection)
-		reply(fsm.Receipt{}, &leader.Rejection{Code: "V001", Reason: "false proof"})
-		return
-	}
+	v.disk.put(ask.File, false, func(err error) {
+		stored = err == nil
+		b.Stored(err)
+		answer()
+	})
 	v.after(v.w.upTo(20*time.Millisecond), func() {
-		v.disk.put(ask.File, false, func(err error) {
-			if err != nil {
-				reply(fsm.Receipt{}, fault.New(fault.CodeDiskFull, "%w", err))
-				return
-			}
-			if honest {
-				v.w.oracle.verified(v.index, j.ID)
-			}
-			reply(fsm.SignReceipt(v.key, v.id, fsm.ReceiptClaim{
-				Cluster: clusterName, Job: j.ID, Spec: fsm.Digest(j.ID), Proof: ask.Digest, Fingerprint: j.Fingerprint, Build: build,
-			}), nil)
-		})
+		if verified = honest; v.w.seams.verify(honest) {
+			b.Verified(nil)
+		} else {
+			v.w.hit(seenRejection)
+			b.Verified(&release.Rejection{Code: "V001", Reason: "false proof"})
+		}
+		answer()
 	})
 }
 

@@ -152,15 +152,6 @@ func (w *world) leading() *voter {
 
 func (w *world) voterNamed(id fsm.NodeID) *voter { return w.voters[slices.Index(w.voterIDs, id)] }
 
-func (w *world) workerNamed(id scheduler.WorkerID) (node fsm.NodeID) {
-	for _, o := range w.workers {
-		if o.id == id {
-			node = o.nodeID
-		}
-	}
-	return node
-}
-
 // severed breaks the streams of a node that has ended. If its machine is gone too, nobody
 // is told.
 func (w *world) severed(n *node, silently bool) {
@@ -193,22 +184,6 @@ func spkiOf(k ed25519.PrivateKey) []byte { return fsm.SPKI(k.Public().(ed25519.P
 func workerSPKI(i int) []byte { return bytes.Repeat([]byte{0x77, byte(i)}, 22) }
 
 func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
-
-func sortedIDs[V any](m map[fsm.JobID]V) []fsm.JobID {
-	if len(m) == 0 {
-		return nil
-	}
-	return slices.SortedFunc(maps.Keys(m), func(a, b fsm.JobID) int { return bytes.Compare(a[:], b[:]) })
-}
-
-func sortedFences[V any](m map[scheduler.Fence]V) []scheduler.Fence {
-	if len(m) == 0 {
-		return nil
-	}
-	return slices.SortedFunc(maps.Keys(m), func(a, b scheduler.Fence) int {
-		return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Sequence, b.Sequence))
-	})
-}
 
 // remove is the list without x.
 func remove[T comparable](list []T, x T) []T {

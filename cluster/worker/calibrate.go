@@ -4,30 +4,34 @@ import (
 	"context"
 	"maps"
 	"sync"
+	"time"
 )
+
+// calibrateTimeout bounds the calibration of one family on one device.
+const calibrateTimeout = 30 * time.Second
 
 // calibrate measures each device on the families of which no rate is remembered, all
 // devices at once, as they will work.
 func (w *Worker) calibrate() {
 	var all sync.WaitGroup
-	for _, s := range w.slots {
+	for _, d := range w.books.Devices {
 		all.Go(func() {
 			for _, family := range w.cfg.Families {
 				w.mu.Lock()
-				_, known := s.rates[family]
+				_, known := d.Rates[family]
 				w.mu.Unlock()
 				if known || w.ctx.Err() != nil {
 					continue
 				}
 				ctx, cancel := context.WithTimeout(w.ctx, calibrateTimeout)
-				rate, err := s.dev.Calibrate(ctx, family)
+				rate, err := w.cfg.Devices[d.Index].Calibrate(ctx, family)
 				cancel()
 				if err != nil {
-					w.cfg.Log.Warn("device not calibrated", "target", "plonky3", "device", s.info.Name, "family", family, "error", err)
+					w.cfg.Log.Warn("device not calibrated", "target", "plonky3", "device", d.Name, "family", family, "error", err)
 					continue
 				}
-				w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", s.info.Name, "family", family, "cells_per_second", rate)
-				w.update(func() { s.rates[family] = rate })
+				w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", d.Name, "family", family, "cells_per_second", rate)
+				w.update(func() { d.Rates[family] = rate })
 			}
 		})
 	}
@@ -40,8 +44,8 @@ func (w *Worker) Rates() map[string]map[string]float64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := map[string]map[string]float64{}
-	for _, s := range w.slots {
-		all[s.info.Name] = maps.Clone(s.rates)
+	for _, d := range w.books.Devices {
+		all[d.Name] = maps.Clone(d.Rates)
 	}
 	return all
 }

@@ -14,16 +14,14 @@
 //	session    one that opens sessions and receives; while one is open, one that sends
 //	           and one that beats
 //	leases     one that gives parts up whose deadline has passed
-//	devices    two for each: one that runs tasks, one that tells it of the next
+//	devices    one for each task that runs, and one for each that tells it of the next
 //	fetches    one for each part that waits for its witness or key
 //
-// The books (parts, queues, reports) are guarded by one mutex, which is held for a few
+// The books (cluster/internal/books) decide. They are guarded by one mutex, which is held for a few
 // instructions and never across anything that waits. The goroutine that beats takes no
 // part in that: it sends a snapshot that every change of the books leaves behind, so
 // neither work nor locks delay a heartbeat. Devices run in processes of their own
 // (cluster/worker/child), with a lower priority than this one.
 //
-// What always holds: a part is in the books under exactly one fence; a device has at most
-// MaxWaiting parts waiting and one running; a witness is overwritten as soon as its part
-// ends, however it ends.
+// What always holds: a witness is overwritten as soon as its part ends, however it ends.
 package worker

@@ -16,16 +16,17 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
 	witness, err := w.witness(p, g)
 	if err == nil {
-		in.task = &Task{Spec: p.spec, Witness: witness, TimeLimit: p.limit, Alone: p.alone}
+		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: p.TimeLimit, Alone: p.Alone}
 		in.task.Key, err = w.key(p)
 	}
 	in.err = err
 	w.update(func() {
-		if p.given {
+		if p.ctx.Err() != nil {
 			in.wipe()
 			return
 		}
 		p.inputs = in
+		w.books.Fetched(p.Part)
 	})
 }
 
@@ -43,15 +44,15 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 		clear(b)
 		return nil, fault.New(fault.CodeTooBig, "witness: %d bytes, at most %d", len(b), circuit.MaxWitnessBytes)
 	}
-	if d := blake3.Sum256(b); d != p.spec.Witness {
+	if d := blake3.Sum256(b); d != p.Spec.Witness {
 		clear(b)
-		return nil, fault.New(fault.CodeCorrupt, "witness: what arrived has digest %x, want %x", d, p.spec.Witness)
+		return nil, fault.New(fault.CodeCorrupt, "witness: what arrived has digest %x, want %x", d, p.Spec.Witness)
 	}
 	return b, nil
 }
 
 func (w *Worker) key(p *part) ([]byte, error) {
-	b, err := w.cfg.Keys.Proving(p.ctx, p.spec.Fingerprint)
+	b, err := w.cfg.Keys.Proving(p.ctx, p.Spec.Fingerprint)
 	if err != nil {
 		return nil, fmt.Errorf("key: %w", err)
 	}

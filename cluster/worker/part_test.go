@@ -11,8 +11,9 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
 )
@@ -34,7 +35,7 @@ func TestProvesAPart(t *testing.T) {
 		witness := bytes.Clone(g.Witness)
 		c.grant(g)
 		b := c.lastBeat(t)
-		if d := b.Devices[0]; fenceOf(d.Running) != fence(1) || d.Stage != "trace" || d.RunningMs < 90 || d.ResidentBytes == 0 {
+		if d := b.Devices[0]; books.FenceOf(d.Running) != fence(1) || d.Stage != "trace" || d.RunningMs < 90 || d.ResidentBytes == 0 {
 			t.Errorf("heartbeat %v, want the part running", b)
 		}
 		time.Sleep(250 * time.Millisecond)
@@ -48,8 +49,8 @@ func TestProvesAPart(t *testing.T) {
 		}
 		c.taken(fence(1))
 		c.quiet(t)
-		r.books(func() {
-			if len(r.parts) != 0 || len(r.reports) != 0 {
+		r.locked(func() {
+			if len(r.parts) != 0 || len(r.books.Parts()) != 0 {
 				t.Error("a part that was taken is still in the books")
 			}
 		})
@@ -172,7 +173,7 @@ func TestDeclines(t *testing.T) {
 				t.Fatal(err)
 			}
 			change(s)
-			*g = *grantOf(s, g.Witness, fenceOf(g.Fence))
+			*g = *grantOf(s, g.Witness, books.FenceOf(g.Fence))
 		}
 	}
 	for name, c := range map[string]struct {
@@ -196,8 +197,8 @@ func TestDeclines(t *testing.T) {
 				if got := con.report(t, fence(1), declinedOut); got.Code != string(c.code) || got.Reason == "" {
 					t.Errorf("%s: %s, want %s", got.Code, got.Reason, c.code)
 				}
-				r.books(func() {
-					if len(r.parts) != 0 {
+				r.locked(func() {
+					if len(r.books.Parts()) != 0 {
 						t.Error("a declined part is in the books")
 					}
 				})
@@ -210,7 +211,7 @@ func TestQueueIsBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Hour
 		c := r.connect()
-		for n := range 1 + MaxWaiting {
+		for n := range 1 + books.MaxWaiting {
 			c.grant(grant(n + 1))
 		}
 		c.quiet(t)
@@ -219,8 +220,8 @@ func TestQueueIsBounded(t *testing.T) {
 			t.Errorf("code %s", got.Code)
 		}
 		b := c.lastBeat(t)
-		if len(b.Devices[0].Waiting) != MaxWaiting {
-			t.Errorf("%d parts wait, want %d", len(b.Devices[0].Waiting), MaxWaiting)
+		if len(b.Devices[0].Waiting) != books.MaxWaiting {
+			t.Errorf("%d parts wait, want %d", len(b.Devices[0].Waiting), books.MaxWaiting)
 		}
 	})
 }
@@ -295,8 +296,8 @@ func TestRevoke(t *testing.T) {
 		c.report(t, fence(1), proved)
 		c.revoke(fence(1), false) // finished: nothing to give up
 		c.dropped(t, fence(1), true)
-		r.books(func() {
-			if len(r.reports) != 1 {
+		r.locked(func() {
+			if len(r.books.Parts()) != 1 {
 				t.Error("a report that was not taken is gone")
 			}
 		})
@@ -326,17 +327,17 @@ func TestDuplicateGrants(t *testing.T) {
 		c.report(t, fence(1), proved)
 		c.grant(grant(1)) // the leader has not heard: told again, not proved again
 		c.report(t, fence(1), proved)
-		c.grant(under(1, Fence{2, 1})) // the same job, leased anew
-		c.report(t, Fence{2, 1}, proved)
+		c.grant(under(1, books.Fence{Term: 2, Sequence: 1})) // the same job, leased anew
+		c.report(t, books.Fence{Term: 2, Sequence: 1}, proved)
 		c.grant(under(1, fence(5))) // an older lease, late
 		if got := c.report(t, fence(5), declinedOut); got.Code != string(fault.CodeStaleFence) {
 			t.Errorf("code %s", got.Code)
 		}
 		c.grant(grant(2))
 		synctest.Wait()
-		c.grant(under(2, Fence{2, 2})) // while it runs
+		c.grant(under(2, books.Fence{Term: 2, Sequence: 2})) // while it runs
 		time.Sleep(400 * time.Millisecond)
-		c.report(t, Fence{2, 2}, proved)
+		c.report(t, books.Fence{Term: 2, Sequence: 2}, proved)
 		if begun, killed := r.dev.count(); begun != 2 || killed != 0 {
 			t.Errorf("%d begun, %d killed, want one run for each job", begun, killed)
 		}
@@ -347,16 +348,16 @@ func TestReportsAreBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Millisecond
 		c := r.connect()
-		for n := range MaxReports + 3 {
+		for n := range books.MaxReports + 3 {
 			c.grant(grant(n + 1))
 			time.Sleep(5 * time.Millisecond)
 		}
-		if got := len(c.take()); got != MaxReports+3 {
+		if got := len(c.take()); got != books.MaxReports+3 {
 			t.Fatalf("%d reports, want all once", got)
 		}
-		r.books(func() {
-			if len(r.reports) != MaxReports || r.reports[0].fence != fence(4) || len(r.parts) != MaxReports {
-				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.reports), r.reports[0].fence, MaxReports)
+		r.locked(func() {
+			if len(r.books.Parts()) != books.MaxReports || r.books.Parts()[0].Fence() != fence(4) || len(r.parts) != 0 {
+				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.books.Parts()), r.books.Parts()[0].Fence(), books.MaxReports)
 			}
 		})
 		r.dev.set(func() { r.dev.fails = errors.New("a device of another kind of error") })
@@ -364,16 +365,4 @@ func TestReportsAreBounded(t *testing.T) {
 		time.Sleep(5 * time.Millisecond)
 		c.report(t, fence(50), unavailable)
 	})
-	// Bytes count as well.
-	w := &Worker{cfg: Config{Log: discard}, parts: map[Fence]*part{}}
-	s := &slot{}
-	for n := range 3 {
-		p := &part{slot: s, fence: fence(n), state: finished, cancel: func() {}, report: &internalv1.PartReport{ProofFile: make([]byte, MaxReportBytes/2)}}
-		w.parts[p.fence] = p
-		w.reports = append(w.reports, p)
-	}
-	w.bound()
-	if len(w.reports) != 2 || w.reports[0].fence != fence(1) {
-		t.Errorf("%d reports are kept, want two", len(w.reports))
-	}
 }

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/worker/device"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/prover/spec"
 )
 
@@ -66,15 +66,6 @@ type Device interface {
 // ErrBusy is a device's answer that it has something better to do.
 var ErrBusy = errors.New("worker: the device is busy")
 
-// Info is what a device is; it does not change.
-type Info struct {
-	Name    string // unique on its worker
-	Kind    string // cpu-avx512, …
-	Threads int
-	// MemoryBytes is the most that a task may take, 0 for no limit.
-	MemoryBytes int64
-}
-
 // Task is one part to prove.
 type Task struct {
 	Spec      *spec.Spec
@@ -85,8 +76,8 @@ type Task struct {
 	Alone bool
 }
 
-// Result is a proof.
-type Result struct {
-	ProofFile []byte
-	Usage     device.Usage
-}
+// Info is what a device is, Result what it makes.
+type (
+	Info   = books.Info
+	Result = books.Result
+)

@@ -11,7 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/books"
 )
 
 var discard = slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -30,11 +31,11 @@ func TestReconnectWhileComputing(t *testing.T) {
 		if len(h.Resident) != 2 || !h.Resident[0].Started || h.Resident[0].Finished || h.Resident[1].Started || h.Resident[0].Device != "cpu0" {
 			t.Fatalf("resident %v", h.Resident)
 		}
-		r.welcome(c, keep(fence(1), Fence{2, 1}), keep(fence(2), Fence{2, 2}))
+		r.welcome(c, keep(fence(1), books.Fence{Term: 2, Sequence: 1}), keep(fence(2), books.Fence{Term: 2, Sequence: 2}))
 		time.Sleep(500 * time.Millisecond)
-		c.report(t, Fence{2, 1}, proved)
+		c.report(t, books.Fence{Term: 2, Sequence: 1}, proved)
 		time.Sleep(time.Second)
-		c.report(t, Fence{2, 2}, proved)
+		c.report(t, books.Fence{Term: 2, Sequence: 2}, proved)
 		if begun, killed := r.dev.count(); begun != 2 || killed != 0 {
 			t.Errorf("%d begun, %d killed", begun, killed)
 		}
@@ -57,14 +58,14 @@ func TestReportsAreResent(t *testing.T) {
 			if len(h.Resident) != 1 || !h.Resident[0].Finished {
 				t.Fatalf("resident %v", h.Resident)
 			}
-			was := fenceOf(h.Resident[0].Fence)
-			r.welcome(c, keep(was, Fence{term + 2, 1}))
-			c.report(t, Fence{term + 2, 1}, proved)
+			was := books.FenceOf(h.Resident[0].Fence)
+			r.welcome(c, keep(was, books.Fence{Term: term + 2, Sequence: 1}))
+			c.report(t, books.Fence{Term: term + 2, Sequence: 1}, proved)
 			if term < 2 {
 				c.Close()
 			}
 		}
-		c.taken(Fence{4, 1})
+		c.taken(books.Fence{Term: 4, Sequence: 1})
 		synctest.Wait()
 		c.Close()
 		if _, h := r.accept(); len(h.Resident) != 0 {
@@ -89,7 +90,7 @@ func TestDirectives(t *testing.T) {
 			t.Fatalf("resident %v", h.Resident)
 		}
 		r.welcome(c,
-			&internalv1.Directive{Fence: fence(2).message(), Order: internalv1.Order_ORDER_CANCEL_STALE},
+			&internalv1.Directive{Fence: fence(2).Message(), Order: internalv1.Order_ORDER_CANCEL_STALE},
 			&internalv1.Directive{Order: internalv1.Order_ORDER_IDLE},
 			keep(fence(4), fence(4)),
 		)
@@ -149,8 +150,8 @@ func TestCutOff(t *testing.T) {
 		if took := time.Since(start); took > lease+10*time.Millisecond {
 			t.Errorf("computing went on for %s, a lease is %s", took, lease)
 		}
-		r.books(func() {
-			if len(r.parts) != 0 {
+		r.locked(func() {
+			if len(r.books.Parts()) != 0 {
 				t.Error("a part without a lease is in the books")
 			}
 		})
@@ -186,24 +187,24 @@ func TestNotRenewed(t *testing.T) {
 		c.grant(grant(3))
 		synctest.Wait()
 		c.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
-			Heartbeat: last.Sequence, LeaseMs: 5000, Fences: []*internalv1.Fence{fence(2).message()},
+			Heartbeat: last.Sequence, LeaseMs: 5000, Fences: []*internalv1.Fence{fence(2).Message()},
 		}}})
-		r.books(func() {
-			if r.parts[fence(1)] != nil || r.parts[fence(2)] == nil || r.parts[fence(3)] == nil {
-				t.Errorf("parts %v, want 2 and 3", r.parts)
+		r.locked(func() {
+			if r.under(fence(1)) != nil || r.under(fence(2)) == nil || r.under(fence(3)) == nil {
+				t.Errorf("parts %v, want 2 and 3", r.books.Parts())
 			}
 		})
 		if _, killed := r.dev.count(); killed != 1 {
 			t.Error("the part that was not renewed runs on")
 		}
-		r.books(func() {
-			if got := time.Until(r.parts[fence(2)].deadline); got != 5*time.Second-late {
+		r.locked(func() {
+			if got := time.Until(r.under(fence(2)).Deadline()); got != 5*time.Second-late {
 				t.Errorf("the lease runs %s, want 5 s from the heartbeat, %s ago", got, late)
 			}
 		})
 		c.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{Heartbeat: 77, LeaseMs: 1}}})
-		r.books(func() {
-			if r.parts[fence(2)] == nil {
+		r.locked(func() {
+			if r.under(fence(2)) == nil {
 				t.Error("the answer to a heartbeat that was never sent ended a lease")
 			}
 		})
@@ -222,7 +223,7 @@ func TestLeaderChange(t *testing.T) {
 		r.net.cut(false)
 		start := time.Now()
 		second, _ := r.accept()
-		if took := time.Since(start); took > pauseMax {
+		if took := time.Since(start); took > books.PauseMax {
 			t.Errorf("the new leader was found after %s", took)
 		}
 		second.Close() // it is not the leader after all
@@ -230,9 +231,9 @@ func TestLeaderChange(t *testing.T) {
 		if len(h.Resident) != 1 {
 			t.Fatalf("resident %v", h.Resident)
 		}
-		r.welcome(third, keep(fence(1), Fence{3, 1}))
+		r.welcome(third, keep(fence(1), books.Fence{Term: 3, Sequence: 1}))
 		time.Sleep(time.Second)
-		third.report(t, Fence{3, 1}, proved)
+		third.report(t, books.Fence{Term: 3, Sequence: 1}, proved)
 		if begun, killed := r.dev.count(); begun != 1 || killed != 0 {
 			t.Errorf("%d begun, %d killed", begun, killed)
 		}
@@ -254,12 +255,6 @@ func TestPauses(t *testing.T) {
 			t.Errorf("%d attempts in 20 s", dials)
 		}
 	})
-	for failures := range 20 {
-		low, high := pauseFor(failures, 0), pauseFor(failures, 1)
-		if low < pauseMin/2 || high > pauseMax || high != 2*low {
-			t.Errorf("after %d failures: %s to %s", failures, low, high)
-		}
-	}
 }
 
 func TestBadLeaders(t *testing.T) {
@@ -271,7 +266,7 @@ func TestBadLeaders(t *testing.T) {
 		"nothing":               {},
 		"no heartbeat":          welcome(0, 1000),
 		"lease below heartbeat": welcome(500, 100),
-		"endless lease":         welcome(500, 10*MaxLease.Milliseconds()),
+		"endless lease":         welcome(500, 10*books.MaxLease.Milliseconds()),
 		"silence":               nil,
 		"twice welcome":         welcome(100, 1000),
 	} {
@@ -285,7 +280,7 @@ func TestBadLeaders(t *testing.T) {
 					go c.listen()
 					c.send(m)
 				}
-				time.Sleep(welcomeTimeout + time.Millisecond)
+				time.Sleep(books.WelcomeTimeout + time.Millisecond)
 				select {
 				case <-c.closed:
 				default:
@@ -396,7 +391,7 @@ func TestReclaim(t *testing.T) {
 		if b := c.lastBeat(t); b.ReclaimMs != start.Add(30*time.Second).UnixMilli() || !b.Draining {
 			t.Errorf("heartbeat %v", b)
 		}
-		time.Sleep(time.Until(start.Add(30*time.Second - reclaimMargin - time.Millisecond)))
+		time.Sleep(time.Until(start.Add(30*time.Second - books.ReclaimMargin - time.Millisecond)))
 		c.quiet(t)
 		time.Sleep(time.Millisecond)
 		c.dropped(t, fence(1), true)
@@ -442,15 +437,15 @@ func TestRunEnds(t *testing.T) {
 		c.grant(r.stored(grant(2), time.Hour))
 		synctest.Wait()
 		r.stop()
-		if _, killed := r.dev.count(); killed != 1 || len(r.parts) != 0 {
-			t.Errorf("%d killed, %d in the books", killed, len(r.parts))
+		if _, killed := r.dev.count(); killed != 1 || len(r.books.Parts()) != 0 {
+			t.Errorf("%d killed, %d in the books", killed, len(r.books.Parts()))
 		}
 	})
 }
 
 func TestNewRefuses(t *testing.T) {
 	one := &fake{info: Info{Name: "a"}}
-	many := make([]Device, MaxDevices+1)
+	many := make([]Device, books.MaxDevices+1)
 	for name, devices := range map[string][]Device{"none": nil, "same name": {one, one}, "too many": many} {
 		if _, err := New(Config{Devices: devices, Log: discard}); err == nil {
 			t.Errorf("%s: accepted", name)
@@ -472,8 +467,12 @@ func (elsewhere) Close() error                                      { return nil
 // Why a leader ends a session is told where messages are received, also if sending failed
 // first.
 func TestReasonAfterFailedSend(t *testing.T) {
-	w := &Worker{cfg: Config{Leader: elsewhere{}, Log: discard}}
-	if _, err := w.session(t.Context()); !errors.Is(err, errElsewhere) {
+	b, err := books.New(books.Config{Devices: []Info{{}}, Now: time.Now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &Worker{cfg: Config{Leader: elsewhere{}, Log: discard}, books: b, changed: make(chan struct{})}
+	if err := w.session(t.Context()); !errors.Is(err, errElsewhere) {
 		t.Errorf("%v, want what Receive says", err)
 	}
 }

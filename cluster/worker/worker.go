@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -45,17 +43,12 @@ type Config struct {
 
 // Worker proves parts for the leader.
 type Worker struct {
-	cfg   Config
-	slots []*slot
-
-	beat atomic.Pointer[snapshot] // what the books look like; written by update
+	cfg  Config
+	wake chan struct{} // holds a token if the session may have something to send
 
 	mu      sync.Mutex
-	parts   map[Fence]*part // waiting, running or finished
-	reports []*part         // finished, oldest first
-	link    *link           // of the open session, once it is welcome
-	drain   bool
-	reclaim time.Time // zero if there is no notice
+	books   *books.Books
+	parts   map[*books.Part]*part // waiting or running
 	changed chan struct{}
 
 	ctx   context.Context // of Run
@@ -64,102 +57,83 @@ type Worker struct {
 
 // New makes a worker. Run sets it going.
 func New(cfg Config) (*Worker, error) {
-	if len(cfg.Devices) == 0 || len(cfg.Devices) > MaxDevices {
-		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), MaxDevices)
+	if len(cfg.Devices) == 0 || len(cfg.Devices) > books.MaxDevices {
+		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), books.MaxDevices)
 	}
-	if cfg.Cost == nil {
-		cfg.Cost = new(proving.Predictor).Cost
+	c := books.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
+	if c.Cost == nil {
+		c.Cost = new(proving.Predictor).Cost
 	}
-	w := &Worker{cfg: cfg, parts: map[Fence]*part{}, changed: make(chan struct{})}
 	for _, d := range cfg.Devices {
-		s := &slot{dev: d, info: d.Info(), rates: map[string]float64{}}
-		if w.slot(s.info.Name) != nil {
-			return nil, fmt.Errorf("worker: two devices have the name %q", s.info.Name)
-		}
-		maps.Copy(s.rates, cfg.Rates[s.info.Name])
-		w.slots = append(w.slots, s)
+		c.Devices = append(c.Devices, d.Info())
 	}
-	w.update(func() {})
-	return w, nil
-}
-
-func (w *Worker) slot(name string) *slot {
-	for _, s := range w.slots {
-		if s.info.Name == name {
-			return s
-		}
+	b, err := books.New(c)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	for _, d := range b.Devices {
+		maps.Copy(d.Rates, cfg.Rates[d.Name])
+	}
+	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*books.Part]*part{}, changed: make(chan struct{})}, nil
 }
 
 // Run works until ctx ends, then gives up what it has and closes the devices. It is
 // called once.
 func (w *Worker) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	w.ctx = ctx
 	w.calibrate()
-	for _, s := range w.slots {
-		w.tasks.Go(func() { w.serve(s) })
-		w.tasks.Go(func() { w.feed(s) })
+	for _, d := range w.books.Devices {
+		w.tasks.Go(func() { w.feed(d) })
 	}
 	w.tasks.Go(w.watchLeases)
 	w.tasks.Go(w.sessions)
 	<-ctx.Done()
-	w.update(func() {
-		for _, p := range slices.Collect(maps.Values(w.parts)) {
-			w.giveUp(p)
-		}
-	})
+	w.update(w.books.Close)
 	var errs []error
-	for _, s := range w.slots {
-		errs = append(errs, s.dev.Close())
+	for _, d := range w.cfg.Devices {
+		errs = append(errs, d.Close())
 	}
 	w.tasks.Wait()
 	return errors.Join(errs...)
 }
 
-// update changes the books. change must not wait for anything.
+// update changes the books, and does what follows. change must not wait for anything.
 func (w *Worker) update(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change()
-	w.publish()
+	for _, e := range w.books.Effects() {
+		w.perform(e)
+	}
 	close(w.changed)
 	w.changed = make(chan struct{})
 }
 
-// send gives a message to the open session, if there is one. The books are locked.
-func (w *Worker) send(m *internalv1.WorkerMessage) {
-	if w.link != nil {
-		w.link.post(m)
+// perform begins what the books ask for. They are locked.
+func (w *Worker) perform(e books.Effect) {
+	switch e := e.(type) {
+	case books.Send:
+		w.ring()
+	case books.Fetch:
+		p := &part{Part: e.Part}
+		p.ctx, p.cancel = context.WithCancel(w.ctx)
+		w.parts[e.Part] = p
+		w.tasks.Go(func() { w.fetch(p, e.Grant) })
+	case books.Run:
+		p := w.parts[e.Part]
+		w.tasks.Go(func() { w.attempt(p) })
+	case books.Stop:
+		if p := w.parts[e.Part]; e.Running {
+			p.cancel() // its device still reads the witness
+		} else if p != nil {
+			w.forget(p)
+		}
 	}
 }
 
-// giveUp takes a part out of the books and stops what is done for it. The books are
-// locked. The device's goroutine overwrites the witness of a part that runs.
-func (w *Worker) giveUp(p *part) {
-	if p.given {
-		return
-	}
-	p.given = true
+// forget ends a part that does not run. The books are locked.
+func (w *Worker) forget(p *part) {
 	p.cancel()
-	delete(w.parts, p.fence)
-	same := func(q *part) bool { return q == p }
-	p.slot.queue = slices.DeleteFunc(p.slot.queue, same)
-	w.reports = slices.DeleteFunc(w.reports, same)
-	if p.state != running {
-		p.inputs.wipe()
-	}
-	p.report = nil
-}
-
-// refence puts a part under another fence. The books are locked.
-func (w *Worker) refence(p *part, f Fence) {
-	delete(w.parts, p.fence)
-	p.fence = f
-	w.parts[f] = p
-	if p.report != nil {
-		p.report.Fence = f.message()
-	}
+	p.inputs.wipe()
+	delete(w.parts, p.Part)
 }

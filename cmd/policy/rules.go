@@ -58,7 +58,7 @@ var homes = map[string][]string{
 
 // pureFolders hold functions of their arguments: same inputs, same bytes, on
 // any machine. Their tests may read files and draw random numbers.
-var pureFolders = []string{"prover", "scheduler"}
+var pureFolders = []string{"prover", "scheduler", "cluster/internal/core", "cluster/internal/books"}
 
 // impureImports bring in the outside world. An entry covers the packages below
 // it too.
@@ -83,6 +83,8 @@ var clockReads = []string{
 // purityExceptions are the packages below pureFolders that may import what the
 // rule forbids, each with its reason.
 var purityExceptions = []exception{
+	{"cluster/internal/books", "log/slog", "writes to the logger that it is handed"},
+	{"cluster/internal/core", "log/slog", "writes to the logger that it is handed"},
 	{"prover/internal/asm", "os", "writes assembly at generation time; only generators import it"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},

@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"time"
 
@@ -11,12 +10,12 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
+	"rpp-node/cluster/release"
 	"rpp-node/store/artifact"
 )
 
 const (
 	receiptTimeout = 3 * time.Second
-	receiptWait    = time.Second
 	fetchTimeout   = 500 * time.Millisecond
 	repairPause    = 2 * time.Second
 )
@@ -32,7 +31,7 @@ func (l *life) receipts() leader.Voters {
 	return v
 }
 
-func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask leader.Ask) (fsm.Receipt, error) {
+func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
 	if voter == v.l.id {
 		return v.l.receipt(ctx, ask)
 	}
@@ -52,64 +51,30 @@ func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask leader.Ask) (
 	if err != nil {
 		return r, err
 	}
-	return r, v.l.checkReceipt(peer, ask, r)
+	v.l.machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, ask, r) })
+	return r, err
 }
 
-// checkReceipt believes an answer only if it is signed and about the question.
-func (l *life) checkReceipt(peer *Voter, ask leader.Ask, r fsm.Receipt) error {
-	var j *fsm.Job
-	l.machine.View(func(s *fsm.State) { j, _ = s.Job(ask.Job) })
-	if j == nil || r.Voter != peer.id || !fsm.VerifyReceipt(ed25519.PublicKey(peer.public()), claim(j, ask.Digest, r.Build), r.Signature) {
-		return fault.New(fault.CodeReceipts, "voter %s: the signature does not verify", peer.name)
-	}
-	return nil
-}
-
-func claim(j *fsm.Job, proof fsm.Digest, build string) fsm.ReceiptClaim {
-	return fsm.ReceiptClaim{Cluster: clusterID, Job: j.ID, Spec: fsm.Digest(j.ID), Proof: proof, Fingerprint: j.Fingerprint, Build: build}
-}
-
-// receipt stores a proof, verifies it against this voter's own record of the job, and
-// signs.
-func (l *life) receipt(ctx context.Context, ask leader.Ask) (fsm.Receipt, error) {
-	if fsm.Digest(blake3.Sum256(ask.File)) != ask.Digest {
-		return fsm.Receipt{}, fault.New(fault.CodeCorrupt, "the proof is not what its digest says")
-	}
-	j, err := l.awaitJob(ctx, ask.Job)
-	if err != nil {
-		return fsm.Receipt{}, err
-	}
-	if _, err := l.artifacts.Put(artifact.Proof, ask.File); err != nil {
+// receipt gives release.Voter this voter's disk and the bubble's verifier.
+func (l *life) receipt(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
+	if err := ask.Check(); err != nil {
 		return fsm.Receipt{}, err
 	}
 	judge := verify
 	if l.c.plant.Verify != nil {
 		judge = l.c.plant.Verify(l.name, judge)
 	}
-	if err := judge(j.ID, ask.File); err != nil {
-		return fsm.Receipt{}, &leader.Rejection{Code: "V1-bubble", Reason: err.Error()}
-	}
-	r := fsm.SignReceipt(l.key, l.id, claim(j, ask.Digest, buildName))
-	l.c.oracle.signed(l.name, j.ID, ask.File, r)
-	return r, nil
-}
-
-// awaitJob waits until this voter's state has a job that wants a proof, or had one.
-func (l *life) awaitJob(ctx context.Context, id fsm.JobID) (*fsm.Job, error) {
-	ctx, cancel := context.WithTimeout(ctx, receiptWait)
-	defer cancel()
-	for {
-		var j *fsm.Job
-		l.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
-		if j != nil && (j.Live() || j.State == fsm.Released) {
-			return j, nil
+	store := func() error { return l.artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }
+	r, err := release.Voter{ID: l.id, Key: l.key, Build: buildName}.Receipt(ctx, l.machine.Machine, ask, store, func(j *fsm.Job) error {
+		if err := judge(j.ID, ask.File); err != nil {
+			return &release.Rejection{Code: "V1-bubble", Reason: err.Error()}
 		}
-		select {
-		case <-ctx.Done():
-			return nil, fault.New(fault.CodeNoJob, "this voter knows no job %s that wants a proof", id)
-		case <-time.After(5 * time.Millisecond):
-		}
+		return nil
+	})
+	if err == nil {
+		l.c.oracle.signed(l.name, ask.Job, ask.File, r)
 	}
+	return r, err
 }
 
 // witnesses reads witnesses for grants: from this voter's store, or another's.

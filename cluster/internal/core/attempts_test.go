@@ -1,4 +1,4 @@
-package leader
+package core
 
 import (
 	"encoding/binary"

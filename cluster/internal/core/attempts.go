@@ -1,11 +1,6 @@
-package leader
+package core
 
-import (
-	"context"
-
-	"rpp-node/cluster/fsm"
-	"rpp-node/scheduler"
-)
+import "rpp-node/cluster/fsm"
 
 // attemptsMax bounds how many jobs that have ended are remembered.
 const attemptsMax = 10_000
@@ -36,13 +31,9 @@ func (a *attempts) add(id fsm.JobID, n int) {
 
 // Attempts tells how often a job was given to a device, whether it has ended or not; 0 if
 // another leader saw its end.
-func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
-	_ = l.do(ctx, func(t *term) { // without a term nobody knows
-		if v, ok := t.scheduler.Job(scheduler.JobID(id)); ok {
-			n = v.Attempts
-		} else {
-			n = t.attempts.of[id]
-		}
-	})
-	return n
+func (t *Term) Attempts(id fsm.JobID) int {
+	if v, ok := t.Job(id); ok {
+		return v.Attempts
+	}
+	return t.attempts.of[id]
 }

@@ -1,9 +1,7 @@
-package leader
+package core
 
 import (
-	"context"
 	"errors"
-	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -13,51 +11,34 @@ import (
 // propose commits a command, trying again until it is answered or the term ends. Commands
 // are idempotent, so one whose fate is unknown is simply proposed again. What came of it
 // is learned from the state's changes, like everything else.
-func (t *term) propose(c fsm.Command) {
-	*c.Stamp() = fsm.Header{NowMS: t.l.cfg.Now().UnixMilli(), Actor: t.l.cfg.Name}
+func (t *Term) propose(c fsm.Command) {
+	*c.Stamp() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
 	data, err := fsm.Encode(c)
 	if err != nil { // a bound that nothing we propose reaches
-		t.l.cfg.Log.Error("command not proposed", "error", err)
+		t.cfg.Log.Error("command not proposed", "error", err)
 		return
 	}
-	t.start(func(ctx context.Context) {
-		for ctx.Err() == nil {
-			err := t.l.commit(ctx, data)
-			var answer *fault.Error
-			if err == nil {
-				t.do(ctx, func(t *term) { t.settled(c) })
-				return
-			}
-			if errors.As(err, &answer) && answer.Kind != fault.Unavailable {
-				t.l.cfg.Log.Warn("command refused", "error", err)
-				t.do(ctx, func(t *term) { t.refused(c) })
-				return
-			}
-			select {
-			case <-ctx.Done():
-			case <-time.After(proposePause):
-			}
-		}
-	})
+	t.do(Propose{Command: c, Data: data})
 }
 
-// commit makes one attempt. Its error is the state machine's, or the log's.
-func (l *Leader) commit(ctx context.Context, data []byte) error {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	result, err := l.cfg.Raft.Apply(ctx, data)
-	if err != nil {
-		return err
+// Proposed takes what came of an attempt: the state machine's error, or the log's.
+func (t *Term) Proposed(p Propose, err error) {
+	var answer *fault.Error
+	switch {
+	case err == nil:
+		t.settled(p.Command)
+	case errors.As(err, &answer) && answer.Kind != fault.Unavailable:
+		t.cfg.Log.Warn("command refused", "error", err)
+		t.refused(p.Command)
+	default:
+		p.Pause = proposePause
+		t.do(p)
 	}
-	if r, ok := result.(fsm.Result); ok && r.Err != nil {
-		return r.Err
-	}
-	return nil
 }
 
 // settled looks at what a command has left over. A spec that is quarantined for one tenant
 // may be wanted by another, for whom its job goes on; for the scheduler it has ended.
-func (t *term) settled(c fsm.Command) {
+func (t *Term) settled(c fsm.Command) {
 	q, ok := c.(*fsm.QuarantineSpec)
 	if !ok {
 		return
@@ -74,7 +55,7 @@ func (t *term) settled(c fsm.Command) {
 
 // refused undoes what stood on a command that the state machine did not accept: a release
 // is judged anew a while later, when voters may have changed or a family been unfrozen.
-func (t *term) refused(c fsm.Command) {
+func (t *Term) refused(c fsm.Command) {
 	if q, ok := c.(*fsm.QuarantineSpec); ok { // the list is full; the job ends in any case
 		t.propose(&fsm.FailJob{Job: fsm.JobID(q.Spec), Code: fault.CodeQuarantined, Reason: q.Reason})
 		return
@@ -85,7 +66,7 @@ func (t *term) refused(c fsm.Command) {
 	}
 	if a := t.assemblies[r.Job]; a != nil && a.digest == r.ProofDigest {
 		a.proposing, a.refused = false, true
-		a.gather.SetVoters(t.l.cfg.Raft.Voters())
-		a.again = t.l.cfg.Now().Add(refusedPause)
+		a.gather.SetVoters(t.cfg.Voters())
+		a.again = t.cfg.Now().Add(refusedPause)
 	}
 }

@@ -1,4 +1,4 @@
-package leader
+package core
 
 import (
 	"encoding/hex"
@@ -11,15 +11,15 @@ import (
 )
 
 // begin gives the scheduler what the replicated state knows.
-func (t *term) begin() {
+func (t *Term) begin() {
 	t.readQuarantine()
 	t.readMembers()
 	t.frozen = t.readFrozen()
 	t.readJobs()
 }
 
-// changed follows one change of the replicated state.
-func (t *term) changed(e fsm.Event) {
+// Changed follows one change of the replicated state.
+func (t *Term) Changed(e fsm.Event) {
 	switch e.Kind {
 	case fsm.Reread:
 		t.begin()
@@ -37,8 +37,12 @@ func (t *term) changed(e fsm.Event) {
 	case fsm.MembersChanged:
 		t.readMembers()
 	case fsm.VotersChanged:
-		for _, a := range t.assemblies {
-			a.gather.SetVoters(t.l.cfg.Raft.Voters())
+		for _, id := range jobsOf(t.assemblies) {
+			a := t.assemblies[id]
+			if a == nil {
+				continue
+			}
+			a.gather.SetVoters(t.cfg.Voters())
 			a.again = time.Time{}
 			t.judge(a, a.gather.Verdict())
 		}
@@ -46,29 +50,29 @@ func (t *term) changed(e fsm.Event) {
 }
 
 // span tells who traces what a job has done until now.
-func (t *term) span(job fsm.JobID, what Span, from time.Time, details ...string) {
-	if tracer, ok := t.l.cfg.Observer.(Tracer); ok {
+func (t *Term) span(job fsm.JobID, what Span, from time.Time, details ...string) {
+	if tracer, ok := t.cfg.Observer.(Tracer); ok {
 		tracer.Span(job, what, from, details...)
 	}
 }
 
-func (t *term) job(id fsm.JobID) (j *fsm.Job) {
-	t.l.cfg.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
+func (t *Term) job(id fsm.JobID) (j *fsm.Job) {
+	t.cfg.State.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return j
 }
 
 // epochOver says whether work for a job counts for nothing because its keys' epoch is over.
-func (t *term) epochOver(j *fsm.Job, epoch uint64) (over bool) {
+func (t *Term) epochOver(j *fsm.Job, epoch uint64) (over bool) {
 	if j != nil {
-		t.l.cfg.Machine.View(func(s *fsm.State) { over = s.EpochOver(j.VariantID, epoch) })
+		t.cfg.State.View(func(s *fsm.State) { over = s.EpochOver(j.VariantID, epoch) })
 	}
 	return over
 }
 
 // readJobs makes the scheduler's jobs those of the state, whatever was missed.
-func (t *term) readJobs() {
+func (t *Term) readJobs() {
 	var jobs []*fsm.Job
-	t.l.cfg.Machine.View(func(s *fsm.State) {
+	t.cfg.State.View(func(s *fsm.State) {
 		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.Held(j) != nil && !t.underWay(j.ID) })
 	})
 	live := map[fsm.JobID]bool{}
@@ -76,14 +80,14 @@ func (t *term) readJobs() {
 		live[j.ID] = true
 		t.accepted(j)
 	}
-	for id := range t.known {
+	for _, id := range jobsOf(t.known) {
 		if !live[id] {
 			t.over(id, t.job(id))
 		}
 	}
 }
 
-func (t *term) readJob(id fsm.JobID) {
+func (t *Term) readJob(id fsm.JobID) {
 	j := t.job(id)
 	if j != nil && j.Live() && (!t.held(j) || t.underWay(id)) {
 		if t.known[id] != j.AcceptIndex { // ended and revived since we looked
@@ -95,16 +99,16 @@ func (t *term) readJob(id fsm.JobID) {
 	t.over(id, j)
 }
 
-func (t *term) accepted(j *fsm.Job) {
+func (t *Term) accepted(j *fsm.Job) {
 	if t.known[j.ID] != 0 {
 		return
 	}
 	t.known[j.ID] = j.AcceptIndex
-	t.step(scheduler.JobAccepted{Job: t.l.schedulerJob(j), Reservation: t.reservation(j.ID)})
+	t.step(scheduler.JobAccepted{Job: t.schedulerJob(j), Reservation: t.reservation(j.ID)})
 }
 
 // underWay says whether a device has a job, or has proved it.
-func (t *term) underWay(id fsm.JobID) bool {
+func (t *Term) underWay(id fsm.JobID) bool {
 	v, ok := t.scheduler.Job(scheduler.JobID(id))
 	return ok && t.known[id] != 0 && v.State != scheduler.JobQueued
 }
@@ -112,15 +116,15 @@ func (t *term) underWay(id fsm.JobID) bool {
 // held says whether no device may begin with a live job. The scheduler does not know of those
 // that wait: they come as new ones when they are let go. What is under way goes on, and is not
 // released until then.
-func (t *term) held(j *fsm.Job) (is bool) {
-	t.l.cfg.Machine.View(func(s *fsm.State) { is = s.Held(j) != nil })
+func (t *Term) held(j *fsm.Job) (is bool) {
+	t.cfg.State.View(func(s *fsm.State) { is = s.Held(j) != nil })
 	return is
 }
 
 // readFrozen is the set of frozen families.
-func (t *term) readFrozen() map[string]bool {
+func (t *Term) readFrozen() map[string]bool {
 	frozen := map[string]bool{}
-	t.l.cfg.Machine.View(func(s *fsm.State) {
+	t.cfg.State.View(func(s *fsm.State) {
 		for _, f := range s.Families() {
 			if f.Frozen {
 				frozen[f.Name] = true
@@ -131,7 +135,7 @@ func (t *term) readFrozen() map[string]bool {
 }
 
 // over ends what goes on for a job that has ended.
-func (t *term) over(id fsm.JobID, j *fsm.Job) {
+func (t *Term) over(id fsm.JobID, j *fsm.Job) {
 	if t.known[id] == 0 {
 		return
 	}
@@ -157,9 +161,9 @@ func (t *term) over(id fsm.JobID, j *fsm.Job) {
 }
 
 // readMembers follows who is drained.
-func (t *term) readMembers() {
+func (t *Term) readMembers() {
 	var members []*fsm.Member
-	t.l.cfg.Machine.View(func(s *fsm.State) { members = s.Members() })
+	t.cfg.State.View(func(s *fsm.State) { members = s.Members() })
 	now := map[scheduler.WorkerID]bool{}
 	for _, m := range members {
 		if m.Draining {
@@ -176,25 +180,28 @@ func (t *term) readMembers() {
 }
 
 // readQuarantine follows the quarantine list.
-func (t *term) readQuarantine() {
+func (t *Term) readQuarantine() {
 	var list []fsm.Quarantine
-	t.l.cfg.Machine.View(func(s *fsm.State) { list = s.Quarantine() })
-	now := map[fsm.Quarantine]bool{}
+	t.cfg.State.View(func(s *fsm.State) { list = s.Quarantine() })
+	before, now := map[fsm.Quarantine]bool{}, map[fsm.Quarantine]bool{}
+	for _, q := range t.banned {
+		before[q] = true
+	}
 	witnesses := false // came or went
 	for _, q := range list {
 		now[q] = true
-		witnesses = witnesses || q.Kind == fsm.QuarantinedWitness && !t.banned[q]
-		if !t.banned[q] {
+		witnesses = witnesses || q.Kind == fsm.QuarantinedWitness && !before[q]
+		if !before[q] {
 			t.ban(q)
 		}
 	}
-	for q := range t.banned {
+	for _, q := range t.banned {
 		witnesses = witnesses || q.Kind == fsm.QuarantinedWitness && !now[q]
 		if !now[q] && !stillBanned(list, q) {
 			t.lift(q)
 		}
 	}
-	t.banned = now
+	t.banned = list
 	if witnesses {
 		t.readJobs()
 	}
@@ -210,7 +217,7 @@ func stillBanned(list []fsm.Quarantine, q fsm.Quarantine) bool {
 	return false
 }
 
-func (t *term) ban(q fsm.Quarantine) {
+func (t *Term) ban(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
 		t.step(scheduler.DeviceQuarantined{Device: scheduler.DeviceID(q.Subject)})
@@ -225,7 +232,7 @@ func (t *term) ban(q fsm.Quarantine) {
 	}
 }
 
-func (t *term) lift(q fsm.Quarantine) {
+func (t *Term) lift(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
 		t.step(scheduler.DeviceLifted{Device: scheduler.DeviceID(q.Subject)})
@@ -249,9 +256,9 @@ func specOf(subject string) ([32]byte, bool) {
 }
 
 // workerOf is the name of a node that is known by its identifier.
-func (t *term) workerOf(subject string) (w scheduler.WorkerID) {
+func (t *Term) workerOf(subject string) (w scheduler.WorkerID) {
 	id, _ := specOf(subject)
-	t.l.cfg.Machine.View(func(s *fsm.State) {
+	t.cfg.State.View(func(s *fsm.State) {
 		if m, ok := s.Member(id); ok {
 			w = scheduler.WorkerID(m.Name)
 		}
@@ -260,11 +267,11 @@ func (t *term) workerOf(subject string) (w scheduler.WorkerID) {
 }
 
 // nodeOf is the identifier of a worker.
-func (t *term) nodeOf(w scheduler.WorkerID) (id fsm.NodeID) {
+func (t *Term) nodeOf(w scheduler.WorkerID) (id fsm.NodeID) {
 	if s := t.sessions[w]; s != nil {
 		return s.node
 	}
-	t.l.cfg.Machine.View(func(s *fsm.State) {
+	t.cfg.State.View(func(s *fsm.State) {
 		for _, m := range s.Members() {
 			if m.Name == string(w) {
 				id = m.ID

@@ -1,4 +1,4 @@
-package worker
+package books
 
 import (
 	"cmp"
@@ -17,8 +17,10 @@ func (f Fence) Compare(g Fence) int {
 	return cmp.Or(cmp.Compare(f.Term, g.Term), cmp.Compare(f.Sequence, g.Sequence))
 }
 
-func fenceOf(m *internalv1.Fence) Fence { return Fence{m.GetTerm(), m.GetSequence()} }
+// FenceOf reads a fence.
+func FenceOf(m *internalv1.Fence) Fence { return Fence{m.GetTerm(), m.GetSequence()} }
 
-func (f Fence) message() *internalv1.Fence {
+// Message is the fence on the wire.
+func (f Fence) Message() *internalv1.Fence {
 	return &internalv1.Fence{Term: f.Term, Sequence: f.Sequence}
 }

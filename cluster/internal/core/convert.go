@@ -1,4 +1,4 @@
-package leader
+package core
 
 import (
 	"math"
@@ -149,20 +149,20 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 }
 
 // schedulerJob is what the scheduler must know of a job.
-func (l *Leader) schedulerJob(j *fsm.Job) scheduler.Job {
+func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	return scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: j.VariantID.String(),
-		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: l.level(j.VariantID),
+		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
 		Accepted: time.UnixMilli(j.AcceptedMS), Revived: j.Revived,
 	}
 }
 
 // level is what a worker's release must know to prove a job of that key.
-func (l *Leader) level(k fsm.VariantID) uint32 {
-	if l.cfg.Since == nil {
+func (t *Term) level(k fsm.VariantID) uint32 {
+	if t.cfg.Since == nil {
 		return 0
 	}
-	return l.cfg.Since(k)
+	return t.cfg.Since(k)
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

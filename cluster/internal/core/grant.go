@@ -1,10 +1,9 @@
-package leader
+package core
 
 import (
-	"context"
 	"time"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/scheduler"
@@ -20,20 +19,20 @@ type part struct {
 	since    time.Time
 }
 
-func (t *term) grant(a scheduler.Grant) {
+func (t *Term) grant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
 	if j != nil && t.held(j) && !t.runs(j.ID) { // it was under way when its family was frozen, and is to be tried again
 		t.over(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // which the worker never heard of
 		return
 	}
-	now := t.l.cfg.Now()
+	now := t.cfg.Now()
 	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now}
 	t.parts[a.Fence] = p
 	if j != nil {
 		p.epoch = j.Epoch
 		if a.First {
-			t.l.cfg.Observer.Granted(scheduler.Class(j.Class).String(), a.Waited)
+			t.cfg.Observer.Granted(scheduler.Class(j.Class).String(), a.Waited)
 			t.span(p.job, SpanQueue, now.Add(-a.Waited))
 		}
 	}
@@ -41,11 +40,20 @@ func (t *term) grant(a scheduler.Grant) {
 	if s == nil { // it left in this very step
 		return
 	}
-	t.post(s, outgoing{grant: &a})
+	g := &internalv1.Grant{
+		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device),
+		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason,
+	}
+	if j == nil {
+		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s is gone", a.Job))
+		return
+	}
+	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
+	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.WitnessBytes <= inlineWitnessBytes})
 }
 
 // runs tells whether a device holds the job, before another gets it as well.
-func (t *term) runs(id fsm.JobID) bool {
+func (t *Term) runs(id fsm.JobID) bool {
 	for _, p := range t.parts {
 		if p.job == id && !p.reported {
 			return true
@@ -54,50 +62,22 @@ func (t *term) runs(id fsm.JobID) bool {
 	return false
 }
 
-// grantMessage fills a grant in. It runs beside the loop.
-func (l *Leader) grantMessage(ctx context.Context, a *scheduler.Grant) (*internalv1.LeaderMessage, error) {
-	var j *fsm.Job
-	l.cfg.Machine.View(func(s *fsm.State) { j, _ = s.Job(fsm.JobID(a.Job)) })
-	if j == nil {
-		return nil, fault.New(fault.CodeNoJob, "job %s is gone", a.Job)
-	}
-	g := &internalv1.Grant{
-		Job: j.ID[:], Fence: protoFence(a.Fence), Device: string(a.Device), Spec: j.Spec, WitnessDigest: j.WitnessDigest[:],
-		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Epoch: j.Epoch,
-	}
-	if j.WitnessBytes <= inlineWitnessBytes {
-		w, err := l.cfg.Witnesses.Witness(ctx, j.WitnessDigest)
-		if err != nil {
-			return nil, err
-		}
-		g.Witness = w
-	}
-	return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, nil
-}
-
-// withdraw ends a lease that could not be handed over: no fault of the job or the worker.
-func (l *Leader) withdraw(ctx context.Context, s *session, a *scheduler.Grant, why error) {
-	l.cfg.Log.Warn("grant withdrawn", "job", a.Job, "device", a.Device, "error", why)
-	l.do(ctx, func(t *term) {
-		delete(t.parts, a.Fence)
-		t.step(scheduler.Report{
-			Worker: s.worker, Device: a.Device, Job: a.Job, Fence: a.Fence, Outcome: scheduler.Unavailable,
-			Code: string(fault.Of(why).Code), Reason: why.Error(),
-		})
+// Withdraw ends a lease that could not be handed over: no fault of the job or the worker.
+func (t *Term) Withdraw(s *Session, g *internalv1.Grant, why error) {
+	t.cfg.Log.Warn("grant withdrawn", "job", scheduler.JobID(g.Job), "device", g.Device, "error", why)
+	delete(t.parts, fenceOf(g.Fence))
+	t.step(scheduler.Report{
+		Worker: s.worker, Device: scheduler.DeviceID(g.Device), Job: scheduler.JobID(g.Job), Fence: fenceOf(g.Fence),
+		Outcome: scheduler.Unavailable, Code: string(fault.Of(why).Code), Reason: why.Error(),
 	})
 }
 
 // MayRead says whether a worker holds a lease whose witness this is.
-func (l *Leader) MayRead(ctx context.Context, worker string, job fsm.JobID, fence scheduler.Fence) error {
-	var ok bool
-	err := l.do(ctx, func(t *term) {
-		p := t.parts[fence]
-		ok = p != nil && p.job == job && string(p.worker) == worker
-	})
-	if err == nil && !ok {
-		err = fault.New(fault.CodeNoLease, "worker %s holds no lease of job %x under fence %s", worker, job[:6], fence)
+func (t *Term) MayRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
+	if p := t.parts[fence]; p == nil || p.job != job || string(p.worker) != worker {
+		return fault.New(fault.CodeNoLease, "worker %s holds no lease of job %x under fence %s", worker, job[:6], fence)
 	}
-	return err
+	return nil
 }
 
 func revokeMessage(a scheduler.Revoke) *internalv1.LeaderMessage {
@@ -107,19 +87,19 @@ func revokeMessage(a scheduler.Revoke) *internalv1.LeaderMessage {
 }
 
 // renewal answers a heartbeat.
-func (t *term) renewal(a scheduler.Renew) {
+func (t *Term) renewal(a scheduler.Renew) {
 	s := t.sessions[a.Worker]
 	if s == nil {
 		return
 	}
-	t.post(s, outgoing{message: &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
-		Heartbeat: s.heartbeat, LeaseMs: t.l.cfg.Scheduler.Lease.Milliseconds(), Fences: protoFences(a.Fences),
+	t.post(Send{To: s, Message: &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
+		Heartbeat: s.heartbeat, LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(), Fences: protoFences(a.Fences),
 	}}}})
 }
 
 // directive is part of the answer to Hello. A part is the worker's by the scheduler's word,
 // not by the worker's.
-func (t *term) directive(a scheduler.Directive) {
+func (t *Term) directive(a scheduler.Directive) {
 	s := t.sessions[a.Worker]
 	if s == nil {
 		return
@@ -139,7 +119,7 @@ func (t *term) directive(a scheduler.Directive) {
 }
 
 // taken tells the worker that a report need not be kept.
-func (t *term) taken(f scheduler.Fence) {
+func (t *Term) taken(f scheduler.Fence) {
 	p := t.parts[f]
 	if p == nil {
 		return

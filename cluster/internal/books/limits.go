@@ -1,4 +1,4 @@
-package worker
+package books
 
 import "time"
 
@@ -21,14 +21,12 @@ const (
 
 	// maxBeats is how many heartbeats may wait for their renewal.
 	maxBeats = 64
-	// welcomeTimeout is how long a leader may take to answer Hello.
-	welcomeTimeout = 3 * time.Second
+	// WelcomeTimeout is how long a leader may take to answer Hello.
+	WelcomeTimeout = 3 * time.Second
 	// pauseMin is the pause before the second attempt to open a session; each further one
-	// doubles it up to pauseMax, and half of each pause is chance.
+	// doubles it up to PauseMax, and half of each pause is chance.
 	pauseMin = 50 * time.Millisecond
-	pauseMax = time.Second
-	// reclaimMargin is how long before a reclaim a running part is handed back.
-	reclaimMargin = 2 * time.Second
-	// calibrateTimeout bounds the calibration of one family on one device.
-	calibrateTimeout = 30 * time.Second
+	PauseMax = time.Second
+	// ReclaimMargin is how long before a reclaim a running part is handed back.
+	ReclaimMargin = 2 * time.Second
 )

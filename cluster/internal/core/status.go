@@ -1,0 +1,32 @@
+package core
+
+import (
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// View is what the leader knows beyond the replicated state.
+type View struct {
+	scheduler.View
+	Workers map[string]Worker // connected, by name
+}
+
+// Worker is a worker that is connected.
+type Worker struct {
+	Version string
+	Build   string
+}
+
+// View tells how things stand.
+func (t *Term) View() View {
+	v := View{t.scheduler.View(), make(map[string]Worker, len(t.sessions))}
+	for w, s := range t.sessions {
+		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build}
+	}
+	return v
+}
+
+// Job tells what the scheduler knows of a job; false if it has none of that name.
+func (t *Term) Job(id fsm.JobID) (scheduler.JobView, bool) {
+	return t.scheduler.Job(scheduler.JobID(id))
+}

@@ -1,0 +1,45 @@
+package leader
+
+import (
+	"context"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/core"
+	"rpp-node/scheduler"
+)
+
+// View tells how things stand.
+func (l *Leader) View(ctx context.Context) (v core.View, err error) {
+	err = l.do(ctx, func(t *term) { v = t.View() })
+	return v, err
+}
+
+// Job tells what the scheduler knows of a job; false if it has none of that name.
+func (l *Leader) Job(ctx context.Context, id fsm.JobID) (v scheduler.JobView, ok bool, err error) {
+	err = l.do(ctx, func(t *term) { v, ok = t.Job(id) })
+	return v, ok, err
+}
+
+// Attempts is core.Term's.
+func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
+	_ = l.do(ctx, func(t *term) { n = t.Attempts(id) }) // without a term nobody knows
+	return n
+}
+
+// Full is core.Term's.
+func (l *Leader) Full(ctx context.Context, tenant string, c scheduler.Class) error {
+	return l.try(ctx, func(t *term) error { return t.Full(tenant, c) })
+}
+
+// MayRead is core.Term's.
+func (l *Leader) MayRead(ctx context.Context, worker string, job fsm.JobID, fence scheduler.Fence) error {
+	return l.try(ctx, func(t *term) error { return t.MayRead(worker, job, fence) })
+}
+
+// try is do for what can be refused.
+func (l *Leader) try(ctx context.Context, f func(*term) error) (refused error) {
+	if err := l.do(ctx, func(t *term) { refused = f(t) }); err != nil {
+		return err
+	}
+	return refused
+}

@@ -1,0 +1,51 @@
+package leader
+
+import (
+	"context"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
+)
+
+// Submission is a job, and the means to have it accepted.
+type Submission struct {
+	Command *fsm.SubmitJob
+	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
+	// a quorum has answered.
+	Store func(voter fsm.NodeID, done func(error))
+	// Propose commits the command. Its error is the log's, or the state machine's.
+	Propose func() (*fsm.Result, error)
+}
+
+// Submit takes a job through the steps of release.Submit.
+func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error) {
+	// Who is cut off from the others hears from none of them for long, and need not wait for it.
+	leading, done := l.While(ctx)
+	defer done()
+	voters := l.cfg.Raft.Voters()
+	s, stored := release.NewSubmit(len(voters)), make(chan error, len(voters))
+	for next := release.Admit; next != release.Answer; {
+		switch next {
+		case release.Admit:
+			next = s.Admitted(l.try(ctx, func(t *term) error { return t.Admit(job.Command) }))
+		case release.Store:
+			for _, v := range voters {
+				job.Store(v, func(err error) { stored <- err })
+			}
+			next = release.Wait
+		case release.Wait:
+			select {
+			case err := <-stored:
+				next = s.Stored(err)
+			case <-leading.Done():
+				next = s.Abandon(context.Cause(leading))
+			}
+		case release.Propose:
+			next = s.Proposed(job.Propose())
+		case release.Forget:
+			_ = l.do(context.WithoutCancel(ctx), func(t *term) { t.Forget(fsm.JobIDOf(job.Command.Spec)) }) // or it went with its term
+			next = release.Answer
+		}
+	}
+	return s.Outcome()
+}
