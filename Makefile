@@ -42,6 +42,10 @@ compare: ## run this build and Plonky3's prove_prime_field_31 (UPSTREAM=path) in
 	CGO_ENABLED=0 go build -buildvcs=auto -o bin/rpp-node ./cmd/rpp-node
 	bin/rpp-node bench compare --upstream '$(UPSTREAM)' --pairs $(PAIRS) $(CELLS)
 
+.PHONY: compare-shards
+compare-shards: ## state/block-512 split over one-core workers, and as a bundle, in turns with one worker: PAIRS
+	@export PAIRS=$(PAIRS); $(call run-gate,sharing,./cluster/local,TestSharingSpeed)
+
 ##### Check
 
 # Packages in which one goroutine works alone.
@@ -113,7 +117,7 @@ generate-check: ## fail if a generated file is not what its generator makes
 # bound is missed. Each is a target gate-NAME in the list GATES; it divides its
 # work by SCALE, which is 1 for the full run and 10 in CI.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-slow gate-sim gate-bubble gate-process gate-runbook gate-monitoring
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-slow gate-sim gate-bubble gate-process gate-shards gate-runbook gate-monitoring
 SCALE ?= 1
 export SCALE
 
@@ -142,6 +146,9 @@ gate-bubble: ## real clusters in virtual time: crashes, power losses, cuts; noth
 
 gate-process: ## processes on hosts of their own: killed, stopped, cut off, disks full, bits flipped; needs root
 	@$(call run-gate,process,./cluster/processtest,TestProcessGate)
+
+gate-shards: ## one proof over many workers: shards moved, rows falsified, every role killed in every stage; needs root
+	@$(call run-gate,shards,./cluster/processtest,TestShardsGate)
 
 gate-verifier: ## mutated proofs: none accepted, no panic, every rejection hit
 	@$(call run-gate,verifier,./prover/verifier,TestMutants)

@@ -20,6 +20,17 @@ type Grant struct {
 	First  bool
 	Waited time.Duration
 	Reason string
+	// Crew is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
+	// same step. Resumes says that they go on from what they made for a conductor that was lost.
+	Crew    []Seat
+	Resumes bool
+}
+
+// Seat is a device's place in a proof that is split.
+type Seat struct {
+	Worker WorkerID
+	Device DeviceID
+	Fence  Fence
 }
 
 // Revoke takes a lease back. With IfUnstarted the worker gives the part up only if it has
@@ -30,6 +41,12 @@ type Revoke struct {
 	Fence       Fence
 	IfUnstarted bool
 	Reason      string
+}
+
+// Lost: a lease is over without a report.
+type Lost struct {
+	Fence  Fence
+	Reason string
 }
 
 // Renew answers a heartbeat: of the fences that it listed, these leases run on, for
@@ -122,6 +139,7 @@ type WakeAt struct {
 
 func (Grant) action()            {}
 func (Revoke) action()           {}
+func (Lost) action()             {}
 func (Renew) action()            {}
 func (Directive) action()        {}
 func (Assembled) action()        {}

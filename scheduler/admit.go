@@ -14,6 +14,7 @@ type Ask struct {
 	Cells       uint64
 	MemoryBytes uint64
 	Level       uint32
+	More        bool // jobs are about to come, so that this one is not split
 }
 
 // Verdict answers it. With OK, Reservation keeps the job's place until JobAccepted or

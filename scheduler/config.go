@@ -81,6 +81,12 @@ type Config struct {
 	// always allowed.
 	HedgeShare float64
 
+	// SplitMax devices share one proof at most, and only one of SplitCells cells or more.
+	// SplitBandwidth is bytes a second between two workers.
+	SplitMax       int
+	SplitCells     uint64
+	SplitBandwidth float64
+
 	// An attempt may take TimeLimitFactor times its prediction, within the bounds.
 	TimeLimitFactor            float64
 	TimeLimitMin, TimeLimitMax time.Duration
@@ -118,6 +124,9 @@ func DefaultConfig() Config {
 		HedgeFactor:     2,
 		HedgeSlack:      300 * time.Millisecond,
 		HedgeShare:      0.05,
+		SplitMax:        SeatsMax,
+		SplitCells:      1 << 23,
+		SplitBandwidth:  125e6,
 		TimeLimitFactor: 20,
 		TimeLimitMin:    2 * time.Minute,
 		TimeLimitMax:    time.Hour,
@@ -165,6 +174,7 @@ func (c Config) Validate() error {
 		{"NodeDevices", c.NodeDevices, 1, devicesPerWorkerMax},
 		{"JobsMax", c.JobsMax, 1, jobsMax},
 		{"TenantJobsMax", c.TenantJobsMax, 1, jobsMax},
+		{"SplitMax", c.SplitMax, 1, SeatsMax},
 		{"DecisionsMax", c.DecisionsMax, 1, decisionsMax},
 	}
 	for _, n := range counts {
@@ -181,6 +191,7 @@ func (c Config) Validate() error {
 		{"StealGain", c.StealGain, 0, 1},
 		{"HedgeFactor", c.HedgeFactor, 1.1, 100},
 		{"HedgeShare", c.HedgeShare, 0, 1},
+		{"SplitBandwidth", c.SplitBandwidth, 1, rateLimit},
 		{"TimeLimitFactor", c.TimeLimitFactor, 2, 1000},
 	}
 	for _, f := range factors {

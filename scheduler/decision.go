@@ -5,7 +5,7 @@ import "time"
 // Decision is one thing that the scheduler did, and why.
 type Decision struct {
 	At time.Time
-	// Kind is grant, adopt, steal, steal-asked, steal-abandoned, hedge, move, lost,
+	// Kind is grant, split, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, lost,
 	// unavailable, invalid-witness, suspect, short, assembled, rejected, dispute, reference, fail,
 	// discard, refuse, worker-lost, drain-device, close-intake, quarantine-spec,
 	// quarantine-device or quarantine-node.
@@ -56,4 +56,5 @@ type Counters struct {
 	Disputes, DevicesQuarantined    uint64
 	SpecsQuarantined, IntakesClosed uint64
 	Admitted, Refused               uint64
+	Splits, Recalls                 uint64
 }

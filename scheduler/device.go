@@ -28,6 +28,7 @@ type device struct {
 	drained     bool // runs another build, and disagreed
 	failures    int  // since its last proof
 	restUntil   time.Time
+	apartUntil  time.Time // it gets whole jobs only
 	proved      uint64
 	verified    bool // voters have released a proof of it
 	doubted     bool // its rates were taken back
@@ -56,7 +57,7 @@ func (d *device) held() int { return len(d.queue) + len(d.incoming) }
 
 // hasAlone tells whether a lease wants the device for itself.
 func (d *device) hasAlone() bool {
-	return len(d.queue) > 0 && slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over })
+	return len(d.queue) > 0 && slices.ContainsFunc(d.queue, func(l *lease) bool { return (l.alone || l.split()) && !l.over })
 }
 
 // ahead counts the parts that have not begun, those on their way included.

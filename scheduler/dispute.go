@@ -93,6 +93,12 @@ func (s *Scheduler) reference(e ReferenceResult) {
 			winner = i
 			continue
 		}
+		if r.split { // a helper may have passed over a nonce
+			for _, id := range append(r.helpers[:], r.device) {
+				s.setApart(id)
+			}
+			continue
+		}
 		s.accuse(r.device, r.worker, "its proof differs from the reference's, made by the same build")
 	}
 	switch {

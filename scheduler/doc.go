@@ -6,10 +6,10 @@
 //
 // # Words
 //
-// A job is one proof to make. Its Part is what one device does of it; today a job has one
-// Part, whose device conducts it (the conductor), so a lease names only the job. A Lease is
-// the right to run the Part until a deadline, a Fence its name: (term, sequence), growing
-// with every grant. An Attempt is one lease from grant to report.
+// A job is one proof to make. A Part is what one device does of it: all, or a seat in a crew,
+// whose first device conducts and whose others help. A Lease is the right to run a Part until a
+// deadline, a Fence its name: (term, sequence), growing with every grant. An Attempt is the lease
+// of a whole proof or of a conductor, from grant to report.
 //
 // # What the caller owes
 //
@@ -29,8 +29,9 @@
 //
 //   - A job that is known is queued, leased, assembled, disputed or ended; it leaves only
 //     by JobFinished or JobCancelled.
-//   - A job has at most one live lease; two for a hedge, or while two devices repeat what
+//   - A job has at most one live attempt; two for a hedge, or while two devices repeat what
 //     the voters rejected, never on one device.
+//   - A crew is granted in one step, to idle devices, while no other job waits.
 //   - A report is heard only under its lease's fence, from its lease's device.
 //   - A device holds at most Config.QueueDepth leases.
 //   - A step costs O(devices + log jobs); nothing walks over the jobs but View.

@@ -16,6 +16,9 @@ type Job struct {
 	Class       Class
 	Cells       uint64
 	MemoryBytes uint64
+	// Shards is into how many the proof is cut if it is split, SeatBytes what each device must then have.
+	Shards    int
+	SeatBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
 	Level    uint32
 	Accepted time.Time
@@ -51,6 +54,8 @@ type Resident struct {
 	Device   DeviceID
 	Started  bool
 	Finished bool
+	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
+	Helps, Conducts bool
 }
 
 // DeviceState is a device's line in a heartbeat.
@@ -86,6 +91,7 @@ type WorkerJoined struct {
 	Worker   WorkerID
 	Build    string
 	Level    uint32 // of its release: jobs of a higher one pass it over
+	Shares   bool   // it takes seats in proofs that are split
 	Devices  []Device
 	Resident []Resident
 	Draining bool
@@ -130,6 +136,11 @@ type Report struct {
 	CPU         time.Duration
 	Cells       uint64
 	PeakBytes   uint64
+	// Of a conductor: Spoiled says that the participants' results together were no proof, Unreached
+	// which helpers it could not call, Moved that shards have changed hands.
+	Moved     bool
+	Spoiled   bool
+	Unreached []DeviceID
 }
 
 // ProofRejected: voters' verifiers refused the assembled proof.
@@ -156,6 +167,10 @@ type ReferenceResult struct {
 	Err            string
 	InvalidWitness bool
 }
+
+// Audited: the reference has made the steps of a proof that a crew has spoiled. False are the devices
+// whose own journals it contradicts.
+type Audited struct{ Crew, False []DeviceID }
 
 // DeviceQuarantined: Raft holds the quarantine, ours or an operator's.
 type DeviceQuarantined struct{ Device DeviceID }
@@ -217,4 +232,5 @@ func (SpecQuarantined) event()   {}
 func (SpecLifted) event()        {}
 func (IntakeClosed) event()      {}
 func (Drain) event()             {}
+func (Audited) event()           {}
 func (Tick) event()              {}

@@ -53,7 +53,9 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		}
 		// What was revoked and not yet answered is not renewed: it ends in any case.
 		if l.listed && !l.over && !l.revoking {
-			s.extend(l)
+			if !l.dismissed {
+				s.extend(l)
+			}
 			renewed = append(renewed, l.fence)
 		}
 	}
@@ -61,7 +63,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 }
 
 func (s *Scheduler) extend(l *lease) {
-	l.expires = s.now.Add(s.config.Lease)
+	l.expires, l.forsaken = s.now.Add(s.config.Lease), false
 	s.expiries.moved(l)
 }
 

@@ -35,6 +35,12 @@ type job struct {
 	// wanted is how many devices are to prove it now: two after a rejection.
 	wanted int
 	leases []*lease
+	// helpers are the leases beside its conductor's, crew the devices that have had one, splits how
+	// often it was split.
+	helpers []*lease
+	crew    []DeviceID
+	splits  int
+	more    bool // see Ask
 	// round are the results since the job was last queued anew, results the latest of all.
 	round, results []result
 	assembled      result
@@ -58,11 +64,13 @@ type job struct {
 
 // result is a proof that a device made.
 type result struct {
-	device DeviceID
-	worker WorkerID
-	build  string
-	fence  Fence
-	digest [32]byte
+	device  DeviceID
+	worker  WorkerID
+	build   string
+	fence   Fence
+	digest  [32]byte
+	split   bool
+	helpers [SeatsMax - 1]DeviceID // who else has a part in it
 }
 
 // need is how many more leases the job should have.
@@ -129,6 +137,7 @@ func (s *Scheduler) setState(j *job, state JobState) {
 }
 
 func (s *Scheduler) accepted(e JobAccepted) {
+	asked := s.reservations.live[e.Reservation]
 	s.reservations.release(s, e.Reservation)
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
@@ -140,7 +149,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		s.forget(old, "the job was revived")
 	}
 	j := &job{
-		Job: spec, wanted: 1,
+		Job: spec, wanted: 1, more: asked != nil && asked.more,
 		key:    spec.Accepted.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rate:   s.rates.index(spec.RateKey),
 		flowAt: -1, classAt: -1,

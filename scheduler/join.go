@@ -16,10 +16,11 @@ func (s *Scheduler) joined(e WorkerJoined) {
 			s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is one too many (%d)", e.Worker, workersMax)})
 			return
 		}
-		w = &worker{id: e.Worker}
+		w = &worker{id: e.Worker, cutOff: map[WorkerID]time.Time{}}
 		s.workers[e.Worker] = w
 	}
 	w.connected, w.level, w.seen, w.draining, w.reclaimAt = true, e.Level, s.now, e.Draining, time.Time{}
+	w.shares = e.Shares
 	s.rates.recount = true
 	s.offer(w, e)
 
@@ -84,7 +85,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 
 // resumes tells whether a resident part goes on under its lease.
 func (s *Scheduler) resumes(l *lease, w *worker, r Resident) bool {
-	return !l.over && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
+	return !l.over && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
 		!l.device.quarantined && (!l.revoking || r.Started || r.Finished)
 }
 
@@ -105,7 +106,14 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		return false
 	}
 	j, d := s.jobs[r.Job], s.byID[r.Device]
-	l := s.attach(j, d)
+	l := s.attach(j, d, seat{helps: r.Helps, conducts: r.Conducts})
+	if r.Helps {
+		s.resume(l, r, "it helps with a job that has no proof yet")
+		return true
+	}
+	if r.Conducts {
+		j.splits++
+	}
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells
 	if j.need() == 0 {
@@ -138,13 +146,15 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the device gets no work"
 	case r.Fence.Term > s.term:
 		return "its fence is of a later term"
-	case j.need() <= 0:
+	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
+		return "the job needs no such helper"
+	case !r.Helps && j.need() <= 0:
 		return "the job is " + j.state.String() + " without it"
 	case j.on(d):
 		return "the device has the job already"
 	case !d.fits(j):
 		return "the job does not fit the device"
-	case d.held() >= s.config.QueueDepth || d.hasAlone() || j.alone && d.held() > 0:
+	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"
 	}
 	return ""

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -16,6 +17,7 @@ type lease struct {
 	timeLimit time.Duration
 	alone     bool
 	hedge     bool
+	seat
 
 	// begun: it is the first in the device's queue, since start as far as is known;
 	// predicted is how long it should take from there.
@@ -44,7 +46,7 @@ func (l *lease) expiresBefore(m *lease) bool {
 }
 
 // unstarted tells whether the part can still be moved.
-func (l *lease) unstarted() bool { return !l.begun && !l.running && !l.over }
+func (l *lease) unstarted() bool { return !l.begun && !l.running && !l.over && !l.split() }
 
 // remaining guesses how long a begun part still takes: one that is late is taken to need as
 // long again as it is late.
@@ -67,17 +69,24 @@ func (l *lease) forgetThief() {
 }
 
 // attach makes a lease without telling anybody.
-func (s *Scheduler) attach(j *job, d *device) *lease {
+func (s *Scheduler) attach(j *job, d *device, as seat) *lease {
 	l := &lease{
-		fence: s.fence(), job: j, device: d, heapAt: -1,
+		fence: s.fence(), job: j, device: d, heapAt: -1, seat: as,
 		granted: s.now, expires: s.now.Add(s.config.Lease), alone: j.alone,
 		timeLimit: min(max(scale(float64(d.run(j))*s.config.TimeLimitFactor), s.config.TimeLimitMin), s.config.TimeLimitMax),
 	}
 	s.leases[l.fence] = l
 	s.expiries.push(l)
-	j.leases = append(j.leases, l)
-	j.grants++
-	s.setState(j, JobLeased)
+	if l.helps {
+		j.helpers = append(j.helpers, l)
+		if !slices.Contains(j.crew, d.id) && len(j.crew) < SeatsMax-1 {
+			j.crew = append(j.crew, d.id)
+		}
+	} else {
+		j.leases = append(j.leases, l)
+		j.grants++
+		s.setState(j, JobLeased)
+	}
 	d.queue = append(d.queue, l)
 	s.begin(d)
 	return l
@@ -85,16 +94,22 @@ func (s *Scheduler) attach(j *job, d *device) *lease {
 
 // grant leases the job's part to the device and says so.
 func (s *Scheduler) grant(j *job, d *device, kind string, reason string) *lease {
-	l := s.attach(j, d)
+	l := s.attach(j, d, seat{})
+	s.do(s.attempt(l, kind, reason))
+	return l
+}
+
+// attempt counts a new one, and returns its grant.
+func (s *Scheduler) attempt(l *lease, kind string, reason string) Grant {
+	j := l.job
 	j.decision = reason
 	s.counters.Grants++
 	s.grantedCells += j.Cells
-	s.note(Decision{Kind: kind, Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
-	s.do(Grant{
-		Job: j.ID, Worker: d.worker.id, Device: d.id, Fence: l.fence, Lease: s.config.Lease,
+	s.note(Decision{Kind: kind, Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	return Grant{
+		Job: j.ID, Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Lease: s.config.Lease,
 		TimeLimit: l.timeLimit, Alone: l.alone, First: j.grants == 1, Waited: max(s.now.Sub(j.Accepted), 0), Reason: reason,
-	})
-	return l
+	}
 }
 
 // begin takes the first part of a device's queue as running from now on.
@@ -111,7 +126,7 @@ func (s *Scheduler) begin(d *device) {
 }
 
 func (s *Scheduler) begun(l *lease, start time.Time) {
-	l.begun, l.start, l.predicted = true, start, l.device.run(l.job)
+	l.begun, l.start, l.predicted = true, start, scale(float64(l.device.run(l.job))*cmp.Or(l.share, 1))
 	if !l.job.waitCounted {
 		l.job.waitCounted = true
 		s.classes[l.job.Class].waits.add(start.Sub(l.job.Accepted))
@@ -126,6 +141,7 @@ func (s *Scheduler) free(l *lease) {
 	same := func(x *lease) bool { return x == l }
 	l.device.queue = slices.DeleteFunc(l.device.queue, same)
 	l.job.leases = slices.DeleteFunc(l.job.leases, same)
+	l.job.helpers = slices.DeleteFunc(l.job.helpers, same)
 	if l.hedge {
 		s.hedges--
 		l.hedge = false
@@ -141,6 +157,8 @@ func (s *Scheduler) lose(l *lease, reason string) {
 		return
 	}
 	s.note(Decision{Kind: "lost", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	s.do(Lost{l.fence, reason})
+	s.vacate(l, reason)
 	s.again(l.job, reason)
 }
 
@@ -166,6 +184,7 @@ func (s *Scheduler) cancel(l *lease, reason string) {
 		l.hedge = false
 	}
 	s.revoke(l, false, reason)
+	s.vacate(l, reason)
 }
 
 func (s *Scheduler) cancelAll(j *job, reason string) {

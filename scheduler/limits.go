@@ -30,6 +30,9 @@ const (
 	cellsLimit  = 1 << 40
 )
 
+// SeatsMax bounds the devices that share one proof: no profile has more cosets.
+const SeatsMax = 4
+
 // clip bounds what somebody else wrote.
 func clip(reason string) string {
 	if len(reason) > reasonBytes {

@@ -192,7 +192,7 @@ func (w *world) act(a Action) {
 				w.step(Tick{})
 			}
 		})
-	case DrainDevice, Discard:
+	case DrainDevice, Discard, Lost:
 	default:
 		panic(fmt.Sprintf("unknown action %T", a))
 	}

@@ -70,12 +70,14 @@ const (
 	TimeLimit
 	Declined
 	Unavailable
+	Helped   // a helper was dismissed
+	Orphaned // a helper has lost its conductor
 )
 
 var outcomeNames = [...]string{
 	Proved: "proved", InvalidWitness: "invalid witness", Crashed: "crashed",
 	OutOfMemory: "out of memory", TimeLimit: "time limit", Declined: "declined",
-	Unavailable: "unavailable",
+	Unavailable: "unavailable", Helped: "helped", Orphaned: "orphaned",
 }
 
 func (o Outcome) String() string {

@@ -43,7 +43,7 @@ func (s *Scheduler) disbelieveAt(l *lease) time.Time { return s.lateAt(l).Add(s.
 // replaceable tells whether the part is with a device that is not trusted, and nowhere else, and
 // one that is trusted could have it.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 || l.job.wanted != 1 {
+	if s.trusted(l.device) || len(l.job.leases) != 1 || l.job.wanted != 1 || l.helps {
 		return false
 	}
 	for _, d := range s.devices {
@@ -58,7 +58,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 // had for longer than it should take. Its next proof says better.
 func (s *Scheduler) doubt(l *lease) {
 	d, ran := l.device, s.now.Sub(l.start)
-	if s.trusted(d) || !l.begun || ran <= l.predicted {
+	if s.trusted(d) || !l.begun || l.helps || ran <= l.predicted {
 		return
 	}
 	d.setCellTime(l.job.rate, float64(ran)/float64(l.job.Cells))

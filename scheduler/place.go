@@ -73,6 +73,9 @@ func (s *Scheduler) nextJob(visited *int) (*job, *flow) {
 
 // place grants the job to the device that would finish it first, if it has one to grant to.
 func (s *Scheduler) place(j *job) bool {
+	if placed, wait := s.takeOver(j); placed || wait {
+		return placed
+	}
 	best, bestAt, busyAt := s.choose(j)
 	if best == nil {
 		s.reserve(j)
@@ -88,7 +91,11 @@ func (s *Scheduler) place(j *job) bool {
 		return false
 	}
 	s.charge(j)
-	s.grant(j, best, "grant", s.grantReason(j, best, bestAt))
+	if crew, share, why := s.plan(j, best); crew != nil {
+		s.split(j, crew, share, why)
+	} else {
+		s.grant(j, best, "grant", s.grantReason(j, best, bestAt)+why)
+	}
 	if j.need() <= 0 {
 		s.dequeue(j)
 	}

@@ -20,19 +20,26 @@ func (s *Scheduler) report(r Report) {
 	j, d := l.job, l.device
 	s.free(l)
 	if l.over {
-		if r.Outcome == Proved {
-			s.compare(j, resultOf(d, r))
+		if r.Outcome == Proved && !l.helps {
+			s.compare(j, resultOf(l, r))
 		}
 		s.discard(r.Fence, "late: "+l.overReason)
 		return
 	}
+	if l.helps {
+		s.helped(l, r)
+		return
+	}
 	s.counters.Reports++
+	if l.conducts && s.conducted(l, r) {
+		return
+	}
 	switch r.Outcome {
 	case Proved:
 		d.failures = 0
 		d.proved++
-		s.learn(d, j, s.believable(l, r.Wall))
-		s.proved(j, resultOf(d, r))
+		s.learn(d, j, l.whole(s.believable(l, r.Wall)))
+		s.proved(j, resultOf(l, r))
 	case InvalidWitness:
 		s.invalid(j, d, r)
 	case OutOfMemory:
@@ -44,8 +51,14 @@ func (s *Scheduler) report(r Report) {
 	}
 }
 
-func resultOf(d *device, r Report) result {
-	return result{device: d.id, worker: d.worker.id, build: d.build, fence: r.Fence, digest: r.ProofDigest}
+func resultOf(l *lease, r Report) result {
+	d := l.device
+	made := result{device: d.id, worker: d.worker.id, build: d.build, fence: r.Fence, digest: r.ProofDigest}
+	if l.conducts {
+		made.split = true
+		copy(made.helpers[:], l.job.crew)
+	}
+	return made
 }
 
 func (s *Scheduler) discard(f Fence, reason string) {

@@ -17,6 +17,7 @@ type reservation struct {
 	class   Class
 	rate    int
 	cells   uint64
+	more    bool
 	expires time.Time
 }
 
@@ -29,7 +30,7 @@ func (r *reservations) count() int { return len(r.live) }
 func (r *reservations) add(s *Scheduler, a Ask) uint64 {
 	r.next++
 	x := &reservation{
-		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells,
+		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, more: a.More,
 		expires: s.now.Add(s.config.ReservationTTL),
 	}
 	r.live[x.id] = x

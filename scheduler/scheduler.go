@@ -82,6 +82,8 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.expire()
 	s.handle(e)
 	s.assign()
+	s.recall()
+	s.relieveHelpers()
 	s.steal()
 	s.hedge()
 	s.wake()
@@ -136,6 +138,8 @@ func (s *Scheduler) handle(e Event) {
 		s.intakeClosed(e)
 	case Drain:
 		s.drain(e)
+	case Audited:
+		s.audited(e)
 	case Tick:
 	}
 }
@@ -160,6 +164,7 @@ func (s *Scheduler) fail(j *job, code, reason string) {
 func (s *Scheduler) end(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelAll(j, reason)
+	s.disband(j, reason)
 	s.setState(j, JobEnded)
 	j.decision = reason
 }

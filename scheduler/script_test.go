@@ -410,6 +410,8 @@ func describe(a Action) string {
 		return fmt.Sprintf("directive to %s: %s %s%s: %s", a.Worker, a.Order, a.Fence, renewed, a.Reason)
 	case Assembled:
 		return fmt.Sprintf("assembled %s from %s under %s, proof %s: %s", short(a.Job), a.Device, a.Fence, short(a.ProofDigest), a.Reason)
+	case Lost:
+		return fmt.Sprintf("lost %s: %s", a.Fence, a.Reason)
 	case Discard:
 		return fmt.Sprintf("discard %s: %s", a.Fence, a.Reason)
 	case Fail:

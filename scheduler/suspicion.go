@@ -15,7 +15,7 @@ func (s *Scheduler) suspect(j *job, d *device, o Outcome, said string) {
 		reason += ": " + clip(said)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		if l.running && !l.over {
+		if l.running && !l.over && !l.split() {
 			s.setAlone(l.job)
 			l.job.blame(d.worker.id)
 			s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran beside another that " + o.String()})
@@ -114,6 +114,11 @@ func (s *Scheduler) standingCount() int {
 // overran ends a part that its worker should have ended: it runs longer than its limit.
 func (s *Scheduler) overran(l *lease) {
 	s.cancel(l, "it runs longer than its time limit")
+	if l.split() {
+		l.job.splits = splitsMax
+		s.again(l.job, "a participant runs longer than its time limit")
+		return
+	}
 	s.suspect(l.job, l.device, TimeLimit, "the worker did not end it")
 }
 

@@ -51,7 +51,8 @@ type DeviceView struct {
 type JobView struct {
 	State    JobState
 	Devices  []DeviceID
-	Attempts int // leases granted
+	Helpers  []DeviceID // beside its conductor
+	Attempts int        // leases granted
 	Alone    bool
 	Decision string // the latest about it
 }
@@ -65,6 +66,11 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	v := JobView{State: j.state, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
+	}
+	for _, l := range j.helpers {
+		if !l.over {
+			v.Helpers = append(v.Helpers, l.device.id)
+		}
 	}
 	return v, true
 }

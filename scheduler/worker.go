@@ -6,6 +6,8 @@ import "time"
 type worker struct {
 	id        WorkerID
 	level     uint32
+	shares    bool
+	cutOff    map[WorkerID]time.Time // until when it shares no proof with one that it could not reach
 	connected bool
 	seen      time.Time
 	devices   []*device
@@ -33,6 +35,8 @@ func (s *Scheduler) workerLost(e WorkerLost) {
 		}
 		if e.Dead {
 			s.clear(d, reason)
+		} else if l := d.head(); l != nil {
+			s.mourn(l)
 		}
 	}
 	s.releaseWorker(w)

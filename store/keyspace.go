@@ -15,6 +15,7 @@ const (
 	KeyspaceKeyCacheData byte = 'j' // store/keycache: chunks
 	KeyspaceAudit        byte = 'u' // store/audit: records
 	KeyspaceAuditHead    byte = 'w' // store/audit: signed heads
+	KeyspaceTimeline     byte = 't' // the node: timelines of jobs
 )
 
 // KeyspaceBounds is the range [lower, upper) of the keys with a prefix.

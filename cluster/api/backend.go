@@ -30,6 +30,7 @@ type Jobs interface {
 	Cancel(context.Context, Caller, *rppv1.CancelRequest) (*rppv1.CancelResponse, error)
 	FetchProof(context.Context, Caller, *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error)
 	Verify(context.Context, Caller, *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error)
+	GetBundle(context.Context, Caller, *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error)
 }
 
 // Cluster is ClusterService.
@@ -82,6 +83,7 @@ type Peer interface {
 	Chunk(context.Context, Caller, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	GossipKey(context.Context, Caller, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)
 	Report(context.Context, Caller, *internalv1.ReportRequest) (*internalv1.ReportResponse, error)
+	Timeline(context.Context, Caller, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error)
 }
 
 // WorkerStream is the leader's end of a worker's session. Every message received is
@@ -95,4 +97,15 @@ type WorkerStream interface {
 // Workers is WorkerService. Session returns when the session is over.
 type Workers interface {
 	Session(ctx context.Context, caller Caller, stream WorkerStream) error
+}
+
+// ShardStream is a helper's end of its conductor's stream.
+type ShardStream interface {
+	Receive() (*internalv1.Piece, error)
+	Send(*internalv1.Piece) error
+}
+
+// Shards is ShardService. Conduct decides whether the caller holds the lease.
+type Shards interface {
+	Conduct(ctx context.Context, caller Caller, stream ShardStream) error
 }

@@ -35,6 +35,7 @@ func checkHello(h *internalv1.Hello) error {
 		checkText("build", h.GetBuild(), textBytesMax),
 		checkEach("devices", h.GetDevices(), deviceCountMax, checkOffer),
 		checkEach("resident", h.GetResident(), residentCountMax, checkResident),
+		checkEach("helping", h.GetHelping(), residentCountMax, checkResident),
 	)
 }
 
@@ -54,6 +55,9 @@ func checkResident(field string, r *internalv1.Resident) error {
 		checkDigest(field+".job", r.GetJob()),
 		checkFence(field+".fence", r.GetFence()),
 		checkName(field+".device", r.GetDevice()),
+		checkEach(field+".crew.seats", r.GetCrew().GetSeats(), seatCountMax, func(field string, s *internalv1.Seat) error {
+			return checkName(field+".device", s.GetDevice())
+		}),
 	)
 }
 
@@ -100,6 +104,17 @@ func checkPartReport(r *internalv1.PartReport) error {
 		checkAmount("wall_ms", r.GetWallMs()),
 		checkAmount("cpu_ms", r.GetCpuMs()),
 		checkAmounts("stages_ms", r.GetStagesMs(), stageCountMax),
+		checkCount("unreached", len(r.GetUnreached()), seatCountMax),
+		checkEach("journal.entries", r.GetJournal().GetEntries(), entryCountMax, checkEntry),
+	)
+}
+
+func checkEntry(field string, e *internalv1.JournalEntry) error {
+	return first(
+		checkName(field+".name", e.GetName()),
+		optional(checkName)(field+".moved", e.GetMoved()),
+		checkDigest(field+".step", e.GetStep()),
+		checkDigest(field+".result", e.GetResult()),
 	)
 }
 

@@ -53,6 +53,7 @@ type Client struct {
 	Join      internalv1connect.JoinServiceClient
 	Peer      internalv1connect.PeerServiceClient
 	Workers   internalv1connect.WorkerServiceClient
+	Shards    internalv1connect.ShardServiceClient
 	Health    *grpchealth.Client
 
 	http    *http.Client
@@ -83,6 +84,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
 	client.Peer = internalv1connect.NewPeerServiceClient(through, anywhere, options)
 	client.Workers = internalv1connect.NewWorkerServiceClient(through, anywhere, options)
+	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options)
 	client.Health = grpchealth.NewClient(through, anywhere, options)
 	return client
 }

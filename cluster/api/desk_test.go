@@ -272,6 +272,26 @@ func (d *desk) Report(ctx context.Context, c Caller, r *internalv1.ReportRequest
 	return note(ctx, d, c, r, &internalv1.ReportResponse{})
 }
 
+func (d *desk) GetBundle(ctx context.Context, c Caller, r *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
+	return note(ctx, d, c, r, &rppv1.GetBundleResponse{})
+}
+
+func (d *desk) Timeline(ctx context.Context, c Caller, r *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
+	return note(ctx, d, c, r, &internalv1.TimelineResponse{})
+}
+
+// Conduct answers the first piece.
+func (d *desk) Conduct(ctx context.Context, c Caller, stream ShardStream) error {
+	m, err := stream.Receive()
+	if err == nil {
+		_, err = note(ctx, d, c, m, m)
+	}
+	if err != nil {
+		return err
+	}
+	return stream.Send(m)
+}
+
 // Session answers every message with Taken.
 func (d *desk) Session(ctx context.Context, c Caller, stream WorkerStream) error {
 	for {

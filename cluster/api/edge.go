@@ -146,7 +146,7 @@ func (s *Server) refuse(w *response, r *http.Request, err error) {
 
 // manyRequests says whether the caller streams, so that only messages are bounded.
 func (r *route) manyRequests() bool {
-	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession
+	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession || r.action == identity.ShardConduct
 }
 
 // options bound what connect reads of a message.

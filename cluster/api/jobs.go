@@ -13,7 +13,10 @@ type jobs struct{ s *Server }
 
 func (j jobs) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
 	return answer(ctx, j.s, req, func(r *rppv1.SubmitRequest) error {
-		return first(j.s.checkSubmit(r), ownTenant(ctx, &r.Tenant, true))
+		if err := first(j.s.checkSubmit(r), ownTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
+			return err
+		}
+		return j.named(ctx, "follows", r.Follows)
 	}, j.s.Jobs.Submit)
 }
 
@@ -73,4 +76,18 @@ func (j jobs) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchPr
 
 func (j jobs) Verify(ctx context.Context, req *connect.Request[rppv1.VerifyRequest]) (*connect.Response[rppv1.VerifyResponse], error) {
 	return answer(ctx, j.s, req, checkVerify, j.s.Jobs.Verify)
+}
+
+func (j jobs) GetBundle(ctx context.Context, req *connect.Request[rppv1.GetBundleRequest]) (*connect.Response[rppv1.GetBundleResponse], error) {
+	return answer(ctx, j.s, req, func(r *rppv1.GetBundleRequest) error {
+		return checkEach("ids", r.Ids, BundleCountMax, func(field string, id []byte) error { return j.named(ctx, field, id) })
+	}, j.s.Jobs.GetBundle)
+}
+
+// named decides about a job that a request refers to.
+func (j jobs) named(ctx context.Context, field string, id []byte) error {
+	if err := checkDigest(field, id); err != nil {
+		return err
+	}
+	return j.s.visible(ctx, id)
 }

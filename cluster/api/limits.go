@@ -7,6 +7,7 @@ const (
 	WitnessBytesMax = 64 << 20
 	ProofBytesMax   = 5 << 20
 	ListCountMax    = 1000
+	BundleCountMax  = 256
 	KeyGraceMax     = 7 * 24 * time.Hour
 
 	listCountDefault    = 100
@@ -30,6 +31,8 @@ const (
 	fenceCountMax       = 1024
 	familyCountMax      = 16
 	stageCountMax       = 32
+	seatCountMax        = 4
+	entryCountMax       = 4096
 )
 
 // TokenLifetimeMax is how long a join token can be good for.
@@ -37,12 +40,14 @@ const TokenLifetimeMax = 24 * time.Hour
 
 // What a body may be, message and envelope. JSON writes bytes in base64.
 const (
-	slackBytes     = 64 << 10
-	smallBodyMax   = 64 << 10
-	witnessBodyMax = WitnessBytesMax + slackBytes
-	proofBodyMax   = ProofBytesMax + slackBytes
-	reportBodyMax  = 128 << 10
-	restoreBodyMax = restoreChunkMax + slackBytes // a message
+	slackBytes      = 64 << 10
+	smallBodyMax    = 64 << 10
+	witnessBodyMax  = WitnessBytesMax + slackBytes
+	proofBodyMax    = ProofBytesMax + slackBytes
+	reportBodyMax   = 128 << 10
+	restoreBodyMax  = restoreChunkMax + slackBytes // a message
+	pieceBodyMax    = 256<<10 + slackBytes
+	journalBytesMax = 1 << 20
 )
 
 // How much may go on at once, by class.

@@ -52,6 +52,17 @@ func (p peers) Report(ctx context.Context, req *connect.Request[internalv1.Repor
 	return answer(ctx, p.s, req, checkReport, p.s.Peer.Report)
 }
 
+func (p peers) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+	return answer(ctx, p.s, req, func(r *internalv1.TimelineRequest) error { return checkDigest("job", r.Job) }, p.s.Peer.Timeline)
+}
+
+// shards serves ShardService.
+type shards struct{ s *Server }
+
+func (h shards) Conduct(ctx context.Context, stream *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
+	return h.s.ended(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), stream))
+}
+
 // workers serves WorkerService.
 type workers struct{ s *Server }
 

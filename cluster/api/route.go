@@ -81,6 +81,7 @@ var routes = actions(map[identity.Action]route{
 	identity.JobList:       short(leader, repeatable),
 	identity.JobCancel:     short(leader, repeatable),
 	identity.JobFetchProof: short(voter, repeatable),
+	identity.JobGetBundle:  short(voter, repeatable),
 	identity.JobVerify:     heavy(here, large, proofBodyMax),
 
 	identity.ClusterStatus:             short(here, repeatable),
@@ -130,10 +131,12 @@ var routes = actions(map[identity.Action]route{
 	identity.PeerStoreWitness:  heavy(here, peer, witnessBodyMax),
 	identity.PeerReceipt:       heavy(here, peer, proofBodyMax),
 	identity.PeerChunk:         short(here, repeatable),
+	identity.PeerTimeline:      short(here, repeatable),
 	identity.PeerGossipKey:     short(here, repeatable),
 	identity.PeerReport:        {where: leader, class: small, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable},
 
-	identity.WorkerSession: streaming(direct, proofBodyMax),
+	identity.WorkerSession: streaming(direct, proofBodyMax+journalBytesMax),
+	identity.ShardConduct:  streaming(here, pieceBodyMax),
 
 	identity.HealthCheck: short(here, repeatable),
 	identity.HealthWatch: streaming(here, smallBodyMax),

@@ -63,6 +63,8 @@ type Config struct {
 	Joiner  Joiner
 	Peer    Peer
 	Workers Workers
+	// Shards may be nil: then nobody helps here.
+	Shards Shards
 
 	// Health answers gRPC health checks.
 	Health grpchealth.Checker
@@ -132,6 +134,9 @@ func New(c Config) (*Server, error) {
 	s.mux.Handle(internalv1connect.NewJoinServiceHandler(join{s}, all))
 	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peers{s}, all))
 	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workers{s}, all))
+	if c.Shards != nil {
+		s.mux.Handle(internalv1connect.NewShardServiceHandler(shards{s}, all))
+	}
 	s.mux.Handle(grpchealth.NewHandler(c.Health, all))
 	return s, nil
 }

@@ -83,14 +83,19 @@ func (c *Client) Watch(ctx context.Context, id ID, see func(*rppv1.Job) error) (
 
 // Fetch waits until a job has ended, and returns its proof file, verified.
 func (c *Client) Fetch(ctx context.Context, id ID) ([]byte, error) {
-	job, err := c.Watch(ctx, id, nil)
+	job, err := c.released(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
+	return c.caller.FetchProof(ctx, job)
+}
+
+func (c *Client) released(ctx context.Context, id ID) (*rppv1.Job, error) {
+	job, err := c.Watch(ctx, id, nil)
+	if err == nil && job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &Unproved{ID: id, Job: job}
 	}
-	return c.caller.FetchProof(ctx, job)
+	return job, err
 }
 
 // Prove is Submit and Fetch.
@@ -100,6 +105,18 @@ func (c *Client) Prove(ctx context.Context, r Request) ([]byte, error) {
 		return nil, err
 	}
 	return c.Fetch(ctx, id)
+}
+
+// ProveBundle has witnesses proved side by side of which each begins where the one before ends, and returns
+// the file of their bundle, verified. r says all but the witness. A *bundle.ChildError names a child at fault.
+func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte) ([]byte, error) {
+	ids, err := c.caller.SubmitBundle(ctx, &rppv1.SubmitRequest{
+		Family: r.Family, Profile: r.Profile, Hash: r.Hash, ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
+	}, witnesses, func(int) {})
+	if err != nil {
+		return nil, err
+	}
+	return c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
 }
 
 // API has every call of the cluster, for what is not here.

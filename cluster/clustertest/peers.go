@@ -7,6 +7,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
@@ -147,4 +148,8 @@ type reference struct{}
 
 func (reference) Prove(_ context.Context, j *fsm.Job) (fsm.Digest, error) {
 	return blake3.Sum256(prove(j.ID)), nil
+}
+
+func (reference) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) {
+	return nil, errors.New("no proof is split here")
 }

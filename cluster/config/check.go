@@ -118,6 +118,12 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.queue_jobs", "%d: want 1 to 100000", l.QueueJobs)
 	case l.TenantJobs < 1 || l.TenantJobs > l.QueueJobs:
 		return wrong("limits.tenant_jobs", "%d: want 1 to limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
+	case l.SplitMax < 1 || l.SplitMax > 4:
+		return wrong("limits.split_max", "%d: want 1 to 4", l.SplitMax)
+	case l.SplitCells < 0:
+		return wrong("limits.split_cells", "%d: want 0 or more", l.SplitCells)
+	case l.SplitMbit < 1 || l.SplitMbit > 10_000_000:
+		return wrong("limits.split_network_mbit", "%d: want 1 to 10000000", l.SplitMbit)
 	case l.QueueWait < Duration(time.Second) || l.QueueWait > Duration(time.Hour):
 		return wrong("limits.queue_wait", "%s: want 1s to 1h", l.QueueWait)
 	case l.Bodies < 80<<20:

@@ -53,6 +53,9 @@ type Limits struct {
 	QueueWait  Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
 	Bodies     Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
 	KeyGrace   Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
+	SplitMax   int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
+	SplitCells int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
+	SplitMbit  int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
 }
 
 // Store is about disk and memory of the store.
@@ -95,7 +98,10 @@ func Default() Config {
 		Listen:  Listen{API: "127.0.0.1:7400", Gossip: "127.0.0.1:7401", HTTP: "127.0.0.1:7402"},
 		Cluster: Cluster{SecurityFloor: 100},
 		Devices: Devices{Count: -1, TimeLimit: Duration(10 * time.Minute)},
-		Limits:  Limits{QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour)},
+		Limits: Limits{
+			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
+			SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000,
+		},
 		Store: Store{
 			MinFree: 1 << 30, MinFreeShare: 0.1, Ballast: 64 << 20, Cache: 64 << 20, KeyCache: 1 << 30,
 			KeepWitnesses: Duration(time.Hour), KeepProofs: Duration(30 * 24 * time.Hour),

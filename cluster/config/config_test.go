@@ -67,6 +67,8 @@ func TestErrorsNameTheKey(t *testing.T) {
 	for text, key := range map[string]string{
 		"[node]\nname = \"Node A\"":                   "node.name",
 		"[node]\ndata = \"\"":                         "node.data",
+		"[limits]\nsplit_max = 5":                     "limits.split_max",
+		"[limits]\nsplit_network_mbit = 0":            "limits.split_network_mbit",
 		"[limits]\nqueue_wait = \"0s\"":               "limits.queue_wait",
 		"[limits]\nkey_grace = \"169h\"":              "limits.key_grace",
 		"[node]\nnmae = \"a\"":                        "node.nmae",

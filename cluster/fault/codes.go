@@ -27,6 +27,7 @@ const (
 	CodeChain   Code = "C205-chain-id"
 	CodeFloor   Code = "C206-below-floor"
 	CodeIdemKey Code = "C207-idempotency-key"
+	CodeLink    Code = "C208-bundle-link"
 
 	CodeQueueFull    Code = "C301-queue-full"
 	CodeTenantQuota  Code = "C302-tenant-quota"
@@ -102,6 +103,7 @@ var codes = map[Code]struct {
 	CodeChain:   {Invalid, "submit with the cluster's chain id ('rpp-node cluster status')"},
 	CodeFloor:   {Invalid, "choose profile production, or ask the operator to lower security_floor"},
 	CodeIdemKey: {Conflict, "use a new idempotency key for another job"},
+	CodeLink:    {Rejected, "put the children in order, each made from the state that the one before leaves"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for jobs of this tenant to finish, or ask for a larger quota"},

@@ -14,6 +14,7 @@ const (
 	JobCancel     Action = "/rpp.v1.JobService/Cancel"
 	JobFetchProof Action = "/rpp.v1.JobService/FetchProof"
 	JobVerify     Action = "/rpp.v1.JobService/Verify"
+	JobGetBundle  Action = "/rpp.v1.JobService/GetBundle"
 )
 
 // ClusterService.
@@ -68,7 +69,7 @@ const (
 // AuditRead is AuditService.
 const AuditRead Action = "/rpp.v1.AuditService/ReadAudit"
 
-// JoinService, PeerService and WorkerService.
+// JoinService, PeerService, WorkerService and ShardService.
 const (
 	Join              Action = "/rpp.internal.v1.JoinService/Join"
 	PeerRenew         Action = "/rpp.internal.v1.PeerService/Renew"
@@ -79,7 +80,9 @@ const (
 	PeerChunk         Action = "/rpp.internal.v1.PeerService/Chunk"
 	PeerGossipKey     Action = "/rpp.internal.v1.PeerService/GossipKey"
 	PeerReport        Action = "/rpp.internal.v1.PeerService/Report"
+	PeerTimeline      Action = "/rpp.internal.v1.PeerService/Timeline"
 	WorkerSession     Action = "/rpp.internal.v1.WorkerService/Session"
+	ShardConduct      Action = "/rpp.internal.v1.ShardService/Conduct"
 )
 
 // What has no procedure of ours.
@@ -124,6 +127,7 @@ var rights = map[Action]map[Role]Scope{
 	JobList:       {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobCancel:     {Validator: OwnTenant, Operator: All},
 	JobFetchProof: {Validator: OwnTenant, Operator: All, Auditor: All},
+	JobGetBundle:  {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobVerify:     {Validator: All, Operator: All, Auditor: All}, // looks at the caller's file only
 
 	ClusterStatus:             {Voter: All, Worker: All, Validator: OwnTenant, Operator: All, Auditor: All},
@@ -176,7 +180,9 @@ var rights = map[Action]map[Role]Scope{
 	PeerChunk:         {Voter: All, Worker: All},
 	PeerGossipKey:     {Voter: All},
 	PeerReport:        {Voter: All, Worker: All},
+	PeerTimeline:      {Voter: All},
 	WorkerSession:     {Voter: All, Worker: All}, // a voter may have devices as well
+	ShardConduct:      {Voter: OwnLease, Worker: OwnLease},
 
 	RaftStream:        {Voter: All},
 	HealthCheck:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},

@@ -100,8 +100,9 @@ func Wanted(f *circuit.Family, commands uint32) []fsm.VariantID {
 	var list []fsm.VariantID
 	for i := range f.Variants {
 		versions := f.Versions(f.Variants[i].Name)
-		v := versions[slices.IndexFunc(versions, allowed)] // the first version always is
-		list = append(list, fsm.VariantID{Family: f.Name, Variant: v.KeyName(), Profile: DefaultProfile, Hash: DefaultHash})
+		if at := slices.IndexFunc(versions, allowed); at >= 0 {
+			list = append(list, fsm.VariantID{Family: f.Name, Variant: versions[at].KeyName(), Profile: DefaultProfile, Hash: DefaultHash})
+		}
 	}
 	return list
 }

@@ -24,8 +24,12 @@ func TestEveryCircuitIsAllowed(t *testing.T) {
 		}
 		for commands, newest := range map[uint32]bool{1: false, fsm.CommandVersion: true} {
 			list := Wanted(&f, commands)
-			if len(list) != len(f.Variants) {
-				t.Errorf("%s: %d variants are wanted, want %d", f.Name, len(list), len(f.Variants))
+			count := len(f.Variants)
+			if !newest && f.Name == "state" {
+				count -= 2 // segments came with version 2
+			}
+			if len(list) != count {
+				t.Errorf("%s: %d variants are wanted, want %d", f.Name, len(list), count)
 			}
 			for i, id := range list {
 				shown, version := Shown(id)

@@ -3,6 +3,7 @@ package leader
 import (
 	"context"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/core"
 	"rpp-node/scheduler"
@@ -24,6 +25,20 @@ func (l *Leader) Job(ctx context.Context, id fsm.JobID) (v scheduler.JobView, ok
 func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
 	_ = l.do(ctx, func(t *term) { n = t.Attempts(id) }) // without a term nobody knows
 	return n
+}
+
+// Timeline is that of a job, until it is stored; nil otherwise.
+func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) (line *rppv1.Timeline) {
+	_ = l.do(ctx, func(t *term) {
+		t.Changed(fsm.Event{Kind: fsm.JobChanged, Job: id}) // the caller may have seen its end first
+		t.perform()
+		if stored, ok := t.shelving.Load(id); ok {
+			line = stored.(*rppv1.Timeline)
+		} else {
+			line = t.Timeline(id)
+		}
+	})
+	return line
 }
 
 // Full is core.Term's.

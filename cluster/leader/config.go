@@ -5,13 +5,15 @@ import (
 	"log/slog"
 	"time"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/core"
 	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
 )
 
-// Config is what a Leader is made of. All of it is needed, but for Observer and Since.
+// Config is what a Leader is made of. All of it is needed, but for Observer, Since and Shelve.
 type Config struct {
 	Name      string
 	Now       func() time.Time
@@ -25,6 +27,8 @@ type Config struct {
 	Heartbeat time.Duration // how often workers report
 	Observer  core.Observer
 	Since     func(fsm.VariantID) uint32 // as in core.Config
+	// Shelve stores the timeline of a job that has ended.
+	Shelve func(*fsm.Job, *rppv1.Timeline)
 }
 
 // Raft is the log of commands.
@@ -56,4 +60,6 @@ type Witnesses interface {
 // Reference proves a job once more, on the portable kernels of this node's CPU.
 type Reference interface {
 	Prove(ctx context.Context, job *fsm.Job) (fileDigest fsm.Digest, err error)
+	// Audit proves it as a conductor without helpers.
+	Audit(ctx context.Context, job *fsm.Job) (*internalv1.Journal, error)
 }

@@ -367,3 +367,5 @@ func TestWhile(t *testing.T) {
 		}
 	})
 }
+
+func (*lab) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) { return nil, io.EOF }

@@ -214,3 +214,5 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 		t.Errorf("assembled is %q, and %d proofs wait", ask.File, kept())
 	}
 }
+
+func (silence) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) { return nil, io.EOF }

@@ -10,6 +10,7 @@ import (
 // Submission is a job, and the means to have it accepted.
 type Submission struct {
 	Command *fsm.SubmitJob
+	More    bool // jobs of its bundle are about to come
 	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
 	// a quorum has answered.
 	Store func(voter fsm.NodeID, done func(error))
@@ -27,7 +28,7 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:
-			next = s.Admitted(l.try(ctx, func(t *term) error { return t.Admit(job.Command) }))
+			next = s.Admitted(l.try(ctx, func(t *term) error { return t.Admit(job.Command, job.More) }))
 		case release.Store:
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })

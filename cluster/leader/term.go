@@ -14,12 +14,13 @@ type term struct {
 	*core.Term
 	streams map[*core.Session]*session
 
-	cfg     *Config
-	ctx     context.Context // ends with the term; for its goroutines
-	cancel  context.CancelFunc
-	calls   chan func(*term) // functions for the loop
-	ended   chan struct{}    // closed when the loop runs no more of them
-	workers sync.WaitGroup   // the term's goroutines
+	cfg      *Config
+	ctx      context.Context // ends with the term; for its goroutines
+	cancel   context.CancelFunc
+	calls    chan func(*term) // functions for the loop
+	ended    chan struct{}    // closed when the loop runs no more of them
+	workers  sync.WaitGroup   // the term's goroutines
+	shelving sync.Map         // timelines on their way to the disk, by job
 }
 
 func newTerm(ctx context.Context, l *Leader, number uint64) *term {
@@ -82,6 +83,19 @@ func (t *term) perform() time.Duration {
 				err := t.commit(e)
 				t.do(t.ctx, func(t *term) { t.Proposed(e, err) })
 			})
+		case core.Audit:
+			t.workers.Go(func() {
+				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job)
+				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
+			})
+		case core.Shelve:
+			if t.cfg.Shelve != nil {
+				t.shelving.Store(e.Job.ID, e.Timeline)
+				t.workers.Go(func() {
+					t.cfg.Shelve(e.Job, e.Timeline)
+					t.shelving.CompareAndDelete(e.Job.ID, e.Timeline)
+				})
+			}
 		case core.Reference:
 			t.workers.Go(func() {
 				d, err := t.cfg.Reference.Prove(t.ctx, e.Job)

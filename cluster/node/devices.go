@@ -34,7 +34,7 @@ func (n *Node) openDevices() error {
 	}
 	random := n.newRand()
 	w, err := worker.New(worker.Config{
-		Version: n.cfg.Version, Build: n.cfg.Build, Commands: fsm.CommandVersion, Leader: sessions{n}, Keys: provingKeys{n}, Witnesses: witnesses{n},
+		Version: n.cfg.Version, Build: n.cfg.Build, Commands: fsm.CommandVersion, Leader: sessions{n}, Keys: provingKeys{n}, Witnesses: witnesses{n}, Peers: helpers{n},
 		Devices: n.devices, Families: quickFamilies(), Log: n.log, Now: n.cfg.Now, Chance: random.Float64,
 	})
 	if err != nil {
@@ -86,6 +86,10 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	family := t.Spec.Family
 	var failed *device.Error
 	switch {
+	case t.Role&device.Helps != 0 && err == nil:
+		o.n.deviceCPU.Add(int64(r.Usage.CPU))
+	case errors.As(err, &failed) && failed.Outcome == device.TimeLimit && t.Role&device.Helps != 0: // it has waited for its conductor
+	case errors.As(err, &failed) && (failed.Outcome == device.Orphaned || failed.Usage.Journal.GetSpoiled()): // not this device's fault, as far as is known
 	case err == nil:
 		o.n.tracker.Proved(family, took, len(r.ProofFile))
 		o.n.deviceCPU.Add(int64(r.Usage.CPU))

@@ -106,7 +106,11 @@ func (j jobs) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest) (*rp
 	if err != nil {
 		return nil, err
 	}
-	return &rppv1.GetResponse{Job: j.n.jobMessage(ctx, job)}, nil
+	resp := &rppv1.GetResponse{Job: j.n.jobMessage(ctx, job)}
+	if req.Timeline {
+		resp.Timeline = j.n.timelineOf(ctx, job)
+	}
+	return resp, nil
 }
 
 func (j jobs) List(ctx context.Context, _ api.Caller, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {

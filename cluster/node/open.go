@@ -250,7 +250,7 @@ func (n *Node) openRaft() (err error) {
 		Name: n.member.Name, Now: n.cfg.Now, Log: n.log,
 		Raft: proposer{raftAdapter{n.raft}, n}, Machine: n.machine, Voters: voters{n}, Witnesses: witnesses{n}, Reference: reference{n},
 		Scheduler: n.schedulerConfig(), Heartbeat: time.Duration(n.cfg.Config.Advanced.Heartbeat), Observer: leaderObserver{n},
-		Since: keys.Since,
+		Since: keys.Since, Shelve: n.shelve,
 	})
 	return nil
 }
@@ -264,6 +264,8 @@ func (n *Node) schedulerConfig() scheduler.Config {
 	c.JobsMax = n.cfg.Config.Limits.QueueJobs
 	c.TenantJobsMax = n.cfg.Config.Limits.TenantJobs
 	c.WaitMax = time.Duration(n.cfg.Config.Limits.QueueWait)
+	l := n.cfg.Config.Limits
+	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
 	c.TimeLimitMax = time.Duration(n.cfg.Config.Devices.TimeLimit)
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c

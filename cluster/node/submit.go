@@ -39,6 +39,9 @@ func (j jobs) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitRe
 	if err != nil {
 		return nil, err
 	}
+	if err := n.follows(req.Follows, o.spec); err != nil {
+		return nil, err
+	}
 	id := fsm.JobID(o.spec.ID())
 	if job, err := n.submitted(ctx, id, req.Tenant, or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err
@@ -179,7 +182,7 @@ func (n *Node) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitR
 		Demand: fsm.Demand{Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes)},
 	}
 	return n.leader.Submit(ctx, leader.Submission{
-		Command: c, Propose: func() (*fsm.Result, error) { return n.propose(ctx, caller, c) },
+		Command: c, More: req.More, Propose: func() (*fsm.Result, error) { return n.propose(ctx, caller, c) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			if !n.loop(func(ctx context.Context) { done(n.storeOn(ctx, voter, id, digest, o.witness)) }) {
 				done(fault.New(fault.CodeStarting, "the node stops"))

@@ -255,6 +255,9 @@ func (n *Node) collect(ctx context.Context, now time.Time) error {
 	if n.catchUp(ctx) != nil {
 		return nil
 	}
+	if err := n.expireTimelines(now); err != nil {
+		n.log.Warn("expiring timelines", "error", err)
+	}
 	keep, err := n.keyIndex.Blobs()
 	if err != nil {
 		return err

@@ -12,10 +12,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
-	"rpp-node/cluster/worker"
-	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 )
@@ -101,42 +97,4 @@ func (w witnesses) Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, erro
 		}
 	}
 	return b, nil
-}
-
-// reference proves jobs that devices disagree about.
-type reference struct{ n *Node }
-
-func (r reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
-	s, err := spec.Decode(j.Spec)
-	if err != nil {
-		return fsm.Digest{}, err
-	}
-	b, err := witnesses(r).Witness(ctx, j.WitnessDigest)
-	if err != nil {
-		return fsm.Digest{}, err
-	}
-	key, err := r.n.keys.Proving(ctx, j.Fingerprint)
-	if err != nil {
-		return fsm.Digest{}, err
-	}
-	select {
-	case r.n.deciding <- struct{}{}:
-		defer func() { <-r.n.deciding }()
-	case <-ctx.Done():
-		return fsm.Digest{}, ctx.Err()
-	}
-	d, err := r.n.cfg.Reference(ctx)
-	if err != nil {
-		return fsm.Digest{}, err
-	}
-	defer d.Close()
-	made, err := d.Run(ctx, &worker.Task{Spec: s, Key: key, Witness: b, TimeLimit: time.Duration(r.n.cfg.Config.Devices.TimeLimit)}, func(string) {})
-	var failed *device.Error
-	if errors.As(err, &failed) && failed.Outcome == device.InvalidWitness {
-		return fsm.Digest{}, fmt.Errorf("%w: %s", core.ErrInvalidWitness, failed.Reason)
-	}
-	if err != nil {
-		return fsm.Digest{}, err
-	}
-	return digestOf(made.ProofFile), nil
 }

@@ -11,22 +11,25 @@ import (
 	"strings"
 )
 
+// patch is a change of a source file.
+type patch struct{ file, from, to string }
+
 // faults make a release in which the check of proofs has gone, and whose devices make proofs
 // that are none.
-var faults = []struct{ file, from, to string }{
+var faults = []patch{
 	{"prover/proving/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
 	{"cluster/worker/device/serve.go", "usage.Cells = made.Cells", "usage.Cells = made.Cells\n\tmade.File.Proof[len(made.File.Proof)/2] ^= 1"},
 	{"prover/proving/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
-// faultyProgram builds that release. The sources stay as they are.
-func faultyProgram(dir string) (string, error) {
+// faultyProgram builds a release with patches. The sources stay as they are.
+func faultyProgram(dir string, patches []patch) (string, error) {
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		return "", err
 	}
 	changed := map[string]string{}
-	for _, f := range faults {
+	for _, f := range patches {
 		path := filepath.Join(root, f.file)
 		text, ok := changed[path]
 		if !ok {

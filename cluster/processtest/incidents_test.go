@@ -75,7 +75,7 @@ func fiveBlocksWithoutMisses(o *operator) error {
 
 // releaseWhatIsNoProof puts a faulty release on every node, and has it prove.
 func releaseWhatIsNoProof(o *operator) error {
-	program, err := faultyProgram(o.t.TempDir())
+	program, err := faultyProgram(o.t.TempDir(), faults)
 	if err != nil {
 		return err
 	}

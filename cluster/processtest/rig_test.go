@@ -42,6 +42,8 @@ const (
 type options struct {
 	// small plays a tenth of it.
 	small bool
+	// program is what the nodes run, if not the one of the sources.
+	program string
 	// adapt changes a node's configuration.
 	adapt func(name string, c *config.Config)
 }
@@ -70,7 +72,10 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	if unavailable != "" {
 		t.Skip(unavailable)
 	}
-	bin := program(t)
+	bin := o.program
+	if bin == "" {
+		bin = program(t)
+	}
 	r := &rig{t: t, options: o, tally: tally, dir: t.TempDir(), random: mathrand.New(mathrand.NewPCG(seed, 0)), people: map[string]string{}, accesses: map[string]*node.Caller{}}
 	var names []string
 	for i := range voterCount {

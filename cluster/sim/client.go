@@ -113,7 +113,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	do = func(next release.Next) {
 		switch next {
 		case release.Admit:
-			err := t.Admit(c)
+			err := t.Admit(c, false)
 			if err != nil {
 				v.w.hit(seenRefusal)
 			} else if v.w.seams.AckEarly {

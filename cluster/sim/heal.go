@@ -63,7 +63,7 @@ func (w *world) repair() (dead []*voter) {
 func (w *world) finishSoon(o *worker, p *books.Part) {
 	s := o.slots[p.Device.Index]
 	s.slow = 1
-	if e := o.compute(p); s.ends > w.now+e.took && e.err == nil {
+	if e := o.compute(p); s.ends > w.now+e.took && e.err == nil && !p.Helps() {
 		o.plan(p, e)
 	}
 }

@@ -32,6 +32,7 @@ const (
 	faultLift
 	faultTransfer
 	faultFreeze
+	faultFalseRow
 
 	seenElection
 	seenTornLog
@@ -57,6 +58,10 @@ const (
 	seenQuarantine
 	seenClosed
 	seenRefusal
+	seenSplit
+	seenTakeOver
+	seenUnreached
+	seenBlame
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -70,7 +75,7 @@ var hitNames = [hitsCount]string{
 	faultCrashedDevice: "devices crashed", faultMemory: "devices out of memory", faultHang: "devices hung",
 	faultWrongProof: "false proofs", faultLie: "lies about a digest", faultCallsInvalid: "good witnesses called invalid",
 	faultOtherBuild: "proofs of another build", faultDrain: "drains", faultReclaim: "reclaims", faultLift: "quarantines lifted",
-	faultTransfer: "leadership transferred", faultFreeze: "families frozen",
+	faultTransfer: "leadership transferred", faultFreeze: "families frozen", faultFalseRow: "false rows of helpers",
 
 	seenElection: "elections", seenTornLog: "entries lost in a crash", seenConflict: "conflicting entries dropped",
 	seenSnapshot: "snapshots", seenInstall: "snapshots installed", seenUncertain: "proposals without an answer",
@@ -80,6 +85,7 @@ var hitNames = [hitsCount]string{
 	seenStaleReport: "stale reports", seenSteal: "steals", seenHedge: "hedges", seenRepeat: "jobs repeated on two devices",
 	seenAdopted: "parts kept across sessions", seenCancel: "cancels", seenRevived: "jobs revived",
 	seenQuarantine: "quarantines", seenClosed: "intakes closed", seenRefusal: "submits refused",
+	seenSplit: "proofs split", seenTakeOver: "conductors replaced", seenUnreached: "helpers not reached", seenBlame: "helpers blamed",
 }
 
 func (h hit) String() string { return hitNames[h] }

@@ -22,6 +22,8 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		if lives = o.heard(s.t, e); e.Code == string(fault.CodeCorrupt) {
 			o.w.hit(seenLie)
 		}
+	case scheduler.Audited:
+		o.audited(e)
 	case scheduler.JobAccepted:
 		j, _ := s.t.v.state.Job(fsm.JobID(e.Job.ID))
 		s.lives[e.Job.ID] = j.AcceptIndex
@@ -34,7 +36,7 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 // heard says, before a report is stepped, whether its lease lives.
 func (o *oracle) heard(t *term, r scheduler.Report) bool {
 	v, ok := o.terms[t].Job(r.Job)
-	return ok && slices.Contains(v.Devices, r.Device) && o.terms[t].latest[place{r.Job, r.Device}] == r.Fence
+	return ok && slices.Contains(slices.Concat(v.Devices, v.Helpers), r.Device) && o.terms[t].latest[place{r.Job, r.Device}] == r.Fence
 }
 
 // stepped looks at one step of a term's scheduler; lives says of a report whether its lease
@@ -52,7 +54,14 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 	for _, a := range actions {
 		switch a := a.(type) {
 		case scheduler.Grant:
-			o.granted(t, place{a.Job, a.Device}, a.Fence)
+			if a.Crew != nil && a.Crew[0].Fence != a.Fence {
+				o.fence(t, a.Fence)
+				watch.latest[place{a.Job, a.Device}] = a.Fence
+				continue
+			}
+			if o.granted(t, place{a.Job, a.Device}, a.Fence); a.Crew != nil {
+				o.seated(t, a, actions)
+			}
 		case scheduler.Directive:
 			if a.Order == scheduler.KeepComputing {
 				w.hit(seenAdopted)

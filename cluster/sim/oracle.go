@@ -26,6 +26,7 @@ type oracle struct {
 	first   map[fsm.JobID]uint64
 	lives   map[uint64]uint64 // of verdicts: which life of the job they are about
 	terms   map[*term]*watch
+	lied    map[string]bool // devices, as helpers
 
 	duplicated, unverified, diverged int
 }
@@ -68,7 +69,7 @@ type place struct {
 func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{},
-		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{},
+		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
 	}
 }
 
@@ -212,7 +213,7 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 		o.w.violate("%s gets a witness that is not the job's", w.name)
 	}
 	for _, p := range w.books.Parts() {
-		if w.ended[p] != 0 && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
+		if w.ended[p] != 0 && p.Crew == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
 			o.reportedAgain(w, p, g.Fence.Term)
 		}
 	}

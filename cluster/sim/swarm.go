@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/scheduler"
 )
 
@@ -35,6 +36,7 @@ func (w *world) populate() {
 	w.swarm.every = w.between(500*time.Millisecond, 6*time.Second)
 	w.net = newNetwork(w, voters+workers+1)
 	w.configure()
+	w.crews = map[books.Fence]*crew{}
 
 	skewed := w.chance(0.5)
 	place := func(n *node, index int, name string) *node {
@@ -94,6 +96,7 @@ func (w *world) configure() {
 	c.JobsMax = []int{4, 1000}[w.rng.IntN(2)]
 	c.QueueDepth = 1 + w.rng.IntN(4)
 	c.DecisionsMax = 64
+	c.SplitCells = 4e6
 	w.config = c
 	w.noise = []float64{0, 0.1, 0.5}[w.rng.IntN(3)]
 	w.proofTransfer = []time.Duration{0, 50 * time.Millisecond, 400 * time.Millisecond}[w.rng.IntN(3)]

@@ -76,6 +76,8 @@ func (t *term) perform(e core.Effect) {
 	case core.Propose:
 		t.w.oracle.proposed(t, e)
 		t.v.after(e.Pause, func() { t.propose(e) })
+	case core.Audit:
+		t.v.after(t.w.between(time.Second, 3*time.Second), func() { t.input(func() { t.Audited(e, journal(true, true, 0), nil) }) })
 	case core.Reference:
 		t.reference(e)
 	}

@@ -45,7 +45,7 @@ type slot struct {
 
 func (w *worker) open() {
 	w.start()
-	c := books.Config{Build: w.build, Log: silent, Now: w.wall, Cost: w.w.cost}
+	c := books.Config{Build: w.build, Shares: true, Log: silent, Now: w.wall, Cost: w.w.cost}
 	for _, s := range w.slots {
 		c.Devices = append(c.Devices, books.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory})
 	}
@@ -73,9 +73,9 @@ func (w *worker) input(give func()) {
 		case books.Send:
 			w.link.pump()
 		case books.Fetch:
-			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part) }) })
+			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part, w.unreached(e.Part)) }) })
 		case books.Run:
-			w.plan(e.Part, w.compute(e.Part))
+			w.run(e.Part)
 		case books.Stop:
 			if delete(w.ended, e.Part); e.Running { // stopping a device takes a moment
 				w.plan(e.Part, ending{took: w.w.upTo(100 * time.Millisecond), err: context.Canceled})
@@ -103,6 +103,7 @@ func (w *worker) plan(p *books.Part, e ending) {
 	w.after(e.took, func() {
 		if s.round == round {
 			w.ended[p] = w.w.now
+			e := w.conclude(p, e)
 			w.input(func() { w.books.Ended(p, e.result, e.err) })
 		}
 	})

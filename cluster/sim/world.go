@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/books"
 	"rpp-node/scheduler"
 )
 
@@ -38,6 +39,7 @@ type world struct {
 	workers  []*worker
 	client   *node
 	streams  []*stream
+	crews    map[books.Fence]*crew
 	leaders  map[uint64]*voter
 	hint     *voter // whom clients take for the leader
 

@@ -1,11 +1,12 @@
 package worker
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/zeebo/blake3"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
@@ -14,10 +15,15 @@ import (
 // fetch gets what a part is proved from, while earlier parts run.
 func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
+	calls := w.call(p)
 	witness, err := w.witness(p, g)
 	if err == nil {
 		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: p.TimeLimit, Alone: p.Alone}
 		in.task.Key, err = w.key(p)
+	}
+	links, unreached, lost := calls()
+	if err = cmp.Or(err, lost); err == nil {
+		in.task.Role, in.task.Links = roleOf(p.Crew, links)
 	}
 	in.err = err
 	w.update(func() {
@@ -26,7 +32,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 			return
 		}
 		p.inputs = in
-		w.books.Fetched(p.Part)
+		w.books.Fetched(p.Part, unreached)
 	})
 }
 

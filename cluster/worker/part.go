@@ -14,6 +14,10 @@ type part struct {
 	cancel context.CancelFunc
 	begun  bool    // guarded by Worker.mu; its device works on it
 	inputs *inputs // guarded by Worker.mu; nil until they are here
+
+	// Of a helper: its link, once.
+	conductor chan Link
+	called    bool // guarded by Worker.mu
 }
 
 // inputs are what a part is proved from, or why they are not here.

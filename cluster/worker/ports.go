@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
 )
 
@@ -24,6 +25,25 @@ type Stream interface {
 	Send(*internalv1.WorkerMessage) error
 	Receive() (*internalv1.LeaderMessage, error)
 	Close() error
+}
+
+// Peers are the other workers.
+type Peers interface {
+	// Conduct opens a link to the worker of a seat, within ctx.
+	Conduct(ctx context.Context, to *internalv1.Seat) (Link, error)
+}
+
+// Pieces go between a conductor and a helper. One goroutine sends, one receives.
+type Pieces interface {
+	Send(*internalv1.Piece) error
+	Receive() (*internalv1.Piece, error)
+}
+
+// Link is one end of such a stream. Close may come from any goroutine, more than once; what was sent
+// still goes out, and calls that wait end soon.
+type Link interface {
+	Pieces
+	Close()
 }
 
 // Keys finds proving keys.
@@ -45,7 +65,7 @@ type Device interface {
 	// Run proves a task; begin is told at once when the device has it, with no stage, and of
 	// stages that take long, on Run's goroutine. A task that gives
 	// no proof is a *device.Error. If ctx ends, Run gives the attempt up at once and returns
-	// ctx's error. Run must not keep the task's witness.
+	// ctx's error; a helper may end its step first. Run must not keep the task's witness.
 	Run(ctx context.Context, t *Task, begin func(stage string)) (*Result, error)
 	// Next says what Run will most likely be asked for after the task that runs, nil if that
 	// is no longer known; the device may begin it early. It may be called at any time, from one
@@ -74,6 +94,9 @@ type Task struct {
 	TimeLimit time.Duration // 0 for none
 	// Alone asks for a device in which nothing of other tasks is left.
 	Alone bool
+	// Of a proof that is split: Links lead to the helpers, or to the conductor.
+	Role  device.Role
+	Links []Link
 }
 
 // Info is what a device is, Result what it makes.

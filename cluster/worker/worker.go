@@ -23,6 +23,7 @@ type Config struct {
 	Leader    Leader
 	Keys      Keys
 	Witnesses Witnesses
+	Peers     Peers // nil: it gets whole jobs only
 	// Devices are closed when Run returns.
 	Devices []Device
 
@@ -60,7 +61,7 @@ func New(cfg Config) (*Worker, error) {
 	if len(cfg.Devices) == 0 || len(cfg.Devices) > books.MaxDevices {
 		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), books.MaxDevices)
 	}
-	c := books.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
+	c := books.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Shares: cfg.Peers != nil, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
 	if c.Cost == nil {
 		c.Cost = new(proving.Predictor).Cost
 	}
@@ -115,7 +116,7 @@ func (w *Worker) perform(e books.Effect) {
 	case books.Send:
 		w.ring()
 	case books.Fetch:
-		p := &part{Part: e.Part}
+		p := &part{Part: e.Part, conductor: make(chan Link, 1)}
 		p.ctx, p.cancel = context.WithCancel(w.ctx)
 		w.parts[e.Part] = p
 		w.tasks.Go(func() { w.fetch(p, e.Grant) })

@@ -98,6 +98,7 @@ var purityExceptions = []exception{
 // package time, each with its reason. scheduler may anywhere: its step
 // function is handed the time.
 var timeImporters = []exception{
+	{"prover/internal/crew", "time", "is handed a clock to see who is late, which changes no byte"},
 	{"prover/memory", "time", "is handed a clock to find out what a page costs, which changes no byte"},
 }
 

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/prover/air"
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/fri"
@@ -85,6 +86,8 @@ var kinds = []struct {
 	{"E111-below-floor", exitRejected, func(err error) bool {
 		return as[*soundness.BelowFloorError](err) && errors.Is(err, errRejected)
 	}},
+	{"E112-bundle-file", exitRejected, is(bundle.ErrFile)},
+	{"E113-bundle-link", exitRejected, is(bundle.ErrLink)},
 	{"E100-rejected", exitRejected, is(errRejected)},
 	{"E215-configuration", exitUsage, as[*config.Error]},
 	{"E301-start-up", exitStartUp, as[startUpError]},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,11 @@ import (
 // there, is a directory or may not be read is a mistake in the command line; a failing disk
 // is not.
 func readFile(name string, limit int64) ([]byte, error) {
+	return readFileBy(name, func([]byte) int64 { return limit })
+}
+
+// readFileBy is readFile for a limit that depends on how the file begins.
+func readFileBy(name string, limitOf func(first []byte) int64) ([]byte, error) {
 	f := os.Stdin
 	if name == "-" {
 		name = "standard input"
@@ -30,7 +36,12 @@ func readFile(name string, limit int64) ([]byte, error) {
 		}
 		defer f.Close()
 	}
-	b, err := io.ReadAll(io.LimitReader(f, limit+1))
+	const magicBytes = 8
+	b, err := io.ReadAll(io.LimitReader(f, magicBytes))
+	limit := limitOf(b)
+	if err == nil && len(b) == magicBytes {
+		b, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(b), f), limit+1))
+	}
 	switch {
 	case errors.Is(err, syscall.EISDIR):
 		return nil, usageError{fmt.Errorf("%s: is a directory, want a file", name)}

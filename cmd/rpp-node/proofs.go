@@ -149,10 +149,13 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 type proofsGetCmd struct {
 	callFlags
 	jobFlags
+	Timeline bool   `help:"Show who did which step when."`
+	Trace    string `help:"Write the timeline as a Chrome trace, which Perfetto and chrome://tracing draw." placeholder:"FILE" type:"output"`
 }
 
 func (c *proofsGetCmd) Help() string {
-	return "Examples:\n  rpp-node validator proofs get 9f2c... --as me\n  rpp-node validator proofs get --idempotency-key block-17 --as me --json"
+	return "Examples:\n  rpp-node validator proofs get 9f2c... --as me\n  rpp-node validator proofs get --idempotency-key block-17 --as me --json\n" +
+		"  rpp-node validator proofs get 9f2c... --timeline --trace job.json --as me"
 }
 
 func (c *proofsGetCmd) Run(e *env) error {
@@ -160,6 +163,9 @@ func (c *proofsGetCmd) Run(e *env) error {
 		job, err := c.get(ctx, to)
 		if err != nil {
 			return err
+		}
+		if c.Timeline || c.Trace != "" {
+			return c.withTimeline(ctx, e, to, job.Id)
 		}
 		if c.JSON {
 			return writeJSON(e.out, plain(job))

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -15,20 +17,23 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
+	"rpp-node/prover/plaintext"
 )
 
 type proofsSubmitCmd struct {
 	callFlags
-	Family  string  `help:"Circuit family; see 'circuits list'." required:""`
-	Witness string  `help:"Witness file, JSON or binary; - for standard input." required:"" placeholder:"FILE" type:"path"`
-	Profile string  `help:"production, production-fast, fast or bench." default:"production"`
-	Hash    string  `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
-	ChainID *uint64 `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
-	Key     string  `name:"idempotency-key" help:"Name of the request: submitting it again finds the same job." placeholder:"KEY"`
-	Tenant  string  `help:"Of an operator: whose job it is." placeholder:"TENANT"`
-	Retry   bool    `help:"Wait as the cluster asks to when it has too much to do; otherwise that is an error that says when to try again."`
-	Wait    bool    `help:"Wait until the proof is released."`
-	Out     string  `short:"o" help:"Proof file to write; implies --wait." placeholder:"FILE" type:"output"`
+	Family   string   `help:"Circuit family; see 'circuits list'." required:""`
+	Witness  string   `help:"Witness file, JSON or binary; - for standard input." placeholder:"FILE" type:"path"`
+	Bundle   bool     `help:"Instead of --witness: the files that follow are a chain, each beginning where the one before ends. They are proved side by side, into one file. Implies --retry."`
+	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order." type:"path"`
+	Profile  string   `help:"production, production-fast, fast or bench." default:"production"`
+	Hash     string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
+	ChainID  *uint64  `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
+	Key      string   `name:"idempotency-key" help:"Name of the request: submitting it again finds the same job." placeholder:"KEY"`
+	Tenant   string   `help:"Of an operator: whose job it is." placeholder:"TENANT"`
+	Retry    bool     `help:"Wait as the cluster asks to when it has too much to do; otherwise that is an error that says when to try again."`
+	Wait     bool     `help:"Wait until the proof is released."`
+	Out      string   `short:"o" help:"Proof file to write; implies --wait." placeholder:"FILE" type:"output"`
 }
 
 func (c *proofsSubmitCmd) Help() string {
@@ -36,10 +41,19 @@ func (c *proofsSubmitCmd) Help() string {
 		"Examples:\n" +
 		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
 		"  rpp-node validator proofs submit --family pruning --witness block.json --wait -o block.proof --as me\n" +
-		"  rpp-node validator proofs submit --family pruning --witness block.json --idempotency-key block-17 --as me --json"
+		"  rpp-node validator proofs submit --family pruning --witness block.json --idempotency-key block-17 --as me --json\n" +
+		"  rpp-node validator proofs submit --family state --bundle segment-*.bin -o block.bundle --as me"
 }
 
 func (c *proofsSubmitCmd) Run(e *env) error {
+	switch {
+	case c.Bundle:
+		return c.runBundle(e)
+	case len(c.Children) > 0:
+		return usageError{fmt.Errorf("unexpected argument %s: one witness goes after --witness, several after --bundle", plaintext.Quote(c.Children[0]))}
+	case c.Witness == "":
+		return usageError{errors.New("missing flags: --witness=FILE")}
+	}
 	witness, err := readFile(c.Witness, api.WitnessBytesMax)
 	if err != nil {
 		return err
@@ -54,16 +68,17 @@ func (c *proofsSubmitCmd) Run(e *env) error {
 	return answered(ctx, c.run(ctx, e, to, witness))
 }
 
-func (c *proofsSubmitCmd) run(ctx context.Context, e *env, to *node.Caller, witness []byte) error {
-	chain := to.Membership.ChainID
-	if c.ChainID != nil {
-		chain = *c.ChainID
+func (c *proofsSubmitCmd) request(to *node.Caller, witness []byte) *rppv1.SubmitRequest {
+	return &rppv1.SubmitRequest{
+		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash,
+		ChainId: *cmp.Or(c.ChainID, &to.Membership.ChainID), IdempotencyKey: c.Key, Tenant: c.Tenant,
 	}
+}
+
+func (c *proofsSubmitCmd) run(ctx context.Context, e *env, to *node.Caller, witness []byte) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
-	resp, err := to.Jobs.Submit(submitting, connect.NewRequest(&rppv1.SubmitRequest{
-		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash, ChainId: chain, IdempotencyKey: c.Key, Tenant: c.Tenant,
-	}))
+	resp, err := to.Jobs.Submit(submitting, connect.NewRequest(c.request(to, witness)))
 	if ctx.Err() != nil {
 		return interruption("interrupted before the cluster had answered: it may have the job; see 'rpp-node validator proofs list" + c.words() + "'")
 	}

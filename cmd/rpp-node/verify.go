@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
@@ -17,7 +18,7 @@ import (
 
 // verifyCmd verifies a proof file.
 type verifyCmd struct {
-	Proof   string   `arg:"" help:"Proof file." type:"path"`
+	Proof   string   `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
 	VK      string   `name:"vk" help:"Verifying key file that the proof must be of. It counts only if this release derives the same key from its own circuit." type:"path"`
 	ChainID uint64   `name:"chain-id" help:"Chain that the proof must be bound to." default:"0"`
 	Keys    string   `help:"Key directory." env:"RPP_KEYS" type:"path"`
@@ -48,7 +49,7 @@ type verifyResult struct {
 
 // key finds the verifying key that the file must be judged by. Where it comes from does not
 // matter: proving.Begin compares it with what this release derives.
-func (c *verifyCmd) key(f *container.File) (*key.Verifying, error) {
+func (c *verifyCmd) key(own *derive.Keeper, f *container.File) (*key.Verifying, error) {
 	if c.VK != "" {
 		b, err := readFile(c.VK, 2*key.MaxBytes)
 		if err != nil {
@@ -63,7 +64,6 @@ func (c *verifyCmd) key(f *container.File) (*key.Verifying, error) {
 		}
 		return vk, nil
 	}
-	var own derive.Keeper
 	vk, err := own.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
 	if err != nil || c.Keys == "" {
 		return vk, err
@@ -90,46 +90,70 @@ func (c *verifyCmd) keep(vk *key.Verifying) error {
 }
 
 func (c *verifyCmd) Run(e *env) error {
-	b, err := readFile(c.Proof, container.MaxBytes)
+	b, err := readFileBy(c.Proof, func(first []byte) int64 {
+		if bundle.Is(first) {
+			return bundle.MaxBytes
+		}
+		return container.MaxBytes
+	})
 	if err != nil {
 		return err
+	}
+	if bundle.Is(b) {
+		return c.verifyBundle(e, b)
 	}
 	f, err := container.Decode(b)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}
-	vk, err := c.key(f)
-	if errors.Is(err, circuit.ErrUnknown) || errors.Is(err, key.ErrMismatch) {
-		return fmt.Errorf("%w: %s: %w", errRejected, c.Proof, err)
-	}
+	r, err := c.judge(e, new(derive.Keeper), f)
 	if err != nil {
 		return err
+	}
+	if c.JSON {
+		return writeJSON(e.out, r)
+	}
+	fmt.Fprintf(e.out, "verified %s/%s %s, %s tree, chain %d, key %.16s: %.1f ms, %d bytes\n", r.Family, r.Variant, r.Profile, r.Hash, r.ChainID, r.Fingerprint, r.VerifyMS, r.ProofBytes)
+	for _, line := range r.Soundness.Lines() {
+		fmt.Fprintln(e.out, line)
+	}
+	return nil
+}
+
+// judge verifies one proof.
+func (c *verifyCmd) judge(e *env, own *derive.Keeper, f *container.File) (*verifyResult, error) {
+	vk, err := c.key(own, f)
+	if errors.Is(err, circuit.ErrUnknown) || errors.Is(err, key.ErrMismatch) {
+		return nil, fmt.Errorf("%w: %s: %w", errRejected, c.Proof, err)
+	}
+	if err != nil {
+		return nil, err
 	}
 	// The file's words about itself only choose the key; from here on the key decides.
 	switch fp := vk.Fingerprint(); {
 	case vk.Family != f.Family || vk.Variant != f.Variant:
-		return fmt.Errorf("%w: the proof is of %s/%s, the key is for %s/%s", errRejected, f.Family, f.Variant, vk.Family, vk.Variant)
+		return nil, fmt.Errorf("%w: the proof is of %s/%s, the key is for %s/%s", errRejected, f.Family, f.Variant, vk.Family, vk.Variant)
 	case fp != f.Fingerprint:
-		return fmt.Errorf("%w: the proof names key %x, this key is %s; fetch the key of that release, or derive it", errRejected, f.Fingerprint, fp)
+		return nil, fmt.Errorf("%w: the proof names key %x, this key is %s; fetch the key of that release, or derive it", errRejected, f.Fingerprint, fp)
 	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
 		// The field decides how the public values were read; none may be a label only.
-		return fmt.Errorf("%w: the proof says %s, %s, %s, its key %s, %s, %s", errRejected, f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)
+		return nil, fmt.Errorf("%w: the proof says %s, %s, %s, its key %s, %s, %s", errRejected, f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)
 	case c.Profile != "" && c.Profile != f.Profile:
-		return fmt.Errorf("%w: the proof has profile %s, expected %s (--profile)", errRejected, f.Profile, c.Profile)
+		return nil, fmt.Errorf("%w: the proof has profile %s, expected %s (--profile)", errRejected, f.Profile, c.Profile)
 	case f.ChainID != c.ChainID:
-		return fmt.Errorf("%w: the proof is bound to chain %d, expected %d (--chain-id)", errRejected, f.ChainID, c.ChainID)
+		return nil, fmt.Errorf("%w: the proof is bound to chain %d, expected %d (--chain-id)", errRejected, f.ChainID, c.ChainID)
 	}
 	j, err := proving.Begin(vk, c.ChainID, f.LogHeights, floorFor(c.Floor, c.Profile))
 	var below *soundness.BelowFloorError
 	if errors.As(err, &below) {
-		return fmt.Errorf("%w: %w, or --profile %s", errRejected, lowerFloor(err), f.Profile)
+		return nil, fmt.Errorf("%w: %w, or --profile %s", errRejected, lowerFloor(err), f.Profile)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	start := time.Now()
 	if err := j.Verify(f.Publics, f.Proof); err != nil {
-		return err
+		return nil, err
 	}
 	r := verifyResult{
 		Verdict: "verified", Family: f.Family, Variant: f.Variant, Version: vk.Version, Profile: vk.Profile.Name, Hash: vk.Hash.String(), ChainID: f.ChainID,
@@ -145,12 +169,5 @@ func (c *verifyCmd) Run(e *env) error {
 		}
 		r.Publics = append(r.Publics, list)
 	}
-	if c.JSON {
-		return writeJSON(e.out, &r)
-	}
-	fmt.Fprintf(e.out, "verified %s/%s %s, %s tree, chain %d, key %.16s: %.1f ms, %d bytes\n", r.Family, r.Variant, r.Profile, r.Hash, r.ChainID, r.Fingerprint, r.VerifyMS, r.ProofBytes)
-	for _, line := range j.Report.Lines() {
-		fmt.Fprintln(e.out, line)
-	}
-	return nil
+	return &r, nil
 }

@@ -3,8 +3,10 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"strings"
 
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 )
 
@@ -20,12 +22,14 @@ type witnessSampleCmd struct {
 	Size    int     `help:"Size, in the family's unit; 0 for the demo's, or as much of it as the variant takes." default:"0"`
 	Seed    uint64  `help:"Seed; equal seeds give equal witnesses." required:""`
 	Chain   *uint64 `name:"chain-id" placeholder:"ID" help:"Chain that the statement is of, where it names one; a proof is bound to the same. Without it the seed decides, which is for development."`
+	Bundle  int     `help:"Write so many, each beginning where the one before ends, with -001, -002, … in their names." placeholder:"N"`
 	Out     string  `short:"o" help:"File to write; binary if it ends in .bin, else JSON." required:"" type:"output"`
 	JSON    bool    `help:"Print the result as JSON."`
 }
 
 func (c *witnessSampleCmd) Help() string {
-	return "Example:\n  rpp-node witness sample --family pruning --size 512 --seed 1 -o block.json\n  rpp-node witness sample --family state --variant block-4 --seed 1 -o small.json"
+	return "Example:\n  rpp-node witness sample --family pruning --size 512 --seed 1 -o block.json\n  rpp-node witness sample --family state --variant block-4 --seed 1 -o small.json\n" +
+		"  rpp-node witness sample --family state --variant segment-512 --bundle 8 --seed 1 -o segment.bin"
 }
 
 type witnessResult struct {
@@ -53,18 +57,51 @@ func (c *witnessSampleCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	w, err := f.SampleOf(circuit.SampleOptions{Variant: c.Variant, Size: size, Seed: c.Seed, Chain: c.Chain})
+	o := circuit.SampleOptions{Variant: c.Variant, Size: size, Seed: c.Seed, Chain: c.Chain}
+	if c.Bundle != 0 {
+		return c.chain(e, f, o)
+	}
+	w, err := f.SampleOf(o)
 	if err != nil {
 		return usageError{fmt.Errorf("--size: %w", err)}
 	}
-	b := w.JSON()
-	if strings.HasSuffix(c.Out, ".bin") {
-		b = w.Binary()
-	}
-	if err := writeFile(c.Out, b); err != nil {
+	n, err := writeWitness(c.Out, w)
+	if err != nil {
 		return err
 	}
-	return (&witnessResult{"sampled", f.Name, w.Variant(), w.Summary(), len(b)}).print(e, c.JSON)
+	return (&witnessResult{"sampled", f.Name, w.Variant(), w.Summary(), n}).print(e, c.JSON)
+}
+
+// chain writes the witnesses of a bundle.
+func (c *witnessSampleCmd) chain(e *env, f *circuit.Family, o circuit.SampleOptions) error {
+	if _, open := descriptor(c.Out); open || c.Bundle < 1 || c.Bundle > bundle.MaxChildren {
+		return usageError{fmt.Errorf("--bundle: %d, want 1 to %d, and a name for the files", c.Bundle, bundle.MaxChildren)}
+	}
+	if f.SampleChain == nil {
+		return usageError{fmt.Errorf("--bundle: proofs of family %s stand alone", f.Name)}
+	}
+	all, err := f.SampleChain(o, c.Bundle)
+	if err != nil {
+		return usageError{fmt.Errorf("--size: %w", err)}
+	}
+	r := &witnessResult{"sampled", f.Name, all[0].Variant(), fmt.Sprintf("%d witnesses, the first of %s", len(all), all[0].Summary()), 0}
+	ending := filepath.Ext(c.Out)
+	for i, w := range all {
+		n, err := writeWitness(fmt.Sprintf("%s-%03d%s", strings.TrimSuffix(c.Out, ending), i+1, ending), w)
+		if r.Bytes += n; err != nil {
+			return err
+		}
+	}
+	return r.print(e, c.JSON)
+}
+
+func writeWitness(name string, w circuit.Witness) (size int, err error) {
+	encode := w.JSON
+	if strings.HasSuffix(name, ".bin") {
+		encode = w.Binary
+	}
+	b := encode()
+	return len(b), writeFile(name, b)
 }
 
 // sampleSize is the size of a sample, by the flags --variant and --size.

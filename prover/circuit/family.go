@@ -74,6 +74,8 @@ type Family struct {
 	Sample func(size int, seed uint64) (Witness, error)
 	// SampleOf makes one as the options say.
 	SampleOf func(o SampleOptions) (Witness, error)
+	// SampleChain makes so many, for a bundle; nil if the family has none.
+	SampleChain func(o SampleOptions, count int) ([]Witness, error)
 }
 
 // SampleOptions say what a sample is to be. Equal options give equal witnesses.

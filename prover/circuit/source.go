@@ -30,6 +30,7 @@ type source[V any, W encoded] struct {
 	variantFor   func(size int) (V, error) // of a sample of that size
 	capacity     func(V) int
 	sample       func(v V, size int, seed uint64, chain *uint64) (W, error)
+	sampleChain  func(v V, size, count int, seed uint64, chain *uint64) ([]W, error)
 	variantOf    func(W) string
 	summary      func(W) string
 	publics      func(V, W) ([][]field.Elem, error)
@@ -76,6 +77,9 @@ func (s *source[V, W]) family() Family {
 		},
 		SampleOf: func(o SampleOptions) (Witness, error) { return wrap(s.sampleOf(o)) },
 	}
+	if s.sampleChain != nil {
+		f.SampleChain = s.chainOf
+	}
 	for _, v := range s.variants {
 		f.Variants = append(f.Variants, s.variant(v, s.version))
 	}
@@ -87,17 +91,31 @@ func (s *source[V, W]) family() Family {
 	return f
 }
 
-func (s *source[V, W]) sampleOf(o SampleOptions) (w W, err error) {
-	var v V
+func (s *source[V, W]) sampled(o SampleOptions) (V, error) {
 	if o.Variant == "" {
-		v, err = s.variantFor(o.Size)
-	} else {
-		v, err = s.variantByName(o.Variant)
+		return s.variantFor(o.Size)
 	}
+	return s.variantByName(o.Variant)
+}
+
+func (s *source[V, W]) sampleOf(o SampleOptions) (w W, err error) {
+	v, err := s.sampled(o)
 	if err != nil {
 		return w, err
 	}
 	return s.sample(v, o.Size, o.Seed, o.Chain)
+}
+
+func (s *source[V, W]) chainOf(o SampleOptions, count int) (all []Witness, err error) {
+	v, err := s.sampled(o)
+	if err != nil || count < 1 {
+		return nil, err
+	}
+	list, err := s.sampleChain(v, o.Size, count, o.Seed, o.Chain)
+	for _, w := range list {
+		all = append(all, sourced[V, W]{s, v, w})
+	}
+	return all, err
 }
 
 func (s *source[V, W]) variant(v V, version uint32) Variant {

@@ -26,6 +26,9 @@ var pruningSource = source[pruning.Variant, *pruning.Witness]{
 	sample: func(v pruning.Variant, size int, seed uint64, _ *uint64) (*pruning.Witness, error) {
 		return v.Sample(size, seed) // its statements name no chain
 	},
+	sampleChain: func(v pruning.Variant, size, count int, seed uint64, _ *uint64) ([]*pruning.Witness, error) {
+		return v.SampleChain(size, count, seed)
+	},
 	variantOf:   func(w *pruning.Witness) string { return w.Variant },
 	traces:      pruning.Traces,
 	publicTable: pruning.PublicTable,
@@ -92,6 +95,7 @@ var uptimeSource = source[uptime.Variant, *uptime.Witness]{
 	variantFor:    uptime.VariantFor,
 	capacity:      func(v uptime.Variant) int { return v.Windows * v.Heartbeats },
 	sample:        uptime.Variant.SampleOn,
+	sampleChain:   uptime.Variant.SampleChain,
 	variantOf:     func(w *uptime.Witness) string { return w.Variant },
 	traces:        uptime.Traces,
 	publicTable:   uptime.PublicTable,
@@ -133,6 +137,7 @@ func ledgerSource(f *ledger.Family, standard string, size int) *source[ledger.Va
 		variantFor:    func(size int) (ledger.Variant, error) { return f.VariantFor(size), nil },
 		capacity:      func(v ledger.Variant) int { return v.Transactions },
 		sample:        ledger.Variant.SampleOn,
+		sampleChain:   ledger.Variant.SampleChain,
 		variantOf:     func(w *ledger.Witness) string { return w.Variant },
 		traces:        ledger.Variant.Traces,
 		publicTable:   ledger.PublicTable,

@@ -43,7 +43,11 @@ func fieldsOf(t *testing.T, v *Variant) (list []publicField) {
 			list = append(list, publicField(f))
 		}
 	case state.Family.Name, transaction.Family.Name:
-		for _, f := range map[string]*ledger.Family{state.Family.Name: state.Family, transaction.Family.Name: transaction.Family}[v.Family].PublicFields() {
+		l, err := map[string]*ledger.Family{state.Family.Name: state.Family, transaction.Family.Name: transaction.Family}[v.Family].Variant(v.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range l.PublicFields() {
 			list = append(list, publicField(f))
 		}
 	default:
@@ -54,7 +58,7 @@ func fieldsOf(t *testing.T, v *Variant) (list []publicField) {
 
 // digests are the public values of which every reduced one may be: hashes.
 var digests = []string{
-	"previous", "pruned", "removed_digest", "fold_in", "fold_out", "header", "before", "after", "list", "block", "randomness",
+	"previous", "pruned", "removed_digest", "fold_in", "fold_out", "header", "before", "after", "list", "prior", "block", "randomness",
 	"set", "signatures", "outputs", "witnesses", "reputation", "accumulator", "timetoke_before", "timetoke_after", "windows", "address", "key",
 }
 

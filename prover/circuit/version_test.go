@@ -2,6 +2,7 @@ package circuit
 
 import (
 	"errors"
+	"strings"
 	"testing"
 )
 
@@ -13,7 +14,11 @@ func TestVersions(t *testing.T) {
 		for i := range f.Variants {
 			newest := &f.Variants[i]
 			versions := f.Versions(newest.Name)
-			if len(versions) != int(newest.Version) || versions[0] != newest {
+			count := int(newest.Version)
+			if strings.HasPrefix(newest.Name, "segment-") {
+				count-- // it came with version 2
+			}
+			if len(versions) != count || versions[0] != newest {
 				t.Errorf("%s/%s: %d versions, the newest is %d: an earlier one is kept for ever", f.Name, newest.Name, len(versions), newest.Version)
 			}
 			for n, v := range versions {

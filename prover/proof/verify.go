@@ -55,6 +55,10 @@ func (v *Verifier) verify(file []byte, chain uint64) (*Proof, error) {
 	if err != nil {
 		return nil, err
 	}
+	return v.judge(f, chain)
+}
+
+func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if f.ChainID != chain {
 		return nil, fmt.Errorf("it is bound to chain %d, not %d", f.ChainID, chain)
 	}

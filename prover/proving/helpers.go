@@ -7,10 +7,13 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/internal/crew"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/verifier"
 )
 
 // Helper is another participant of this process's proofs, of one at a time. It learns the witness.
@@ -26,26 +29,56 @@ func (h *Helper) Err() error { return h.link.Err }
 // Bytes have gone to the helper and come from it so far. Ask between proofs.
 func (h *Helper) Bytes() (sent, received int64) { return h.link.Sent, h.link.Received }
 
-// invite asks the helpers into a proof, and cuts it for them: into cosets of the trace domain,
-// which need nothing of each other, unless there are more participants than these.
-func (p *Prepared) invite(k *Keys, chainID uint64, o *Options) (*crew.Crew, error) {
-	if o.MemoryLimit != 0 || o.Frugal {
-		return nil, errors.New("proving: Helpers go with neither MemoryLimit nor Frugal")
+// cut completes the plan for helpers: cosets of the trace domain, which need nothing of each
+// other, unless there are more participants than these.
+func (o *Options) cut(k *Keys) error {
+	if o.Frugal {
+		return errors.New("proving: Frugal goes with neither Helpers nor a Seat")
 	}
 	if o.Plan.LogShards == 0 {
 		o.Plan.LogShards = max(k.PK.Sys.FRI.LogBlowup, bits.Len(uint(len(o.Helpers))))
 	}
 	if err := o.Plan.Validate(); err != nil {
-		return nil, err
+		return err
 	}
 	if 1<<o.Plan.LogShards <= len(o.Helpers) {
-		return nil, fmt.Errorf("%w: shards: 2^%d, want one at least for each of %d participants", shard.ErrPlan, o.Plan.LogShards, 1+len(o.Helpers))
+		return fmt.Errorf("%w: shards: 2^%d, want one at least for each of %d participants", shard.ErrPlan, o.Plan.LogShards, 1+len(o.Helpers))
+	}
+	return nil
+}
+
+// share conducts a proof from a seat, and verifies it.
+func (p *Prepared) share(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
+	if err := o.cut(k); err != nil {
+		return nil, err
+	}
+	in := &crew.Invitation{Fingerprint: k.VK.Fingerprint(), ChainID: chainID, Plan: o.Plan}
+	if !o.HelpersHaveWitness {
+		in.Witness = p.Witness.Binary()
 	}
 	var links []*crew.Link
 	for _, h := range o.Helpers {
 		links = append(links, &h.link)
 	}
-	return crew.Invite(links, &crew.Invitation{Fingerprint: k.VK.Fingerprint(), ChainID: chainID, Plan: o.Plan, Witness: p.Witness.Binary()}), nil
+	helpers, s := crew.Invite(links, in, o.Clock), o.Seat
+	defer helpers.Dismiss()
+	if err := s.take(k, p, o.Plan, o.Device); err != nil {
+		return nil, err
+	}
+	helpers.Conduct(&s.seat)
+	made, err := p.conduct(k, chainID, &stark.Witness{Traces: s.traces, Publics: s.seat.Job.Publics}, want, o, stark.Options{
+		Own: s.seat.Part, Runner: func(*shard.Job, *shard.Participant) shard.Runner { return helpers },
+	})
+	if err == nil {
+		f := made.File
+		err = verifier.VerifyBytes(k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
+	} else if !errors.Is(err, stark.ErrResult) {
+		return nil, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w, or of a helper: %v", ErrFault, err)
+	}
+	return made, nil
 }
 
 // Help takes part in the proofs under these keys that the other end of a stream conducts, until it
@@ -54,49 +87,36 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 	defer stream.Close()
 	link := &crew.Link{Stream: stream}
 	for {
-		in, err := crew.Accept(link, circuit.MaxWitnessBytes)
+		in, err := accept(link, k, chainID, circuit.MaxWitnessBytes, nil)
 		if err == io.EOF {
 			return nil
 		} else if err != nil {
 			return err
 		}
-		if in.Fingerprint != k.VK.Fingerprint() || in.ChainID != chainID {
-			return fmt.Errorf("%w: asked for %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
-		}
-		job, traces, err := jobOf(k, in)
+		var s Seat
+		p, err := Prepare(k.VK.Family, in.Witness)
 		if err == nil {
-			p := shard.NewParticipant(job, traces, dev, shard.Part{})
-			err = crew.Serve(link, job, p)
-			p.Release()
+			p, err = p.For(k.VK)
+		}
+		if err == nil {
+			err = s.take(k, p, in.Plan, dev)
+		}
+		if err == nil {
+			err = s.seat.Serve(link, nil)
 		} else if crew.Decline(link) == nil {
 			err = nil // the conductor says what is wrong
 		}
-		if putAll(traces); err != nil {
+		if s.Release(); err != nil {
 			return err
 		}
 	}
 }
 
-// jobOf expands the witness of an invitation. Traces are the caller's, after an error too.
-func jobOf(k *Keys, in *crew.Invitation) (*shard.Job, []matrix.Matrix, error) {
-	p, err := Prepare(k.VK.Family, in.Witness)
-	if err == nil {
-		p, err = p.For(k.VK)
+// accept waits for an invitation to a proof under these keys.
+func accept(l *crew.Link, k *Keys, chainID uint64, maxWitnessBytes int, held []int) (*crew.Invitation, error) {
+	in, err := crew.Accept(l, maxWitnessBytes, held)
+	if err == nil && (in.Fingerprint != k.VK.Fingerprint() || in.ChainID != chainID) {
+		err = fmt.Errorf("%w: asked for %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	traces, publics, err := p.Witness.Traces()
-	if err != nil {
-		return nil, nil, err
-	}
-	s := k.PK.Sys
-	if err := s.Circuit.CheckShape(traces, publics); err != nil {
-		return nil, traces, err
-	}
-	heights := heightsOf(traces)
-	if err := s.CheckHeights(heights); err != nil {
-		return nil, traces, err
-	}
-	return shard.NewJob(s, k.PK.Prep, k.PK.Programs, heights, publics, in.Plan), traces, nil
+	return in, err
 }

@@ -5,10 +5,6 @@ import (
 	"errors"
 	"net"
 	"testing"
-
-	"rpp-node/prover/circuit"
-	"rpp-node/prover/internal/crew"
-	"rpp-node/prover/shard"
 )
 
 // helped returns options that cut everything for a helper, and a function that ends it.
@@ -54,18 +50,11 @@ func TestFalseRowOfAHelper(t *testing.T) {
 			continue // a single row is the conductor's
 		}
 		o, end := helped(func(c net.Conn) error {
-			link := &crew.Link{Stream: c}
-			in, err := crew.Accept(link, circuit.MaxWitnessBytes)
-			if err != nil {
-				return err
-			}
-			job, traces, err := jobOf(&f.keys, in)
-			if err != nil {
-				return errors.Join(err, c.Close())
-			}
-			add(table, 0)(traces)
-			return crew.Serve(link, job, shard.NewParticipant(job, traces, cpu, shard.Part{}))
+			s := Seat{Expanded: add(table, 0)}
+			defer s.Release()
+			return s.Help(c, &f.keys, f.spec, f.witness, Options{Device: cpu})
 		})
+		o.HelpersHaveWitness = true
 		var invalid *InvalidWitness
 		if _, err := Make(&f.keys, f.spec, f.witness, o); !errors.Is(err, ErrFault) || errors.As(err, &invalid) {
 			t.Errorf("table %d: %v", table, err)

@@ -18,7 +18,6 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/verifier"
 )
 
 // Keys are a variant's two keys; PK is for the chain of the proofs to make.
@@ -45,8 +44,16 @@ type Options struct {
 	// Frugal takes less memory and more time: see stark.Options.
 	Frugal bool
 	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
-	// helper's false result that spoils it is an ErrFault. Not with MemoryLimit or Frugal.
+	// helper's false result that spoils it is an ErrFault. Not with Frugal.
 	Helpers []*Helper
+	// HelpersHaveWitness says that they run Seat.Help, not Help.
+	HelpersHaveWitness bool
+	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
+	// proof ends is dropped.
+	Clock *Clock
+	// Seat, if set, has the proof cut even without Helpers, and keeps its journal. It is empty or of
+	// this very proof, and stays the caller's.
+	Seat *Seat
 	// Checked, if set, is told the bits that the proof will have, before it is made.
 	Checked func(soundness.Report)
 	// Begin, if set, is told when a stage begins.
@@ -62,6 +69,15 @@ type Made struct {
 
 // Make proves what a spec asks for, from the witness that it names.
 func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
+	p, err := prepareFor(k, s, witness)
+	if err != nil {
+		return nil, err
+	}
+	return p.prove(k, s.ChainID, s.Publics, o)
+}
+
+// prepareFor reads the witness that a spec names.
+func prepareFor(k *Keys, s *spec.Spec, witness []byte) (*Prepared, error) {
 	if err := CheckSpec(k.VK, s); err != nil {
 		return nil, err
 	}
@@ -75,7 +91,7 @@ func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
 	if p.Variant.Name != s.Variant {
 		return nil, &InvalidWitness{Err: fmt.Errorf("witness: of %s/%s, the spec is of %s", s.Family, p.Variant.Name, s.Variant)}
 	}
-	return p.prove(k, s.ChainID, s.Publics, o)
+	return p.For(k.VK)
 }
 
 // Prove proves the witness on a chain, whatever its public values are.
@@ -89,47 +105,45 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if err != nil {
 		return nil, err
 	}
+	if o.Seat == nil && len(o.Helpers) > 0 {
+		o.Seat = new(Seat)
+		defer o.Seat.Release()
+	}
 	if err := fitsAny(k.PK, p.Variant.Heights, &o); err != nil {
 		return nil, err
 	}
-	if len(o.Helpers) == 0 {
-		return p.conduct(k, chainID, want, o, nil)
+	if o.Seat != nil {
+		return p.share(k, chainID, want, o)
 	}
-	helpers, err := p.invite(k, chainID, &o)
+	traces, publics, err := p.expand(k)
 	if err != nil {
 		return nil, err
 	}
-	defer helpers.Dismiss()
-	made, err := p.conduct(k, chainID, want, o, helpers.Runner)
-	if err == nil {
-		f := made.File
-		err = verifier.VerifyBytes(k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
-	} else if !errors.Is(err, stark.ErrResult) {
-		return nil, err
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%w, or of a helper: %v", ErrFault, err)
-	}
-	return made, nil
+	return p.conduct(k, chainID, &stark.Witness{Traces: traces, Publics: publics}, want, o, stark.Options{Consume: true})
 }
 
-// conduct expands the witness and proves it, alone unless there is a runner.
-func (p *Prepared) conduct(k *Keys, chainID uint64, want [][]field.Elem, o Options, runner func(*shard.Job, *shard.Participant) shard.Runner) (*Made, error) {
+// expand makes the traces, whose sizes index memory from there on. Whether they satisfy the circuit
+// shows for next to nothing in the proof, so only a witness that is refused is checked row by row.
+func (p *Prepared) expand(k *Keys) ([]matrix.Matrix, [][]field.Elem, error) {
 	traces, publics, err := p.Witness.Traces()
 	if err != nil {
-		return nil, &InvalidWitness{Err: err}
+		return nil, nil, &InvalidWitness{Err: err}
 	}
-	consumed := false
+	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
+		putAll(traces)
+		return nil, nil, &InvalidWitness{Broken: true, Err: err}
+	}
+	return traces, publics, nil
+}
+
+// conduct proves the expanded witness. how says whose the traces are, and who runs the steps.
+func (p *Prepared) conduct(k *Keys, chainID uint64, w *stark.Witness, want [][]field.Elem, o Options, how stark.Options) (*Made, error) {
+	traces, publics, ours := w.Traces, w.Publics, how.Consume
 	defer func() {
-		if !consumed {
+		if ours {
 			putAll(traces)
 		}
 	}()
-	// Sizes index memory from here on. Whether the traces satisfy the circuit shows for next to
-	// nothing in the proof, so only a witness that is refused is checked row by row.
-	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
-		return nil, &InvalidWitness{Broken: true, Err: err}
-	}
 	if want != nil && !slices.EqualFunc(publics, want, slices.Equal) {
 		if err := k.PK.Sys.Circuit.Check(traces, publics); err != nil {
 			return nil, &InvalidWitness{Broken: true, Err: err}
@@ -147,11 +161,7 @@ func (p *Prepared) conduct(k *Keys, chainID uint64, want [][]field.Elem, o Optio
 	if o.Checked != nil {
 		o.Checked(report)
 	}
-	admit := Admit
-	if o.KeepMemory {
-		admit = admitRoomy
-	}
-	keep, err := admit(footprint(k.PK, heights, o.Device.Workers(), o.Frugal), o.MemoryLimit)
+	keep, err := o.admit(k.PK, heights)
 	if err != nil {
 		return nil, err
 	}
@@ -159,16 +169,15 @@ func (p *Prepared) conduct(k *Keys, chainID uint64, want [][]field.Elem, o Optio
 	for _, t := range traces {
 		cells += uint64(len(t.Values))
 	}
-	consumed = true
-	proof, err := stark.Prove(k.PK, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{
-		Device: o.Device, Plan: o.Plan, Consume: true, Frugal: o.Frugal, Runner: runner,
-		Begin: func(s stark.Stage) {
-			keep(s)
-			if o.Begin != nil {
-				o.Begin(s)
-			}
-		},
-	})
+	ours = false
+	how.Device, how.Plan, how.Frugal = o.Device, o.Plan, o.Frugal
+	how.Begin = func(s stark.Stage) {
+		keep(s)
+		if o.Begin != nil {
+			o.Begin(s)
+		}
+	}
+	proof, err := stark.Prove(k.PK, w, how)
 	if errors.Is(err, stark.ErrContradiction) {
 		return nil, p.broken(k.PK.Sys.Circuit, err)
 	}

@@ -32,6 +32,33 @@ func footprint(pk *stark.Key, heights []int, workers int, frugal bool) stark.Foo
 	return f
 }
 
+// SeatBytes bounds the memory of a participant of a proof that takes so much alone. Any of them may be
+// left with all shards; beside these it keeps what they are made of, and what is on its way.
+func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }
+
+func (o *Options) footprint(pk *stark.Key, heights []int) stark.Footprint {
+	f := footprint(pk, heights, o.Device.Workers(), o.Frugal)
+	if o.Seat == nil {
+		return f
+	}
+	var cells int64
+	for i, h := range heights {
+		cells += int64(pk.Sys.Circuit.Tables[i].Width) << h
+	}
+	f.Peak = SeatBytes(f.Peak, uint64(cells))
+	for stage := range f.Mapped {
+		f.Mapped[stage] += 6 * cells // traces, lookup columns and the quotient's chunks
+	}
+	return f
+}
+
+func (o *Options) admit(pk *stark.Key, heights []int) (begin func(stark.Stage), err error) {
+	if o.KeepMemory {
+		return admitRoomy(o.footprint(pk, heights), o.MemoryLimit)
+	}
+	return Admit(o.footprint(pk, heights), o.MemoryLimit)
+}
+
 // fits refuses a proof that would take more bytes than the limit, 0 for none.
 func fits(f stark.Footprint, limit int64) error {
 	if limit != 0 && mebibytes(f.Peak) > limit>>20 {
@@ -48,7 +75,7 @@ func fitsAny(pk *stark.Key, heights [][]int, o *Options) error {
 	}
 	var err error
 	for _, h := range heights {
-		if err = fits(footprint(pk, h, o.Device.Workers(), o.Frugal), o.MemoryLimit); err == nil {
+		if err = fits(o.footprint(pk, h), o.MemoryLimit); err == nil {
 			return nil
 		}
 	}

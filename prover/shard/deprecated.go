@@ -21,7 +21,7 @@ type Task struct {
 	Addends  map[int][]field.E // Reduce: by log height, the conductor's part of the shard's rows
 	LogArity int               // CommitFold, Fold
 	Beta     field.E           // Fold
-	Tree     TreeID            // CommitFold, Query: rounds of folding count from 0
+	Tree     TreeID            // CommitFold, Query
 	Rows     []int             // Query: global row indices of the tallest matrix of the tree
 	Nodes    []tree.Node       // Query: of the whole tree
 }
@@ -64,6 +64,13 @@ func (p *Participant) Run(t *Task) (Result, error) {
 		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // of another codeword or arity
 			p.trees[key].Release()
 			delete(p.trees, key)
+		}
+		if t.Kind == CommitFold {
+			p.named[t.Tree] = id
+		}
+	case Query:
+		if made, ok := p.named[id]; ok && id.Folding {
+			id = made
 		}
 	}
 	return p.do(&Step{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)

@@ -10,19 +10,32 @@ import (
 
 // open evaluates, for every matrix that is cut, the part of its polynomials that its rows
 // in the shard contribute.
-func (p *Participant) open(seen *Seen, shard int) Result {
+func (p *Participant) open(s *Step, shard int) Result {
 	j := p.job
 	o := NewOpener(j, p.dev.For, p.ch.Zeta)
 	var out Result
 	for _, r := range j.Rounds {
 		for i := range r.Mats {
 			m := &r.Mats[i]
-			if from, to := j.Among(m, m.LogHeight, shard); from < to && seen.has(r.Kind) {
-				out.Sums = append(out.Sums, OpenSum{Round: r.Kind, Mat: i, Points: o.Sums(m, p.shardRows(r.Kind, i, shard), from)})
+			if from, to := j.Opens(s, m, shard); from < to && s.Seen.has(r.Kind) {
+				rows := p.shardRows(r.Kind, i, shard)
+				first := shard * rows.Height()
+				out.Sums = append(out.Sums, OpenSum{Round: r.Kind, Mat: i, Points: o.sums(m, rows.Rows(from-first, to-first), from)})
 			}
 		}
 	}
 	return out
+}
+
+// Opens returns the committed rows of a matrix whose sums a shard gives in a step: those that it has of
+// one coset. Matrices of one height share their weights, so they share the coset.
+func (j *Job) Opens(s *Step, m *system.Mat, shard int) (from, to int) {
+	coset := 0
+	if s.Spread {
+		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
+	}
+	from, to = j.Among(m, j.LDELog(m), shard)
+	return max(from, coset<<m.LogHeight), min(to, (coset+1)<<m.LogHeight)
 }
 
 // Opener evaluates committed matrices outside their domain. The first N committed rows of
@@ -54,7 +67,12 @@ func (o *Opener) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
 	if n <= 0 {
 		return nil
 	}
-	x := o.j.Sys.Ext
+	return o.sums(m, rows.Rows(0, n), from)
+}
+
+// sums is Sums for rows that lie within any one coset.
+func (o *Opener) sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
+	x, n := o.j.Sys.Ext, rows.Height()
 	var weights [][]field.E
 	for k, z := range o.j.Points(m, o.zeta) {
 		key := weightsKey{m.LogHeight, from, n, k == 1}
@@ -108,12 +126,15 @@ const openRows = 256
 // alike, but for a chance of 2^-100, which the verifier would refuse.
 func (o *Opener) rowWeights(log, from, n int, z field.E) []field.E {
 	x, f := o.j.Sys.Ext, o.j.Sys.Ext.Base
+	b := o.j.Sys.FRI.LogBlowup
+	shift := f.Mul(f.Generator(), f.Exp(f.Root(log+b), uint64(field.ReverseBits(from>>log, b))))
+	from %= 1 << log
 	w := make([]field.E, n)
 	o.each((n+reduceRows-1)/reduceRows, func(a, b int) {
 		lo, hi := a*reduceRows, min(b*reduceRows, n)
 		points := make([]field.Elem, hi-lo)
-		f.CosetReversed(points, f.Generator(), log, from+lo)
-		x.BarycentricWeights(w[lo:hi], z, f.Generator(), log, points)
+		f.CosetReversed(points, shift, log, from+lo)
+		x.BarycentricWeights(w[lo:hi], z, shift, log, points)
 	})
 	return w
 }

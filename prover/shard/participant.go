@@ -29,10 +29,12 @@ type Participant struct {
 	reduced map[wordKey][]field.E
 	words   map[wordKey][]field.E // as committed to
 
-	held    int           // the shard of the traces that a frugal participant holds
-	arities []int         // of the job, unless tasks say otherwise
-	told    map[int]*Seen // by shard, what tasks have said
-	ran     map[Kind]int  // tasks run, for reports
+	held    int               // the shard of the traces that a frugal participant holds
+	arities []int             // of the job, unless tasks say otherwise
+	told    map[int]*Seen     // by shard, what tasks have said
+	named   map[TreeID]TreeID // what tasks have called the trees of folding
+	ran     map[Kind]int      // tasks run, for reports
+	made    Work
 }
 
 // Part says how much of a job a participant does.
@@ -64,12 +66,37 @@ func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part
 		reduced: map[wordKey][]field.E{},
 		words:   map[wordKey][]field.E{},
 		told:    map[int]*Seen{},
+		named:   map[TreeID]TreeID{},
 		ran:     map[Kind]int{},
 	}
 }
 
 // Ran is how many tasks of each kind have run here.
 func (p *Participant) Ran() map[Kind]int { return p.ran }
+
+// Work counts what is dear to make again, of the commitments that are cut.
+type Work struct{ RowsExtended, LeavesHashed int64 }
+
+// Made is the work so far of a participant that is not alone.
+func (p *Participant) Made() Work { return p.made }
+
+// Holds lists the shards whose rows of the traces it has hashed.
+func (p *Participant) Holds() (shards []int) {
+	for i := range p.job.Shards() {
+		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil {
+			shards = append(shards, i)
+		}
+	}
+	return shards
+}
+
+// Expect extends the traces for shards that steps will ask for one by one: together, they share
+// an interpolation.
+func (p *Participant) Expect(shards []int) {
+	if len(shards) > 0 {
+		p.extendShards(system.Main, shards)
+	}
+}
 
 // SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
 // as soon as theirs are known.
@@ -129,7 +156,7 @@ func (p *Participant) do(s *Step, shard int) (r Result, err error) {
 	case Evaluate:
 		r = p.evaluate(shard)
 	case Open:
-		r = p.open(seen, shard)
+		r = p.open(s, shard)
 	case Reduce:
 		for _, h := range j.CutHeights() {
 			p.reduce(seen, h, shard)

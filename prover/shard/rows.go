@@ -175,6 +175,8 @@ func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
 		}
 		if shard == whole {
 			shard, log = 0, j.LDELog(m)
+		} else {
+			p.made.RowsExtended += 1 << log
 		}
 		if _, cpu := p.dev.(*device.CPU); log < m.LogHeight || !cpu {
 			if coeffs.Values == nil {

@@ -22,6 +22,8 @@ type Step struct {
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
 	Nodes []tree.Node // Query: likewise
 
+	Spread bool // Open: tables are opened on different cosets, so that all shards have work
+
 	Puzzle challenger.Puzzle // Grind
 	Batch  int               // Grind: see Job.Nonces
 }

@@ -1,6 +1,7 @@
 package stark
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -43,6 +44,9 @@ type Options struct {
 	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
 	// it may be given shards like any other, and is left alone between steps.
 	Runner func(job *shard.Job, own *shard.Participant) shard.Runner
+	// Own, with Runner, is the conductor's participant: one of the same key, traces and plan that
+	// may have made shards already. It stays the caller's.
+	Own *shard.Participant
 	// Frugal has a single participant hold one coset of the traces' extension at a time, and make
 	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
 	Frugal bool
@@ -113,6 +117,7 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 		c.t = o.Transcript(c.t)
 	}
 	if c.shared {
+		c.own = cmp.Or(o.Own, c.own)
 		c.runner = o.Runner(job, c.own)
 	}
 	defer c.release()
@@ -309,7 +314,7 @@ func (c *conductor) open() ([][][][]field.E, error) {
 			}
 		}
 	}
-	results, err := c.step(c.cut(), shard.Step{Kind: shard.Open})
+	results, err := c.step(c.cut(), shard.Step{Kind: shard.Open, Spread: c.shared})
 	if err != nil {
 		return nil, err
 	}

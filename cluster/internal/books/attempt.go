@@ -19,8 +19,8 @@ type Result struct {
 	Usage     device.Usage
 }
 
-// Fetched says that a part's inputs are here, or will not come.
-func (b *Books) Fetched(p *Part) { p.fetched = true }
+// Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
+func (b *Books) Fetched(p *Part, unreached []uint32) { p.fetched, p.unreached = true, unreached }
 
 // begin has a free device run its next part.
 func (b *Books) begin(d *Device) {
@@ -39,11 +39,14 @@ func (b *Books) Ended(p *Part, result *Result, err error) {
 	p.Device.busy = nil
 	r := outcome(result, err)
 	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(b.cfg.Now().Sub(p.began))
+	if r.Unreached = p.unreached; p.Helps() && err == nil {
+		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
+	}
 	b.log(p, r)
 	if p.given {
 		return
 	}
-	if result != nil {
+	if result != nil && p.Crew == nil {
 		p.Device.learn(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}
 	p.state, p.report = finished, r
@@ -71,7 +74,7 @@ func outcome(result *Result, err error) *internalv1.PartReport {
 }
 
 func measure(r *internalv1.PartReport, u *device.Usage) {
-	r.CpuMs, r.PeakBytes, r.Cells = millis(u.CPU), u.PeakBytes, u.Cells
+	r.CpuMs, r.PeakBytes, r.Cells, r.Journal = millis(u.CPU), u.PeakBytes, u.Cells, u.Journal
 	for _, s := range u.Stages {
 		if r.StagesMs == nil {
 			r.StagesMs = map[string]float64{}
@@ -103,6 +106,10 @@ func (b *Books) log(p *Part, r *internalv1.PartReport) {
 	}
 	if r.Outcome == internalv1.Outcome_OUTCOME_PROVED {
 		b.cfg.Log.Info("proved", args...)
+		return
+	}
+	if r.Outcome == internalv1.Outcome_OUTCOME_HELPED {
+		b.cfg.Log.Info("helped", args...)
 		return
 	}
 	b.cfg.Log.Warn("not proved", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)

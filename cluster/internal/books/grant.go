@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
 )
 
 // Message is a leader's, with what takes time to find out about it.
@@ -41,13 +42,19 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if err != nil {
 		return nil, fault.CodeFamily, err.Error()
 	}
+	if c := g.Crew; c != nil {
+		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax {
+			return nil, fault.CodeField, "this worker takes no such seat"
+		}
+		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
+	}
 	if d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
 		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
 		return nil, fault.CodeNoDevice, err.Error()
 	}
 	return &Part{
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
-		Alone: g.Alone, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence),
+		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence),
 	}, "", ""
 }
 
@@ -87,6 +94,10 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 		}
 		if p.fence.Compare(f) > 0 {
 			return fault.CodeStaleFence, "the device has the job under a later fence"
+		}
+		if p.Crew != nil || g.Crew != nil { // a seat is good in its own crew only
+			b.giveUp(p)
+			break
 		}
 		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
 			b.cfg.Log.Info("part given up: it is of an earlier epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)

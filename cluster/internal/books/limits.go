@@ -19,6 +19,9 @@ const (
 	// MaxReasonBytes bounds the reason in a report; a leader takes no longer one.
 	MaxReasonBytes = 512
 
+	// ConductorWait is how long a helper waits for its conductor's call.
+	ConductorWait = 3 * time.Second
+
 	// maxBeats is how many heartbeats may wait for their renewal.
 	maxBeats = 64
 	// WelcomeTimeout is how long a leader may take to answer Hello.

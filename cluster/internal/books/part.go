@@ -1,6 +1,7 @@
 package books
 
 import (
+	"bytes"
 	"sync/atomic"
 	"time"
 
@@ -24,21 +25,36 @@ type Part struct {
 	Device    *Device
 	TimeLimit time.Duration
 	Alone     bool
+	Crew      *internalv1.Crew // nil for a whole proof
 
-	cells    uint64
-	epoch    uint64 // of the job's keys; 0 if the leader does not say
-	fence    Fence
-	state    state
-	deadline time.Time
-	began    time.Time // zero while it waits
-	fetched  bool
-	given    bool // given up
-	report   *internalv1.PartReport
+	cells     uint64
+	epoch     uint64 // of the job's keys; 0 if the leader does not say
+	fence     Fence
+	state     state
+	deadline  time.Time
+	began     time.Time // zero while it waits
+	fetched   bool
+	unreached []uint32 // seats
+	given     bool     // given up
+	report    *internalv1.PartReport
 }
 
 // Deadline is when its lease ends, Fence the one under which it stands at present.
 func (p *Part) Deadline() time.Time { return p.deadline }
 func (p *Part) Fence() Fence        { return p.fence }
+
+// Helps says whether the part is a helper's.
+func (p *Part) Helps() bool { return p.Crew.GetSeat() > 0 }
+
+// Seat finds the helper's part that was granted under a fence, if a node is its conductor.
+func (b *Books) Seat(conductor [32]byte, f Fence) *Part {
+	for _, p := range b.Parts() {
+		if p.Helps() && FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) == f && bytes.Equal(p.Crew.Seats[0].Node, conductor[:]) {
+			return p
+		}
+	}
+	return nil
+}
 
 // Info is what a device is; it does not change.
 type Info struct {

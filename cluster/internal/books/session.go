@@ -33,15 +33,20 @@ type Session struct {
 // Open begins a session.
 func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
-	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain}
+	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, &internalv1.DeviceOffer{
 			Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)), Rates: maps.Clone(d.Rates),
 		})
 	}
 	for _, p := range s.known {
-		h.Resident = append(h.Resident, &internalv1.Resident{
-			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished, Epoch: p.epoch,
+		list := &h.Resident
+		if p.Helps() {
+			list = &h.Helping
+		}
+		*list = append(*list, &internalv1.Resident{
+			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
+			Epoch: p.epoch, Crew: p.Crew,
 		})
 	}
 	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}

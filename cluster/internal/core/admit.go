@@ -8,14 +8,14 @@ import (
 
 // Admit asks whether a job may be proposed now, and reserves its place: the reservation is
 // used up when the job is accepted, given back by Forget, and expires.
-func (t *Term) Admit(c *fsm.SubmitJob) error {
+func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	job := fsm.JobIDOf(c.Spec)
 	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
 		return nil
 	}
 	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
 		Tenant: c.Tenant, Spec: job, RateKey: c.VariantID.String(), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID),
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
 	})
 	if v.OK {
 		t.reserve(job, v.Reservation)

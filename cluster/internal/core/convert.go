@@ -2,12 +2,15 @@ package core
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
 )
 
@@ -48,6 +51,8 @@ var outcomes = map[internalv1.Outcome]scheduler.Outcome{
 	internalv1.Outcome_OUTCOME_TIME_LIMIT:      scheduler.TimeLimit,
 	internalv1.Outcome_OUTCOME_DECLINED:        scheduler.Declined,
 	internalv1.Outcome_OUTCOME_UNAVAILABLE:     scheduler.Unavailable,
+	internalv1.Outcome_OUTCOME_HELPED:          scheduler.Helped,
+	internalv1.Outcome_OUTCOME_ORPHANED:        scheduler.Orphaned,
 }
 
 var orders = map[scheduler.Order]internalv1.Order{
@@ -58,9 +63,10 @@ var orders = map[scheduler.Order]internalv1.Order{
 
 // joined reads a worker's Hello. The devices' names must be the worker's own.
 func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
-	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion, 1), Draining: h.Draining}
-	if len(h.Devices) > maxDevices || len(h.Resident) > maxResident {
-		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, at most %d and %d", len(h.Devices), len(h.Resident), maxDevices, maxResident)
+	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion, 1), Draining: h.Draining, Shares: h.Shares}
+	resident := slices.Concat(h.Resident, h.Helping)
+	if len(h.Devices) > maxDevices || len(resident) > maxResident {
+		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, at most %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)
 	}
 	for i, d := range h.Devices {
 		if d.Name != string(deviceName(w, i)) {
@@ -78,7 +84,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		})
 	}
 	seen := map[scheduler.Fence]bool{}
-	for _, r := range h.Resident {
+	for i, r := range resident {
 		job, ok := digestOf(r.Job)
 		if !ok {
 			return e, fault.New(fault.CodeField, "hello.resident: job of %d bytes, want 32", len(r.Job))
@@ -90,6 +96,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
+			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil,
 		})
 	}
 	return e, nil
@@ -134,6 +141,8 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
 		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
+		Spoiled: r.Journal.GetSpoiled(),
+		Moved:   slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}
 	job, ok := digestOf(r.Job)
 	switch {
@@ -150,10 +159,12 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 
 // schedulerJob is what the scheduler must know of a job.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
+	profile, _ := soundness.ProfileByName(j.Profile) // one that is unknown has one shard
 	return scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: j.VariantID.String(),
 		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
 		Accepted: time.UnixMilli(j.AcceptedMS), Revived: j.Revived,
+		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
 )
@@ -43,6 +44,20 @@ type Propose struct {
 // Reference has a job proved on this node's portable kernels. Term.Referenced hears of it once.
 type Reference struct{ Job *fsm.Job }
 
+// Audit is Reference for the steps of a proof that is cut. Term.Audited hears of it once.
+type Audit struct {
+	Job *fsm.Job
+	of  *audit
+}
+
+// Shelve stores the timeline of a job that has ended.
+type Shelve struct {
+	Job      *fsm.Job
+	Timeline *rppv1.Timeline
+}
+
+func (Audit) effect()     {}
+func (Shelve) effect()    {}
 func (Send) effect()      {}
 func (Close) effect()     {}
 func (Question) effect()  {}

@@ -4,8 +4,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
 
@@ -17,6 +19,8 @@ type part struct {
 	epoch    uint64 // of the job's keys; 0 if that is not known
 	reported bool   // its report waits for the job's end
 	since    time.Time
+	crew     *internalv1.Crew // nil for a whole proof
+	span     *rppv1.Span      // in its job's timeline
 }
 
 func (t *Term) grant(a scheduler.Grant) {
@@ -27,13 +31,15 @@ func (t *Term) grant(a scheduler.Grant) {
 		return
 	}
 	now := t.cfg.Now()
-	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now}
+	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, crew: t.crewOf(a)}
+	t.leased(p, a.Reason)
 	t.parts[a.Fence] = p
 	if j != nil {
 		p.epoch = j.Epoch
 		if a.First {
 			t.cfg.Observer.Granted(scheduler.Class(j.Class).String(), a.Waited)
 			t.span(p.job, SpanQueue, now.Add(-a.Waited))
+			t.record(p.job, &rppv1.Span{Kind: timeline.Queue}, now.Add(-a.Waited))
 		}
 	}
 	s := t.sessions[a.Worker]
@@ -42,7 +48,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	}
 	g := &internalv1.Grant{
 		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device),
-		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason,
+		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
 	}
 	if j == nil {
 		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s is gone", a.Job))
@@ -52,10 +58,27 @@ func (t *Term) grant(a scheduler.Grant) {
 	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.WitnessBytes <= inlineWitnessBytes})
 }
 
+// crewOf tells a seat's worker where the others are.
+func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
+	if a.Crew == nil {
+		return nil
+	}
+	c := &internalv1.Crew{Resumes: a.Resumes}
+	for i, at := range a.Crew {
+		node := t.nodeOf(at.Worker)
+		seat := &internalv1.Seat{Device: string(at.Device), Node: node[:], Fence: protoFence(at.Fence)}
+		t.cfg.State.View(func(s *fsm.State) { seat.Address = s.APIAddress(node) })
+		if c.Seats = append(c.Seats, seat); at.Fence == a.Fence {
+			c.Seat = uint32(i)
+		}
+	}
+	return c
+}
+
 // runs tells whether a device holds the job, before another gets it as well.
 func (t *Term) runs(id fsm.JobID) bool {
 	for _, p := range t.parts {
-		if p.job == id && !p.reported {
+		if p.job == id && !p.reported && p.crew.GetSeat() == 0 {
 			return true
 		}
 	}
@@ -65,6 +88,7 @@ func (t *Term) runs(id fsm.JobID) bool {
 // Withdraw ends a lease that could not be handed over: no fault of the job or the worker.
 func (t *Term) Withdraw(s *Session, g *internalv1.Grant, why error) {
 	t.cfg.Log.Warn("grant withdrawn", "job", scheduler.JobID(g.Job), "device", g.Device, "error", why)
+	t.ended(fenceOf(g.Fence), "withdrawn")
 	delete(t.parts, fenceOf(g.Fence))
 	t.step(scheduler.Report{
 		Worker: s.worker, Device: scheduler.DeviceID(g.Device), Job: scheduler.JobID(g.Job), Fence: fenceOf(g.Fence),
@@ -109,11 +133,15 @@ func (t *Term) directive(a scheduler.Directive) {
 		d.Fence = protoFence(a.Fence)
 	}
 	if p := t.parts[a.Fence]; p != nil && p.worker == a.Worker {
+		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
+			r.span = p.span
+		}
 		delete(t.parts, a.Fence)
 	}
 	if a.Order == scheduler.KeepComputing {
 		d.Renewed = protoFence(a.Renewed)
 		t.parts[a.Renewed] = s.resident[a.Fence]
+		t.leased(s.resident[a.Fence], a.Reason)
 	}
 	s.directives = append(s.directives, d)
 }

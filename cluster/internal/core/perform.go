@@ -27,7 +27,12 @@ func (t *Term) perform(a scheduler.Action) {
 	case scheduler.Grant:
 		t.grant(a)
 	case scheduler.Revoke:
+		if !a.IfUnstarted {
+			t.ended(a.Fence, "revoked: "+a.Reason)
+		}
 		t.send(a.Worker, revokeMessage(a))
+	case scheduler.Lost:
+		t.ended(a.Fence, "lost: "+a.Reason)
 	case scheduler.Renew:
 		t.renewal(a)
 	case scheduler.Directive:

@@ -62,10 +62,19 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		return
 	}
 	// Bytes are kept of a job's holders only: others could fill its place with garbage.
-	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id
+	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
 		t.parts[e.Fence] = p
+	}
+	if !p.reported && p.job == id {
+		t.reported(p, e, r)
+		t.testify(p, r.Journal)
+	}
+	for i, seat := range p.crew.GetSeats() {
+		if slices.Contains(r.Unreached, uint32(i)) {
+			e.Unreached = append(e.Unreached, scheduler.DeviceID(seat.Device))
+		}
 	}
 	p.reported = true
 	if !p.since.IsZero() {

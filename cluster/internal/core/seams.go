@@ -59,8 +59,8 @@ func (t *Term) Check() error {
 			return fmt.Errorf("%d proofs are kept of job %s, which is known: %v", n, id, t.known[id] != 0)
 		}
 	}
-	if len(t.assemblies) > len(t.known) {
-		return fmt.Errorf("%d proofs of %d jobs are judged", len(t.assemblies), len(t.known))
+	if n := max(len(t.assemblies), len(t.timelines), len(t.audits)); n > len(t.known) {
+		return fmt.Errorf("%d proofs, timelines or audits are kept of %d jobs", n, len(t.known))
 	}
 	if len(t.parts) > 0 && len(t.known) == 0 {
 		return fmt.Errorf("books are kept on %d parts, of no job", len(t.parts))

@@ -39,8 +39,9 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 		return nil, err
 	}
 	s := &Session{worker: e.Worker, node: node, version: h.Version, hello: e, resident: map[scheduler.Fence]*part{}}
+	said := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
-		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: h.Resident[i].Epoch}
+		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, crew: said[i].Crew}
 	}
 	return s, nil
 }
@@ -88,6 +89,7 @@ func (t *Term) Receive(s *Session, m Message) {
 			return
 		}
 		if !e.Started {
+			t.ended(e.Fence, "given back unstarted")
 			delete(t.parts, e.Fence)
 		}
 		t.step(e)

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
 
@@ -150,10 +152,13 @@ func (t *Term) over(id fsm.JobID, j *fsm.Job) {
 	}
 	if a := t.assemblies[id]; a != nil && j != nil && j.State == fsm.Released {
 		t.span(id, SpanRelease, a.since)
+		t.record(id, &rppv1.Span{Kind: timeline.Release}, a.since)
 	}
 	if j != nil {
 		t.span(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
 	}
+	t.shelve(id, j)
+	delete(t.audits, id)
 	delete(t.assemblies, id)
 	delete(t.arrivals, id)
 	t.letGo(id)

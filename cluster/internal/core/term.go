@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
 
@@ -42,7 +43,10 @@ type Term struct {
 	sessions   map[scheduler.WorkerID]*Session
 	parts      map[scheduler.Fence]*part // granted and not yet taken
 	assemblies map[fsm.JobID]*assembly
-	arrivals   map[fsm.JobID][]*arrival // finished proofs that the scheduler has not settled
+	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
+	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	audits     map[fsm.JobID]*audit
+	auditing   int // of which the reference has not answered
 
 	reservations map[fsm.JobID]uint64
 	drained      map[scheduler.WorkerID]bool
@@ -59,7 +63,7 @@ func New(cfg Config, number uint64) *Term {
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
 		known: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
 		parts: map[scheduler.Fence]*part{}, assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
-		reservations: map[fsm.JobID]uint64{},
+		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 	}
 	t.begin()
 	cfg.Log.Info("leading", "term", number, "jobs", len(t.known))

@@ -29,7 +29,7 @@ func (p *process) next(t *worker.Task) {
 		return
 	}
 	_ = p.drop()
-	if t != nil && !t.Alone && slices.Contains(p.held, keyOf(t)) && p.send(t) == nil {
+	if t != nil && !t.Alone && t.Role == device.Whole && slices.Contains(p.held, keyOf(t)) && p.send(t) == nil {
 		p.early = t
 	}
 }
@@ -75,7 +75,7 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 // send writes a task. The caller holds sending.
 func (p *process) send(t *worker.Task) error {
 	p.lastID++
-	return device.Write(p.in, &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness})
+	return device.Write(p.in, &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links))})
 }
 
 // errStale says that the process proves a task that was taken back too late.

@@ -9,6 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
@@ -116,14 +119,19 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return nil, err
 	}
 	limited := ctx
+	if t.Role&device.Helps != 0 {
+		var cancel context.CancelFunc
+		limited, cancel = graceful(ctx)
+		defer cancel()
+	}
 	if t.TimeLimit > 0 {
 		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, t.TimeLimit)
+		limited, cancel = context.WithTimeout(limited, t.TimeLimit)
 		defer cancel()
 	}
 	var m device.Message
 	err = d.converse(limited, p, func() (err error) {
-		m, err = d.ask(p, t, begin)
+		m, err = d.ask(ctx, p, t, begin)
 		return err
 	})
 	p.over(t)
@@ -211,7 +219,7 @@ func (d *Device) Next(t *worker.Task) {
 }
 
 // ask hands a task to a process, with its key if need be, and waits for the answer.
-func (d *Device) ask(p *process, t *worker.Task, begin func(stage string)) (device.Message, error) {
+func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func(stage string)) (device.Message, error) {
 	id, refusal, err := p.task(t)
 	if err != nil || refusal != nil {
 		return refusal, err
@@ -220,18 +228,33 @@ func (d *Device) ask(p *process, t *worker.Task, begin func(stage string)) (devi
 	if begin != nil {
 		begin("")
 	}
+	relay := p.relay(ctx, id, t.Links)
+	defer relay.end()
+	var journal *internalv1.Journal
 	for {
 		m, err := p.answer(id)
 		if err != nil {
 			return nil, err
 		}
-		s, ok := m.(*device.Stage)
-		if !ok {
-			return m, nil
+		switch m := m.(type) {
+		case *device.Stage:
+			if begin != nil {
+				begin(m.Name)
+			}
+			continue
+		case *device.Piece:
+			relay.put(m)
+			continue
+		case *device.Journal:
+			if journal = new(internalv1.Journal); proto.Unmarshal(m.Message, journal) == nil {
+				continue
+			}
+		case *device.Proved:
+			m.Usage.Journal = journal
+		case *device.Failed:
+			m.Usage.Journal = journal
 		}
-		if begin != nil {
-			begin(s.Name)
-		}
+		return m, nil
 	}
 }
 

@@ -25,9 +25,9 @@ const calibrationProfile = "production"
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
 	if err != nil {
-		return Write(s.out, failure(0, usage, err))
+		return s.write(failure(0, usage, err))
 	}
-	return Write(s.out, &Measured{usage})
+	return s.write(&Measured{usage})
 }
 
 func (s *server) measure(family string) (Usage, error) {

@@ -21,8 +21,17 @@ func decode(k Kind, b []byte) (Message, error) {
 		l := &Load{HeldKey: r.heldKey(), Family: r.name(), Variant: r.name(), Spare: k == KindSpare}
 		l.Blob = r.rest(MaxKeyBytes)
 		m = l
-	case KindTask:
+	case KindPiece:
+		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
+	case KindJournal:
+		m = &Journal{r.rest(maxJournalBytes)}
+	case KindTask, KindSeat:
 		t := &Task{ID: r.u64()}
+		if k == KindSeat {
+			t.Role, t.Links = Role(r.u8()), r.u8()
+			role := t.Role &^ Resumes
+			r.bad = r.bad || role != Conducts && (role != Helps || t.Links != 1)
+		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		t.Witness = r.rest(circuit.MaxWitnessBytes)
 		m = t
@@ -47,7 +56,7 @@ func decode(k Kind, b []byte) (Message, error) {
 	case KindFailed:
 		f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}
 		f.Reason = string(r.take(r.count(uint32(r.u16()), MaxReasonBytes)))
-		if f.Outcome < InvalidWitness || f.Outcome > Unavailable {
+		if f.Outcome < InvalidWitness || f.Outcome > Unavailable && f.Outcome != Orphaned {
 			r.bad = true
 		}
 		m = f

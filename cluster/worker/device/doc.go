@@ -8,5 +8,5 @@
 // buffers that it was worked on in go back to the system when the device falls idle.
 //
 // Serve has two goroutines, one that reads frames ahead and the caller's; the first ends
-// when the input does.
+// when the input does. A conductor has one more for each participant that owes it an answer.
 package device

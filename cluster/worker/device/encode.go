@@ -8,9 +8,18 @@ func (m *Load) encode() (head, tail []byte) {
 
 func (m *Task) encode() (head, tail []byte) {
 	head = binary.LittleEndian.AppendUint64(nil, m.ID)
+	if m.Role != Whole {
+		head = append(head, byte(m.Role), m.Links)
+	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))
 	return append(head, m.Spec...), m.Witness
 }
+
+func (m *Piece) encode() (head, tail []byte) {
+	return append(binary.LittleEndian.AppendUint64(nil, m.ID), m.Link), m.Data
+}
+
+func (m *Journal) encode() (head, tail []byte) { return nil, m.Message }
 
 func (m *Calibrate) encode() (head, tail []byte) { return appendName(nil, m.Family), nil }
 

@@ -35,6 +35,9 @@ func samples() []Message {
 		&Proved{ID: 5, Usage: u, File: []byte("a proof")},
 		&Failed{ID: 5, Outcome: InvalidWitness, Usage: Usage{}, Code: "C404-invalid-witness", Reason: "row 3"},
 		&Measured{Usage: u},
+		&Task{ID: 6, Spec: []byte("a spec"), Witness: []byte("a witness"), Role: Helps | Resumes, Links: 1},
+		&Piece{ID: 6, Link: 2, Data: []byte("a step")},
+		&Journal{Message: []byte("a journal")},
 	}
 }
 

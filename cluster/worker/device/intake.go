@@ -15,16 +15,35 @@ type intake struct {
 }
 
 type received struct {
-	m   Message
-	err error
+	m     Message
+	err   error
+	links []*Queue // of a task
 }
 
 // read takes in messages until the input ends or makes no sense, which is the last of them.
 func (b *intake) read(in io.Reader) {
+	var task uint64
+	var links []*Queue // of the latest task that has any
 	for {
 		m, err := Read(in)
-		b.put(received{m, err})
-		if err != nil {
+		switch m := m.(type) {
+		case *Piece:
+			if m.ID == task && int(m.Link) < len(links) {
+				links[m.Link].Put(m.Data)
+			}
+			continue
+		case *Task:
+			if m.Role != Whole {
+				task, links = m.ID, nil
+			}
+			for range m.Links {
+				links = append(links, NewQueue())
+			}
+		}
+		if b.put(received{m, err, links}); err != nil {
+			for _, q := range links {
+				q.Put(nil)
+			}
 			return
 		}
 	}

@@ -33,7 +33,7 @@ func (s *server) key(sp *spec.Spec) (*proving.Keys, error) {
 func (s *server) load(l *Load) error {
 	k, err := s.decodeKey(l)
 	if err != nil {
-		return Write(s.out, failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
+		return s.write(failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
 	}
 	s.keys = slices.DeleteFunc(s.keys, func(old loadedKey) bool {
 		same := old.fingerprint == k.fingerprint && old.chainID == k.chainID
@@ -55,7 +55,7 @@ func (s *server) load(l *Load) error {
 	for _, k := range s.keys {
 		h.Keys = append(h.Keys, HeldKey{ChainID: k.chainID, Fingerprint: k.fingerprint})
 	}
-	return Write(s.out, h)
+	return s.write(h)
 }
 
 // fit says whether there is room for all keys: whichever is in use, beside it and its largest

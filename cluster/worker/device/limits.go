@@ -21,6 +21,12 @@ const (
 	MaxReasonBytes = 1 << 10
 	// MaxStages bounds the stages of a proof.
 	MaxStages = 32
+	// MaxPieceBytes bounds a piece of a stream between participants, maxUnreadBytes what waits in one:
+	// the quotient of the tallest proof.
+	MaxPieceBytes  = 256 << 10
+	maxUnreadBytes = 256 << 20
+	// maxJournalBytes holds proving.MaxEntries.
+	maxJournalBytes = 1 << 20
 )
 
 const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
@@ -30,6 +36,9 @@ var maxPayload = map[Kind]int{
 	KindLoad:      40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindSpare:     40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindPiece:     8 + 1 + MaxPieceBytes,
+	KindJournal:   maxJournalBytes,
 	KindCalibrate: 1 + MaxNameBytes,
 	KindDrop:      8,
 	KindReady:     4 + 1 + MaxNameBytes,

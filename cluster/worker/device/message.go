@@ -1,6 +1,10 @@
 package device
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+)
 
 // Kind is the kind of a frame.
 type Kind uint8
@@ -12,6 +16,8 @@ const (
 	KindCalibrate Kind = 3
 	KindDrop      Kind = 4
 	KindSpare     Kind = 5
+	KindSeat      Kind = 6
+	KindPiece     Kind = 7 // both ways
 
 	KindReady    Kind = 129
 	KindHeld     Kind = 130
@@ -19,6 +25,7 @@ const (
 	KindProved   Kind = 132
 	KindFailed   Kind = 133
 	KindMeasured Kind = 134
+	KindJournal  Kind = 135
 )
 
 // Message is what one frame says.
@@ -44,7 +51,32 @@ type Task struct {
 	ID      uint64 // chosen by the worker, repeated in the answers
 	Spec    []byte // encoded
 	Witness []byte
+	// Of a proof that is split; they tell the kind of the frame. A Journal goes before the answer.
+	Role  Role
+	Links uint8
 }
+
+// Role is a device's in a proof. Only a conductor's answer has a proof file.
+type Role uint8
+
+// The roles.
+const (
+	Whole    Role = 0
+	Conducts Role = 1
+	Helps    Role = 2
+	// Resumes is added to either: the device goes on with the seat that it has of this proof, if any.
+	Resumes Role = 4
+)
+
+// Piece is bytes of a stream between two participants of a task. One without any ends the stream.
+type Piece struct {
+	ID   uint64
+	Link uint8
+	Data []byte
+}
+
+// Journal is an rpp.internal.v1.Journal of the task at hand.
+type Journal struct{ Message []byte }
 
 // Drop takes back a task that has not begun; neither has an answer then. One that has begun
 // goes on.
@@ -100,6 +132,7 @@ type Usage struct {
 	PeakBytes uint64 // resident, of the device's process
 	Cells     uint64 // of the traces
 	Stages    []StageUsage
+	Journal   *internalv1.Journal // of a proof that is split; it has a frame of its own
 }
 
 // StageUsage is what one stage of it took.
@@ -108,7 +141,8 @@ type StageUsage struct {
 	Wall time.Duration
 }
 
-func (*Task) kind() Kind      { return KindTask }
+func (*Piece) kind() Kind     { return KindPiece }
+func (*Journal) kind() Kind   { return KindJournal }
 func (*Calibrate) kind() Kind { return KindCalibrate }
 func (*Drop) kind() Kind      { return KindDrop }
 func (*Ready) kind() Kind     { return KindReady }
@@ -123,4 +157,11 @@ func (m *Load) kind() Kind {
 		return KindSpare
 	}
 	return KindLoad
+}
+
+func (m *Task) kind() Kind {
+	if m.Role != Whole {
+		return KindSeat
+	}
+	return KindTask
 }

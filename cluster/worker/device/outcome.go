@@ -20,11 +20,13 @@ const (
 	TimeLimit
 	Declined    // it does not fit the device, or no device can do it
 	Unavailable // no witness or no key: nobody's attempt
+	_           // a helper's success
+	Orphaned    // a helper has lost its conductor
 )
 
 var outcomes = [...]string{
 	InvalidWitness: "invalid witness", Crashed: "crashed", OutOfMemory: "out of memory",
-	TimeLimit: "time limit", Declined: "declined", Unavailable: "unavailable",
+	TimeLimit: "time limit", Declined: "declined", Unavailable: "unavailable", Orphaned: "orphaned",
 }
 
 func (o Outcome) String() string {
@@ -53,6 +55,8 @@ func failure(id uint64, u Usage, err error) *Failed {
 	var witness *proving.InvalidWitness
 	var memory *proving.MemoryError
 	switch {
+	case errors.Is(err, errOrphaned):
+		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
 	case errors.As(err, &memory):

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"rpp-node/prover/device"
@@ -60,12 +61,15 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 				if f.err != nil {
 					return f.err
 				}
-				if err := s.handle(f.m); err != nil {
+				if err := s.handle(f.m, f.links); err != nil {
 					return err
 				}
 			}
-			idle.Reset(idleAfter)
+			if idle.Reset(idleAfter); s.seatOf != (spec.ID{}) {
+				idle.Reset(seatKept)
+			}
 		case <-idle.C:
+			s.leave()
 			memory.Trim()
 			debug.FreeOSMemory()
 		}
@@ -79,43 +83,59 @@ type server struct {
 	keys  []loadedKey // most recently used last
 	costs proving.Predictor
 	warm  bool // it has proved a sample
+
+	seat    proving.Seat
+	seatOf  spec.ID    // zero while it is empty
+	writing sync.Mutex // guards out
+}
+
+func (s *server) write(m Message) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	return Write(s.out, m)
 }
 
 // handle does what a message asks. Its errors are those of the pipes: they end the device.
-func (s *server) handle(m Message) error {
+func (s *server) handle(m Message, links []*Queue) error {
+	if t, ok := m.(*Task); !ok || t.Role&Resumes == 0 || spec.IDOf(t.Spec) != s.seatOf {
+		s.leave()
+	}
 	switch m := m.(type) {
 	case *Load:
 		return s.load(m)
 	case *Task:
-		return s.prove(m)
+		return s.prove(m, links)
 	case *Calibrate:
 		return s.calibrate(m)
 	}
 	return fmt.Errorf("%w: kind %d: not for a device", ErrFrame, m.kind())
 }
 
-func (s *server) prove(t *Task) error {
+func (s *server) prove(t *Task, links []*Queue) error {
 	meter := newMeter(s.o.Now)
 	var told time.Time
-	made, err := s.attempt(t, func(stage stark.Stage) {
+	made, err := s.attempt(t, links, func(stage stark.Stage) {
 		meter.begin(stage)
 		if stage == stark.StageDone || meter.since.Sub(told) < stageEvery {
 			return
 		}
 		told = meter.since
 		// A pipe that is broken shows when the answer is written.
-		_ = Write(s.out, &Stage{t.ID, string(stage)})
+		_ = s.write(&Stage{t.ID, string(stage)})
 	})
 	clear(t.Witness)
 	usage := meter.end()
 	if err != nil {
-		return Write(s.out, failure(t.ID, usage, err))
+		return s.write(failure(t.ID, usage, err))
+	}
+	if made == nil {
+		return s.write(&Proved{ID: t.ID, Usage: usage})
 	}
 	usage.Cells = made.Cells
-	return Write(s.out, &Proved{ID: t.ID, Usage: usage, File: made.File.Encode()})
+	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.File.Encode()})
 }
 
-func (s *server) attempt(t *Task, begin func(stark.Stage)) (*proving.Made, error) {
+func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*proving.Made, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err != nil {
 		return nil, err
@@ -126,6 +146,9 @@ func (s *server) attempt(t *Task, begin func(stark.Stage)) (*proving.Made, error
 	}
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
+	}
+	if t.Role != Whole {
+		return s.share(t, links, k, sp, s.options(begin))
 	}
 	return proving.Make(k, sp, t.Witness, s.options(begin))
 }

@@ -31,7 +31,10 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	}
 	unsigned := w.unsigned()
 	in := &tables.Input{Chain: w.Chain, Height: w.Height, Root: b.leaves.Root()}
-	var fees gadget.U128
+	if v.Segment {
+		in.Segment, in.Proposer = *w.Segment, w.Proposer
+	}
+	fees := in.Segment.Carried
 	for i := range w.Transfers {
 		t := &w.Transfers[i]
 		field := fmt.Sprintf("transactions[%d]", i)
@@ -42,10 +45,13 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 		if done.Receipt, err = b.receive(field+".to", t.To, t.Amount); err != nil {
 			return nil, err
 		}
-		fees, _ = fees.Add(gadget.U128{Lo: t.Fee}) // 512 fees are far from 2^128
+		var fits bool
+		if fees, fits = fees.Add(gadget.U128{Lo: t.Fee}); !fits {
+			return nil, bad("segment.carried: with it the fees pass 2^128; take it from the segment before")
+		}
 		in.Transfers = append(in.Transfers, done)
 	}
-	if v.family.Block {
+	if w.pays() {
 		receipt, err := b.receive("proposer", w.Proposer, fees)
 		if err != nil {
 			return nil, err

@@ -39,6 +39,11 @@ func (w *Witness) AppendBinary(b []byte) []byte {
 	if w.Family.Block {
 		b = w.Proposer.AppendCanonical(le.AppendUint64(b, w.Height))
 	}
+	if s := w.Segment; s != nil {
+		if b = append(appendU128(s.Prior.AppendCanonical(b), s.Carried), 0); s.Last {
+			b[len(b)-1] = 1
+		}
+	}
 	b = le.AppendUint16(b, uint16(len(w.Accounts)))
 	for i := range w.Accounts {
 		r := &w.Accounts[i].Record
@@ -71,6 +76,13 @@ func (f *Family) DecodeBinary(data []byte) (*Witness, error) {
 	w := &Witness{Family: f, Variant: variant, Chain: r.Uint64("chain")}
 	if f.Block {
 		w.Height, w.Proposer = r.Uint64("height"), r.Digest("proposer")
+	}
+	if v, err := f.Variant(variant); err == nil && v.Segment {
+		w.Segment = &Segment{Prior: r.Digest("segment.prior"), Carried: takeU128(r, "segment.carried")}
+		last := r.Uint8("segment.last")
+		if w.Segment.Last = last == 1; last > 1 {
+			r.Fail("segment.last: %d; want 0 or 1", last)
+		}
 	}
 	w.Accounts = counted(r, "accounts", maxAccounts, takeAccount)
 	w.Free = r.Uint32("free")

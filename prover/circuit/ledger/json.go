@@ -24,6 +24,9 @@ func (w *Witness) AppendJSON(b []byte) []byte {
 	if w.Family.Block {
 		b = fmt.Appendf(b, "  \"height\": %d,\n  \"proposer\": \"%s\",\n", w.Height, w.Proposer)
 	}
+	if s := w.Segment; s != nil {
+		b = fmt.Appendf(b, "  \"segment\": {\"prior\": \"%s\", \"carried\": \"%s\", \"last\": %t},\n", s.Prior, s.Carried, s.Last)
+	}
 	b = appendLines(b, "accounts", len(w.Accounts), func(b []byte, i int) []byte {
 		a := &w.Accounts[i]
 		r := &a.Record
@@ -74,6 +77,11 @@ func (f *Family) DecodeJSON(data []byte) (*Witness, error) {
 		}
 		if f.Block {
 			fields = append(fields, witness.Uint(r, "height", &w.Height), r.Digest("proposer", &w.Proposer))
+			fields = append(fields, r.Optional(witness.Field{Key: "segment", Read: func(path string) error {
+				s := &Segment{}
+				w.Segment = s
+				return r.Object(path, []witness.Field{r.Digest("prior", &s.Prior), amount(r, "carried", &s.Carried), r.Bool("last", &s.Last)})
+			}}))
 		}
 		return fields
 	})
@@ -93,7 +101,7 @@ func (w *Witness) checked() (*Witness, error) {
 		t := &w.Transfers[i]
 		t.Chain, t.Leaf = w.Chain, t.Signature.Leaf
 	}
-	if !w.showsFree() {
+	if !w.showsFree() && !v.Segment {
 		v.Version = 1 // which the witness has all for
 	}
 	if _, err := w.apply(v); err != nil {

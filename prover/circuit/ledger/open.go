@@ -10,11 +10,19 @@ import (
 
 // Open makes the witness of a list, from the tree of all accounts as it is before. Whether
 // the list is valid is not looked at; Head is zero but for the chain if it is no block's.
+// A segment is all of its block; OpenBlock makes several.
 func (v Variant) Open(accounts *account.Tree, h Head, transfers []Transfer) *Witness {
+	return v.open(accounts, h, transfers, Segment{Last: true})
+}
+
+func (v Variant) open(accounts *account.Tree, h Head, transfers []Transfer, at Segment) *Witness {
 	w := &Witness{
 		Family: v.family, Variant: v.Name,
 		Chain: h.Chain, Height: h.Height, Proposer: h.Proposer,
 		Transfers: transfers,
+	}
+	if v.Segment {
+		w.Segment = &at
 	}
 	touched := map[uint32]account.Record{}
 	newcomers := map[gadget.Digest]bool{}
@@ -31,7 +39,7 @@ func (v Variant) Open(accounts *account.Tree, h Head, transfers []Transfer) *Wit
 		touch(transfers[i].From, false)
 		touch(transfers[i].To, true)
 	}
-	if v.family.Block {
+	if w.pays() {
 		touch(h.Proposer, true)
 	}
 	if free := uint32(accounts.Len()); v.appends() && len(newcomers) > 0 {

@@ -18,6 +18,8 @@ type Publics struct {
 	Fees   gadget.U128   `json:"fees"`             // in all
 	Height uint64        `json:"height,omitempty"` // only of a block
 	Chain  uint64        `json:"chain"`
+
+	Segment Segment `json:"segment,omitzero"` // only of a segment, whose Fees have those that it carries
 }
 
 // PublicTable is the table that holds all public values; the others have none.
@@ -29,19 +31,29 @@ type PublicField = tables.PublicField
 // PublicFields lists the public values of PublicTable, in order.
 func (f *Family) PublicFields() []PublicField { return tables.Shape{Block: f.Block}.PublicFields() }
 
+// PublicFields is the family's, and what a segment has beyond them.
+func (v Variant) PublicFields() []PublicField { return v.shape().PublicFields() }
+
 // ErrPublics is wrapped by every error about public values.
 var ErrPublics = errors.New("ledger: invalid public values")
 
 // Encode lays p out as the public values of PublicTable.
-func (f *Family) Encode(p *Publics) []field.Elem {
+func (f *Family) Encode(p *Publics) []field.Elem { return encode(f.PublicFields(), p) }
+
+func encode(fields []PublicField, p *Publics) []field.Elem {
+	carried, last := gadget.LimbsOfU128(p.Segment.Carried), field.Elem(0)
+	if p.Segment.Last {
+		last = gadget.Field.One()
+	}
 	fees, height, chain := gadget.LimbsOfU128(p.Fees), gadget.LimbsOfU64(p.Height), gadget.LimbsOfU64(p.Chain)
 	values := map[string][]field.Elem{
 		tables.Before: p.Before[:], tables.After: p.After[:], tables.List: p.List[:],
 		tables.Count: {gadget.Field.FromUint(uint64(p.Count))},
 		tables.Fees:  fees[:], tables.Height: height[:], tables.Chain: chain[:],
+		tables.Prior: p.Segment.Prior[:], tables.Carried: carried[:], tables.Last: {last},
 	}
 	var out []field.Elem
-	for _, part := range f.PublicFields() {
+	for _, part := range fields {
 		out = append(out, values[part.Name][:part.Elements]...)
 	}
 	return out
@@ -54,13 +66,17 @@ func (f *Family) Lists(p *Publics) [][]field.Elem { return f.Variants[0].Lists(p
 // Lists is the family's Lists for the version of v.
 func (v Variant) Lists(p *Publics) [][]field.Elem {
 	lists := make([][]field.Elem, v.shape().Tables())
-	lists[PublicTable] = v.family.Encode(p)
+	lists[PublicTable] = encode(v.PublicFields(), p)
 	return lists
 }
 
 // DecodePublics reads what Encode wrote. It refuses values that no Publics encodes to.
-func (f *Family) DecodePublics(values []field.Elem) (p Publics, err error) {
-	if want := len(f.Encode(&p)); len(values) != want {
+func (f *Family) DecodePublics(values []field.Elem) (Publics, error) {
+	return decode(f.PublicFields(), values)
+}
+
+func decode(fields []PublicField, values []field.Elem) (p Publics, err error) {
+	if want := len(encode(fields, &p)); len(values) != want {
 		return p, fmt.Errorf("%w: %d elements, want %d", ErrPublics, len(values), want)
 	}
 	for i, e := range values {
@@ -68,7 +84,7 @@ func (f *Family) DecodePublics(values []field.Elem) (p Publics, err error) {
 			return p, fmt.Errorf("%w: element %d is not reduced", ErrPublics, i)
 		}
 	}
-	for _, part := range f.PublicFields() {
+	for _, part := range fields {
 		var limbs [gadget.LimbsU128]field.Elem
 		copy(limbs[:], values[:part.Elements])
 		values = values[part.Elements:]
@@ -86,6 +102,14 @@ func (f *Family) DecodePublics(values []field.Elem) (p Publics, err error) {
 			p.Fees = integer
 		case tables.Height:
 			p.Height = integer.Lo
+		case tables.Prior:
+			p.Segment.Prior, ok = limbs, true
+		case tables.Carried:
+			p.Segment.Carried = integer
+		case tables.Last:
+			if p.Segment.Last = limbs[0] != 0; p.Segment.Last && limbs[0] != gadget.Field.One() {
+				return Publics{}, fmt.Errorf("%w: last: neither 0 nor 1", ErrPublics)
+			}
 		case tables.Chain:
 			p.Chain = integer.Lo
 		}
@@ -96,9 +120,9 @@ func (f *Family) DecodePublics(values []field.Elem) (p Publics, err error) {
 	return p, nil
 }
 
-// DecodePublics reads what Encode wrote of a list that v takes.
+// DecodePublics reads what Lists wrote of a list that v takes. Only it reads those of a segment.
 func (v Variant) DecodePublics(values []field.Elem) (Publics, error) {
-	p, err := v.family.DecodePublics(values)
+	p, err := decode(v.PublicFields(), values)
 	switch {
 	case err != nil:
 		return Publics{}, err

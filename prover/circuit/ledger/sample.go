@@ -35,7 +35,7 @@ func (f *Family) VariantFor(size int) Variant {
 			return v
 		}
 	}
-	return f.Variants[len(f.Variants)-1]
+	return slices.MaxFunc(f.Variants, func(a, b Variant) int { return a.Transactions - b.Transactions })
 }
 
 // Sample makes a witness of v with size transactions.
@@ -43,6 +43,44 @@ func (v Variant) Sample(size int, seed uint64) (*Witness, error) { return v.Samp
 
 // SampleOn is Sample on a chain; without one, the seed decides.
 func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error) {
+	b, err := v.draw(size, 1, seed, chain)
+	if err != nil {
+		return nil, err
+	}
+	return v.Open(b.accounts, b.head, b.transfers), nil
+}
+
+// SampleChain makes so many witnesses, of which each goes on where the one before ends: the segments of
+// one block, or one block after another.
+func (v Variant) SampleChain(size, count int, seed uint64, chain *uint64) (all []*Witness, err error) {
+	b, err := v.draw(size, count, seed, chain)
+	if err != nil {
+		return nil, err
+	}
+	if v.Segment {
+		return v.OpenBlock(b.accounts, b.head, b.transfers, size)
+	}
+	for i := range count {
+		block, err := v.OpenBlock(b.accounts, b.head, b.transfers[i*size:][:size], v.Transactions)
+		if err != nil {
+			return nil, err
+		}
+		if all = append(all, block...); v.family.Block {
+			b.head.Height++
+		}
+	}
+	return all, nil
+}
+
+// drawn is transactions, and the accounts before them.
+type drawn struct {
+	accounts  *account.Tree
+	head      Head
+	transfers []Transfer
+}
+
+// draw draws count lists of size transactions.
+func (v Variant) draw(size, count int, seed uint64, chain *uint64) (*drawn, error) {
 	if size < 0 || size > v.Transactions || !v.family.Block && size != v.Transactions {
 		return nil, fmt.Errorf("%w: size: %d transactions, %s takes %d", ErrVariant, size, v.Name, v.Transactions)
 	}
@@ -54,6 +92,7 @@ func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error
 	if v.family.Block {
 		head.Height, head.Proposer = s.Uint64()>>36, s.addresses[s.below(uint64(len(s.addresses)))]
 	}
+	size *= count
 	transfers := make([]Transfer, size)
 	signers := make([]*signature.Key, size)
 	errs := make([]error, size)
@@ -80,7 +119,7 @@ func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error
 	if err != nil {
 		return nil, err
 	}
-	return v.Open(accounts, head, transfers), nil
+	return &drawn{accounts, head, transfers}, nil
 }
 
 // chain is the tree of the accounts. Where the list opens one, a sender has come last: so the

@@ -41,7 +41,11 @@ func (v Variant) Statement(w *Witness) (Publics, error) {
 	if err != nil {
 		return Publics{}, err
 	}
-	p := Publics{Before: in.Root, After: in.Root, Count: uint32(len(w.Transfers)), Height: w.Height, Chain: w.Chain}
+	return w.statement(in), nil
+}
+
+func (w *Witness) statement(in *tables.Input) Publics {
+	p := Publics{Segment: in.Segment, Fees: in.Segment.Carried, Before: in.Root, After: in.Root, Count: uint32(len(w.Transfers)), Height: w.Height, Chain: w.Chain}
 	var ids []gadget.Digest
 	for i := range in.Transfers {
 		t := &in.Transfers[i]
@@ -49,12 +53,18 @@ func (v Variant) Statement(w *Witness) (Publics, error) {
 		p.Fees, _ = p.Fees.Add(gadget.U128{Lo: t.Transaction.Fee})
 		p.After = t.Receiver.Root
 	}
-	p.List = TransactionDigest(ids)
-	if v.family.Block {
-		p.List = BlockDigest(Head{w.Height, w.Chain, w.Proposer}, ids)
+	switch head := (Head{w.Height, w.Chain, w.Proposer}); {
+	case w.Segment != nil:
+		p.List = SegmentDigest(head, w.Segment.Prior, ids)
+	case w.Family.Block:
+		p.List = BlockDigest(head, ids)
+	default:
+		p.List = TransactionDigest(ids)
+	}
+	if in.Fees != nil {
 		p.After = in.Fees.Receiver.Root
 	}
-	return p, nil
+	return p
 }
 
 // Traces makes the traces of v's tables and, for each table, its public values. It refuses

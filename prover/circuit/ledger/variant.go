@@ -30,6 +30,7 @@ type Variant struct {
 	Name         string
 	Transactions int // that a list has at most, or, if lists are no blocks, exactly
 	Version      uint32
+	Segment      bool // its lists are parts of blocks; there is no version 1 of it
 	family       *Family
 }
 
@@ -39,7 +40,7 @@ func New(f Family) *Family {
 	for i := range f.Variants {
 		f.Variants[i].family, f.Variants[i].Version = &f, Version
 	}
-	f.Former = slices.Clone(f.Variants)
+	f.Former = slices.DeleteFunc(slices.Clone(f.Variants), func(v Variant) bool { return v.Segment })
 	for i := range f.Former {
 		f.Former[i].Version = 1
 	}
@@ -65,7 +66,7 @@ func (f *Family) Variant(name string) (Variant, error) {
 func (v Variant) appends() bool { return v.Version > 1 }
 
 func (v Variant) shape() tables.Shape {
-	return tables.Shape{Transactions: v.Transactions, Block: v.family.Block, Appends: v.appends()}
+	return tables.Shape{Transactions: v.Transactions, Block: v.family.Block, Appends: v.appends(), Segment: v.Segment}
 }
 
 // Circuit is the circuit of v, validated.

@@ -76,7 +76,7 @@ func (w *Witness) receivers() []gadget.Digest {
 	for i := range w.Transfers {
 		all = append(all, w.Transfers[i].To)
 	}
-	if w.Family.Block {
+	if w.pays() {
 		all = append(all, w.Proposer)
 	}
 	return all

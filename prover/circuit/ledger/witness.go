@@ -17,6 +17,7 @@ type Witness struct {
 	Chain    uint64
 	Height   uint64        // only of a block
 	Proposer gadget.Digest // only of a block: address of the account that gets the fees
+	Segment  *Segment      // only of a variant for segments
 
 	// Accounts are those that the list touches, by slot, and the one in the slot before Free:
 	// it shows that Free is the next one.
@@ -62,6 +63,12 @@ func (w *Witness) check(v Variant) error {
 	}
 	if !v.family.Block && (w.Height != 0 || w.Proposer != gadget.Digest{}) {
 		return bad("height, proposer: %s is of no block; leave them out", v.Name)
+	}
+	if (w.Segment != nil) != v.Segment {
+		return bad("segment: variants for segments have it, and no others; %s", map[bool]string{true: "add it", false: "leave it out"}[v.Segment])
+	}
+	if v.Segment && !w.Segment.Prior.Reduced() {
+		return bad("segment.prior: %s", reduce)
 	}
 	if !w.Proposer.Reduced() {
 		return bad("proposer: %s", reduce)

@@ -56,3 +56,22 @@ func (v Variant) Sample(size int, seed uint64) (*Witness, error) {
 	}
 	return w, nil
 }
+
+// SampleChain makes so many witnesses, of which each goes on where the one before ends.
+func (v Variant) SampleChain(size, count int, seed uint64) (all []*Witness, err error) {
+	var before Publics
+	for i := range uint64(count) {
+		w, err := v.Sample(size, seed+i<<32)
+		if err != nil {
+			return nil, err
+		}
+		if i > 0 {
+			w.FirstHeight, w.Parent, w.FoldIn = before.To+1, before.Header, before.FoldOut
+		}
+		if before, err = Statement(v, w); err != nil {
+			return nil, err
+		}
+		all = append(all, w)
+	}
+	return all, nil
+}

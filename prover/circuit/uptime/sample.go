@@ -2,9 +2,11 @@ package uptime
 
 import (
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/timetoke"
+	"rpp-node/prover/chain/tree"
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/witness"
@@ -42,6 +44,15 @@ func (v Variant) Sample(size int, seed uint64) (*Witness, error) { return v.Samp
 
 // SampleOn is Sample on a chain; without one, the seed decides.
 func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error) {
+	all, err := v.SampleChain(size, 1, seed, chain)
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
+
+// SampleChain makes so many witnesses, of which each goes on where the one before ends.
+func (v Variant) SampleChain(size, count int, seed uint64, chain *uint64) (all []*Witness, err error) {
 	if size < 1 || size > v.capacity() {
 		return nil, fmt.Errorf("%w: size: %d heartbeats, %s takes 1 to %d", ErrVariant, size, v.Name, v.capacity())
 	}
@@ -62,7 +73,7 @@ func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error
 		plan.Times[headers-1-i] = at
 		at -= header.Time(draw(240, timetoke.GapMax/2))
 	}
-	for range windows {
+	for range windows * count {
 		plan.Windows = append(plan.Windows, scene.Window{
 			Proven:  at - header.Time(draw(0, timetoke.GapMax/2)),
 			Balance: uint32(draw(0, timetoke.Cap)),
@@ -73,5 +84,9 @@ func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error
 		return nil, err
 	}
 	in := made.Input
-	return &Witness{Variant: v.Name, Chain: in.Chain, Epoch: in.Epoch, Accumulator: in.Accumulator, Timetoke: in.Timetoke, Windows: in.Windows}, nil
+	for own := range slices.Chunk(in.Windows, windows) {
+		root := tree.RootOf(uint64(own[0].Place), own[0].Record.Leaf(), own[0].Path[:])
+		all = append(all, &Witness{Variant: v.Name, Chain: in.Chain, Epoch: in.Epoch, Accumulator: in.Accumulator, Timetoke: root, Windows: own})
+	}
+	return all, nil
 }

@@ -15,8 +15,9 @@ import (
 // JSON reads tokens, where encoding/json's decoding into structs would accept keys in any
 // case and repeated ones. Paths in errors start at the root, $.
 type JSON struct {
-	d     *json.Decoder
-	fault error
+	optional string // the path of a key that may be missing
+	d        *json.Decoder
+	fault    error
 }
 
 // Field is a key of an object and what reads its value.
@@ -115,10 +116,18 @@ func (r *JSON) Object(path string, fields []Field) error {
 	if _, err := token[json.Delim](r, path, "the end of the object"); err != nil {
 		return err
 	}
-	if i := slices.Index(seen, false); i >= 0 {
-		return r.Bad("%s: key %q is missing; add it", path, fields[i].Key)
+	for i, f := range fields {
+		if !seen[i] && path+"."+f.Key != r.optional {
+			return r.Bad("%s: key %q is missing; add it", path, f.Key)
+		}
 	}
 	return nil
+}
+
+// Optional names the one field of the outermost object that may be missing.
+func (r *JSON) Optional(f Field) Field {
+	r.optional = "$." + f.Key
+	return f
 }
 
 // Array reads an array of at most limit elements.

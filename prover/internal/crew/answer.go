@@ -12,11 +12,11 @@ import (
 	"rpp-node/prover/system"
 )
 
-// answer is the results of a request. It has no structure of its own: whoever asks knows every
-// length, and reads into blank results.
+// answer is the result of a step for one shard. It has no structure of its own: whoever asks knows every
+// length, and reads into a blank result.
 type answer struct {
-	job     *shard.Job
-	results []shard.Result
+	job    *shard.Job
+	result *shard.Result
 }
 
 func (m answer) visit(c *coder) {
@@ -24,24 +24,22 @@ func (m answer) visit(c *coder) {
 	if h := m.job.Sys.Hash; h == merkle.Poseidon2 || h == merkle.Poseidon2W16 {
 		most = x.Base.Modulus() - 1
 	}
-	for i := range m.results {
-		r := &m.results[i]
-		for k := range r.Digests {
-			c.words(r.Digests[k][:], most)
-		}
-		for _, k := range slices.Sorted(maps.Keys(r.Values)) {
-			c.exts(x, r.Values[k])
-		}
-		for _, sum := range r.Sums {
-			for _, point := range sum.Points {
-				c.exts(x, point)
-			}
-		}
-		for _, row := range slices.Concat(r.Opened...) {
-			c.elems(x, row)
-		}
-		number(c, &r.Nonce, x.Base.Modulus())
+	r := m.result
+	for k := range r.Digests {
+		c.words(r.Digests[k][:], most)
 	}
+	for _, k := range slices.Sorted(maps.Keys(r.Values)) {
+		c.exts(x, r.Values[k])
+	}
+	for _, sum := range r.Sums {
+		for _, point := range sum.Points {
+			c.exts(x, point)
+		}
+	}
+	for _, row := range slices.Concat(r.Opened...) {
+		c.elems(x, row)
+	}
+	number(c, &r.Nonce, x.Base.Modulus())
 }
 
 // blank returns a result of the shape that a step has for a shard.
@@ -57,7 +55,7 @@ func blank(j *shard.Job, s *shard.Step, i int) shard.Result {
 			}
 		}
 	case shard.Open:
-		r.Sums = blankSums(j, i)
+		r.Sums = blankSums(j, s, i)
 	case shard.Gather:
 		top := j.LogCodeword(len(s.Seen.Betas))
 		for _, h := range append(j.CutHeights(), top) {
@@ -81,10 +79,10 @@ func blank(j *shard.Job, s *shard.Step, i int) shard.Result {
 	return r
 }
 
-func blankSums(j *shard.Job, i int) (sums []shard.OpenSum) {
+func blankSums(j *shard.Job, s *shard.Step, i int) (sums []shard.OpenSum) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
-			if from, to := j.Among(&m, m.LogHeight, i); from < to {
+			if from, to := j.Opens(s, &m, i); from < to {
 				sum := shard.OpenSum{Round: round.Kind, Mat: k}
 				for range j.Points(&m, field.E{}) {
 					sum.Points = append(sum.Points, make([]field.E, m.Width))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/shard"
 )
 
 type mode int
@@ -84,6 +85,10 @@ func (c *coder) elems(x *field.Ext, v []field.Elem) { c.words(field.Words(v), x.
 func (c *coder) ext(x *field.Ext, v *field.E) { c.elems(x, v[:x.D]) }
 
 func (c *coder) exts(x *field.Ext, v []field.E) {
+	if x.D == field.MaxDegree && len(v) > 0 { // their words lie side by side
+		c.elems(x, shard.CodewordRows(x, v, 0).Values)
+		return
+	}
 	for i := range v {
 		c.ext(x, &v[i])
 	}

@@ -1,142 +1,186 @@
 package crew
 
 import (
-	"errors"
+	"cmp"
 	"slices"
-	"sync"
+	"time"
 
 	"rpp-node/prover/shard"
 )
 
+// How long a conductor waits for helpers: to take a request before it begins its own shards; to
+// say what they have from an earlier conductor; to give an answer that is no longer needed.
+const (
+	writePatience   = 250 * time.Millisecond
+	resumePatience  = 10 * time.Second
+	dismissPatience = 100 * time.Millisecond
+)
+
 // Crew is the participants of one proof, as its conductor sees them.
 type Crew struct {
-	job     *shard.Job
-	own     *shard.Participant
+	clock   *Clock
+	seat    *Seat
 	members []*member // the conductor, then the helpers that are left
+	replies chan *reply
+	owners  []*member // by shard
+	moved   []Move    // by shard, until the journal has it
+	chunks  frame     // of the quotient
 }
 
 type member struct {
-	link      *Link // nil for the conductor
-	shards    []int
-	due       []int // those of which the step at hand has no result yet
-	hasChunks bool
-	asked     bool // and not heard yet
+	index      int
+	link       *Link  // nil for the conductor
+	owes       *reply // nil while it is idle
+	held       []int  // from an earlier conductor
+	hasChunks  bool
+	waitsFor   *barrier
+	waitsSince time.Time
+	perShard   time.Duration // what the steps so far have taken it for one shard
+}
+
+// reply is a member's work on one request. Its goroutine owns the last fields until it sends it.
+type reply struct {
+	from    *member
+	barrier *barrier // nil for the answer to the invitation
+	shards  []int
+	began   time.Time
+	hedge   bool
+
+	held           []int
+	results        []shard.Result
+	digests        []Digest
+	sent, received int64
+	err            error
 }
 
 // Invite asks helpers into a proof; they expand its witness while the conductor does. Dismiss
 // must follow.
-func Invite(helpers []*Link, in *Invitation) *Crew {
-	c := &Crew{members: []*member{{}}}
-	for _, l := range helpers {
-		c.members = append(c.members, &member{link: l})
+func Invite(helpers []*Link, in *Invitation, clock *Clock) *Crew {
+	c := &Crew{clock: clock, members: []*member{{}}, replies: make(chan *reply, 1+len(helpers))}
+	invitation := frameOf(in.visit)
+	var written []<-chan struct{}
+	for i, l := range helpers {
+		r := &reply{from: &member{index: 1 + i, link: l}}
+		c.members = append(c.members, r.from)
+		written = append(written, c.call(r, []frame{invitation}, func() error {
+			m := &ready{plan: in.Plan}
+			err := l.receive(4+4<<in.Plan.LogShards, m.visit)
+			r.held = m.held
+			return err
+		}))
 	}
-	c.eachHelper(func(m *member) error { return m.link.send(in.visit) })
+	c.flush(written)
 	return c
 }
 
-// Dismiss ends the proof for the helpers, however far it has come. They wait for the next.
-func (c *Crew) Dismiss() {
-	c.eachHelper(func(m *member) error {
-		if m.asked { // it would not listen before it has been heard
-			return m.link.fail(errors.New("crew: the conductor has given up in the middle of a step"))
+// call writes frames to a helper and hears its answer. What it returns is closed in between.
+func (c *Crew) call(r *reply, frames []frame, hear func() error) <-chan struct{} {
+	l, written := r.from.link, make(chan struct{})
+	r.from.owes, r.began = r, c.clock.now()
+	go func() {
+		sent, received := l.Sent, l.Received
+		r.err = l.send(frames...)
+		if close(written); r.err == nil {
+			r.err = hear()
 		}
-		return m.link.send(dismissal)
-	})
+		r.sent, r.received = l.Sent-sent, l.Received-received
+		c.replies <- r
+	}()
+	return written
 }
 
-// dismissal is the request for no shards.
-func dismissal(c *coder) { number(c, new(int), 0) }
-
-// Runner is for stark.Options. Shards go round, not in runs: the first ones have the quotient's rows.
-func (c *Crew) Runner(j *shard.Job, own *shard.Participant) shard.Runner {
-	c.job, c.own = j, own
-	for i := range j.Shards() {
-		m := c.leastBusy()
-		m.shards = append(m.shards, i)
+// flush waits for requests to be written: beside kernels, a goroutine would fill a pipe once in a
+// time slice.
+func (c *Crew) flush(written []<-chan struct{}) {
+	late := c.clock.after(writePatience)
+	for _, done := range written {
+		select {
+		case <-done:
+		case <-late:
+			return
+		}
 	}
-	return c
+}
+
+// settle hears those who owe an answer, until it is too late.
+func (c *Crew) settle(late <-chan time.Time) {
+	for slices.ContainsFunc(c.members, func(m *member) bool { return m.owes != nil }) {
+		select {
+		case r := <-c.replies:
+			c.heard(r)
+		case <-late:
+			return
+		}
+	}
+}
+
+// heard frees a member. The shards of a helper who has failed go to the others.
+func (c *Crew) heard(r *reply) {
+	m := r.from
+	m.owes, m.held = nil, r.held
+	switch took := c.clock.now().Sub(r.began); {
+	case r.barrier == nil:
+	case r.barrier.first, r.hedge: // all that there is of one shard
+		m.perShard = max(m.perShard, took)
+	default:
+		m.perShard += took / time.Duration(len(r.shards))
+	}
+	if r.err == nil || m.link == nil {
+		return
+	}
+	c.members = slices.DeleteFunc(c.members, func(x *member) bool { return x == m })
+	for _, i := range c.shardsOf(m) {
+		c.owners[i], c.moved[i] = c.leastBusy(), Inherited
+	}
+}
+
+// Dismiss ends the proof for the helpers, however far it has come. They wait for the next, but for
+// those who are late: these would not listen before they have been heard, and are dropped.
+func (c *Crew) Dismiss() {
+	c.settle(c.clock.after(dismissPatience))
+	for _, m := range c.members[1:] {
+		if m.owes == nil {
+			c.call(&reply{from: m}, []frame{frameOf(dismissal)}, func() error { return nil })
+		} else {
+			_ = m.link.Stream.Close() // its goroutine fails, and says how
+		}
+	}
+	c.settle(c.clock.after(writePatience))
+	for _, m := range c.members[1:] {
+		if m.owes != nil {
+			_ = m.link.Stream.Close()
+		}
+	}
+	c.settle(nil)
+}
+
+// Conduct gives the shards out. They stay with who has them from an earlier conductor; the others go
+// round, not in runs: the first ones have the quotient's rows.
+func (c *Crew) Conduct(s *Seat) {
+	c.seat = s
+	if c.members[0].held = s.Part.Holds(); c.members[0].held != nil || c.clock == nil {
+		c.settle(c.clock.after(resumePatience))
+	}
+	c.owners, c.moved = make([]*member, s.Job.Shards()), make([]Move, s.Job.Shards())
+	for _, m := range c.members {
+		for _, i := range m.held {
+			c.owners[i] = cmp.Or(c.owners[i], m)
+		}
+	}
+	for _, i := range c.shardsOf(nil) {
+		c.owners[i] = c.leastBusy()
+	}
+}
+
+func (c *Crew) shardsOf(m *member) (shards []int) {
+	for i, owner := range c.owners {
+		if owner == m {
+			shards = append(shards, i)
+		}
+	}
+	return shards
 }
 
 func (c *Crew) leastBusy() *member {
-	return slices.MinFunc(c.members, func(a, b *member) int { return len(a.shards) - len(b.shards) })
-}
-
-// eachHelper talks to all helpers at once, and gives the shards of those who fail to the others.
-func (c *Crew) eachHelper(talk func(*member) error) {
-	errs := make([]error, len(c.members))
-	var all sync.WaitGroup
-	for i, m := range c.members {
-		if m.link != nil {
-			all.Go(func() { errs[i] = talk(m) })
-		}
-	}
-	all.Wait()
-	var left []*member
-	var orphans []int
-	for i, m := range c.members {
-		if errs[i] == nil {
-			left = append(left, m)
-		} else {
-			orphans = append(orphans, m.shards...)
-		}
-	}
-	c.members = left
-	for _, i := range orphans {
-		m := c.leastBusy()
-		m.shards = append(m.shards, i)
-	}
-}
-
-// RunStep implements shard.Runner. Requests are written whole before the conductor begins its own
-// shards: beside kernels, a goroutine would fill a pipe once in a time slice.
-func (c *Crew) RunStep(s *shard.Step) ([]shard.Result, error) {
-	out, done := make([]shard.Result, c.job.Shards()), make([]bool, c.job.Shards())
-	take := func(m *member, results []shard.Result, err error) error {
-		for k, r := range results {
-			out[m.due[k]], done[m.due[k]] = r, true
-		}
-		return err
-	}
-	for slices.Contains(done, false) {
-		for _, m := range c.members {
-			m.due = slices.DeleteFunc(slices.Clone(m.shards), func(i int) bool { return done[i] })
-		}
-		c.eachHelper(func(m *member) error { return m.ask(c.job, s) })
-		results, err := c.own.Do(s, c.members[0].due...)
-		c.eachHelper(func(m *member) error { // after an error too, or the next job would hear it
-			results, err := m.hear(c.job, s)
-			return take(m, results, err)
-		})
-		if err := take(c.members[0], results, err); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
-}
-
-func (m *member) ask(j *shard.Job, s *shard.Step) error {
-	if m.asked = len(m.due) > 0; !m.asked {
-		return nil
-	}
-	r := &request{j, m.due, *s}
-	if m.hasChunks { // the one large part of a step
-		r.step.Seen.Chunks = nil
-	}
-	m.hasChunks = m.hasChunks || s.Seen.Chunks != nil
-	return m.link.send(r.visit)
-}
-
-func (m *member) hear(j *shard.Job, s *shard.Step) ([]shard.Result, error) {
-	if !m.asked {
-		return nil, nil
-	}
-	m.asked = false
-	a := answer{job: j}
-	for _, i := range m.due {
-		a.results = append(a.results, blank(j, s, i))
-	}
-	if err := m.link.receive(sizeOf(a.visit), a.visit); err != nil {
-		return nil, err
-	}
-	return a.results, nil
+	return slices.MinFunc(c.members, func(a, b *member) int { return len(c.shardsOf(a)) - len(c.shardsOf(b)) })
 }

@@ -91,27 +91,30 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 		links = append(links, &h.link)
 		all.Go(func() {
 			l := &Link{Stream: tapped{there, &h.up}}
-			in, err := Accept(l, 16)
+			in, err := Accept(l, 16, nil)
 			if err == nil {
 				j, p := v.participant(in.Plan)
 				defer p.Release()
-				err = Serve(l, j, p)
+				err = (&Seat{Job: j, Part: p}).Serve(l, nil)
 			}
 			if err != nil && h.down.spoil+h.up.spoil == 0 {
 				t.Errorf("%+v: %v", plan, err)
 			}
 		})
 	}
-	c := Invite(links, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")})
+	c := Invite(links, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")}, nil)
+	j, own := v.participant(plan)
+	defer own.Release()
+	c.Conduct(&Seat{Job: j, Part: own})
 	p, err := stark.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{
-		Device: device.NewCPU(1), Plan: plan, Runner: c.Runner, Ran: func(m map[shard.Kind]int) { ran = m },
+		Device: device.NewCPU(1), Plan: plan, Own: own, Runner: func(*shard.Job, *shard.Participant) shard.Runner { return c },
 	})
 	c.Dismiss()
 	all.Wait()
 	if err != nil || !bytes.Equal(codec.Format{Ext: v.key.Sys.Ext, Hash: v.key.Sys.Hash}.Encode(nil, p), v.proof) {
 		t.Fatalf("%+v, %d helpers: not upstream's proof: %v", plan, len(helpers), err)
 	}
-	return ran
+	return own.Ran()
 }
 
 func both(t testing.TB) []*vector {
@@ -163,7 +166,7 @@ func TestGolden(t *testing.T) {
 	h := &helper{}
 	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1}, h)
 	for name, tap := range map[string]tap{"conductor": h.down, "helper": h.up} {
-		name, got := fmt.Sprintf("testdata/%s_v1.bin", name), bytes.Join(tap.frames, nil)
+		name, got := fmt.Sprintf("testdata/%s_v2.bin", name), bytes.Join(tap.frames, nil)
 		if *update {
 			if err := os.WriteFile(name, got, 0o644); err != nil {
 				t.Fatal(err)
@@ -179,8 +182,8 @@ func TestGolden(t *testing.T) {
 func TestLimit(t *testing.T) {
 	here, there := net.Pipe()
 	sent := make(chan error)
-	go func() { sent <- (&Link{Stream: here}).send((&Invitation{Witness: make([]byte, 17)}).visit) }()
-	_, err := Accept(&Link{Stream: there}, 16)
+	go func() { sent <- (&Link{Stream: here}).send(frameOf((&Invitation{Witness: make([]byte, 17)}).visit)) }()
+	_, err := Accept(&Link{Stream: there}, 16, nil)
 	if cut := <-sent; !errors.Is(err, ErrFrame) || !errors.Is(cut, io.ErrClosedPipe) {
 		t.Errorf("read: %v; written: %v", err, cut)
 	}
@@ -191,11 +194,16 @@ func FuzzRequest(f *testing.F) {
 	v, h, plan := load(f, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(f, plan, h)
 	j, _ := v.participant(plan)
-	var seen shard.Seen
+	quotient, last := &chunks{job: j}, &request{}
 	for _, frame := range h.down.frames[1:] {
-		b, r := frame[headerBytes:len(frame)-digestBytes], &request{job: j}
-		if f.Add(b); decode(b, r.visit) == nil && r.step.Seen.Chunks != nil {
-			seen = r.step.Seen
+		b, visit := frame[headerBytes:len(frame)-digestBytes], quotient.visit
+		follows := last.chunks
+		if last = (&request{job: j}); !follows {
+			f.Add(b)
+			visit = last.visit
+		}
+		if err := decode(b, visit); err != nil {
+			f.Fatal(err)
 		}
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -208,13 +216,10 @@ func FuzzRequest(f *testing.F) {
 		if r.visit(again); !bytes.Equal(again.b, b) || len(b) > maxRequest(j) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
-		if r.step.Seen.Chunks == nil {
-			r.step.Seen.Chunks = seen.Chunks
-		}
-		results, _ := p.Do(&r.step, r.shards...)
-		for k := range results {
-			want := answer{j, []shard.Result{blank(j, &r.step, r.shards[k])}}
-			if sizeOf(answer{j, results[k : k+1]}.visit) != sizeOf(want.visit) {
+		r.step.Seen.Chunks = quotient.mats
+		_, frames, _ := (&Seat{Job: j, Part: p}).do(r)
+		for k, got := range frames {
+			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer{j, &want}.visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])
 			}
 		}

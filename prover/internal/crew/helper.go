@@ -1,36 +1,71 @@
 package crew
 
 import (
-	"rpp-node/prover/matrix"
+	"time"
+
 	"rpp-node/prover/shard"
 )
 
-// Accept waits for an invitation. It returns io.EOF if the conductor has gone instead.
-func Accept(l *Link, maxWitnessBytes int) (*Invitation, error) {
+// Seat is what one participant has of a proof. It outlasts a conductor: the next one asks for the
+// same steps, and finds rows and subtrees made.
+type Seat struct {
+	Job     *shard.Job
+	Part    *shard.Participant
+	Journal []Entry
+
+	perShard time.Duration // what it has spent on one shard as a helper, and finds made as a conductor
+}
+
+// Accept waits for an invitation, and says that the helper holds these shards already. It returns
+// io.EOF if the conductor has gone instead.
+func Accept(l *Link, maxWitnessBytes int, held []int) (*Invitation, error) {
 	in := &Invitation{}
-	return in, l.receive(sizeOf(in.visit)+maxWitnessBytes, in.visit)
+	if err := l.receive(sizeOf(in.visit)+maxWitnessBytes, in.visit); err != nil {
+		return nil, err
+	}
+	return in, l.send(frameOf((&ready{in.Plan, held}).visit))
 }
 
 // Serve answers the conductor until it ends the job.
-func Serve(l *Link, j *shard.Job, p *shard.Participant) error {
-	var chunks []matrix.Matrix
-	for limit := maxRequest(j); ; {
-		r := &request{job: j}
+func (s *Seat) Serve(l *Link, clock *Clock) error {
+	quotient, digest := &chunks{job: s.Job}, Digest{}
+	for limit := maxRequest(s.Job); ; {
+		r := &request{job: s.Job}
 		if err := l.receive(limit, r.visit); err != nil || len(r.shards) == 0 {
 			return err
 		}
-		if chunks == nil {
-			chunks = r.step.Seen.Chunks
+		if r.chunks {
+			if err := l.receive(quotient.limit(), quotient.visit); err != nil {
+				return err
+			}
+			digest = l.last
 		}
-		r.step.Seen.Chunks = chunks
-		results, err := p.Do(&r.step, r.shards...)
-		if err != nil {
+		r.step.Seen.Chunks = quotient.mats
+		name := nameOf(s.Job, &r.step, digest)
+		began := clock.now()
+		_, frames, err := s.do(r)
+		s.perShard += clock.now().Sub(began) / time.Duration(len(r.shards))
+		if err != nil { // the step may have left something behind: the journal says so by one that is nobody's
+			s.note(Entry{Name: "refused"})
 			return l.fail(err)
 		}
-		if err := l.send(answer{j, results}.visit); err != nil {
+		for k, f := range frames {
+			s.note(Entry{Name: label(&r.step), Shard: r.shards[k], Step: name, Result: f.digest()})
+		}
+		if err := l.send(frames...); err != nil {
 			return err
 		}
 	}
+}
+
+// do computes what is requested.
+func (s *Seat) do(r *request) (results []shard.Result, frames []frame, err error) {
+	s.Part.Expect(r.expected)
+	results, err = s.Part.Do(&r.step, r.shards...)
+	for k := range results {
+		frames = append(frames, frameOf(answer{s.Job, &results[k]}.visit))
+	}
+	return results, frames, err
 }
 
 // Decline is Serve for a witness that can't be expanded. The conductor finds that too, and ends the

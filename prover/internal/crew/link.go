@@ -19,6 +19,8 @@ type Link struct {
 	Stream         io.ReadWriteCloser
 	Err            error
 	Sent, Received int64 // bytes
+
+	last Digest // of the frame received last
 }
 
 func (l *Link) fail(err error) error {
@@ -29,21 +31,35 @@ func (l *Link) fail(err error) error {
 	return l.Err
 }
 
-// send writes what visit visits as a frame. The length stands twice, because a reader would wait
+// Digest is that of a frame's payload.
+type Digest = [digestBytes]byte
+
+// frame is a payload with its header and its digest.
+type frame []byte
+
+// frameOf encodes what visit visits. The length stands twice, because a reader would wait
 // for ever for the end of a frame whose length has grown on the way.
-func (l *Link) send(visit func(*coder)) error {
-	if l.Err != nil {
-		return l.Err
-	}
+func frameOf(visit func(*coder)) frame {
 	n := sizeOf(visit)
 	c := &coder{mode: writing, b: make([]byte, headerBytes, headerBytes+n+digestBytes)}
 	binary.LittleEndian.PutUint32(c.b, uint32(n))
 	binary.LittleEndian.PutUint32(c.b[4:], ^uint32(n))
 	visit(c)
 	digest := blake3.Sum256(c.b[headerBytes:])
-	written, err := l.Stream.Write(append(c.b, digest[:]...))
-	l.Sent += int64(written)
-	return l.fail(err)
+	return append(c.b, digest[:]...)
+}
+
+func (f frame) digest() Digest { return Digest(f[len(f)-digestBytes:]) }
+
+func (l *Link) send(frames ...frame) error {
+	for _, f := range frames {
+		if l.Err == nil {
+			written, err := l.Stream.Write(f)
+			l.Sent += int64(written)
+			l.fail(err)
+		}
+	}
+	return l.Err
 }
 
 // receive reads a frame of at most so many bytes into what visit visits. It returns io.EOF only
@@ -65,7 +81,7 @@ func (l *Link) receive(limit int, visit func(*coder)) error {
 		return l.fail(fmt.Errorf("%w: cut short: %v", ErrFrame, err))
 	}
 	l.Received += int64(headerBytes + len(b))
-	if blake3.Sum256(b[:n]) != [digestBytes]byte(b[n:]) {
+	if l.last = blake3.Sum256(b[:n]); l.last != Digest(b[n:]) {
 		return l.fail(fmt.Errorf("%w: wrong digest", ErrFrame))
 	}
 	return l.fail(decode(b[:n], visit))

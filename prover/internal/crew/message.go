@@ -4,12 +4,13 @@ import (
 	"encoding/binary"
 	"math"
 
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
 // magic begins an invitation; its last byte is the version of the format.
-var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 1}
+var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 2}
 
 // maxLog is above the log of every height.
 const maxLog = 32
@@ -19,38 +20,74 @@ type Invitation struct {
 	Fingerprint [32]byte // of the key
 	ChainID     uint64
 	Plan        shard.Plan
-	Witness     []byte
+	Witness     []byte // empty for helpers who have it
 }
 
 func (m *Invitation) visit(c *coder) {
 	begins, chain := magic, binary.LittleEndian.AppendUint64(nil, m.ChainID)
 	c.bytes(begins[:])
-	c.want(begins == magic, "no invitation of version 1")
+	c.want(begins == magic, "no invitation of version 2")
 	c.bytes(m.Fingerprint[:])
 	if c.bytes(chain); c.mode == reading {
 		m.ChainID = binary.LittleEndian.Uint64(chain)
 	}
-	number(c, &m.Plan.LogShards, shard.MaxLogShards)
-	number(c, &m.Plan.LogCrown, maxLog)
-	number(c, &m.Plan.LogGather, maxLog)
+	visitPlan(c, &m.Plan)
 	c.bytes(counted(c, &m.Witness, math.MaxInt32))
 }
 
-// request asks for a step of some shards. One for none ends the job.
-type request struct {
-	job    *shard.Job
-	shards []int
-	step   shard.Step
+func visitPlan(c *coder, p *shard.Plan) {
+	number(c, &p.LogShards, shard.MaxLogShards)
+	number(c, &p.LogCrown, maxLog)
+	number(c, &p.LogGather, maxLog)
 }
 
-func (m *request) visit(c *coder) {
-	j, s := m.job, &m.step
-	for i := range counted(c, &m.shards, j.Shards()) {
-		number(c, &m.shards[i], j.Shards()-1)
+func visitShards(c *coder, shards *[]int, of int) {
+	for i := range counted(c, shards, of) {
+		number(c, &(*shards)[i], of-1)
 	}
-	if len(m.shards) == 0 {
+}
+
+// ready answers an invitation with the shards that the helper has from an earlier conductor.
+type ready struct {
+	plan shard.Plan
+	held []int
+}
+
+func (m *ready) visit(c *coder) { visitShards(c, &m.held, 1<<m.plan.LogShards) }
+
+// request asks for a step of some shards. One for none ends the job.
+type request struct {
+	job      *shard.Job
+	shards   []int
+	expected []int // see shard.Participant.Expect
+	chunks   bool  // a frame with those of the quotient follows: the one large part of a step
+	step     shard.Step
+}
+
+// dismissal is the request for no shards.
+func dismissal(c *coder) { number(c, new(int), 0) }
+
+func (m *request) visit(c *coder) {
+	if visitShards(c, &m.shards, m.job.Shards()); len(m.shards) == 0 {
 		return
 	}
+	visitShards(c, &m.expected, m.job.Shards())
+	if follow := c.flag(m.chunks); c.mode == reading {
+		m.chunks = follow
+	}
+	visitStep(c, m.job, &m.step)
+}
+
+// nameOf is the digest of all that a step's results depend on.
+func nameOf(j *shard.Job, s *shard.Step, chunks Digest) Digest {
+	return frameOf(func(c *coder) {
+		visitPlan(c, &j.Plan)
+		visitStep(c, j, s)
+		c.bytes(chunks[:])
+	}).digest()
+}
+
+func visitStep(c *coder, j *shard.Job, s *shard.Step) {
 	number(c, &s.Kind, shard.Grind)
 	visitSeen(c, j, &s.Seen)
 	number(c, &s.Tree.Round, system.Permutation)
@@ -64,6 +101,7 @@ func (m *request) visit(c *coder) {
 		number(c, &s.Nodes[i].Width, leaves)
 		number(c, &s.Nodes[i].Index, leaves-1)
 	}
+	s.Spread = c.flag(s.Spread)
 	c.words(counted(c, &s.Puzzle, maxPuzzle(j)), math.MaxUint32)
 	number(c, &s.Batch, j.Batches()-1)
 }
@@ -79,16 +117,6 @@ func visitSeen(c *coder, j *shard.Job, s *shard.Seen) {
 	}
 	c.ext(x, &s.Alpha)
 	c.ext(x, &s.Zeta)
-	if mats := j.Round(system.Quotient).Mats; c.flag(s.Chunks != nil) {
-		for i := range sized(c, &s.Chunks, len(mats)) {
-			if c.mode == reading {
-				s.Chunks[i].Width = x.D
-			}
-			if j.Sharded(&mats[i]) {
-				c.elems(x, sized(c, &s.Chunks[i].Values, x.D<<mats[i].LogHeight))
-			}
-		}
-	}
 	if optional(c, &s.Claims) {
 		c.ext(x, &s.Claims.Alpha)
 		starts, sums := sized(c, &s.Claims.Starts, len(j.Rounds)), sized(c, &s.Claims.Sums, len(j.Rounds))
@@ -106,13 +134,35 @@ func visitSeen(c *coder, j *shard.Job, s *shard.Seen) {
 
 // maxRequest bounds the bytes of a job's requests.
 func maxRequest(j *shard.Job) int {
-	const numbers, challenges = 16, 4
+	const numbers, challenges = 18, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	for _, m := range j.Round(system.Quotient).Mats {
-		elements += 1 << m.LogHeight
+	return 4 * (numbers + 2*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + j.Sys.Ext.D*elements)
+}
+
+// chunks are those of the quotient.
+type chunks struct {
+	job  *shard.Job
+	mats []matrix.Matrix
+}
+
+func (m *chunks) visit(c *coder) {
+	x, shapes := m.job.Sys.Ext, m.job.Round(system.Quotient).Mats
+	for i := range sized(c, &m.mats, len(shapes)) {
+		if c.mode == reading {
+			m.mats[i].Width = x.D
+		}
+		if m.job.Sharded(&shapes[i]) {
+			c.elems(x, sized(c, &m.mats[i].Values, x.D<<shapes[i].LogHeight))
+		}
 	}
-	return 4 * (numbers + j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + j.Sys.Ext.D*elements)
+}
+
+func (m *chunks) limit() (bytes int) {
+	for _, shape := range m.job.Round(system.Quotient).Mats {
+		bytes += 4 * shape.Width << shape.LogHeight
+	}
+	return bytes
 }

@@ -36,6 +36,10 @@ const (
 	Outcome_OUTCOME_DECLINED Outcome = 6
 	// Infrastructure: no witness, no key. Costs no attempt.
 	Outcome_OUTCOME_UNAVAILABLE Outcome = 7
+	// A helper was dismissed by its conductor.
+	Outcome_OUTCOME_HELPED Outcome = 8
+	// A helper has lost its conductor, or never heard of it.
+	Outcome_OUTCOME_ORPHANED Outcome = 9
 )
 
 // Enum value maps for Outcome.
@@ -49,6 +53,8 @@ var (
 		5: "OUTCOME_TIME_LIMIT",
 		6: "OUTCOME_DECLINED",
 		7: "OUTCOME_UNAVAILABLE",
+		8: "OUTCOME_HELPED",
+		9: "OUTCOME_ORPHANED",
 	}
 	Outcome_value = map[string]int32{
 		"OUTCOME_UNSPECIFIED":     0,
@@ -59,6 +65,8 @@ var (
 		"OUTCOME_TIME_LIMIT":      5,
 		"OUTCOME_DECLINED":        6,
 		"OUTCOME_UNAVAILABLE":     7,
+		"OUTCOME_HELPED":          8,
+		"OUTCOME_ORPHANED":        9,
 	}
 )
 
@@ -141,6 +149,148 @@ func (Order) EnumDescriptor() ([]byte, []int) {
 	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
 }
 
+type Piece struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Of the first only: the fence under which the helper's seat was granted.
+	Seat          *Fence `protobuf:"bytes,1,opt,name=seat,proto3" json:"seat,omitempty"`
+	Data          []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Piece) Reset() {
+	*x = Piece{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Piece) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Piece) ProtoMessage() {}
+
+func (x *Piece) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Piece.ProtoReflect.Descriptor instead.
+func (*Piece) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *Piece) GetSeat() *Fence {
+	if x != nil {
+		return x.Seat
+	}
+	return nil
+}
+
+func (x *Piece) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+type TimelineRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Job           []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TimelineRequest) Reset() {
+	*x = TimelineRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TimelineRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TimelineRequest) ProtoMessage() {}
+
+func (x *TimelineRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TimelineRequest.ProtoReflect.Descriptor instead.
+func (*TimelineRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *TimelineRequest) GetJob() []byte {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
+type TimelineResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in docs/formats/timeline.md; empty if there is none.
+	Timeline      []byte `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TimelineResponse) Reset() {
+	*x = TimelineResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TimelineResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TimelineResponse) ProtoMessage() {}
+
+func (x *TimelineResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TimelineResponse.ProtoReflect.Descriptor instead.
+func (*TimelineResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *TimelineResponse) GetTimeline() []byte {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
 type JoinRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Token string                 `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
@@ -158,7 +308,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[0]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -170,7 +320,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[0]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -183,7 +333,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *JoinRequest) GetToken() string {
@@ -257,7 +407,7 @@ type JoinResponse struct {
 
 func (x *JoinResponse) Reset() {
 	*x = JoinResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[1]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -269,7 +419,7 @@ func (x *JoinResponse) String() string {
 func (*JoinResponse) ProtoMessage() {}
 
 func (x *JoinResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[1]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -282,7 +432,7 @@ func (x *JoinResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinResponse.ProtoReflect.Descriptor instead.
 func (*JoinResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *JoinResponse) GetChain() [][]byte {
@@ -364,7 +514,7 @@ type RenewRequest struct {
 
 func (x *RenewRequest) Reset() {
 	*x = RenewRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[2]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -376,7 +526,7 @@ func (x *RenewRequest) String() string {
 func (*RenewRequest) ProtoMessage() {}
 
 func (x *RenewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[2]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -389,7 +539,7 @@ func (x *RenewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewRequest.ProtoReflect.Descriptor instead.
 func (*RenewRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{2}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RenewRequest) GetCsr() []byte {
@@ -409,7 +559,7 @@ type RenewResponse struct {
 
 func (x *RenewResponse) Reset() {
 	*x = RenewResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[3]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -421,7 +571,7 @@ func (x *RenewResponse) String() string {
 func (*RenewResponse) ProtoMessage() {}
 
 func (x *RenewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[3]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -434,7 +584,7 @@ func (x *RenewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewResponse.ProtoReflect.Descriptor instead.
 func (*RenewResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{3}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RenewResponse) GetChain() [][]byte {
@@ -461,7 +611,7 @@ type AdmitOperatorRequest struct {
 
 func (x *AdmitOperatorRequest) Reset() {
 	*x = AdmitOperatorRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[4]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -473,7 +623,7 @@ func (x *AdmitOperatorRequest) String() string {
 func (*AdmitOperatorRequest) ProtoMessage() {}
 
 func (x *AdmitOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[4]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -486,7 +636,7 @@ func (x *AdmitOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitOperatorRequest.ProtoReflect.Descriptor instead.
 func (*AdmitOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{4}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AdmitOperatorRequest) GetCsr() []byte {
@@ -506,7 +656,7 @@ type AdmitOperatorResponse struct {
 
 func (x *AdmitOperatorResponse) Reset() {
 	*x = AdmitOperatorResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[5]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -518,7 +668,7 @@ func (x *AdmitOperatorResponse) String() string {
 func (*AdmitOperatorResponse) ProtoMessage() {}
 
 func (x *AdmitOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[5]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -531,7 +681,7 @@ func (x *AdmitOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitOperatorResponse.ProtoReflect.Descriptor instead.
 func (*AdmitOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{5}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AdmitOperatorResponse) GetChain() [][]byte {
@@ -561,7 +711,7 @@ type RenewIssuerRequest struct {
 
 func (x *RenewIssuerRequest) Reset() {
 	*x = RenewIssuerRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[6]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -573,7 +723,7 @@ func (x *RenewIssuerRequest) String() string {
 func (*RenewIssuerRequest) ProtoMessage() {}
 
 func (x *RenewIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[6]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -586,7 +736,7 @@ func (x *RenewIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewIssuerRequest.ProtoReflect.Descriptor instead.
 func (*RenewIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{6}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RenewIssuerRequest) GetCsr() []byte {
@@ -614,7 +764,7 @@ type RenewIssuerResponse struct {
 
 func (x *RenewIssuerResponse) Reset() {
 	*x = RenewIssuerResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[7]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -626,7 +776,7 @@ func (x *RenewIssuerResponse) String() string {
 func (*RenewIssuerResponse) ProtoMessage() {}
 
 func (x *RenewIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[7]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -639,7 +789,7 @@ func (x *RenewIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewIssuerResponse.ProtoReflect.Descriptor instead.
 func (*RenewIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{7}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RenewIssuerResponse) GetChain() [][]byte {
@@ -667,7 +817,7 @@ type StoreWitnessRequest struct {
 
 func (x *StoreWitnessRequest) Reset() {
 	*x = StoreWitnessRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[8]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -679,7 +829,7 @@ func (x *StoreWitnessRequest) String() string {
 func (*StoreWitnessRequest) ProtoMessage() {}
 
 func (x *StoreWitnessRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[8]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -692,7 +842,7 @@ func (x *StoreWitnessRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreWitnessRequest.ProtoReflect.Descriptor instead.
 func (*StoreWitnessRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{8}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *StoreWitnessRequest) GetWitness() []byte {
@@ -724,7 +874,7 @@ type StoreWitnessResponse struct {
 
 func (x *StoreWitnessResponse) Reset() {
 	*x = StoreWitnessResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[9]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -736,7 +886,7 @@ func (x *StoreWitnessResponse) String() string {
 func (*StoreWitnessResponse) ProtoMessage() {}
 
 func (x *StoreWitnessResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[9]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -749,7 +899,7 @@ func (x *StoreWitnessResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoreWitnessResponse.ProtoReflect.Descriptor instead.
 func (*StoreWitnessResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{9}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{12}
 }
 
 type ReceiptRequest struct {
@@ -765,7 +915,7 @@ type ReceiptRequest struct {
 
 func (x *ReceiptRequest) Reset() {
 	*x = ReceiptRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[10]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -777,7 +927,7 @@ func (x *ReceiptRequest) String() string {
 func (*ReceiptRequest) ProtoMessage() {}
 
 func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[10]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -790,7 +940,7 @@ func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptRequest.ProtoReflect.Descriptor instead.
 func (*ReceiptRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{10}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReceiptRequest) GetJob() []byte {
@@ -835,7 +985,7 @@ type ReceiptResponse struct {
 
 func (x *ReceiptResponse) Reset() {
 	*x = ReceiptResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[11]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -847,7 +997,7 @@ func (x *ReceiptResponse) String() string {
 func (*ReceiptResponse) ProtoMessage() {}
 
 func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[11]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -860,7 +1010,7 @@ func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptResponse.ProtoReflect.Descriptor instead.
 func (*ReceiptResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{11}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReceiptResponse) GetVoter() []byte {
@@ -911,7 +1061,7 @@ type ChunkRequest struct {
 
 func (x *ChunkRequest) Reset() {
 	*x = ChunkRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -923,7 +1073,7 @@ func (x *ChunkRequest) String() string {
 func (*ChunkRequest) ProtoMessage() {}
 
 func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[12]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -936,7 +1086,7 @@ func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkRequest.ProtoReflect.Descriptor instead.
 func (*ChunkRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{12}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ChunkRequest) GetDigest() []byte {
@@ -978,7 +1128,7 @@ type ChunkResponse struct {
 
 func (x *ChunkResponse) Reset() {
 	*x = ChunkResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -990,7 +1140,7 @@ func (x *ChunkResponse) String() string {
 func (*ChunkResponse) ProtoMessage() {}
 
 func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1003,7 +1153,7 @@ func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkResponse.ProtoReflect.Descriptor instead.
 func (*ChunkResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ChunkResponse) GetData() []byte {
@@ -1039,7 +1189,7 @@ type GossipKeyRequest struct {
 
 func (x *GossipKeyRequest) Reset() {
 	*x = GossipKeyRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1051,7 +1201,7 @@ func (x *GossipKeyRequest) String() string {
 func (*GossipKeyRequest) ProtoMessage() {}
 
 func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1064,7 +1214,7 @@ func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *GossipKeyRequest) GetStep() string {
@@ -1097,7 +1247,7 @@ type GossipKeyResponse struct {
 
 func (x *GossipKeyResponse) Reset() {
 	*x = GossipKeyResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1109,7 +1259,7 @@ func (x *GossipKeyResponse) String() string {
 func (*GossipKeyResponse) ProtoMessage() {}
 
 func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1122,7 +1272,7 @@ func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GossipKeyResponse) GetDigests() []string {
@@ -1158,7 +1308,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1170,7 +1320,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1183,7 +1333,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReportRequest) GetKeys() [][]byte {
@@ -1295,7 +1445,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1307,7 +1457,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1320,7 +1470,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReportResponse) GetKeys() []*WantedKey {
@@ -1396,7 +1546,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1408,7 +1558,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1421,7 +1571,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -1456,7 +1606,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1468,7 +1618,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1481,7 +1631,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -1566,7 +1716,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1578,7 +1728,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1591,7 +1741,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Peer) GetId() []byte {
@@ -1633,7 +1783,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1645,7 +1795,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1658,7 +1808,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -1690,7 +1840,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1702,7 +1852,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1715,7 +1865,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -1801,13 +1951,17 @@ type Hello struct {
 	// The newest version of the log's commands that the worker's release knows, with which its
 	// circuits came. A release that does not say it knows the first.
 	CommandVersion uint32 `protobuf:"varint,6,opt,name=command_version,json=commandVersion,proto3" json:"command_version,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The worker conducts and helps with proofs that are split.
+	Shares bool `protobuf:"varint,7,opt,name=shares,proto3" json:"shares,omitempty"`
+	// Resident seats of helpers. A leader that does not know them must not take them for attempts.
+	Helping       []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1819,7 +1973,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1832,7 +1986,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Hello) GetVersion() string {
@@ -1877,6 +2031,20 @@ func (x *Hello) GetCommandVersion() uint32 {
 	return 0
 }
 
+func (x *Hello) GetShares() bool {
+	if x != nil {
+		return x.Shares
+	}
+	return false
+}
+
+func (x *Hello) GetHelping() []*Resident {
+	if x != nil {
+		return x.Helping
+	}
+	return nil
+}
+
 type DeviceOffer struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Name        string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -1891,7 +2059,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1903,7 +2071,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1916,7 +2084,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -1962,14 +2130,16 @@ type Resident struct {
 	Started  bool                   `protobuf:"varint,4,opt,name=started,proto3" json:"started,omitempty"`
 	Finished bool                   `protobuf:"varint,5,opt,name=finished,proto3" json:"finished,omitempty"`
 	// That of its grant; 0 from a release that does not say.
-	Epoch         uint64 `protobuf:"varint,6,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Epoch uint64 `protobuf:"varint,6,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Of its grant.
+	Crew          *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1981,7 +2151,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1994,7 +2164,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -2039,6 +2209,13 @@ func (x *Resident) GetEpoch() uint64 {
 	return 0
 }
 
+func (x *Resident) GetCrew() *Crew {
+	if x != nil {
+		return x.Crew
+	}
+	return nil
+}
+
 type Heartbeat struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Sequence uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
@@ -2052,7 +2229,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2064,7 +2241,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2077,7 +2254,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -2123,7 +2300,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2135,7 +2312,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2148,7 +2325,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *DeviceState) GetName() string {
@@ -2209,14 +2386,18 @@ type PartReport struct {
 	Cells       uint64                 `protobuf:"varint,12,opt,name=cells,proto3" json:"cells,omitempty"`
 	StagesMs    map[string]float64     `protobuf:"bytes,13,rep,name=stages_ms,json=stagesMs,proto3" json:"stages_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// That of its grant; 0 from a release that does not say.
-	Epoch         uint64 `protobuf:"varint,14,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Epoch uint64 `protobuf:"varint,14,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Of a proof that is split.
+	Journal *Journal `protobuf:"bytes,15,opt,name=journal,proto3" json:"journal,omitempty"`
+	// Seats whose workers the conductor could not reach.
+	Unreached     []uint32 `protobuf:"varint,16,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2228,7 +2409,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2241,7 +2422,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -2342,6 +2523,235 @@ func (x *PartReport) GetEpoch() uint64 {
 	return 0
 }
 
+func (x *PartReport) GetJournal() *Journal {
+	if x != nil {
+		return x.Journal
+	}
+	return nil
+}
+
+func (x *PartReport) GetUnreached() []uint32 {
+	if x != nil {
+		return x.Unreached
+	}
+	return nil
+}
+
+// Journal is what one participant has made of a proof, and as a conductor taken from others.
+type Journal struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Entries []*JournalEntry        `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	// The witness is good, and the results together are no proof.
+	Spoiled bool `protobuf:"varint,2,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
+	// Under this lease, and under an earlier conductor.
+	RowsExtended  uint64 `protobuf:"varint,3,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
+	LeavesHashed  uint64 `protobuf:"varint,4,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
+	RowsKept      uint64 `protobuf:"varint,5,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
+	LeavesKept    uint64 `protobuf:"varint,6,opt,name=leaves_kept,json=leavesKept,proto3" json:"leaves_kept,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Journal) Reset() {
+	*x = Journal{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Journal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Journal) ProtoMessage() {}
+
+func (x *Journal) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Journal.ProtoReflect.Descriptor instead.
+func (*Journal) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *Journal) GetEntries() []*JournalEntry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *Journal) GetSpoiled() bool {
+	if x != nil {
+		return x.Spoiled
+	}
+	return false
+}
+
+func (x *Journal) GetRowsExtended() uint64 {
+	if x != nil {
+		return x.RowsExtended
+	}
+	return 0
+}
+
+func (x *Journal) GetLeavesHashed() uint64 {
+	if x != nil {
+		return x.LeavesHashed
+	}
+	return 0
+}
+
+func (x *Journal) GetRowsKept() uint64 {
+	if x != nil {
+		return x.RowsKept
+	}
+	return 0
+}
+
+func (x *Journal) GetLeavesKept() uint64 {
+	if x != nil {
+		return x.LeavesKept
+	}
+	return 0
+}
+
+type JournalEntry struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Shard uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
+	// Digests of all that the result depends on, and of the result.
+	Step   []byte `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
+	Result []byte `protobuf:"bytes,4,opt,name=result,proto3" json:"result,omitempty"`
+	// The rest is of steps that the participant has conducted.
+	Conducted bool   `protobuf:"varint,5,opt,name=conducted,proto3" json:"conducted,omitempty"`
+	Seat      uint32 `protobuf:"varint,6,opt,name=seat,proto3" json:"seat,omitempty"`
+	// stolen, hedged or inherited.
+	Moved string `protobuf:"bytes,7,opt,name=moved,proto3" json:"moved,omitempty"`
+	// How long before the journal's end it began, and how long it took.
+	AgoUs         uint64 `protobuf:"varint,8,opt,name=ago_us,json=agoUs,proto3" json:"ago_us,omitempty"`
+	TookUs        uint64 `protobuf:"varint,9,opt,name=took_us,json=tookUs,proto3" json:"took_us,omitempty"`
+	SentBytes     uint64 `protobuf:"varint,10,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
+	ReceivedBytes uint64 `protobuf:"varint,11,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JournalEntry) Reset() {
+	*x = JournalEntry{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JournalEntry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JournalEntry) ProtoMessage() {}
+
+func (x *JournalEntry) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
+func (*JournalEntry) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *JournalEntry) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *JournalEntry) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetStep() []byte {
+	if x != nil {
+		return x.Step
+	}
+	return nil
+}
+
+func (x *JournalEntry) GetResult() []byte {
+	if x != nil {
+		return x.Result
+	}
+	return nil
+}
+
+func (x *JournalEntry) GetConducted() bool {
+	if x != nil {
+		return x.Conducted
+	}
+	return false
+}
+
+func (x *JournalEntry) GetSeat() uint32 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetMoved() string {
+	if x != nil {
+		return x.Moved
+	}
+	return ""
+}
+
+func (x *JournalEntry) GetAgoUs() uint64 {
+	if x != nil {
+		return x.AgoUs
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetTookUs() uint64 {
+	if x != nil {
+		return x.TookUs
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetSentBytes() uint64 {
+	if x != nil {
+		return x.SentBytes
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetReceivedBytes() uint64 {
+	if x != nil {
+		return x.ReceivedBytes
+	}
+	return 0
+}
+
 // Dropped answers Revoke: the part was given up.
 type Dropped struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2354,7 +2764,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2366,7 +2776,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2379,7 +2789,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -2412,7 +2822,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2424,7 +2834,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2437,7 +2847,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -2540,7 +2950,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2552,7 +2962,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2565,7 +2975,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -2615,7 +3025,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2627,7 +3037,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2640,7 +3050,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -2682,14 +3092,16 @@ type Grant struct {
 	// Where key and witness can be had.
 	Holders []string `protobuf:"bytes,11,rep,name=holders,proto3" json:"holders,omitempty"`
 	// Of the job's keys. Work for an epoch whose grace is over counts for nothing.
-	Epoch         uint64 `protobuf:"varint,12,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Epoch uint64 `protobuf:"varint,12,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Set if the proof is split.
+	Crew          *Crew `protobuf:"bytes,13,opt,name=crew,proto3" json:"crew,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2701,7 +3113,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2714,7 +3126,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -2801,6 +3213,144 @@ func (x *Grant) GetEpoch() uint64 {
 	return 0
 }
 
+func (x *Grant) GetCrew() *Crew {
+	if x != nil {
+		return x.Crew
+	}
+	return nil
+}
+
+// Crew is the devices that share a proof, the conductor first.
+type Crew struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Seats []*Seat                `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
+	// Which of them the grant is for.
+	Seat uint32 `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`
+	// They have helped a conductor that was lost, and go on from what they have.
+	Resumes       bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Crew) Reset() {
+	*x = Crew{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Crew) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Crew) ProtoMessage() {}
+
+func (x *Crew) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Crew.ProtoReflect.Descriptor instead.
+func (*Crew) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *Crew) GetSeats() []*Seat {
+	if x != nil {
+		return x.Seats
+	}
+	return nil
+}
+
+func (x *Crew) GetSeat() uint32 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *Crew) GetResumes() bool {
+	if x != nil {
+		return x.Resumes
+	}
+	return false
+}
+
+type Seat struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Node          []byte                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
+	Address       string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	Fence         *Fence                 `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Seat) Reset() {
+	*x = Seat{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Seat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Seat) ProtoMessage() {}
+
+func (x *Seat) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Seat.ProtoReflect.Descriptor instead.
+func (*Seat) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *Seat) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *Seat) GetNode() []byte {
+	if x != nil {
+		return x.Node
+	}
+	return nil
+}
+
+func (x *Seat) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *Seat) GetFence() *Fence {
+	if x != nil {
+		return x.Fence
+	}
+	return nil
+}
+
 type Revoke struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Fence  *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
@@ -2813,7 +3363,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2825,7 +3375,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2838,7 +3388,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -2874,7 +3424,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2886,7 +3436,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2899,7 +3449,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -2933,7 +3483,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2945,7 +3495,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2958,7 +3508,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -2972,7 +3522,14 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\"\xcf\x01\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\"L\n" +
+	"\x05Piece\x12*\n" +
+	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
+	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\"#\n" +
+	"\x0fTimelineRequest\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
+	"\x10TimelineResponse\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\"\xcf\x01\n" +
 	"\vJoinRequest\x12\x19\n" +
 	"\x05token\x18\x01 \x01(\tB\x03\x80\x01\x01R\x05token\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12\x12\n" +
@@ -3102,14 +3659,16 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\theartbeat\x18\x02 \x01(\v2\x1a.rpp.internal.v1.HeartbeatH\x00R\theartbeat\x125\n" +
 	"\x06report\x18\x03 \x01(\v2\x1b.rpp.internal.v1.PartReportH\x00R\x06report\x124\n" +
 	"\adropped\x18\x04 \x01(\v2\x18.rpp.internal.v1.DroppedH\x00R\adroppedB\x04\n" +
-	"\x02of\"\xeb\x01\n" +
+	"\x02of\"\xb8\x02\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
 	"\adevices\x18\x03 \x03(\v2\x1c.rpp.internal.v1.DeviceOfferR\adevices\x125\n" +
 	"\bresident\x18\x04 \x03(\v2\x19.rpp.internal.v1.ResidentR\bresident\x12\x1a\n" +
 	"\bdraining\x18\x05 \x01(\bR\bdraining\x12'\n" +
-	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\"\xeb\x01\n" +
+	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
+	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
+	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\"\xeb\x01\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3119,14 +3678,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xae\x01\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd9\x01\n" +
 	"\bResident\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\tR\x06device\x12\x18\n" +
 	"\astarted\x18\x04 \x01(\bR\astarted\x12\x1a\n" +
 	"\bfinished\x18\x05 \x01(\bR\bfinished\x12\x14\n" +
-	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\"\x9a\x01\n" +
+	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
+	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\x9a\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
@@ -3140,7 +3700,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05stage\x18\x04 \x01(\tR\x05stage\x12\x1d\n" +
 	"\n" +
 	"running_ms\x18\x05 \x01(\x03R\trunningMs\x12%\n" +
-	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\"\x86\x04\n" +
+	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\"\xd8\x04\n" +
 	"\n" +
 	"PartReport\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
@@ -3159,10 +3719,34 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"peak_bytes\x18\v \x01(\x04R\tpeakBytes\x12\x14\n" +
 	"\x05cells\x18\f \x01(\x04R\x05cells\x12F\n" +
 	"\tstages_ms\x18\r \x03(\v2).rpp.internal.v1.PartReport.StagesMsEntryR\bstagesMs\x12\x14\n" +
-	"\x05epoch\x18\x0e \x01(\x04R\x05epoch\x1a;\n" +
+	"\x05epoch\x18\x0e \x01(\x04R\x05epoch\x122\n" +
+	"\ajournal\x18\x0f \x01(\v2\x18.rpp.internal.v1.JournalR\ajournal\x12\x1c\n" +
+	"\tunreached\x18\x10 \x03(\rR\tunreached\x1a;\n" +
 	"\rStagesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"Q\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xe4\x01\n" +
+	"\aJournal\x127\n" +
+	"\aentries\x18\x01 \x03(\v2\x1d.rpp.internal.v1.JournalEntryR\aentries\x12\x18\n" +
+	"\aspoiled\x18\x02 \x01(\bR\aspoiled\x12#\n" +
+	"\rrows_extended\x18\x03 \x01(\x04R\frowsExtended\x12#\n" +
+	"\rleaves_hashed\x18\x04 \x01(\x04R\fleavesHashed\x12\x1b\n" +
+	"\trows_kept\x18\x05 \x01(\x04R\browsKept\x12\x1f\n" +
+	"\vleaves_kept\x18\x06 \x01(\x04R\n" +
+	"leavesKept\"\xa2\x02\n" +
+	"\fJournalEntry\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x12\n" +
+	"\x04step\x18\x03 \x01(\fR\x04step\x12\x16\n" +
+	"\x06result\x18\x04 \x01(\fR\x06result\x12\x1c\n" +
+	"\tconducted\x18\x05 \x01(\bR\tconducted\x12\x12\n" +
+	"\x04seat\x18\x06 \x01(\rR\x04seat\x12\x14\n" +
+	"\x05moved\x18\a \x01(\tR\x05moved\x12\x15\n" +
+	"\x06ago_us\x18\b \x01(\x04R\x05agoUs\x12\x17\n" +
+	"\atook_us\x18\t \x01(\x04R\x06tookUs\x12\x1d\n" +
+	"\n" +
+	"sent_bytes\x18\n" +
+	" \x01(\x04R\tsentBytes\x12%\n" +
+	"\x0ereceived_bytes\x18\v \x01(\x04R\rreceivedBytes\"Q\n" +
 	"\aDropped\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x18\n" +
 	"\astarted\x18\x02 \x01(\bR\astarted\"\x94\x02\n" +
@@ -3184,7 +3768,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xd6\x02\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x81\x03\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -3198,7 +3782,17 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06reason\x18\n" +
 	" \x01(\tR\x06reason\x12\x18\n" +
 	"\aholders\x18\v \x03(\tR\aholders\x12\x14\n" +
-	"\x05epoch\x18\f \x01(\x04R\x05epoch\"q\n" +
+	"\x05epoch\x18\f \x01(\x04R\x05epoch\x12)\n" +
+	"\x04crew\x18\r \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"a\n" +
+	"\x04Crew\x12+\n" +
+	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
+	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
+	"\aresumes\x18\x03 \x01(\bR\aresumes\"z\n" +
+	"\x04Seat\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\tR\x06device\x12\x12\n" +
+	"\x04node\x18\x02 \x01(\fR\x04node\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12,\n" +
+	"\x05fence\x18\x04 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\"q\n" +
 	"\x06Revoke\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12!\n" +
@@ -3208,7 +3802,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\blease_ms\x18\x02 \x01(\x03R\aleaseMs\x12.\n" +
 	"\x06fences\x18\x03 \x03(\v2\x16.rpp.internal.v1.FenceR\x06fences\"5\n" +
 	"\x05Taken\x12,\n" +
-	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*\xca\x01\n" +
+	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*\xf4\x01\n" +
 	"\aOutcome\x12\x17\n" +
 	"\x13OUTCOME_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eOUTCOME_PROVED\x10\x01\x12\x1b\n" +
@@ -3217,7 +3811,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x15OUTCOME_OUT_OF_MEMORY\x10\x04\x12\x16\n" +
 	"\x12OUTCOME_TIME_LIMIT\x10\x05\x12\x14\n" +
 	"\x10OUTCOME_DECLINED\x10\x06\x12\x17\n" +
-	"\x13OUTCOME_UNAVAILABLE\x10\a*`\n" +
+	"\x13OUTCOME_UNAVAILABLE\x10\a\x12\x12\n" +
+	"\x0eOUTCOME_HELPED\x10\b\x12\x14\n" +
+	"\x10OUTCOME_ORPHANED\x10\t*`\n" +
 	"\x05Order\x12\x15\n" +
 	"\x11ORDER_UNSPECIFIED\x10\x00\x12\x0e\n" +
 	"\n" +
@@ -3225,7 +3821,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x14ORDER_KEEP_COMPUTING\x10\x02\x12\x16\n" +
 	"\x12ORDER_CANCEL_STALE\x10\x032R\n" +
 	"\vJoinService\x12C\n" +
-	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xa1\x05\n" +
+	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xf2\x05\n" +
 	"\vPeerService\x12F\n" +
 	"\x05Renew\x12\x1d.rpp.internal.v1.RenewRequest\x1a\x1e.rpp.internal.v1.RenewResponse\x12^\n" +
 	"\rAdmitOperator\x12%.rpp.internal.v1.AdmitOperatorRequest\x1a&.rpp.internal.v1.AdmitOperatorResponse\x12X\n" +
@@ -3234,9 +3830,12 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aReceipt\x12\x1f.rpp.internal.v1.ReceiptRequest\x1a .rpp.internal.v1.ReceiptResponse\x12F\n" +
 	"\x05Chunk\x12\x1d.rpp.internal.v1.ChunkRequest\x1a\x1e.rpp.internal.v1.ChunkResponse\x12R\n" +
 	"\tGossipKey\x12!.rpp.internal.v1.GossipKeyRequest\x1a\".rpp.internal.v1.GossipKeyResponse\x12I\n" +
-	"\x06Report\x12\x1e.rpp.internal.v1.ReportRequest\x1a\x1f.rpp.internal.v1.ReportResponse2^\n" +
+	"\x06Report\x12\x1e.rpp.internal.v1.ReportRequest\x1a\x1f.rpp.internal.v1.ReportResponse\x12O\n" +
+	"\bTimeline\x12 .rpp.internal.v1.TimelineRequest\x1a!.rpp.internal.v1.TimelineResponse2^\n" +
 	"\rWorkerService\x12M\n" +
-	"\aSession\x12\x1e.rpp.internal.v1.WorkerMessage\x1a\x1e.rpp.internal.v1.LeaderMessage(\x010\x01B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
+	"\aSession\x12\x1e.rpp.internal.v1.WorkerMessage\x1a\x1e.rpp.internal.v1.LeaderMessage(\x010\x012M\n" +
+	"\fShardService\x12=\n" +
+	"\aConduct\x12\x16.rpp.internal.v1.Piece\x1a\x16.rpp.internal.v1.Piece(\x010\x01B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
 
 var (
 	file_rpp_internal_v1_internal_proto_rawDescOnce sync.Once
@@ -3251,108 +3850,127 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
 	(Order)(0),                    // 1: rpp.internal.v1.Order
-	(*JoinRequest)(nil),           // 2: rpp.internal.v1.JoinRequest
-	(*JoinResponse)(nil),          // 3: rpp.internal.v1.JoinResponse
-	(*RenewRequest)(nil),          // 4: rpp.internal.v1.RenewRequest
-	(*RenewResponse)(nil),         // 5: rpp.internal.v1.RenewResponse
-	(*AdmitOperatorRequest)(nil),  // 6: rpp.internal.v1.AdmitOperatorRequest
-	(*AdmitOperatorResponse)(nil), // 7: rpp.internal.v1.AdmitOperatorResponse
-	(*RenewIssuerRequest)(nil),    // 8: rpp.internal.v1.RenewIssuerRequest
-	(*RenewIssuerResponse)(nil),   // 9: rpp.internal.v1.RenewIssuerResponse
-	(*StoreWitnessRequest)(nil),   // 10: rpp.internal.v1.StoreWitnessRequest
-	(*StoreWitnessResponse)(nil),  // 11: rpp.internal.v1.StoreWitnessResponse
-	(*ReceiptRequest)(nil),        // 12: rpp.internal.v1.ReceiptRequest
-	(*ReceiptResponse)(nil),       // 13: rpp.internal.v1.ReceiptResponse
-	(*ChunkRequest)(nil),          // 14: rpp.internal.v1.ChunkRequest
-	(*ChunkResponse)(nil),         // 15: rpp.internal.v1.ChunkResponse
-	(*GossipKeyRequest)(nil),      // 16: rpp.internal.v1.GossipKeyRequest
-	(*GossipKeyResponse)(nil),     // 17: rpp.internal.v1.GossipKeyResponse
-	(*ReportRequest)(nil),         // 18: rpp.internal.v1.ReportRequest
-	(*ReportResponse)(nil),        // 19: rpp.internal.v1.ReportResponse
-	(*Revoked)(nil),               // 20: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 21: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 22: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 23: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 24: rpp.internal.v1.WorkerMessage
-	(*Hello)(nil),                 // 25: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 26: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 27: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 28: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 29: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 30: rpp.internal.v1.PartReport
-	(*Dropped)(nil),               // 31: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 32: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 33: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 34: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 35: rpp.internal.v1.Grant
-	(*Revoke)(nil),                // 36: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 37: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 38: rpp.internal.v1.Taken
-	nil,                           // 39: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 40: rpp.internal.v1.PartReport.StagesMsEntry
+	(*Piece)(nil),                 // 2: rpp.internal.v1.Piece
+	(*TimelineRequest)(nil),       // 3: rpp.internal.v1.TimelineRequest
+	(*TimelineResponse)(nil),      // 4: rpp.internal.v1.TimelineResponse
+	(*JoinRequest)(nil),           // 5: rpp.internal.v1.JoinRequest
+	(*JoinResponse)(nil),          // 6: rpp.internal.v1.JoinResponse
+	(*RenewRequest)(nil),          // 7: rpp.internal.v1.RenewRequest
+	(*RenewResponse)(nil),         // 8: rpp.internal.v1.RenewResponse
+	(*AdmitOperatorRequest)(nil),  // 9: rpp.internal.v1.AdmitOperatorRequest
+	(*AdmitOperatorResponse)(nil), // 10: rpp.internal.v1.AdmitOperatorResponse
+	(*RenewIssuerRequest)(nil),    // 11: rpp.internal.v1.RenewIssuerRequest
+	(*RenewIssuerResponse)(nil),   // 12: rpp.internal.v1.RenewIssuerResponse
+	(*StoreWitnessRequest)(nil),   // 13: rpp.internal.v1.StoreWitnessRequest
+	(*StoreWitnessResponse)(nil),  // 14: rpp.internal.v1.StoreWitnessResponse
+	(*ReceiptRequest)(nil),        // 15: rpp.internal.v1.ReceiptRequest
+	(*ReceiptResponse)(nil),       // 16: rpp.internal.v1.ReceiptResponse
+	(*ChunkRequest)(nil),          // 17: rpp.internal.v1.ChunkRequest
+	(*ChunkResponse)(nil),         // 18: rpp.internal.v1.ChunkResponse
+	(*GossipKeyRequest)(nil),      // 19: rpp.internal.v1.GossipKeyRequest
+	(*GossipKeyResponse)(nil),     // 20: rpp.internal.v1.GossipKeyResponse
+	(*ReportRequest)(nil),         // 21: rpp.internal.v1.ReportRequest
+	(*ReportResponse)(nil),        // 22: rpp.internal.v1.ReportResponse
+	(*Revoked)(nil),               // 23: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 24: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 25: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 26: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 27: rpp.internal.v1.WorkerMessage
+	(*Hello)(nil),                 // 28: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 29: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 30: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 31: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 32: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 33: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 34: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 35: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 36: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 37: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 38: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 39: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 40: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 41: rpp.internal.v1.Crew
+	(*Seat)(nil),                  // 42: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 43: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 44: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 45: rpp.internal.v1.Taken
+	nil,                           // 46: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 47: rpp.internal.v1.PartReport.StagesMsEntry
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	23, // 0: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	21, // 1: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	22, // 2: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	20, // 3: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	25, // 4: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	28, // 5: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	30, // 6: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	31, // 7: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	26, // 8: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	27, // 9: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	39, // 10: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	23, // 11: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	29, // 12: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	23, // 13: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	23, // 14: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	23, // 15: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 16: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	40, // 17: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	23, // 18: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	33, // 19: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	35, // 20: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	36, // 21: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	37, // 22: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	38, // 23: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	34, // 24: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	23, // 25: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 26: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	23, // 27: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	23, // 28: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	23, // 29: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	23, // 30: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	23, // 31: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 32: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	4,  // 33: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	6,  // 34: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	8,  // 35: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	10, // 36: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	12, // 37: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	14, // 38: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	16, // 39: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	18, // 40: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	24, // 41: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 42: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	5,  // 43: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	7,  // 44: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	9,  // 45: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	11, // 46: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	13, // 47: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	15, // 48: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	17, // 49: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	19, // 50: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	32, // 51: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	42, // [42:52] is the sub-list for method output_type
-	32, // [32:42] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	26, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	26, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	24, // 2: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	25, // 3: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	23, // 4: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	28, // 5: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	31, // 6: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	33, // 7: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	36, // 8: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	29, // 9: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	30, // 10: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	30, // 11: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	46, // 12: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	26, // 13: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	41, // 14: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	32, // 15: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	26, // 16: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	26, // 17: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	26, // 18: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	0,  // 19: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	47, // 20: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	34, // 21: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	35, // 22: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	26, // 23: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	38, // 24: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	40, // 25: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	43, // 26: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	44, // 27: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	45, // 28: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	39, // 29: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	26, // 30: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 31: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	26, // 32: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	26, // 33: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	41, // 34: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	42, // 35: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	26, // 36: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	26, // 37: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	26, // 38: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	26, // 39: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 40: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 41: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 42: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 43: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 44: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 45: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	17, // 46: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	19, // 47: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	21, // 48: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 49: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	27, // 50: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 51: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 52: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 53: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 54: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 55: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 56: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 57: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	18, // 58: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	20, // 59: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	22, // 60: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 61: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	37, // 62: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 63: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	52, // [52:64] is the sub-list for method output_type
+	40, // [40:52] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -3360,13 +3978,13 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[22].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[25].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
 		(*WorkerMessage_Dropped)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[30].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[35].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -3379,9 +3997,9 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   39,
+			NumMessages:   46,
 			NumExtensions: 0,
-			NumServices:   3,
+			NumServices:   4,
 		},
 		GoTypes:           file_rpp_internal_v1_internal_proto_goTypes,
 		DependencyIndexes: file_rpp_internal_v1_internal_proto_depIdxs,

@@ -37,3 +37,7 @@ func (x *Grant) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
 func (x *LeaderMessage) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *LeaderMessage) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *LeaderMessage) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
+
+func (x *Piece) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
+func (x *Piece) LogValue() slog.Value         { return redact.LogValue(x) }
+func (x *Piece) MarshalJSON() ([]byte, error) { return redact.JSON(x) }

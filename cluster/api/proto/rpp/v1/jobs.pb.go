@@ -247,7 +247,11 @@ type SubmitRequest struct {
 	// same job. Empty means the job's identifier.
 	IdempotencyKey string `protobuf:"bytes,6,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
 	// Whose job it is; empty means the caller's own tenant. Only operators may name others.
-	Tenant        string `protobuf:"bytes,7,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	Tenant string `protobuf:"bytes,7,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	// Of a child of a bundle: the job before it. One that does not begin where that ends is refused.
+	Follows []byte `protobuf:"bytes,8,opt,name=follows,proto3" json:"follows,omitempty"`
+	// More children are about to come: no device is taken from them to split this one.
+	More          bool `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -329,6 +333,20 @@ func (x *SubmitRequest) GetTenant() string {
 		return x.Tenant
 	}
 	return ""
+}
+
+func (x *SubmitRequest) GetFollows() []byte {
+	if x != nil {
+		return x.Follows
+	}
+	return nil
+}
+
+func (x *SubmitRequest) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
 }
 
 type SubmitResponse struct {
@@ -630,8 +648,10 @@ type GetRequest struct {
 	// In place of id.
 	IdempotencyKey string `protobuf:"bytes,2,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
 	Tenant         string `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Asks for the job's timeline too.
+	Timeline      bool `protobuf:"varint,4,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetRequest) Reset() {
@@ -685,9 +705,18 @@ func (x *GetRequest) GetTenant() string {
 	return ""
 }
 
+func (x *GetRequest) GetTimeline() bool {
+	if x != nil {
+		return x.Timeline
+	}
+	return false
+}
+
 type GetResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// Missing if no voter that can be reached has it.
+	Timeline      *Timeline `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -729,6 +758,239 @@ func (x *GetResponse) GetJob() *Job {
 	return nil
 }
 
+func (x *GetResponse) GetTimeline() *Timeline {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+// Timeline is who did what for a job, and when, as the leader saw it under which it runs or ended.
+type Timeline struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Spans []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
+	// Spans beyond the 4,096 that are kept.
+	Dropped       uint32 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Timeline) Reset() {
+	*x = Timeline{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Timeline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Timeline) ProtoMessage() {}
+
+func (x *Timeline) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
+func (*Timeline) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Timeline) GetSpans() []*Span {
+	if x != nil {
+		return x.Spans
+	}
+	return nil
+}
+
+func (x *Timeline) GetDropped() uint32 {
+	if x != nil {
+		return x.Dropped
+	}
+	return 0
+}
+
+type Span struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// queue, lease, step or release.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// Of a lease: prove, conduct or help. Of a step: which.
+	Name   string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
+	// Microseconds, since 1970 by the leader's clock.
+	StartUs    int64 `protobuf:"varint,4,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
+	DurationUs int64 `protobuf:"varint,5,opt,name=duration_us,json=durationUs,proto3" json:"duration_us,omitempty"`
+	// Of a lease: why it was granted. Of a step: stolen, hedged or inherited, if its shards were.
+	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Of a lease: how it ended; empty while it runs.
+	Outcome string `protobuf:"bytes,7,opt,name=outcome,proto3" json:"outcome,omitempty"`
+	// Of a step of a proof that is split: bytes from the conductor to the device, and back.
+	Shards        []uint32 `protobuf:"varint,8,rep,packed,name=shards,proto3" json:"shards,omitempty"`
+	SentBytes     uint64   `protobuf:"varint,9,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
+	ReceivedBytes uint64   `protobuf:"varint,10,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
+	// Of a lease that was reported.
+	CpuUs     int64  `protobuf:"varint,11,opt,name=cpu_us,json=cpuUs,proto3" json:"cpu_us,omitempty"`
+	PeakBytes uint64 `protobuf:"varint,12,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
+	// Of one in a proof that is split: made under it, and kept from under a conductor that was lost.
+	RowsExtended  uint64 `protobuf:"varint,13,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
+	LeavesHashed  uint64 `protobuf:"varint,14,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
+	RowsKept      uint64 `protobuf:"varint,15,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
+	LeavesKept    uint64 `protobuf:"varint,16,opt,name=leaves_kept,json=leavesKept,proto3" json:"leaves_kept,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Span) Reset() {
+	*x = Span{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Span) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Span) ProtoMessage() {}
+
+func (x *Span) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Span.ProtoReflect.Descriptor instead.
+func (*Span) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Span) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Span) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Span) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *Span) GetStartUs() int64 {
+	if x != nil {
+		return x.StartUs
+	}
+	return 0
+}
+
+func (x *Span) GetDurationUs() int64 {
+	if x != nil {
+		return x.DurationUs
+	}
+	return 0
+}
+
+func (x *Span) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Span) GetOutcome() string {
+	if x != nil {
+		return x.Outcome
+	}
+	return ""
+}
+
+func (x *Span) GetShards() []uint32 {
+	if x != nil {
+		return x.Shards
+	}
+	return nil
+}
+
+func (x *Span) GetSentBytes() uint64 {
+	if x != nil {
+		return x.SentBytes
+	}
+	return 0
+}
+
+func (x *Span) GetReceivedBytes() uint64 {
+	if x != nil {
+		return x.ReceivedBytes
+	}
+	return 0
+}
+
+func (x *Span) GetCpuUs() int64 {
+	if x != nil {
+		return x.CpuUs
+	}
+	return 0
+}
+
+func (x *Span) GetPeakBytes() uint64 {
+	if x != nil {
+		return x.PeakBytes
+	}
+	return 0
+}
+
+func (x *Span) GetRowsExtended() uint64 {
+	if x != nil {
+		return x.RowsExtended
+	}
+	return 0
+}
+
+func (x *Span) GetLeavesHashed() uint64 {
+	if x != nil {
+		return x.LeavesHashed
+	}
+	return 0
+}
+
+func (x *Span) GetRowsKept() uint64 {
+	if x != nil {
+		return x.RowsKept
+	}
+	return 0
+}
+
+func (x *Span) GetLeavesKept() uint64 {
+	if x != nil {
+		return x.LeavesKept
+	}
+	return 0
+}
+
 type WatchRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -738,7 +1000,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -750,7 +1012,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -763,7 +1025,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -784,7 +1046,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -796,7 +1058,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -809,7 +1071,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -842,7 +1104,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -854,7 +1116,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -867,7 +1129,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -915,7 +1177,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -927,7 +1189,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -940,7 +1202,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -968,7 +1230,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -980,7 +1242,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -993,7 +1255,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -1026,7 +1288,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1038,7 +1300,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1051,7 +1313,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -1070,7 +1332,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1082,7 +1344,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1095,7 +1357,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -1115,7 +1377,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1127,7 +1389,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1140,7 +1402,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -1157,6 +1419,121 @@ func (x *FetchProofResponse) GetDigest() []byte {
 	return nil
 }
 
+type GetBundleRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The children's jobs, in order; at most 256.
+	Ids           [][]byte `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetBundleRequest) Reset() {
+	*x = GetBundleRequest{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetBundleRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetBundleRequest) ProtoMessage() {}
+
+func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
+func (*GetBundleRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *GetBundleRequest) GetIds() [][]byte {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+type GetBundleResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Released when all children are; that of the first that has ended without a proof; else accepted.
+	State    JobState `protobuf:"varint,1,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
+	Children []*Job   `protobuf:"bytes,2,rep,name=children,proto3" json:"children,omitempty"`
+	// The root or fold at which the chain begins, and the one at which it ends.
+	Before        []byte `protobuf:"bytes,3,opt,name=before,proto3" json:"before,omitempty"`
+	After         []byte `protobuf:"bytes,4,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetBundleResponse) Reset() {
+	*x = GetBundleResponse{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetBundleResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetBundleResponse) ProtoMessage() {}
+
+func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
+func (*GetBundleResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *GetBundleResponse) GetState() JobState {
+	if x != nil {
+		return x.State
+	}
+	return JobState_JOB_STATE_UNSPECIFIED
+}
+
+func (x *GetBundleResponse) GetChildren() []*Job {
+	if x != nil {
+		return x.Children
+	}
+	return nil
+}
+
+func (x *GetBundleResponse) GetBefore() []byte {
+	if x != nil {
+		return x.Before
+	}
+	return nil
+}
+
+func (x *GetBundleResponse) GetAfter() []byte {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
 type VerifyRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	ProofFile     []byte                 `protobuf:"bytes,1,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
@@ -1166,7 +1543,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1178,7 +1555,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1191,7 +1568,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -1216,7 +1593,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1228,7 +1605,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1241,7 +1618,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -1301,7 +1678,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1313,7 +1690,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1326,7 +1703,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -1372,7 +1749,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\apublics\x18\a \x03(\v2\x0e.rpp.v1.ValuesR\apublics\x12%\n" +
 	"\x0ewitness_digest\x18\b \x01(\fR\rwitnessDigest\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xd0\x01\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xfe\x01\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -1380,7 +1757,9 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04hash\x18\x04 \x01(\tR\x04hash\x12\x19\n" +
 	"\bchain_id\x18\x05 \x01(\x04R\achainId\x12'\n" +
 	"\x0fidempotency_key\x18\x06 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
-	"\x06tenant\x18\a \x01(\tR\x06tenant\"K\n" +
+	"\x06tenant\x18\a \x01(\tR\x06tenant\x12\x18\n" +
+	"\afollows\x18\b \x01(\fR\afollows\x12\x12\n" +
+	"\x04more\x18\t \x01(\bR\x04more\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
 	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x82\x04\n" +
@@ -1409,14 +1788,41 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aReceipt\x12\x14\n" +
 	"\x05voter\x18\x01 \x01(\fR\x05voter\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x14\n" +
-	"\x05build\x18\x03 \x01(\tR\x05build\"]\n" +
+	"\x05build\x18\x03 \x01(\tR\x05build\"y\n" +
 	"\n" +
 	"GetRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
-	"\x06tenant\x18\x03 \x01(\tR\x06tenant\",\n" +
+	"\x06tenant\x18\x03 \x01(\tR\x06tenant\x12\x1a\n" +
+	"\btimeline\x18\x04 \x01(\bR\btimeline\"Z\n" +
 	"\vGetResponse\x12\x1d\n" +
-	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\"\x1e\n" +
+	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12,\n" +
+	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
+	"\bTimeline\x12\"\n" +
+	"\x05spans\x18\x01 \x03(\v2\f.rpp.v1.SpanR\x05spans\x12\x18\n" +
+	"\adropped\x18\x02 \x01(\rR\adropped\"\xd0\x03\n" +
+	"\x04Span\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
+	"\x06device\x18\x03 \x01(\tR\x06device\x12\x19\n" +
+	"\bstart_us\x18\x04 \x01(\x03R\astartUs\x12\x1f\n" +
+	"\vduration_us\x18\x05 \x01(\x03R\n" +
+	"durationUs\x12\x16\n" +
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x18\n" +
+	"\aoutcome\x18\a \x01(\tR\aoutcome\x12\x16\n" +
+	"\x06shards\x18\b \x03(\rR\x06shards\x12\x1d\n" +
+	"\n" +
+	"sent_bytes\x18\t \x01(\x04R\tsentBytes\x12%\n" +
+	"\x0ereceived_bytes\x18\n" +
+	" \x01(\x04R\rreceivedBytes\x12\x15\n" +
+	"\x06cpu_us\x18\v \x01(\x03R\x05cpuUs\x12\x1d\n" +
+	"\n" +
+	"peak_bytes\x18\f \x01(\x04R\tpeakBytes\x12#\n" +
+	"\rrows_extended\x18\r \x01(\x04R\frowsExtended\x12#\n" +
+	"\rleaves_hashed\x18\x0e \x01(\x04R\fleavesHashed\x12\x1b\n" +
+	"\trows_kept\x18\x0f \x01(\x04R\browsKept\x12\x1f\n" +
+	"\vleaves_kept\x18\x10 \x01(\x04R\n" +
+	"leavesKept\"\x1e\n" +
 	"\fWatchRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\"J\n" +
 	"\rWatchResponse\x12\x1d\n" +
@@ -1442,7 +1848,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x12FetchProofResponse\x12\x1d\n" +
 	"\n" +
 	"proof_file\x18\x01 \x01(\fR\tproofFile\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\".\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"$\n" +
+	"\x10GetBundleRequest\x12\x10\n" +
+	"\x03ids\x18\x01 \x03(\fR\x03ids\"\x92\x01\n" +
+	"\x11GetBundleResponse\x12&\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12'\n" +
+	"\bchildren\x18\x02 \x03(\v2\v.rpp.v1.JobR\bchildren\x12\x16\n" +
+	"\x06before\x18\x03 \x01(\fR\x06before\x12\x14\n" +
+	"\x05after\x18\x04 \x01(\fR\x05after\".\n" +
 	"\rVerifyRequest\x12\x1d\n" +
 	"\n" +
 	"proof_file\x18\x01 \x01(\fR\tproofFile\"\xb8\x01\n" +
@@ -1467,7 +1880,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x12JOB_STATE_RELEASED\x10\x04\x12\x14\n" +
 	"\x10JOB_STATE_FAILED\x10\x05\x12\x17\n" +
 	"\x13JOB_STATE_CANCELLED\x10\x06\x12\x19\n" +
-	"\x15JOB_STATE_QUARANTINED\x10\a2\xa6\x03\n" +
+	"\x15JOB_STATE_QUARANTINED\x10\a2\xed\x03\n" +
 	"\n" +
 	"JobService\x127\n" +
 	"\x06Submit\x12\x15.rpp.v1.SubmitRequest\x1a\x16.rpp.v1.SubmitResponse\x123\n" +
@@ -1477,7 +1890,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x06Cancel\x12\x15.rpp.v1.CancelRequest\x1a\x16.rpp.v1.CancelResponse\x12H\n" +
 	"\n" +
 	"FetchProof\x12\x19.rpp.v1.FetchProofRequest\x1a\x1a.rpp.v1.FetchProofResponse\"\x03\x90\x02\x01\x127\n" +
-	"\x06Verify\x12\x15.rpp.v1.VerifyRequest\x1a\x16.rpp.v1.VerifyResponseB)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
+	"\x06Verify\x12\x15.rpp.v1.VerifyRequest\x1a\x16.rpp.v1.VerifyResponse\x12E\n" +
+	"\tGetBundle\x12\x18.rpp.v1.GetBundleRequest\x1a\x19.rpp.v1.GetBundleResponse\"\x03\x90\x02\x01B)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
 
 var (
 	file_rpp_v1_jobs_proto_rawDescOnce sync.Once
@@ -1492,7 +1906,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
@@ -1503,17 +1917,21 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*Receipt)(nil),            // 6: rpp.v1.Receipt
 	(*GetRequest)(nil),         // 7: rpp.v1.GetRequest
 	(*GetResponse)(nil),        // 8: rpp.v1.GetResponse
-	(*WatchRequest)(nil),       // 9: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 10: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 11: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 12: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 13: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 14: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 15: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 16: rpp.v1.FetchProofResponse
-	(*VerifyRequest)(nil),      // 17: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 18: rpp.v1.VerifyResponse
-	(*ErrorDetail)(nil),        // 19: rpp.v1.ErrorDetail
+	(*Timeline)(nil),           // 9: rpp.v1.Timeline
+	(*Span)(nil),               // 10: rpp.v1.Span
+	(*WatchRequest)(nil),       // 11: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 12: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 13: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 14: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 15: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 16: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 17: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 18: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 19: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 20: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 21: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 22: rpp.v1.VerifyResponse
+	(*ErrorDetail)(nil),        // 23: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	2,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -1522,30 +1940,36 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	0,  // 3: rpp.v1.Job.state:type_name -> rpp.v1.JobState
 	6,  // 4: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
 	5,  // 5: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	5,  // 6: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 7: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	5,  // 8: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	5,  // 9: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	1,  // 10: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	3,  // 11: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	7,  // 12: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	9,  // 13: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	11, // 14: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	13, // 15: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	15, // 16: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	17, // 17: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	4,  // 18: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	8,  // 19: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	10, // 20: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	12, // 21: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	14, // 22: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	16, // 23: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	18, // 24: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	18, // [18:25] is the sub-list for method output_type
-	11, // [11:18] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	9,  // 6: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	10, // 7: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	5,  // 8: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 9: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	5,  // 10: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	5,  // 11: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 12: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	5,  // 13: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 14: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	3,  // 15: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	7,  // 16: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	11, // 17: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	13, // 18: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	15, // 19: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	17, // 20: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	21, // 21: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	19, // 22: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	4,  // 23: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	8,  // 24: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	12, // 25: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	14, // 26: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	16, // 27: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	18, // 28: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	22, // 29: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	20, // 30: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	23, // [23:31] is the sub-list for method output_type
+	15, // [15:23] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -1559,7 +1983,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   19,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

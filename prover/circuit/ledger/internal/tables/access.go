@@ -33,7 +33,9 @@ func accessTable(s Shape) air.Table {
 	a.spend, a.end, a.link, a.skip = a.Main(colSpend), a.Main(colClose), a.Main(colLink), a.Main(colSkip)
 	a.open, a.credit, a.done, a.count = a.Main(colOpen), a.Main(colCredit), a.Main(colDone), a.Main(colCount)
 	a.begins = a.spend // §T1: nobody receives the fee, but in a block the proposer does
-	if s.Block {
+	if s.Segment {
+		a.begins = a.spend.Add(a.end.Mul(a.public(Last)[0])) // §S26
+	} else if s.Block {
 		a.begins = a.spend.Add(a.end)
 	}
 	a.receives = a.open.Add(a.credit)

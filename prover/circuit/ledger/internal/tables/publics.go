@@ -17,10 +17,18 @@ const (
 	Fees   = "fees"   // in all
 	Height = "height" // only of a block
 	Chain  = "chain"
+
+	// Only of a segment.
+	Prior   = "prior"   // List of the segment before
+	Carried = "carried" // its Fees
+	Last    = "last"    // 1 if the block ends with this one, else 0
 )
 
 // PublicFields lists the public values, all of table access, in order.
 func (s Shape) PublicFields() []PublicField {
+	if s.Segment {
+		return append(Shape{Block: true}.PublicFields(), PublicField{Prior, gadget.DigestLen}, PublicField{Carried, gadget.LimbsU128}, PublicField{Last, 1})
+	}
 	if s.Block {
 		return []PublicField{
 			{Before, gadget.DigestLen}, {After, gadget.DigestLen}, {List, gadget.DigestLen}, {Count, 1},
@@ -49,6 +57,7 @@ func (s Shape) place(name string) (at, elements int) {
 var (
 	TransactionList = gadget.Domain{Family: gadget.FamilyTransaction, Tag: 1} // ids, 8 each
 	BlockList       = gadget.Domain{Family: gadget.FamilyState, Tag: 1}       // height 4, chain 4, proposer's address 8, ids, 8 each
+	SegmentList     = gadget.Domain{Family: gadget.FamilyState, Tag: 2}       // the same, with the prior digest 8 before the ids
 )
 
 // headBlocks are the blocks of a block's list before its ids.
@@ -56,6 +65,9 @@ const headBlocks = 2
 
 // list is the domain of the list's digest, and the number of blocks before its ids.
 func (s Shape) list() (d gadget.Domain, head uint64) {
+	if s.Segment {
+		return SegmentList, headBlocks + 1
+	}
 	if s.Block {
 		return BlockList, headBlocks
 	}

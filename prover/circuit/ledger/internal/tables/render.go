@@ -31,7 +31,7 @@ func (s *Sheet) Render() ([]matrix.Matrix, [][]field.Elem, error) {
 	traces[TableAccess] = access
 	for i := range s.Rows {
 		s.Rows[i].write(access.Row(i))
-		r.ask(access.Row(i), &s.Rows[i], s.Shape)
+		r.ask(access.Row(i), &s.Rows[i], s.Shape, s.carried())
 	}
 	r.messages = append(r.messages, s.Messages...)
 
@@ -94,13 +94,13 @@ func (c *Row) write(row []field.Elem) {
 }
 
 // ask records the questions of a row, and writes the cells that follow from them.
-func (r *recorders) ask(row []field.Elem, c *Row, s Shape) {
+func (r *recorders) ask(row []field.Elem, c *Row, s Shape, carried []field.Elem) {
 	if c.Spend != 0 {
 		r.spend(row, c)
 	}
 	if c.Close != 0 {
 		r.limbs.Ask(c.Amount[:]...)
-		r.limbs.Relate(s.total(), c.Fees[:], c.Amount[:])
+		r.limbs.Relate(s.total(), c.Fees[:], c.Amount[:], carried)
 	}
 	if c.Spend == 0 && c.Link == 0 && c.Open == 0 && c.Credit == 0 {
 		return

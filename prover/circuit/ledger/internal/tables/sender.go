@@ -55,15 +55,16 @@ func (a *access) list() {
 	id := a.Const(messageList)
 	// §S22, §T2
 	if a.shape.Block {
-		gadget.FeedAll(a.Builder, a.end, id, gadget.Exprs(a.public(Height), a.public(Chain), a.digest(colTo)))
+		gadget.FeedAll(a.Builder, a.end, id, gadget.Exprs(a.public(Height), a.public(Chain), a.digest(colTo), a.public(Prior))) // §S27
 	}
 	gadget.TakeHash(a.Builder, a.end, id, domain, a.count.AddConst(head).Scale(gadget.Rate), a.public(List))
 	a.When(a.end, func() { a.AssertEqual(a.count, a.public(Count)[0]) })
 }
 
-// total is the relation of the fees, limb by limb, to their sum.
+// total is the relation of the fees, limb by limb, to their sum. The last term is the fees that a
+// segment carries on; other lists have no limbs of it.
 func (s Shape) total() integer.Relation {
-	return integer.Relation{Terms: []integer.Term{{Weight: 1, Rows: int64(s.Transactions)}, {Weight: -1}}}
+	return integer.Relation{Terms: []integer.Term{{Weight: 1, Rows: int64(s.Transactions)}, {Weight: -1}, {Weight: 1}}}
 }
 
 // fees: they are summed up limb by limb, without carries, and the list's end makes an
@@ -82,6 +83,6 @@ func (a *access) fees() {
 		}
 	})
 	// §S24
-	a.shape.total().Assert(a.Builder, a.end, sums, a.amount)
+	a.shape.total().Assert(a.Builder, a.end, sums, a.amount, a.public(Carried)) // §S28
 	a.When(a.end, func() { a.assertEqual(a.public(Fees), a.amount) })
 }

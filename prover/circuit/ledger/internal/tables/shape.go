@@ -19,6 +19,9 @@ type Shape struct {
 	// Appends says that a new account takes the next free slot of the tree: version 2
 	// of the circuits.
 	Appends bool
+	// Segment says that the list is a part of a block's: it goes on from the digest and the fees of
+	// the parts before it, and the proposer receives nothing before the last.
+	Segment bool
 }
 
 // The tables, in the order of the circuit.
@@ -63,7 +66,8 @@ func (s Shape) LogHeights() []int {
 	if s.Block {
 		receipts, credits = n+1, 1
 	}
-	sponge := n*(2*recordBlocks+transactionBlocks+1) + receipts*receiptBlocks + credits*headBlocks
+	_, head := s.list()
+	sponge := n*(2*recordBlocks+transactionBlocks+1) + receipts*receiptBlocks + int(head)
 	if s.Appends {
 		sponge += receipts * appendBlocks
 	}

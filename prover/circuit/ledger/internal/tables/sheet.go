@@ -15,8 +15,17 @@ type Input struct {
 	Chain     uint64
 	Root      gadget.Digest // of the accounts before the list
 	Transfers []Transfer
-	Height    uint64   // only of a block
-	Fees      *Receipt // only of a block: what the proposer receives
+	Height    uint64        // only of a block
+	Fees      *Receipt      // only of a block: what the proposer receives
+	Proposer  gadget.Digest // of a segment that has no such receipt
+	Segment   Segment
+}
+
+// Segment is the place of a list in its block. The first has neither Prior nor Carried.
+type Segment struct {
+	Prior   gadget.Digest `json:"prior"`   // digest of the list of the segment before
+	Carried gadget.U128   `json:"carried"` // fees of all segments before
+	Last    bool          `json:"last"`    // the proposer receives these and its own
 }
 
 // Transfer is a signed transaction and the changes that it makes.
@@ -71,6 +80,7 @@ type Row struct {
 type Sheet struct {
 	Shape         Shape
 	Chain, Height uint64
+	Segment       Segment
 	Rows          []Row        // as many as the table has
 	List          []field.Elem // the message of the list's digest
 
@@ -86,13 +96,19 @@ var (
 
 // Fill says of each row what the input says of it, whether that is allowed or not.
 func Fill(s Shape, in *Input) *Sheet {
-	w := &Sheet{Shape: s, Chain: in.Chain, Height: in.Height}
+	w := &Sheet{Shape: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
 	chain, height := gadget.LimbsOfU64(in.Chain), gadget.LimbsOfU64(in.Height)
 	at := Row{Root: in.Root} // what goes on from row to row
 	defer w.hashLeaves()
-	var total gadget.U128
+	total, proposer := in.Segment.Carried, in.Proposer
+	if in.Fees != nil {
+		proposer = in.Fees.Receiver.New.Address
+	}
 	if s.Block {
-		w.List = slices.Concat(height[:], chain[:], in.Fees.Receiver.New.Address[:])
+		w.List = slices.Concat(height[:], chain[:], proposer[:])
+	}
+	if s.Segment {
+		w.List = append(w.List, in.Segment.Prior[:]...)
 	}
 	for i := range in.Transfers {
 		t := &in.Transfers[i]
@@ -103,14 +119,16 @@ func Fill(s Shape, in *Input) *Sheet {
 	}
 	at.To, at.Amount = gadget.Digest{}, gadget.LimbsOfU128(total)
 	if s.Block {
-		at.To = in.Fees.Receiver.New.Address
+		at.To = proposer
 	}
 	end := at
 	end.Close = one
 	w.Rows = append(w.Rows, end)
 	if s.Block {
 		at.Done = one
-		w.receive(&at, in.Fees)
+		if in.Fees != nil {
+			w.receive(&at, in.Fees)
+		}
 	}
 	at.To, at.Amount = gadget.Digest{}, [gadget.LimbsU128]field.Elem{}
 	for len(w.Rows) < 1<<s.LogHeights()[TableAccess] {
@@ -154,11 +172,22 @@ func (s *Sheet) Conclude() {
 	publics := map[string][]field.Elem{
 		Before: s.Rows[0].Root[:], After: s.Rows[len(s.Rows)-1].Root[:], List: list[:], Count: {end.Count},
 		Fees: end.Amount[:], Height: height[:], Chain: chain[:],
+		Prior: s.Segment.Prior[:], Carried: s.carried(), Last: {0},
+	}
+	if s.Segment.Last {
+		publics[Last][0] = one
 	}
 	s.Publics = nil
 	for _, f := range s.Shape.PublicFields() {
 		s.Publics = append(s.Publics, publics[f.Name][:f.Elements]...)
 	}
+}
+
+// carried is the limbs of the fees before, if the list is a segment.
+func (s *Sheet) carried() []field.Elem {
+	limbs := gadget.LimbsOfU128(s.Segment.Carried)
+	_, n := s.Shape.place(Carried)
+	return limbs[:n]
 }
 
 func (s *Sheet) transfer(at *Row, t *Transfer) {

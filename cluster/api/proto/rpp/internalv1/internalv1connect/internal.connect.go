@@ -27,6 +27,8 @@ const (
 	PeerServiceName = "rpp.internal.v1.PeerService"
 	// WorkerServiceName is the fully-qualified name of the WorkerService service.
 	WorkerServiceName = "rpp.internal.v1.WorkerService"
+	// ShardServiceName is the fully-qualified name of the ShardService service.
+	ShardServiceName = "rpp.internal.v1.ShardService"
 )
 
 // These constants are the fully-qualified names of the RPCs defined in this package. They're
@@ -57,8 +59,12 @@ const (
 	PeerServiceGossipKeyProcedure = "/rpp.internal.v1.PeerService/GossipKey"
 	// PeerServiceReportProcedure is the fully-qualified name of the PeerService's Report RPC.
 	PeerServiceReportProcedure = "/rpp.internal.v1.PeerService/Report"
+	// PeerServiceTimelineProcedure is the fully-qualified name of the PeerService's Timeline RPC.
+	PeerServiceTimelineProcedure = "/rpp.internal.v1.PeerService/Timeline"
 	// WorkerServiceSessionProcedure is the fully-qualified name of the WorkerService's Session RPC.
 	WorkerServiceSessionProcedure = "/rpp.internal.v1.WorkerService/Session"
+	// ShardServiceConductProcedure is the fully-qualified name of the ShardService's Conduct RPC.
+	ShardServiceConductProcedure = "/rpp.internal.v1.ShardService/Conduct"
 )
 
 // JoinServiceClient is a client for the rpp.internal.v1.JoinService service.
@@ -152,6 +158,8 @@ type PeerServiceClient interface {
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
 	// Report tells the leader what this node holds and how it is.
 	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
+	// Timeline reads what a voter has stored of a job that ended while it led.
+	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
 }
 
 // NewPeerServiceClient constructs a client for the rpp.internal.v1.PeerService service. By default,
@@ -213,6 +221,12 @@ func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithSchema(peerServiceMethods.ByName("Report")),
 			connect.WithClientOptions(opts...),
 		),
+		timeline: connect.NewClient[internalv1.TimelineRequest, internalv1.TimelineResponse](
+			httpClient,
+			baseURL+PeerServiceTimelineProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("Timeline")),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
@@ -226,6 +240,7 @@ type peerServiceClient struct {
 	chunk         *connect.Client[internalv1.ChunkRequest, internalv1.ChunkResponse]
 	gossipKey     *connect.Client[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse]
 	report        *connect.Client[internalv1.ReportRequest, internalv1.ReportResponse]
+	timeline      *connect.Client[internalv1.TimelineRequest, internalv1.TimelineResponse]
 }
 
 // Renew calls rpp.internal.v1.PeerService.Renew.
@@ -268,6 +283,11 @@ func (c *peerServiceClient) Report(ctx context.Context, req *connect.Request[int
 	return c.report.CallUnary(ctx, req)
 }
 
+// Timeline calls rpp.internal.v1.PeerService.Timeline.
+func (c *peerServiceClient) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+	return c.timeline.CallUnary(ctx, req)
+}
+
 // PeerServiceHandler is an implementation of the rpp.internal.v1.PeerService service.
 type PeerServiceHandler interface {
 	// Renew exchanges a certificate that is about to expire, or has.
@@ -289,6 +309,8 @@ type PeerServiceHandler interface {
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
 	// Report tells the leader what this node holds and how it is.
 	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
+	// Timeline reads what a voter has stored of a job that ended while it led.
+	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
 }
 
 // NewPeerServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -346,6 +368,12 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 		connect.WithSchema(peerServiceMethods.ByName("Report")),
 		connect.WithHandlerOptions(opts...),
 	)
+	peerServiceTimelineHandler := connect.NewUnaryHandler(
+		PeerServiceTimelineProcedure,
+		svc.Timeline,
+		connect.WithSchema(peerServiceMethods.ByName("Timeline")),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/rpp.internal.v1.PeerService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case PeerServiceRenewProcedure:
@@ -364,6 +392,8 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 			peerServiceGossipKeyHandler.ServeHTTP(w, r)
 		case PeerServiceReportProcedure:
 			peerServiceReportHandler.ServeHTTP(w, r)
+		case PeerServiceTimelineProcedure:
+			peerServiceTimelineHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -403,6 +433,10 @@ func (UnimplementedPeerServiceHandler) GossipKey(context.Context, *connect.Reque
 
 func (UnimplementedPeerServiceHandler) Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Report is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Timeline is not implemented"))
 }
 
 // WorkerServiceClient is a client for the rpp.internal.v1.WorkerService service.
@@ -473,4 +507,78 @@ type UnimplementedWorkerServiceHandler struct{}
 
 func (UnimplementedWorkerServiceHandler) Session(context.Context, *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.WorkerService.Session is not implemented"))
+}
+
+// ShardServiceClient is a client for the rpp.internal.v1.ShardService service.
+type ShardServiceClient interface {
+	// Conduct is opened by the conductor. The helper answers the first piece with an empty one
+	// if its own grant names the caller; all later pieces are the devices' (docs/formats/step.md).
+	Conduct(context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
+}
+
+// NewShardServiceClient constructs a client for the rpp.internal.v1.ShardService service. By
+// default, it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses,
+// and sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the
+// connect.WithGRPC() or connect.WithGRPCWeb() options.
+//
+// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
+// http://api.acme.com or https://acme.com/grpc).
+func NewShardServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) ShardServiceClient {
+	baseURL = strings.TrimRight(baseURL, "/")
+	shardServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods()
+	return &shardServiceClient{
+		conduct: connect.NewClient[internalv1.Piece, internalv1.Piece](
+			httpClient,
+			baseURL+ShardServiceConductProcedure,
+			connect.WithSchema(shardServiceMethods.ByName("Conduct")),
+			connect.WithClientOptions(opts...),
+		),
+	}
+}
+
+// shardServiceClient implements ShardServiceClient.
+type shardServiceClient struct {
+	conduct *connect.Client[internalv1.Piece, internalv1.Piece]
+}
+
+// Conduct calls rpp.internal.v1.ShardService.Conduct.
+func (c *shardServiceClient) Conduct(ctx context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece] {
+	return c.conduct.CallBidiStream(ctx)
+}
+
+// ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.
+type ShardServiceHandler interface {
+	// Conduct is opened by the conductor. The helper answers the first piece with an empty one
+	// if its own grant names the caller; all later pieces are the devices' (docs/formats/step.md).
+	Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error
+}
+
+// NewShardServiceHandler builds an HTTP handler from the service implementation. It returns the
+// path on which to mount the handler and the handler itself.
+//
+// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
+// and JSON codecs. They also support gzip compression.
+func NewShardServiceHandler(svc ShardServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
+	shardServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods()
+	shardServiceConductHandler := connect.NewBidiStreamHandler(
+		ShardServiceConductProcedure,
+		svc.Conduct,
+		connect.WithSchema(shardServiceMethods.ByName("Conduct")),
+		connect.WithHandlerOptions(opts...),
+	)
+	return "/rpp.internal.v1.ShardService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case ShardServiceConductProcedure:
+			shardServiceConductHandler.ServeHTTP(w, r)
+		default:
+			http.NotFound(w, r)
+		}
+	})
+}
+
+// UnimplementedShardServiceHandler returns CodeUnimplemented from all methods.
+type UnimplementedShardServiceHandler struct{}
+
+func (UnimplementedShardServiceHandler) Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
+	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.ShardService.Conduct is not implemented"))
 }

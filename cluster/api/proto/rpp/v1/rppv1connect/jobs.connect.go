@@ -47,6 +47,8 @@ const (
 	JobServiceFetchProofProcedure = "/rpp.v1.JobService/FetchProof"
 	// JobServiceVerifyProcedure is the fully-qualified name of the JobService's Verify RPC.
 	JobServiceVerifyProcedure = "/rpp.v1.JobService/Verify"
+	// JobServiceGetBundleProcedure is the fully-qualified name of the JobService's GetBundle RPC.
+	JobServiceGetBundleProcedure = "/rpp.v1.JobService/GetBundle"
 )
 
 // JobServiceClient is a client for the rpp.v1.JobService service.
@@ -64,6 +66,8 @@ type JobServiceClient interface {
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
 	// Verify verifies a proof file on the node that is asked.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
+	// GetBundle has a voter check, by its own records, that jobs are one chain, and says how far they are.
+	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
 }
 
 // NewJobServiceClient constructs a client for the rpp.v1.JobService service. By default, it uses
@@ -122,6 +126,13 @@ func NewJobServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...
 			connect.WithSchema(jobServiceMethods.ByName("Verify")),
 			connect.WithClientOptions(opts...),
 		),
+		getBundle: connect.NewClient[v1.GetBundleRequest, v1.GetBundleResponse](
+			httpClient,
+			baseURL+JobServiceGetBundleProcedure,
+			connect.WithSchema(jobServiceMethods.ByName("GetBundle")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
@@ -134,6 +145,7 @@ type jobServiceClient struct {
 	cancel     *connect.Client[v1.CancelRequest, v1.CancelResponse]
 	fetchProof *connect.Client[v1.FetchProofRequest, v1.FetchProofResponse]
 	verify     *connect.Client[v1.VerifyRequest, v1.VerifyResponse]
+	getBundle  *connect.Client[v1.GetBundleRequest, v1.GetBundleResponse]
 }
 
 // Submit calls rpp.v1.JobService.Submit.
@@ -171,6 +183,11 @@ func (c *jobServiceClient) Verify(ctx context.Context, req *connect.Request[v1.V
 	return c.verify.CallUnary(ctx, req)
 }
 
+// GetBundle calls rpp.v1.JobService.GetBundle.
+func (c *jobServiceClient) GetBundle(ctx context.Context, req *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error) {
+	return c.getBundle.CallUnary(ctx, req)
+}
+
 // JobServiceHandler is an implementation of the rpp.v1.JobService service.
 type JobServiceHandler interface {
 	// Submit asks for a proof. When it answers, the job survives the loss of any minority
@@ -186,6 +203,8 @@ type JobServiceHandler interface {
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
 	// Verify verifies a proof file on the node that is asked.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
+	// GetBundle has a voter check, by its own records, that jobs are one chain, and says how far they are.
+	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
 }
 
 // NewJobServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -240,6 +259,13 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 		connect.WithSchema(jobServiceMethods.ByName("Verify")),
 		connect.WithHandlerOptions(opts...),
 	)
+	jobServiceGetBundleHandler := connect.NewUnaryHandler(
+		JobServiceGetBundleProcedure,
+		svc.GetBundle,
+		connect.WithSchema(jobServiceMethods.ByName("GetBundle")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/rpp.v1.JobService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case JobServiceSubmitProcedure:
@@ -256,6 +282,8 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 			jobServiceFetchProofHandler.ServeHTTP(w, r)
 		case JobServiceVerifyProcedure:
 			jobServiceVerifyHandler.ServeHTTP(w, r)
+		case JobServiceGetBundleProcedure:
+			jobServiceGetBundleHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -291,4 +319,8 @@ func (UnimplementedJobServiceHandler) FetchProof(context.Context, *connect.Reque
 
 func (UnimplementedJobServiceHandler) Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Verify is not implemented"))
+}
+
+func (UnimplementedJobServiceHandler) GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetBundle is not implemented"))
 }

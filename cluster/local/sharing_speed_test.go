@@ -1,0 +1,213 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/worker"
+	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+)
+
+// paced is a connection of one gigabit a second each way, while on is set.
+type paced struct {
+	net.Conn
+	on            *atomic.Bool
+	read, written time.Time // when the wire is free
+}
+
+func (c *paced) pace(free *time.Time, bytes int) {
+	if burst := time.Now().Add(-time.Millisecond); free.Before(burst) { // sleeps are no finer
+		*free = burst
+	}
+	if c.on.Load() {
+		*free = free.Add(time.Duration(8 * bytes))
+		time.Sleep(time.Until(*free))
+	}
+}
+
+func (c *paced) Write(b []byte) (int, error) {
+	c.pace(&c.written, len(b))
+	return c.Conn.Write(b)
+}
+
+func (c *paced) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.pace(&c.read, n)
+	return n, err
+}
+
+// took is what a proof has taken: until its end, and of all processors.
+type took struct{ wall, cpu time.Duration }
+
+func medianOver(list, base []took) string {
+	var wall, cpu []float64
+	for i := range list {
+		wall, cpu = append(wall, float64(list[i].wall)/float64(base[i].wall)), append(cpu, float64(list[i].cpu)/float64(base[i].cpu))
+	}
+	slices.Sort(wall)
+	slices.Sort(cpu)
+	return fmt.Sprintf("%.3f/%.2f", wall[len(wall)/2], cpu[len(cpu)/2])
+}
+
+// inTurns is a runner whose participants work one after another. It counts what a barrier would not wait for.
+type inTurns struct {
+	parts  []*shard.Participant
+	beside time.Duration
+}
+
+func (r *inTurns) RunStep(s *shard.Step) (out []shard.Result, err error) {
+	var slowest time.Duration
+	for i, p := range r.parts {
+		began := time.Now()
+		results, err := p.Do(s, i)
+		if err != nil {
+			return nil, err
+		}
+		busy := time.Since(began)
+		out, slowest, r.beside = append(out, results...), max(slowest, busy), r.beside+busy
+	}
+	r.beside -= slowest
+	return out, nil
+}
+
+// accounted proves a witness on one core with one participant or four, each of whom would expand it.
+func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) took {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	began, turns := time.Now(), &inTurns{}
+	p, err := proving.Prepare("state", witness)
+	if err != nil {
+		t.Fatal(err)
+	}
+	traces, publics, err := p.Witness.Traces()
+	if err != nil {
+		t.Fatal(err)
+	}
+	expansion := time.Since(began)
+	o := stark.Options{Device: proverdevice.NewCPU(1), Plan: shard.DefaultPlan(), Consume: true}
+	if participants > 1 {
+		o.Plan.LogShards = 2
+		o.Runner = func(j *shard.Job, own *shard.Participant) shard.Runner {
+			for turns.parts = append(turns.parts, own); len(turns.parts) < participants; {
+				turns.parts = append(turns.parts, shard.NewParticipant(j, traces, o.Device, shard.Part{}))
+			}
+			return turns
+		}
+		defer func() { shard.LocalOf(turns.parts[1:]...).Release() }()
+	}
+	if _, err := stark.Prove(pk, &stark.Witness{Traces: traces, Publics: publics}, o); err != nil {
+		t.Fatal(err)
+	}
+	all := time.Since(began)
+	return took{all - turns.beside, all + time.Duration(participants-1)*expansion}
+}
+
+// TestSharingSpeed prints what state/block-512 takes on several one-core workers, over what it takes on one,
+// as time/processor time. It judges none of them.
+func TestSharingSpeed(t *testing.T) {
+	pairs, _ := strconv.Atoi(os.Getenv("PAIRS"))
+	if os.Getenv("GATE") == "" || pairs < 1 {
+		t.Skip("run it with 'make compare-shards'")
+	}
+	var gigabit atomic.Bool
+	cluster := func(workers int) (context.Context, *node.Caller) {
+		ctx, w := start(t, 3, workers, func(o *Options) {
+			o.Device = func(ctx context.Context, node string, _ int) (worker.Device, error) {
+				return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
+			}
+			o.Dial = func(ctx context.Context, node, address string) (net.Conn, error) {
+				c, err := dialTCP(ctx, node, address)
+				if err != nil {
+					return nil, err
+				}
+				return &paced{Conn: c, on: &gigabit}, nil
+			}
+		})
+		return ctx, w.validator(ctx, t, "acme")
+	}
+	_, one := cluster(1)
+	ctx, two := cluster(2)
+	var peak uint64
+	prove := func(c *node.Caller, witness []byte, devices int) (k took) {
+		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		job, _, err := finish(ctx, c, resp.Msg.Job.Id)
+		leases := spansOf(ctx, t, c, resp.Msg.Job.Id, "lease")
+		if err != nil || len(leases) != devices {
+			t.Fatalf("want %d devices: %v: %v", devices, leases, err)
+		}
+		for _, l := range leases {
+			if k.cpu += time.Duration(l.CpuUs) * time.Microsecond; devices > 1 {
+				peak = max(peak, l.PeakBytes)
+			}
+		}
+		k.wall = time.Duration(job.FinishedMs-job.AcceptedMs) * time.Millisecond
+		t.Logf("%d devices, gigabit %v: %v, processor %v", devices, gigabit.Load(), k.wall, k.cpu)
+		return k
+	}
+	var alone, split, local, four []took
+	all := chainOf(t, "state", 1+2*pairs, 1)
+	for _, half := range [][][]byte{all[:1+pairs], all[1+pairs:]} {
+		// One after another: a device that is idle for two seconds gives its buffers back.
+		for _, w := range half {
+			alone = append(alone, prove(one, w, 1))
+		}
+		for _, w := range half {
+			split = append(split, prove(two, w, 2))
+		}
+		gigabit.Store(true)
+	}
+	gigabit.Store(false)
+
+	blocks := chainOf(t, "state", 8, 2)
+	bundled := func(c *node.Caller) float64 {
+		began := time.Now()
+		ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int) {})
+		if err == nil {
+			_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return time.Since(began).Seconds()
+	}
+	chained := bundled(two) / bundled(one)
+
+	p, err := proving.Prepare("state", all[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	vk, err := derive.Verifying(p.Variant, soundness.Profiles()[0], merkle.Poseidon2, proverdevice.NewCPU(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	pk, err := derive.Proving(vk, p.Variant.Circuit(), 0, proverdevice.NewCPU(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	pk.Programs.Compile()
+	for _, w := range all[:pairs] {
+		local, four = append(local, accounted(t, pk, w, 1)), append(four, accounted(t, pk, w, 4))
+	}
+	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s bundle=%.3f seat_peak_mib=%d\n", medianOver(split[:1], alone),
+		medianOver(split[1:1+pairs], alone[1:]), medianOver(split[1+pairs:], alone[1+pairs:]), medianOver(four, local), chained, peak>>20)
+}

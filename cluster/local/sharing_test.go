@@ -1,0 +1,81 @@
+package local
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/proof"
+)
+
+func chainOf(t *testing.T, family string, count int, seed uint64) (all [][]byte) {
+	t.Helper()
+	f, err := circuit.ByName(family)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, err := f.SampleChain(circuit.SampleOptions{Size: f.DefaultSize, Seed: seed}, count)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, w := range list {
+		all = append(all, w.Binary())
+	}
+	return all
+}
+
+// spansOf are those of one kind in a job's timeline.
+func spansOf(ctx context.Context, t *testing.T, c *node.Caller, id []byte, kind string) []*rppv1.Span {
+	t.Helper()
+	resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(resp.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind != kind })
+}
+
+// Voters check the links themselves, and tell no tenant of another's jobs. A timeline outlasts its leader's term.
+func TestBundleAndTimeline(t *testing.T) {
+	ctx, w := shared(t)
+	acme, chain := w.validator(ctx, t, "bundler"), chainOf(t, "pruning", 2, w.nonce.Add(1))
+	ids, err := acme.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "pruning"}, append(chain, w.witness(t)), func(int) {})
+	if named := new(bundle.ChildError); !errors.As(err, &named) || named.Child != 3 || !fault.Is(err, fault.CodeLink) {
+		t.Fatalf("a stranger as third child: %v", err)
+	}
+	file, err := acme.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, acme, id[:]) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	get := func(c *node.Caller, ids ...[]byte) (*connect.Response[rppv1.GetBundleResponse], error) {
+		return c.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
+	}
+	proved, err1 := proof.VerifyBundle(file, 0)
+	told, err2 := get(acme, ids...)
+	if err := errors.Join(err1, err2); err != nil || told.Msg.State != rppv1.JobState_JOB_STATE_RELEASED || proved.After.String() != hex.EncodeToString(told.Msg.After) {
+		t.Fatalf("%v, %v: %v", proved, told, err)
+	}
+	_, err = get(acme, ids[1], ids[0])
+	wantCode(t, "children out of order", err, fault.CodeLink)
+	other := w.validator(ctx, t, "onlooker")
+	_, err = get(other, ids...)
+	wantCode(t, "another tenant's", err, fault.CodeNoJob)
+	_, err = other.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: chain[1], Follows: ids[0]}))
+	wantCode(t, "after another tenant's", err, fault.CodeNoJob)
+
+	before := len(spansOf(ctx, t, acme, ids[0], "step"))
+	if _, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{})); err != nil {
+		t.Fatal(err)
+	}
+	if after := len(spansOf(ctx, t, acme, ids[0], "step")); before == 0 || after != before {
+		t.Errorf("%d steps, and %d under the next leader", before, after)
+	}
+}

@@ -1,0 +1,47 @@
+package device
+
+import "sync"
+
+// Queue holds the pieces of one direction of a stream, so that who puts them never waits: the pipes of a
+// device carry several streams.
+type Queue struct {
+	came chan struct{} // of one
+
+	mu     sync.Mutex // guards the rest
+	pieces [][]byte
+	bytes  int
+	ended  bool
+}
+
+// NewQueue returns an empty one.
+func NewQueue() *Queue { return &Queue{came: make(chan struct{}, 1)} }
+
+// Put adds a piece. An empty one ends the stream, and so does more than any step has.
+func (q *Queue) Put(piece []byte) {
+	const overhead = 64
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > maxUnreadBytes; !q.ended {
+		q.pieces, q.bytes = append(q.pieces, piece), q.bytes+len(piece)
+	}
+	select {
+	case q.came <- struct{}{}:
+	default:
+	}
+}
+
+// Take waits for the next piece; nil after the last. One goroutine at a time calls it.
+func (q *Queue) Take() (piece []byte) {
+	for ; ; <-q.came {
+		q.mu.Lock()
+		if len(q.pieces) > 0 {
+			piece, q.pieces[0] = q.pieces[0], nil
+			q.pieces, q.bytes = q.pieces[1:], q.bytes-len(piece)
+		}
+		ended := q.ended
+		q.mu.Unlock()
+		if piece != nil || ended {
+			return piece
+		}
+	}
+}

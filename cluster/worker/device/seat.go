@@ -1,0 +1,106 @@
+package device
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
+)
+
+// seatKept is how long a helper keeps what it has made for a conductor that is lost: until the
+// conductor's lease is over, and the next is granted.
+const seatKept = 15 * time.Second
+
+var errOrphaned = errors.New("device: the conductor is gone")
+
+// stream is a device's end of one between two participants.
+type stream struct {
+	s      *server
+	id     uint64
+	link   uint8
+	in     *Queue
+	unread []byte
+	closed atomic.Bool // by a participant that has lost the other, or can't understand it
+}
+
+func (l *stream) Read(b []byte) (int, error) {
+	if len(l.unread) == 0 {
+		if l.unread = l.in.Take(); l.unread == nil {
+			return 0, io.EOF
+		}
+	}
+	n := copy(b, l.unread)
+	l.unread = l.unread[n:]
+	return n, nil
+}
+
+func (l *stream) Write(b []byte) (int, error) {
+	for piece := range slices.Chunk(b, MaxPieceBytes) {
+		if err := l.s.write(&Piece{l.id, l.link, piece}); err != nil {
+			return 0, err
+		}
+	}
+	return len(b), nil
+}
+
+func (l *stream) Close() error {
+	l.closed.Store(true)
+	l.in.Put(nil)
+	return l.s.write(&Piece{ID: l.id, Link: l.link})
+}
+
+// share takes a seat in a proof. A helper makes nothing.
+func (s *server) share(t *Task, in []*Queue, k *proving.Keys, sp *spec.Spec, o proving.Options) (made *proving.Made, err error) {
+	s.seatOf = sp.ID()
+	o.Seat, o.Clock, o.HelpersHaveWitness = &s.seat, &proving.Clock{Now: s.o.Now, After: time.After}, true
+	kept := s.seat.Made()
+	if t.Role&Helps != 0 {
+		l := &stream{s: s, id: t.ID, in: in[0]}
+		if err = s.seat.Help(l, k, sp, t.Witness, o); err != nil && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
+			err = errOrphaned
+		}
+	} else {
+		for i, q := range in {
+			o.Helpers = append(o.Helpers, proving.NewHelper(&stream{s: s, id: t.ID, link: uint8(i), in: q}))
+		}
+		made, err = proving.Make(k, sp, t.Witness, o)
+	}
+	// Every field can be written, and a pipe that is broken shows when the answer is.
+	b, _ := proto.Marshal(s.journal(kept, errors.Is(err, proving.ErrFault)))
+	_ = s.write(&Journal{b})
+	if err != errOrphaned {
+		s.leave()
+	}
+	return made, err
+}
+
+// leave gives the seat up.
+func (s *server) leave() {
+	s.seat.Release()
+	s.seatOf = spec.ID{}
+}
+
+func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {
+	made, now := s.seat.Made(), s.o.Now()
+	j := &internalv1.Journal{
+		Spoiled: spoiled, RowsKept: uint64(kept.RowsExtended), LeavesKept: uint64(kept.LeavesHashed),
+		RowsExtended: uint64(made.RowsExtended - kept.RowsExtended), LeavesHashed: uint64(made.LeavesHashed - kept.LeavesHashed),
+	}
+	for _, e := range s.seat.Journal() {
+		m := &internalv1.JournalEntry{Name: e.Name, Shard: uint32(e.Shard), Step: e.Step[:], Result: e.Result[:], Conducted: e.Conducted}
+		if e.Conducted {
+			m.Seat, m.Moved, m.SentBytes, m.ReceivedBytes = uint32(e.By), string(e.Moved), uint64(e.Sent), uint64(e.Received)
+			m.AgoUs, m.TookUs = uint64(now.Sub(e.From).Microseconds()), uint64(e.To.Sub(e.From).Microseconds())
+		}
+		j.Entries = append(j.Entries, m)
+	}
+	return j
+}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/node"
+)
+
+// withTimeline shows a job with its timeline, or writes that to a file.
+func (c *proofsGetCmd) withTimeline(ctx context.Context, e *env, from *node.Caller, id []byte) error {
+	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	if err != nil {
+		return err
+	}
+	m := resp.Msg
+	if m.Timeline == nil {
+		fmt.Fprintln(e.err, "no timeline: the job had no device, or the voter that led at its end is away or of an earlier release")
+	}
+	if c.Trace != "" {
+		b, err := chromeTrace(m.Timeline)
+		if err == nil {
+			err = writeFile(c.Trace, b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if c.JSON {
+		return writeJSON(e.out, plain(m))
+	}
+	if err := printJob(e.out, m.Job); err != nil || !c.Timeline || len(m.Timeline.GetSpans()) == 0 {
+		return err
+	}
+	fmt.Fprintln(e.out)
+	return printTimeline(e.out, m.Timeline)
+}
+
+// printTimeline prints a line for each span, and one for a device's run of like steps.
+func printTimeline(w io.Writer, line *rppv1.Timeline) error {
+	var spans []*rppv1.Span
+	latest := map[string]*rppv1.Span{}
+	for _, s := range line.Spans {
+		s = proto.CloneOf(s)
+		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+		if run := latest[s.Device]; s.Kind == "step" && run.GetName() == s.Name && run.GetReason() == s.Reason && run != nil {
+			run.DurationUs, run.Shards = s.StartUs+s.DurationUs-run.StartUs, append(run.Shards, s.Shards...)
+			run.SentBytes, run.ReceivedBytes = run.SentBytes+s.SentBytes, run.ReceivedBytes+s.ReceivedBytes
+			continue
+		}
+		spans, latest[s.Device] = append(spans, s), s
+	}
+	ms := func(us int64) string { return fmt.Sprintf("%.1f", float64(us)/1000) }
+	t := newTable(w, "AT MS", "TOOK MS", "DEVICE", "WHAT", "SHARDS", "BYTES", "NOTE")
+	for _, s := range spans {
+		slices.Sort(s.Shards)
+		size, note := "", s.Reason
+		if n := s.SentBytes + s.ReceivedBytes; n > 0 {
+			size = inUnits(n)
+		}
+		if s.Kind == "lease" {
+			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
+		}
+		t.row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(s.Name, s.Kind), strings.Trim(fmt.Sprint(slices.Compact(s.Shards)), "[]"), size, note)
+	}
+	return t.flush()
+}

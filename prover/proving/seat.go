@@ -1,0 +1,111 @@
+package proving
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/internal/crew"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+)
+
+// Entry is a line of a journal: a result of a step, by digests. Clock lets a conductor see who is late.
+type (
+	Entry = crew.Entry
+	Clock = crew.Clock
+)
+
+// MaxEntries bounds a journal.
+const MaxEntries = crew.MaxEntries
+
+// Seat is what a participant has of one proof: traces, rows, subtrees and a journal. If the conductor
+// is lost, the seat is good for the next one, or for conducting. The zero value is an empty one.
+type Seat struct {
+	// Expanded, if set, is shown the traces before anything is made of them.
+	Expanded func([]matrix.Matrix)
+
+	seat   crew.Seat
+	traces []matrix.Matrix
+}
+
+// Journal lists the results so far, in order. Two participants of one proof and plan who give
+// different results for one step and shard can't both be right.
+func (s *Seat) Journal() []Entry { return s.seat.Journal }
+
+// Made is the work so far.
+func (s *Seat) Made() shard.Work {
+	if s.seat.Part == nil {
+		return shard.Work{}
+	}
+	return s.seat.Part.Made()
+}
+
+// Release gives the buffers back, and leaves an empty seat.
+func (s *Seat) Release() {
+	if s.seat.Part != nil {
+		s.seat.Part.Release()
+	}
+	putAll(s.traces)
+	s.seat, s.traces = crew.Seat{}, nil
+}
+
+// take expands a witness, unless the seat has it for that plan.
+func (s *Seat) take(k *Keys, p *Prepared, plan shard.Plan, dev *device.CPU) error {
+	if s.seat.Job != nil && s.seat.Job.Plan == plan {
+		return nil
+	}
+	s.Release()
+	traces, publics, err := p.expand(k)
+	if err != nil {
+		return err
+	}
+	if s.traces = traces; s.Expanded != nil {
+		s.Expanded(traces)
+	}
+	heights := heightsOf(traces)
+	if err := k.PK.Sys.CheckHeights(heights); err != nil {
+		return err
+	}
+	job := shard.NewJob(k.PK.Sys, k.PK.Prep, k.PK.Programs, heights, publics, plan)
+	s.seat = crew.Seat{Job: job, Part: shard.NewParticipant(job, traces, dev, shard.Part{})}
+	return nil
+}
+
+// Help takes part in the proof of a spec, which the other end of a stream conducts with
+// Options.HelpersHaveWitness and the same plan. Of the options it reads those about device, plan,
+// clock and memory.
+func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
+	p, err := prepareFor(k, sp, witness)
+	if err != nil {
+		return err
+	}
+	o.Seat = s
+	if err := cmp.Or(o.cut(k), fitsAny(k.PK, p.Variant.Heights, &o)); err != nil {
+		return err
+	}
+	var held []int
+	if s.seat.Part != nil {
+		held = s.seat.Part.Holds()
+	}
+	link := &crew.Link{Stream: stream}
+	in, err := accept(link, k, sp.ChainID, 0, held)
+	if err != nil {
+		return err
+	}
+	if in.Plan != o.Plan { // the memory was admitted for ours
+		return fmt.Errorf("%w: the conductor's is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
+	}
+	if err := s.take(k, p, o.Plan, o.Device); err != nil {
+		return err
+	}
+	keep, err := o.admit(k.PK, s.seat.Job.LogHeights)
+	if err != nil {
+		return err
+	}
+	keep(stark.StageFold) // the one that leaves the heap least
+	return s.seat.Serve(link, o.Clock)
+}

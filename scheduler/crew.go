@@ -1,0 +1,228 @@
+package scheduler
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// The scheduler leases the devices of a proof that is split; which of them has which shard is the
+// conductor's business. Nothing that goes wrong in a crew is held against the job.
+
+const (
+	// splitsMax is how often a job is split: once, and once more if the conductor is lost.
+	splitsMax = 2
+	// apartFor is how long devices that have failed in a crew, or workers that could not reach each
+	// other, get whole jobs.
+	apartFor = 10 * time.Minute
+)
+
+// seat is what a lease is in a crew; nothing for a whole proof.
+type seat struct {
+	conducts, helps bool
+	share           float64 // of the whole proof's time that it should take; 0 if that is not known
+	dismissed       bool    // a helper whose conductor has reported: it has one lease's time to do so too
+	forsaken        bool    // a conductor that a helper has lost
+}
+
+func (s seat) split() bool { return s.conducts || s.helps }
+
+// whole is what the device would have taken alone; 0 if that is not known.
+func (s seat) whole(took time.Duration) time.Duration {
+	switch {
+	case !s.split():
+		return took
+	case s.share == 0:
+		return 0
+	}
+	return scale(float64(took) / s.share)
+}
+
+// split grants the job to a crew.
+func (s *Scheduler) split(j *job, crew []*device, share float64, reason string) {
+	var seats []Seat
+	j.crew = nil
+	for i, d := range crew {
+		seats = append(seats, Seat{d.worker.id, d.id, s.attach(j, d, seat{conducts: i == 0, helps: i > 0, share: share}).fence})
+	}
+	g := s.attempt(s.leases[seats[0].Fence], "split", reason)
+	g.Crew, g.Resumes = seats, j.splits > 0
+	for _, at := range seats {
+		g.Worker, g.Device, g.Fence = at.Worker, at.Device, at.Fence
+		s.do(g)
+		g.First = false
+	}
+	j.splits++
+	s.counters.Splits++
+}
+
+// vacate follows the end of a lease that has brought nothing. Helpers go with their conductor; a
+// conductor without one of them may take as long as it would alone.
+func (s *Scheduler) vacate(l *lease, reason string) {
+	if l.conducts {
+		s.disband(l.job, "its conductor is gone: "+reason)
+	}
+	for _, c := range l.job.leases {
+		if l.helps && c.conducts {
+			c.share, c.predicted = 0, c.device.run(c.job)
+		}
+	}
+}
+
+func (s *Scheduler) disband(j *job, reason string) {
+	for _, l := range j.helpers {
+		s.cancel(l, reason)
+	}
+}
+
+// takeOver gives a job whose conductor is lost to its helpers, who have most of it made. It waits
+// for them to let their former seats go.
+func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
+	if j.splits == 0 || j.splits >= splitsMax || j.alone || j.wanted > 1 || s.othersWait() {
+		return false, false
+	}
+	if slices.ContainsFunc(j.helpers, func(l *lease) bool { return s.usable(l.device) }) {
+		return false, true
+	}
+	var crew []*device
+	for _, id := range j.crew {
+		if d := s.byID[id]; d != nil && s.seats(d, j) && (crew == nil || s.linked(crew[0].worker, d.worker)) {
+			crew = append(crew, d)
+		}
+	}
+	if crew == nil {
+		return false, false
+	}
+	s.split(j, crew, 0, "the conductor is lost: its helpers go on with what they have")
+	s.dequeue(j)
+	return true, false
+}
+
+// conducted takes a conductor's report, and tells whether that is all there is to do about it.
+func (s *Scheduler) conducted(l *lease, r Report) bool {
+	j, w := l.job, l.device.worker
+	reason := fmt.Sprintf("%s on %s, which conducted: %s", r.Outcome, l.device.id, clip(r.Reason))
+	maps.DeleteFunc(w.cutOff, func(_ WorkerID, until time.Time) bool { return until.Before(s.now) })
+	if r.Moved { // its time says more of a helper than of itself
+		l.share = 0
+	}
+	for _, id := range r.Unreached {
+		if slices.Contains(j.crew, id) {
+			w.cutOff[id.worker()], l.share = s.now.Add(apartFor), 0
+		}
+	}
+	for _, h := range j.helpers {
+		// Their reports are on the way, with their journals.
+		if h.dismissed = (r.Outcome == Proved || r.Spoiled) && !slices.Contains(r.Unreached, h.device.id); !h.dismissed {
+			s.cancel(h, "its conductor has ended")
+		}
+	}
+	if r.Outcome != Crashed || r.Spoiled {
+		j.splits = splitsMax
+	}
+	if r.Outcome != Crashed && r.Outcome != OutOfMemory && r.Outcome != TimeLimit {
+		return false
+	}
+	j.avoid(l.device)
+	s.setApart(l.device.id)
+	for _, id := range j.crew {
+		if d := s.byID[id]; d != nil && r.Spoiled {
+			j.avoid(d)
+			s.setApart(id)
+		}
+	}
+	s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	s.again(j, reason)
+	return true
+}
+
+// helped takes a helper's report.
+func (s *Scheduler) helped(l *lease, r Report) {
+	if r.Outcome == Helped {
+		return
+	}
+	s.vacate(l, "")
+	switch r.Outcome {
+	case Crashed, OutOfMemory, Declined:
+		s.setApart(l.device.id)
+	case Unavailable:
+		s.rest(l.device)
+	}
+	for _, c := range slices.Clone(l.job.leases) {
+		if c.conducts && r.Outcome == Orphaned {
+			c.forsaken = true
+			s.mourn(c)
+			s.releaseWorker(c.device.worker)
+		}
+	}
+}
+
+// mourn does not wait for the lease of a conductor that the leader and a helper have both lost.
+func (s *Scheduler) mourn(l *lease) {
+	if l.forsaken && !l.device.worker.connected {
+		s.lose(l, "neither the leader nor a helper hears the conductor")
+	}
+}
+
+func (s *Scheduler) setApart(id DeviceID) {
+	if d := s.byID[id]; d != nil {
+		d.apartUntil = s.now.Add(apartFor)
+	}
+}
+
+// audited blames who is shown to be wrong. That clears the others.
+func (s *Scheduler) audited(e Audited) {
+	for _, id := range e.False {
+		s.accuse(id, id.worker(), "its result of a step differs from the reference's, made by the same build")
+	}
+	for _, id := range e.Crew {
+		if d := s.byID[id]; d != nil && len(e.False) > 0 {
+			d.apartUntil = time.Time{}
+		}
+	}
+}
+
+// recall takes a helper back for each job that finds no device: for a more urgent one always, for
+// another while more than half of the helper's work is to come.
+func (s *Scheduler) recall() {
+	wanted := s.waiting()
+	if wanted == 0 || s.now.Before(s.holdUntil) {
+		return
+	}
+	for _, d := range s.devices {
+		if len(d.queue) > 0 && d.queue[0].helps && d.queue[0].over && s.usable(d) {
+			wanted--
+		}
+	}
+	for _, d := range s.devices {
+		l := d.head()
+		if wanted <= 0 || l == nil || !l.helps || l.dismissed || !s.usable(d) {
+			continue
+		}
+		if slices.ContainsFunc(s.classes[:], func(c *class) bool {
+			return c.jobs.len() > 0 && d.fits(c.jobs.first()) && (c.jobs.first().Class < l.job.Class || l.remaining(s.now) > l.predicted/2)
+		}) {
+			const reason = "another job waits for the device"
+			s.counters.Recalls++
+			s.note(Decision{Kind: "recall", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+			s.cancel(l, reason)
+			wanted--
+		}
+	}
+}
+
+// relieveHelpers frees those of a conductor that is late even for a whole proof, if no device is left to
+// hedge it. It has a lease's time beyond that: a first prediction may be far off.
+func (s *Scheduler) relieveHelpers() {
+	for _, d := range s.devices {
+		l := d.head()
+		if l == nil || !l.conducts || len(l.job.leases) > 1 {
+			continue
+		}
+		late := scale(float64(d.run(l.job))*s.config.HedgeFactor) + s.config.HedgeSlack + s.config.Lease
+		if s.now.Sub(l.start) > late && s.idleFor(l.job) == nil {
+			s.disband(l.job, "its conductor is late")
+		}
+	}
+}

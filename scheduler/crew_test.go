@@ -1,0 +1,182 @@
+package scheduler
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// fleet is a scheduler with idle workers a, b, … of one device each, which does ten million cells a second.
+type fleet struct {
+	*Scheduler
+	at time.Time
+}
+
+func newFleet(workers int, change func(*Config, *WorkerJoined)) *fleet {
+	c := DefaultConfig()
+	c.HoldOff = 0
+	var joins []WorkerJoined
+	for i := range workers {
+		w := string(rune('a' + i))
+		e := WorkerJoined{Worker: WorkerID(w), Shares: true, Devices: []Device{{ID: DeviceID(w + "/0"), Threads: 1, MemoryBytes: 2 << 30}}}
+		if change != nil && i > 0 {
+			change(&c, &e)
+		}
+		joins = append(joins, e)
+	}
+	f := &fleet{New(c, 2, start), start}
+	for _, e := range joins {
+		f.step(e)
+	}
+	return f
+}
+
+// step lets something happen, has workers give up what is revoked, and returns the grants that follow.
+func (f *fleet) step(e Event) (grants []Grant) {
+	for _, a := range f.Step(f.at, e) {
+		switch a := a.(type) {
+		case Grant:
+			grants = append(grants, a)
+		case Revoke:
+			grants = append(grants, f.step(Dropped{Worker: a.Worker, Fence: a.Fence, Started: true})...)
+		}
+	}
+	return grants
+}
+
+func cuttable(id byte, c Class, cells uint64) JobAccepted {
+	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, Shards: 4, SeatBytes: 3 << 29, Accepted: start}}
+}
+
+func reportOf(g Grant, o Outcome) Report {
+	return Report{Worker: g.Worker, Device: g.Device, Job: g.Job, Fence: g.Fence, Outcome: o}
+}
+
+func wantGrants(t *testing.T, grants []Grant, count int, reason string) {
+	t.Helper()
+	if len(grants) != count || !strings.Contains(grants[0].Reason, reason) {
+		t.Fatalf("granted %+v, want %d with %q", grants, count, reason)
+	}
+}
+
+func TestPlan(t *testing.T) {
+	for _, c := range []struct {
+		workers, seats int
+		cells          uint64
+		reason         string
+		change         func(*Config, *WorkerJoined)
+	}{
+		{2, 2, 40e6, "split over 2 devices: 2.48s instead of 4s", nil},
+		{3, 2, 40e6, "split over 2", nil}, // one of three would have two shards all the same
+		{5, 4, 40e6, "split over 4", nil},
+		{4, 2, 40e6, "split over 2", func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 }},
+		{4, 1, 560e3, "kept whole: 56ms", nil},
+		{1, 1, 40e6, "no idle device", nil},
+		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Shares = false }},
+		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Build = "other" }},
+		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Devices[0].MemoryBytes = 1 << 30 }},
+		{2, 1, 40e6, "eat the gain", func(c *Config, _ *WorkerJoined) { c.SplitBandwidth = 12.5e6 }},
+		{2, 1, 40e6, "eat the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
+	} {
+		wantGrants(t, newFleet(c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
+	}
+}
+
+func TestNothingIsSplitWhileJobsWait(t *testing.T) {
+	for _, more := range []bool{false, true} {
+		f, job := newFleet(4, nil), cuttable(1, State, 40e6)
+		if r := f.Admit(f.at, Ask{More: more}).Reservation; more {
+			job.Reservation = r
+		}
+		wantGrants(t, f.step(job), 1, "other jobs wait")
+	}
+}
+
+// Late in a proof, only a more urgent job takes a helper away.
+func TestHelpersAreRecalled(t *testing.T) {
+	for _, c := range []struct {
+		after time.Duration
+		class Class
+		want  int
+	}{{0, Pruning, 1}, {2 * time.Second, Pruning, 0}, {2 * time.Second, Consensus, 1}} {
+		f := newFleet(2, nil)
+		f.step(cuttable(1, State, 40e6))
+		f.at = f.at.Add(c.after)
+		if got := f.step(cuttable(2, c.class, 1e6)); len(got) != c.want {
+			t.Errorf("%+v: granted %+v", c, got)
+		}
+	}
+}
+
+func TestHelpersTakeOverOnce(t *testing.T) {
+	f := newFleet(4, nil)
+	first := f.step(cuttable(1, State, 40e6))
+	f.step(WorkerLost{Worker: first[0].Worker})
+	second := f.step(reportOf(first[1], Orphaned))
+	wantGrants(t, second, 3, "its helpers go on")
+	wantGrants(t, f.step(reportOf(second[0], Crashed)), 1, "an attempt has failed")
+	if !second[0].Resumes || f.View().Counters.Suspicions != 0 {
+		t.Errorf("%+v, %+v", second[0], f.View().Counters)
+	}
+}
+
+func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
+	f := newFleet(3, nil)
+	r := reportOf(f.step(cuttable(1, State, 40e6))[0], Crashed)
+	r.Spoiled = true
+	again := f.step(r)
+	if wantGrants(t, again, 1, "kept whole"); again[0].Device != "c/0" || again[0].Alone || f.View().Counters.Suspicions != 0 {
+		t.Errorf("%+v, %+v", again[0], f.View().Counters)
+	}
+}
+
+func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
+	f := newFleet(2, nil)
+	crew := f.step(cuttable(1, State, 40e6))
+	r := reportOf(crew[0], Proved)
+	r.Unreached = []DeviceID{crew[1].Device}
+	f.step(r)
+	wantGrants(t, f.step(cuttable(2, State, 40e6)), 1, "no idle device can help")
+}
+
+// The helper may be the first to find the new leader.
+func TestCrewIsAdopted(t *testing.T) {
+	f := &fleet{New(DefaultConfig(), 2, start), start}
+	f.step(cuttable(1, State, 40e6))
+	for i, w := range []WorkerID{"b", "a"} {
+		d := DeviceID(w + "/0")
+		f.step(WorkerJoined{Worker: w, Shares: true, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
+			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1},
+		}})
+	}
+	if v, _ := f.Job(JobID{1}); fmt.Sprint(v.Devices, v.Helpers, v.Attempts) != "[a/0] [b/0] 1" {
+		t.Errorf("%+v", v)
+	}
+}
+
+// A conductor that beats and never ends can't keep all devices from hedging it.
+func TestStalledConductorIsHedged(t *testing.T) {
+	f := newFleet(2, nil)
+	crew := f.step(cuttable(1, State, 40e6))
+	var next []Grant
+	for next == nil && f.at.Sub(start) < 20*time.Second {
+		f.at = f.at.Add(time.Second)
+		for _, g := range crew {
+			next = append(next, f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence, RunningFor: f.at.Sub(start)}}})...)
+		}
+	}
+	wantGrants(t, next, 1, "a second attempt")
+}
+
+func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
+	f := &fleet{New(DefaultConfig(), 2, start), start}
+	f.step(cuttable(1, State, 40e6))
+	f.step(cuttable(2, State, 40e6))
+	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}}, Resident: []Resident{
+		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true}, {Job: JobID{2}, Fence: Fence{1, 3}, Device: "a/0", Started: true},
+	}})
+	if n := f.View().Counters.Adoptions; n != 2 {
+		t.Errorf("%d parts adopted", n)
+	}
+}
