@@ -77,8 +77,11 @@ func (s *Scheduler) disband(j *job, reason string) {
 }
 
 // takeOver gives a job whose conductor is lost to its helpers, who have most of it made. It waits
-// for them to let their former seats go.
+// for them to let their former seats go; or, early in a term, for the conductor that they still have.
 func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
+	if !s.now.Before(s.joinUntil) && len(j.leases) == 0 && j.splits < splitsMax {
+		s.disband(j, "its conductor has not come")
+	}
 	if j.splits == 0 || j.splits >= splitsMax || j.alone || j.wanted > 1 || s.othersWait() {
 		return false, false
 	}
@@ -201,7 +204,7 @@ func (s *Scheduler) recall() {
 			continue
 		}
 		if slices.ContainsFunc(s.classes[:], func(c *class) bool {
-			return c.jobs.len() > 0 && d.fits(c.jobs.first()) && (c.jobs.first().Class < l.job.Class || l.remaining(s.now) > l.predicted/2)
+			return c.jobs.len() > 0 && (c.jobs.first() != l.job || s.waiting() > 1) && d.fits(c.jobs.first()) && (c.jobs.first().Class < l.job.Class || l.remaining(s.now) > l.predicted/2)
 		}) {
 			const reason = "another job waits for the device"
 			s.counters.Recalls++

@@ -149,6 +149,8 @@ func TestCrewIsAdopted(t *testing.T) {
 		f.step(WorkerJoined{Worker: w, Shares: true, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
 			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1},
 		}})
+		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
+		f.step(Tick{})
 	}
 	if v, _ := f.Job(JobID{1}); fmt.Sprint(v.Devices, v.Helpers, v.Attempts) != "[a/0] [b/0] 1" {
 		t.Errorf("%+v", v)

@@ -107,12 +107,12 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	j, d := s.jobs[r.Job], s.byID[r.Device]
 	l := s.attach(j, d, seat{helps: r.Helps, conducts: r.Conducts})
+	if l.split() {
+		j.splits = max(j.splits, 1)
+	}
 	if r.Helps {
 		s.resume(l, r, "it helps with a job that has no proof yet")
 		return true
-	}
-	if r.Conducts {
-		j.splits++
 	}
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells

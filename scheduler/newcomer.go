@@ -26,7 +26,7 @@ func (s *Scheduler) depth(d *device) int {
 func (s *Scheduler) disbelieve() {
 	for _, d := range s.devices {
 		l := d.head()
-		if l == nil || s.now.Before(s.disbelieveAt(l)) || !s.replaceable(l) {
+		if l == nil || !s.disbelieved(l) {
 			continue
 		}
 		reason := fmt.Sprintf("%s runs it for %s instead of %s, and has proved nothing yet", d.id, brief(s.now.Sub(l.start)), brief(l.predicted))
@@ -36,6 +36,10 @@ func (s *Scheduler) disbelieve() {
 		s.rest(d)
 		s.again(l.job, reason)
 	}
+}
+
+func (s *Scheduler) disbelieved(l *lease) bool {
+	return !s.now.Before(s.disbelieveAt(l)) && s.replaceable(l)
 }
 
 func (s *Scheduler) disbelieveAt(l *lease) time.Time { return s.lateAt(l).Add(s.config.Lease) }

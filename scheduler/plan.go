@@ -72,7 +72,10 @@ func slowness(d, conductor *device, j *job) float64 {
 // othersWait tells whether there is more to begin than the job that is being placed.
 func (s *Scheduler) othersWait() bool {
 	s.reservations.purge(s)
-	return s.waiting() > 1 || s.reservations.count() > 0 || slices.ContainsFunc(s.devices, func(d *device) bool { return d.ahead() > 0 })
+	return s.waiting() > 1 || s.reservations.count() > 0 || slices.ContainsFunc(s.devices, func(d *device) bool {
+		l := d.head()
+		return d.ahead() > 0 || l != nil && s.disbelieved(l)
+	})
 }
 
 // seats tells whether the device can have a seat in the job's proof. It must run the cluster's

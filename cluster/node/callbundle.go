@@ -24,7 +24,7 @@ func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, wi
 	req := proto.CloneOf(like)
 	for i, w := range witnesses {
 		if req.Witness, req.More = w, i+1 < len(witnesses); like.IdempotencyKey != "" {
-			req.IdempotencyKey = fmt.Sprintf("%s/%d", like.IdempotencyKey, i+1)
+			req.IdempotencyKey = fmt.Sprintf("%s/%03d", like.IdempotencyKey, i+1)
 		}
 		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(req))
 		if err == nil && len(resp.Msg.GetJob().GetId()) != len(fsm.JobID{}) {

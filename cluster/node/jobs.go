@@ -11,6 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/key"
 	"rpp-node/prover/proving"
@@ -310,6 +311,9 @@ func judgeFile(vk *key.Verifying, f *container.File, chainID uint64, floor float
 		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file says %s, %s, %s, its key %s, %s, %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
 	case f.ChainID != chainID:
 		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, this cluster is of chain %d", f.ChainID, chainID)}
+	}
+	if err := bundle.Alone(bundle.Of(f)); err != nil {
+		return 0, &proving.Rejection{Code: proving.CodeStatement, Err: err}
 	}
 	judgement, err := proving.Begin(vk, chainID, f.LogHeights, floor)
 	if err != nil {

@@ -119,6 +119,8 @@ func (n *Node) order(ctx context.Context, req *rppv1.SubmitRequest) (*order, err
 	p, err := n.prepare(ctx, req)
 	var invalid *proving.InvalidWitness
 	switch {
+	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // decoders know every variant
+		return nil, fault.New(fault.CodeNotFinalised, "%w", err)
 	case errors.As(err, &invalid):
 		return nil, fault.New(fault.CodeWitness, "witness: %w", err)
 	case errors.Is(err, circuit.ErrUnknown):

@@ -48,6 +48,9 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 		variants := slices.Concat(f.Variants, f.Former)
 		for i := range variants {
 			v := &variants[i]
+			if v.Name == "segment-512" && os.Getenv("SCALE") != "1" {
+				continue // it has the shapes of block-512
+			}
 			witness, err := f.SampleOf(circuit.SampleOptions{Variant: v.Name, Size: v.Capacity, Seed: 1})
 			if err == nil {
 				witness, err = v.Take(witness)

@@ -149,7 +149,7 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 type proofsGetCmd struct {
 	callFlags
 	jobFlags
-	Timeline bool   `help:"Show who did which step when."`
+	Timeline bool   `help:"Show who did which step when. With it or --trace, --json prints job and timeline."`
 	Trace    string `help:"Write the timeline as a Chrome trace, which Perfetto and chrome://tracing draw." placeholder:"FILE" type:"output"`
 }
 

@@ -93,9 +93,8 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to
 	if err != nil {
 		return nil, err
 	}
-	var file []byte
 	if c.Wait || c.Out != "" {
-		file, err = to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
+		file, err := to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
 			job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
 				n.Say(fmt.Sprintf("child %d of %d, %s", child, count, jobNote(j)))
 				return nil
@@ -105,16 +104,18 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to
 			}
 			return job, jobError(job)
 		})
+		if err == nil && c.Out != "" {
+			err = writeFile(c.Out, file)
+		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	resp, err := to.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
+	asking, done := context.WithTimeout(ctx, c.Timeout)
+	defer done()
+	resp, err := to.Jobs.GetBundle(asking, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
 	if err != nil {
 		return nil, err
 	}
-	if c.Out != "" {
-		err = writeFile(c.Out, file)
-	}
-	return resp.Msg, err
+	return resp.Msg, nil
 }

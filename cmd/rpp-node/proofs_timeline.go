@@ -25,7 +25,7 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *env, from *node.Call
 	if m.Timeline == nil {
 		fmt.Fprintln(e.err, "no timeline: the job had no device, or the voter that led at its end is away or of an earlier release")
 	}
-	if c.Trace != "" {
+	if c.Trace != "" && m.Timeline != nil {
 		b, err := chromeTrace(m.Timeline)
 		if err == nil {
 			err = writeFile(c.Trace, b)

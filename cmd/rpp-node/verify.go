@@ -103,6 +103,9 @@ func (c *verifyCmd) Run(e *env) error {
 		return c.verifyBundle(e, b)
 	}
 	f, err := container.Decode(b)
+	if err == nil {
+		err = bundle.Alone(bundle.Of(f))
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}

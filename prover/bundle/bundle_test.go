@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
+	"rpp-node/prover/circuit/pruning"
 )
 
 func chain(t *testing.T, family, variant string, size int) (all []Statement) {
@@ -86,4 +87,27 @@ func TestFile(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSegmentsDoNotStandAlone(t *testing.T) {
+	for _, s := range chain(t, "state", "segment-4", 1) {
+		if err := Alone(s); !errors.Is(err, ErrLink) {
+			t.Error(err)
+		}
+	}
+	if err := errors.Join(Alone(chain(t, "state", "block-4", 1)[1]), Alone(Statement{Family: "consensus"})); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPruningSkipsNoBlock(t *testing.T) {
+	c := chain(t, "pruning", "block-16", 5)
+	v, err1 := pruning.VariantByName(c[3].Variant)
+	p, err2 := pruning.DecodePublics(c[3].Publics[pruning.PublicTable])
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	p.From, p.To = p.From+1, p.To+1
+	c[3].Publics = p.Lists(v)
+	wantChild(t, 4, c...)
 }

@@ -116,7 +116,7 @@ func joints(s Statement) (start, end joint, err error) {
 	case pruning.Family:
 		var p pruning.Publics
 		p, err = pruning.DecodePublics(values)
-		start, end = joint{root: p.FoldIn}, joint{root: p.FoldOut}
+		start, end = joint{root: p.FoldIn, height: gadget.U128{Lo: p.From}}, joint{root: p.FoldOut, height: above(p.To)}
 	case uptime.Family:
 		var v uptime.Variant
 		var p uptime.Publics
@@ -145,7 +145,20 @@ func ofLedger(f *ledger.Family, variant string, values []field.Elem) (start, end
 	if v.Segment && !p.Segment.Last {
 		end.within, end.list, end.fees = true, p.List, p.Fees
 	} else if f.Block {
-		end.height, _ = end.height.Add(gadget.U128{Lo: 1})
+		end.height = above(p.Height)
 	}
 	return start, end, err
+}
+
+func above(height uint64) gadget.U128 {
+	next, _ := gadget.U128{Lo: height}.Add(gadget.U128{Lo: 1})
+	return next
+}
+
+// Alone refuses a statement that means nothing without its neighbours: a segment that is not all of its block.
+func Alone(s Statement) error {
+	if start, end, err := joints(s); err == nil && (start.within || end.within) {
+		return fmt.Errorf("%w: a segment of a block counts in its bundle only", ErrLink)
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key/derive"
@@ -21,10 +22,12 @@ type Proof struct {
 	Profile string
 	Chain   uint64
 	// Publics are the public values by table, each below the field's modulus. Package
-	// prover/circuit/FAMILY reads them as a statement, with DecodePublics.
+	// prover/circuit/FAMILY reads them as a statement, with its variant's DecodePublics.
 	Publics [][]uint32
 	// Bits of security that are proved of the profile.
 	Bits float64
+	// Version is that of the circuit.
+	Version uint32
 }
 
 // Verifier verifies proof files. The zero value wants 100 proven bits.
@@ -52,6 +55,9 @@ func (v *Verifier) Verify(file []byte, chain uint64) (*Proof, error) {
 
 func (v *Verifier) verify(file []byte, chain uint64) (*Proof, error) {
 	f, err := container.Decode(file)
+	if err == nil {
+		err = bundle.Alone(bundle.Of(f))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +86,7 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if err := j.Verify(f.Publics, f.Proof); err != nil {
 		return nil, err
 	}
-	p := &Proof{Family: f.Family, Variant: f.Variant, Profile: f.Profile, Chain: chain, Bits: j.Report.Proven().Bits()}
+	p := &Proof{Family: f.Family, Variant: f.Variant, Profile: f.Profile, Chain: chain, Version: vk.Version, Bits: j.Report.Proven().Bits()}
 	base := field.ByName(f.Field)
 	for _, table := range f.Publics {
 		values := make([]uint32, len(table))

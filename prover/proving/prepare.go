@@ -53,7 +53,7 @@ func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant)
 		}
 		first = cmp.Or(first, err)
 	}
-	return nil, &InvalidWitness{Err: cmp.Or(first, fmt.Errorf("%w: no version of %s/%s may be used before the upgrade is finalised", circuit.ErrUnknown, family, w.Variant()))}
+	return nil, &InvalidWitness{Err: cmp.Or(first, fmt.Errorf("%w: no version of %s/%s may be used", circuit.ErrUnknown, family, w.Variant()))}
 }
 
 // For is p for the version that a key is for.

@@ -23,7 +23,8 @@ func SegmentDigest(h Head, prior gadget.Digest, ids []gadget.Digest) gadget.Dige
 func (w *Witness) pays() bool { return w.Family.Block && (w.Segment == nil || w.Segment.Last) }
 
 // OpenBlock makes the witnesses of a block of any size, each of so many transactions but the last, and
-// leaves accounts as they are after it. A variant that is not for segments takes a block that needs one.
+// leaves accounts as they are after it, or after an error somewhere within it.
+// A variant that is not for segments takes a block that needs one.
 func (v Variant) OpenBlock(accounts *account.Tree, h Head, transfers []Transfer, each int) (all []*Witness, err error) {
 	if each < 1 || !v.Segment && len(transfers) > each {
 		return nil, fmt.Errorf("%w: %s does not take %d transactions in lists of %d", ErrVariant, v.Name, len(transfers), each)

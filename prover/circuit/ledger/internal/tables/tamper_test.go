@@ -17,16 +17,23 @@ import (
 func TestEveryCell(t *testing.T) {
 	opened := 0
 	for _, c := range []struct {
-		f    *ledger.Family
-		size int
-		seed uint64
-	}{{transaction.Family, 1, 0}, {transaction.Family, 1, 5}, {state.Family, 4, 1}, {state.Family, 0, 3}} {
-		if testing.Short() && c.size == 4 {
+		f       *ledger.Family
+		size    int
+		seed    uint64
+		variant int
+	}{{transaction.Family, 1, 0, 0}, {transaction.Family, 1, 5, 0}, {state.Family, 4, 1, 0}, {state.Family, 0, 3, 0}, {state.Family, 1, 2, 2}} {
+		if testing.Short() && (c.size == 4 || c.variant > 0) {
 			continue
 		}
-		v := c.f.Variants[0]
+		v := c.f.Variants[c.variant]
 		name := fmt.Sprintf("%s of %d, seed %d", c.f.Name, c.size, c.seed)
 		w, err := v.Sample(c.size, c.seed)
+		if v.Segment { // one in the middle of its block
+			var all []*ledger.Witness
+			if all, err = v.SampleChain(c.size, 3, c.seed, nil); err == nil {
+				w = all[1]
+			}
+		}
 		if err != nil {
 			t.Fatal(err)
 		}
