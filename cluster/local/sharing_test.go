@@ -1,17 +1,21 @@
 package local
 
 import (
+	"bytes"
 	"context"
 	"encoding/hex"
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/worker"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proof"
@@ -77,5 +81,32 @@ func TestBundleAndTimeline(t *testing.T) {
 	}
 	if after := len(spansOf(ctx, t, acme, ids[0], "step")); before == 0 || after != before {
 		t.Errorf("%d steps, and %d under the next leader", before, after)
+	}
+}
+
+// alike is a device whose rate does not depend on what else the machine does.
+type alike struct{ worker.Device }
+
+func (alike) Calibrate(context.Context, string) (float64, error) { return 1e6, nil }
+
+func TestProofIsShared(t *testing.T) {
+	ctx, w := start(t, 1, 2, func(o *Options) {
+		adapt, open := o.Adapt, o.Device
+		o.Adapt = func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Limits.SplitCells, c.Advanced.Lease = 0, config.Duration(time.Minute)
+		}
+		o.Device = func(ctx context.Context, name string, i int) (worker.Device, error) {
+			d, err := open(ctx, name, i)
+			return alike{d}, err
+		}
+	})
+	acme, witness := w.validator(ctx, t, "acme"), w.witness(t)
+	job, file, err := proofOf(ctx, acme, witness)
+	if err != nil || !bytes.Equal(file, aloneProof(t, witness)) {
+		t.Fatalf("another proof than alone: %v", err)
+	}
+	if leases := spansOf(ctx, t, acme, job.Id, "lease"); len(leases) < 2 || leases[0].Name != "conduct" || leases[0].RowsExtended == 0 {
+		t.Errorf("not shared: %v", leases)
 	}
 }

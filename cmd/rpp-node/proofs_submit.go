@@ -25,7 +25,7 @@ type proofsSubmitCmd struct {
 	Family   string   `help:"Circuit family; see 'circuits list'." required:""`
 	Witness  string   `help:"Witness file, JSON or binary; - for standard input." placeholder:"FILE" type:"path"`
 	Bundle   bool     `help:"Instead of --witness: the files that follow are a chain, each beginning where the one before ends. They are proved side by side, into one file. Implies --retry."`
-	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order." type:"path"`
+	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order."`
 	Profile  string   `help:"production, production-fast, fast or bench." default:"production"`
 	Hash     string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
 	ChainID  *uint64  `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
