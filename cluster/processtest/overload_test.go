@@ -26,6 +26,11 @@ func overload(r *rig) {
 		l.mu.Unlock()
 		end := l.more(clients)
 		time.Sleep(d)
+		_ = r.await("enough jobs", time.Minute, func() bool { // on a slow machine; too few are an error below
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			return len(l.took)-from >= 8
+		})
 		l.mu.Lock()
 		took := slices.Clone(l.took[from:])
 		l.mu.Unlock()
