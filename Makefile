@@ -22,9 +22,12 @@ help: ## list the targets
 # Where install puts things; DESTDIR goes before it, for packages.
 PREFIX ?= /usr/local
 
-.PHONY: build install demo bench compare
+.PHONY: build static install demo bench compare
 build: ## build bin/rpp-node
 	@.ci/build
+
+static: ## build bin/rpp-node without GPU drivers: it needs no library
+	CGO_ENABLED=0 go build -buildvcs=auto -tags nogpu -o bin/rpp-node ./cmd/rpp-node
 
 install: ## install program, manual pages, completion and units below PREFIX (/usr/local)
 	@.ci/build
@@ -39,12 +42,12 @@ bench: ## run the Go benchmarks of every package
 
 compare: ## run this build and Plonky3's prove_prime_field_31 (UPSTREAM=path) in turns: PAIRS, CELLS
 	@test -n '$(UPSTREAM)' || { echo 'make compare: want UPSTREAM=/path/to/prove_prime_field_31' >&2; exit 2; }
-	CGO_ENABLED=0 go build -buildvcs=auto -o bin/rpp-node ./cmd/rpp-node
+	@$(MAKE) --no-print-directory static
 	bin/rpp-node bench compare --upstream '$(UPSTREAM)' --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
 compare-shards: ## state/block-512 split over one-core workers, and as a bundle, in turns with one worker: PAIRS
-	@export PAIRS=$(PAIRS); $(call run-gate,sharing,./cluster/local,TestSharingSpeed)
+	@export PAIRS=$(PAIRS); $(call run-gate,sharing,./cluster/local,Test(Sharing|Bundle)Speed)
 
 ##### Check
 
@@ -105,7 +108,7 @@ vuln: ## known vulnerabilities, by the offline database VULNDB
 ##### Generate
 
 .PHONY: generate generate-check
-generate: ## make every generated file again
+generate: ## make every generated file again; needs clang-15
 	go generate ./...
 
 generate-check: ## fail if a generated file is not what its generator makes
@@ -117,7 +120,7 @@ generate-check: ## fail if a generated file is not what its generator makes
 # bound is missed. Each is a target gate-NAME in the list GATES; it divides its
 # work by SCALE, which is 1 for the full run and 10 in CI.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-slow gate-sim gate-bubble gate-process gate-shards gate-runbook gate-monitoring
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-runbook gate-monitoring
 SCALE ?= 1
 export SCALE
 
@@ -149,6 +152,11 @@ gate-process: ## processes on hosts of their own: killed, stopped, cut off, disk
 
 gate-shards: ## one proof over many workers: shards moved, rows falsified, every role killed in every stage; needs root
 	@$(call run-gate,shards,./cluster/processtest,TestShardsGate)
+
+GPU ?= opencl
+gate-gpu: ## on GPU (opencl: PoCL will do): kernels and proofs are the processor's; a worker that fails or errs; needs root
+	@export RPP_TEST_GPU=$(GPU); $(call run-gate,gpu,./prover/gpu,Test.*); \
+	$(call run-gate,gpu-worker,./cluster/processtest,TestGPUWorkerGate)
 
 gate-verifier: ## mutated proofs: none accepted, no panic, every rejection hit
 	@$(call run-gate,verifier,./prover/verifier,TestMutants)

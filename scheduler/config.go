@@ -46,6 +46,8 @@ type Config struct {
 	IntakeClosedFor time.Duration
 	// NodeDevices quarantined devices quarantine their node.
 	NodeDevices int
+	// RepeatEvery is of how many proofs of GPUs one is made twice; 0 for none.
+	RepeatEvery int
 	// RestMin is how long a device rests after a failure that may be its own; each further
 	// one doubles it up to RestMax, a proof ends it.
 	RestMin, RestMax time.Duration
@@ -110,6 +112,7 @@ func DefaultConfig() Config {
 		IntakeWindow:    10 * time.Minute,
 		IntakeClosedFor: 10 * time.Minute,
 		NodeDevices:     2,
+		RepeatEvery:     1000,
 		RestMin:         500 * time.Millisecond,
 		RestMax:         time.Minute,
 		AgeStep:         30 * time.Second,
@@ -174,6 +177,7 @@ func (c Config) Validate() error {
 		{"NodeDevices", c.NodeDevices, 1, devicesPerWorkerMax},
 		{"JobsMax", c.JobsMax, 1, jobsMax},
 		{"TenantJobsMax", c.TenantJobsMax, 1, jobsMax},
+		{"RepeatEvery", c.RepeatEvery, 0, jobsMax},
 		{"SplitMax", c.SplitMax, 1, SeatsMax},
 		{"DecisionsMax", c.DecisionsMax, 1, decisionsMax},
 	}

@@ -203,9 +203,7 @@ func (s *Scheduler) recall() {
 		if wanted <= 0 || l == nil || !l.helps || l.dismissed || !s.usable(d) {
 			continue
 		}
-		if slices.ContainsFunc(s.classes[:], func(c *class) bool {
-			return c.jobs.len() > 0 && (c.jobs.first() != l.job || s.waiting() > 1) && d.fits(c.jobs.first()) && (c.jobs.first().Class < l.job.Class || l.remaining(s.now) > l.predicted/2)
-		}) {
+		if slices.ContainsFunc(s.classes[:], func(c *class) bool { return c.jobs.len() > 0 && s.displaces(c.jobs.first(), l) }) {
 			const reason = "another job waits for the device"
 			s.counters.Recalls++
 			s.note(Decision{Kind: "recall", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
@@ -213,6 +211,14 @@ func (s *Scheduler) recall() {
 			wanted--
 		}
 	}
+}
+
+// displaces tells whether a job that waits is to have a helper's device.
+func (s *Scheduler) displaces(j *job, helper *lease) bool {
+	if j == helper.job && s.waiting() == 1 || !helper.device.fits(j) {
+		return false
+	}
+	return j.Class < helper.job.Class || helper.remaining(s.now) > helper.predicted/2
 }
 
 // relieveHelpers frees those of a conductor that is late even for a whole proof, if no device is left to
@@ -223,8 +229,7 @@ func (s *Scheduler) relieveHelpers() {
 		if l == nil || !l.conducts || len(l.job.leases) > 1 {
 			continue
 		}
-		late := scale(float64(d.run(l.job))*s.config.HedgeFactor) + s.config.HedgeSlack + s.config.Lease
-		if s.now.Sub(l.start) > late && s.idleFor(l.job) == nil {
+		if s.now.Sub(l.start) > s.patience(d.run(l.job))+s.config.Lease && s.idleFor(l.job) == nil {
 			s.disband(l.job, "its conductor is late")
 		}
 	}

@@ -188,5 +188,9 @@ func (s *Scheduler) conclude(j *job, r result) {
 			s.drainDevice(old, "another build, and voters reject its proof")
 		}
 	}
-	s.assemble(j, r, "repeated after a rejection")
+	reason := "repeated after a rejection"
+	if len(j.rejected) == 0 {
+		reason = fmt.Sprintf("a sample, proved by %s", plural(len(j.round), "device"))
+	}
+	s.assemble(j, r, reason)
 }

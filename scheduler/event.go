@@ -136,6 +136,8 @@ type Report struct {
 	CPU         time.Duration
 	Cells       uint64
 	PeakBytes   uint64
+	// Wrong says that the worker's processor contradicts the device.
+	Wrong bool
 	// Of a conductor: Spoiled says that the participants' results together were no proof, Unreached
 	// which helpers it could not call, Moved that shards have changed hands.
 	Moved     bool

@@ -75,9 +75,11 @@ func (s *Scheduler) late(l *lease) bool {
 	return !s.now.Before(s.lateAt(l)) || !l.device.inTime(s.now.Add(l.remaining(s.now)))
 }
 
-// lateAt is when a part has run HedgeFactor times its prediction, and HedgeSlack.
-func (s *Scheduler) lateAt(l *lease) time.Time {
-	return l.start.Add(scale(float64(l.predicted)*s.config.HedgeFactor) + s.config.HedgeSlack)
+func (s *Scheduler) lateAt(l *lease) time.Time { return l.start.Add(s.patience(l.predicted)) }
+
+// patience is how long a part may run before it is late.
+func (s *Scheduler) patience(predicted time.Duration) time.Duration {
+	return scale(float64(predicted)*s.config.HedgeFactor) + s.config.HedgeSlack
 }
 
 func (s *Scheduler) affordable(j *job) bool {

@@ -1,6 +1,9 @@
 package scheduler
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // JobState is where a job is in this scheduler.
 type JobState uint8
@@ -32,7 +35,7 @@ type job struct {
 	flowAt  int
 	classAt int
 
-	// wanted is how many devices are to prove it now: two after a rejection.
+	// wanted is how many devices are to prove it now: two after a rejection, and for a sample.
 	wanted int
 	leases []*lease
 	// helpers are the leases beside its conductor's, crew the devices that have had one, splits how
@@ -58,6 +61,7 @@ type job struct {
 	attempts    int // that count against AttemptsMax
 	grants      int
 	reserved    *device
+	passed      time.Time // when an allotment first had it wait
 	waitCounted bool
 	decision    string
 }
@@ -154,7 +158,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		rate:   s.rates.index(spec.RateKey),
 		flowAt: -1, classAt: -1,
 	}
-	s.jobs[spec.ID] = j
+	s.jobs[spec.ID], s.arrived = j, s.now
 	key := specKey{spec.Tenant, spec.Spec}
 	s.specs[key] = append(s.specs[key], j)
 	s.tenant(spec.Tenant).jobs++

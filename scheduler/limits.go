@@ -1,6 +1,9 @@
 package scheduler
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // What one scheduler holds at most. Beyond a limit input is cut or ignored, never an error:
 // whoever sends that much is not one of ours.
@@ -36,7 +39,7 @@ const SeatsMax = 4
 // clip bounds what somebody else wrote.
 func clip(reason string) string {
 	if len(reason) > reasonBytes {
-		return reason[:reasonBytes]
+		return strings.ToValidUTF8(reason[:reasonBytes], "")
 	}
 	return reason
 }

@@ -1,7 +1,9 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -58,7 +60,9 @@ type modelDevice struct {
 	id     DeviceID
 	rate   float64 // true cells a second
 	offers float64 // what it says
-	liar   bool    // makes wrong proofs
+	kind   string
+	byKey  map[string]float64 // rates, true and said, where they are others
+	liar   bool               // makes wrong proofs
 	flaky  func(JobID) Outcome
 	parts  []*modelPart
 }
@@ -299,7 +303,9 @@ func (w *world) connect(x *modelWorker) {
 	x.session = x.sessions
 	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining}
 	for _, d := range x.devices {
-		e.Devices = append(e.Devices, Device{ID: d.id, Threads: 1, MemoryBytes: 100, Rates: map[string]float64{"k": d.offers}})
+		rates := map[string]float64{"k": d.offers}
+		maps.Copy(rates, d.byKey)
+		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
 			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished})
 		}
@@ -359,7 +365,7 @@ func (w *world) next(x *modelWorker, d *modelDevice) {
 	p.run++
 	run := p.run
 	cells := w.jobs[p.job].spec.Cells
-	took := time.Duration(float64(cells) / d.rate * 1e9)
+	took := time.Duration(float64(cells) / cmp.Or(d.byKey[w.jobs[p.job].spec.RateKey], d.rate) * 1e9)
 	outcome := Proved
 	if d.flaky != nil {
 		outcome = d.flaky(p.job)

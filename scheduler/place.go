@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -90,6 +91,9 @@ func (s *Scheduler) place(j *job) bool {
 		j.decision = "waits: the devices that are busy will have done it, and all that waits, before an open one would"
 		return false
 	}
+	if left := s.left(best, j); left != nil {
+		*left--
+	}
 	s.charge(j)
 	if crew, share, why := s.plan(j, best); crew != nil {
 		s.split(j, crew, share, why)
@@ -106,6 +110,8 @@ func (s *Scheduler) grantReason(j *job, d *device, at time.Time) string {
 	switch {
 	case j.alone:
 		return "suspected: runs with nothing beside it"
+	case j.wanted > 1 && len(j.rejected) == 0:
+		return "repeats a GPU's proof, as a sample"
 	case j.wanted > 1:
 		return "repeats a rejected proof on two devices"
 	}
@@ -118,6 +124,12 @@ func (s *Scheduler) choose(j *job) (best *device, bestAt, busyAt time.Time) {
 	picky := s.picky(j)
 	for _, d := range s.devices {
 		if !s.usable(d) || !d.fits(j) || j.on(d) || picky(d) {
+			continue
+		}
+		if left := s.left(d, j); left != nil && (*left == 0 || !s.openFor(d, j)) {
+			if s.openFor(d, j) {
+				j.passed, j.decision = cmp.Or(j.passed, s.now), "waits for a device that suits it better"
+			}
 			continue
 		}
 		at := s.finish(d, j)

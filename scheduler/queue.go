@@ -42,12 +42,13 @@ type lane struct {
 	heapAt int
 }
 
-// flow holds a lane's queued jobs of one power of two of memory and one level, those to be run
-// alone apart.
+// flow holds a lane's queued jobs of one power of two of memory, one level and one rate,
+// those to be run alone apart.
 type flow struct {
 	alone   bool
 	memory  int
 	level   uint32
+	rate    int
 	jobs    heap[*job]
 	blocked uint64 // the pass that found that its first job cannot be placed
 }
@@ -150,11 +151,11 @@ func (l *lane) flow(j *job) *flow {
 			}
 			return -1
 		}
-		return cmp.Or(cmp.Compare(f.memory, memory), cmp.Compare(f.level, j.Level))
+		return cmp.Or(cmp.Compare(f.memory, memory), cmp.Compare(f.level, j.Level), cmp.Compare(f.rate, j.rate))
 	})
 	if !found {
 		l.flows = slices.Insert(l.flows, at, &flow{
-			alone: j.alone, memory: memory, level: j.Level,
+			alone: j.alone, memory: memory, level: j.Level, rate: j.rate,
 			jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.flowAt }},
 		})
 	}

@@ -9,9 +9,9 @@ import (
 // rates numbers the rate keys and sums what all devices can do.
 type rates struct {
 	byName map[string]int
-	// family is, by key, the key of its family, family/variant/profile/hash: what a worker
-	// has measured of one variant is the best guess for the others.
-	family []int
+	// wider is, by key, the one whose rate is the best guess for it: family/variant for
+	// family/variant/profile/hash, the family for that, and for a family itself.
+	wider []int
 	// capacity is cells a second of all devices that take work, by key; recount says that
 	// devices have come, gone or changed their standing since.
 	capacity []float64
@@ -28,26 +28,23 @@ func (r *rates) index(key string) int {
 	if len(r.byName) == rateKeysMax {
 		return 0
 	}
-	name, _, variant := strings.Cut(key, "/")
-	family := 0
-	if variant {
-		if family = r.index(name); len(r.byName) == rateKeysMax {
+	wider := len(r.byName)
+	if names := strings.SplitN(key, "/", 3); len(names) > 1 {
+		if wider = r.index(strings.Join(names[:len(names)-1], "/")); len(r.byName) == rateKeysMax {
 			return 0
 		}
 	}
 	i := len(r.byName)
-	if !variant {
-		family = i
-	}
 	r.byName[key] = i
-	r.family = append(r.family, family)
+	r.wider = append(r.wider, wider)
 	r.recount = true
 	return i
 }
 
 // cellTime is nanoseconds a cell on the device.
 func (d *device) cellTime(rate int) float64 {
-	for _, r := range [2]int{rate, d.rates.family[rate]} {
+	wider := d.rates.wider
+	for _, r := range [...]int{rate, wider[rate], wider[wider[rate]]} {
 		if r < len(d.cellTimes) && d.cellTimes[r] > 0 {
 			return d.cellTimes[r]
 		}

@@ -19,6 +19,9 @@ func (s *Scheduler) report(r Report) {
 	}
 	j, d := l.job, l.device
 	s.free(l)
+	if r.Wrong { // a worker's word is enough against its own device
+		s.accuse(d.id, d.worker.id, "its worker says: "+clip(r.Reason))
+	}
 	if l.over {
 		if r.Outcome == Proved && !l.helps {
 			s.compare(j, resultOf(l, r))
@@ -68,11 +71,16 @@ func (s *Scheduler) discard(f Fence, reason string) {
 }
 
 // proved takes a proof. The first one of a round goes to the voters, unless the round
-// repeats a rejected proof: then it waits for the second.
+// repeats a rejected or a sampled proof: then it waits for the second.
 func (s *Scheduler) proved(j *job, r result) {
 	j.round = append(j.round, r)
-	if j.wanted > 1 {
+	if s.sampled(j, r) {
+		s.compare(j, r)
+		j.wanted = 2
+	} else if j.wanted > 1 {
 		j.remember(r)
+	}
+	if j.wanted > 1 {
 		if !s.judge(j) {
 			s.again(j, "a second device is to repeat it")
 		}

@@ -42,6 +42,9 @@ type Scheduler struct {
 	hedges                    int
 	grantedCells, hedgedCells uint64
 
+	allotted *allotment // nil among devices that are alike
+	arrived  time.Time  // the latest job
+
 	pass      uint64 // stamps what one round of placing has found blocked
 	wakeAt    time.Time
 	out       []Action
@@ -81,6 +84,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advance(now)
 	s.expire()
 	s.handle(e)
+	s.allot()
 	s.assign()
 	s.recall()
 	s.relieveHelpers()

@@ -20,6 +20,9 @@ func (s *Scheduler) steal() {
 	if s.waiting() > 0 {
 		s.relieve()
 	}
+	if s.allotted != nil { // which has moved what is to move
+		return
+	}
 	for range s.devices {
 		thief := s.thief()
 		if thief == nil || !s.stealFor(thief) {

@@ -1,25 +1,27 @@
 #!/usr/bin/env bash
 # Builds a release of the commit that is checked out:
-#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY]
+#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no]
 # For each target: an archive, a Debian package and a bill of materials (CycloneDX). For all of
 # them: SHA256SUMS, and SHA256SUMS.sig if there is a key. KEY is what ssh-keygen signs with: a
 # private key, or a public one whose private half an agent or a security token holds.
+# With --gpu no the program loads no GPU drivers, and needs no glibc.
 #
 # Whoever builds the same commit gets the same bytes: the source is a fresh copy of the commit,
 # and the compiler the one that go.mod names, which Go fetches if need be.
 set -euo pipefail
 
-targets=linux/amd64,linux/arm64 out=dist key=
+targets=linux/amd64,linux/arm64 out=dist key= tags=prod,backend_plonky3
 usage() { sed -n '3p' "$0" | cut -c5- >&2; exit 2; }
 while [ $# -gt 0 ]; do
   case $1 in
-    --target=* | --out=* | --sign-key=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+    --target=* | --out=* | --sign-key=* | --gpu=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
   esac
   [ $# -ge 2 ] && [ -n "$2" ] || usage
   case $1 in
     --target) targets=$2 ;;
     --out) out=$2 ;;
     --sign-key) key=$(realpath -- "$2") ;;
+    --gpu) case $2 in no) tags+=,nogpu ;; yes) ;; *) usage ;; esac ;;
     *) usage ;;
   esac
   shift 2
@@ -60,7 +62,7 @@ version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%
 unset GOEXPERIMENT GODEBUG GOOS GOARCH
 export GOTOOLCHAIN GOFLAGS=-trimpath CGO_ENABLED=0 GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
 GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
-program() { go build -buildvcs=true -tags prod,backend_plonky3 -ldflags='-s -w' -o "$1" ./cmd/rpp-node; }
+program() { go build -buildvcs=true -tags "$tags" -ldflags='-s -w' -o "$1" ./cmd/rpp-node; }
 
 program bin/rpp-node # of this machine: it writes its manual pages
 go build -buildvcs=false -o "$work/release" ./cmd/release

@@ -47,6 +47,7 @@ func checkOffer(field string, d *internalv1.DeviceOffer) error {
 		checkName(field+".name", d.GetName()),
 		checkName(field+".kind", d.GetKind()),
 		checkAmounts(field+".rates", d.GetRates(), familyCountMax),
+		checkAmounts(field+".variant_rates", d.GetVariantRates(), variantCountMax),
 	)
 }
 

@@ -30,6 +30,7 @@ const (
 	residentCountMax    = 1024
 	fenceCountMax       = 1024
 	familyCountMax      = 16
+	variantCountMax     = 128
 	stageCountMax       = 32
 	seatCountMax        = 4
 	entryCountMax       = 4096

@@ -118,6 +118,8 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.queue_jobs", "%d: want 1 to 100000", l.QueueJobs)
 	case l.TenantJobs < 1 || l.TenantJobs > l.QueueJobs:
 		return wrong("limits.tenant_jobs", "%d: want 1 to limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
+	case l.GPURepeat < 0 || l.GPURepeat > 1_000_000:
+		return wrong("limits.gpu_repeat_every", "%d: want 0 to 1000000", l.GPURepeat)
 	case l.SplitMax < 1 || l.SplitMax > 4:
 		return wrong("limits.split_max", "%d: want 1 to 4", l.SplitMax)
 	case l.SplitCells < 0:

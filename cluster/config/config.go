@@ -43,7 +43,8 @@ type Devices struct {
 	Threads   int      `toml:"threads" comment:"Worker threads of each device; 0: all cores, divided by count."`
 	Memory    Bytes    `toml:"memory" comment:"Most memory of one device, such as 4GiB; 0: three quarters of the machine's, divided by count."`
 	TimeLimit Duration `toml:"time_limit" comment:"Longest time of one proof, such as 10m."`
-	UseGPU    bool     `toml:"use_gpu_acceleration" comment:"Read, and without effect: there are no GPU kernels."`
+	UseGPU    bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs, each a device of its own; count = -1 then adds none. PLONKY3_GPU_DISABLE=1 overrides it."`
+	GPUs      []string `toml:"gpus" comment:"Which, such as cuda:0 or opencl:1; empty: all cards that 'rpp-node gpu list' shows."`
 }
 
 // Limits is what the leader admits.
@@ -56,6 +57,7 @@ type Limits struct {
 	SplitMax   int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
 	SplitCells int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
 	SplitMbit  int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
+	GPURepeat  int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
 }
 
 // Store is about disk and memory of the store.
@@ -97,10 +99,10 @@ func Default() Config {
 		Node:    Node{Data: "rpp-node"},
 		Listen:  Listen{API: "127.0.0.1:7400", Gossip: "127.0.0.1:7401", HTTP: "127.0.0.1:7402"},
 		Cluster: Cluster{SecurityFloor: 100},
-		Devices: Devices{Count: -1, TimeLimit: Duration(10 * time.Minute)},
+		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute)},
 		Limits: Limits{
 			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
-			SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000,
+			GPURepeat: 1000, SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000,
 		},
 		Store: Store{
 			MinFree: 1 << 30, MinFreeShare: 0.1, Ballast: 64 << 20, Cache: 64 << 20, KeyCache: 1 << 30,

@@ -46,6 +46,7 @@ const (
 	CodeAttempts       Code = "C408-attempts"
 	CodeFrozen         Code = "C409-family-frozen"
 	CodeLost           Code = "C410-lost"
+	CodeWrongResult    Code = "C411-wrong-result"
 
 	CodeNoLeader    Code = "C501-no-leader"
 	CodeNoQuorum    Code = "C502-no-quorum"
@@ -121,6 +122,7 @@ var codes = map[Code]struct {
 	CodeReceipts:       {Conflict, ""},
 	CodeAttempts:       {Internal, "see the device's log; then submit again"},
 	CodeFrozen:         {Conflict, "an operator stopped this family: wait until it is taken up again"},
+	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine; mend card or driver before the quarantine is lifted"},
 	CodeLost:           {Conflict, "submit it again, with the same witness and idempotency key"},
 
 	CodeNoLeader:    {Unavailable, "wait for an election; check that a majority of voters runs"},

@@ -71,6 +71,12 @@ type GPU struct {
 type GPUDevice struct {
 	Name        string  `json:"name"`
 	Utilisation float64 `json:"utilisation"`
+	Kind        string  `json:"kind"` // such as cuda:0
+	Model       string  `json:"model"`
+	MemoryBytes int64   `json:"memory_bytes"`
+	ECC         bool    `json:"ecc"`
+	Tasks       uint64  `json:"tasks"`
+	Fallbacks   uint64  `json:"fallbacks"`
 }
 
 // Recovery is something that put itself right.
@@ -79,6 +85,9 @@ type Recovery struct {
 	What     string `json:"what"`
 	Detail   string `json:"detail"`
 }
+
+// GPUSwitch is the environment variable that keeps a process from GPUs.
+const GPUSwitch = "PLONKY3_GPU_DISABLE"
 
 // GPUDisabled says what a value of PLONKY3_GPU_DISABLE means: only an affirmative word
 // disables; 0, false and nothing do not.

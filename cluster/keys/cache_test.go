@@ -140,3 +140,29 @@ func TestVoterTakesNoKeyUnderAnotherName(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+type nobody struct{}
+
+func (nobody) Fetch(context.Context, [32]byte, int64) error {
+	return fault.New(fault.CodeNotFound, "no peer has it")
+}
+
+// A key that only a lost leader had is derived, if that gives the bytes that were agreed on.
+func TestKeyThatNoPeerHas(t *testing.T) {
+	id := fsm.VariantID{Family: "pruning", Variant: "block-16", Profile: "production", Hash: "keccak"}
+	put, err := newMember(t).cache(nobody{}, &agreed{}).Derive(t.Context(), id, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := fsm.Key{
+		VariantID: id, Fingerprint: put.Fingerprint,
+		VerifyingBlob: put.VerifyingBlob, VerifyingBytes: put.VerifyingBytes, ProvingBlob: put.ProvingBlob, ProvingBytes: put.ProvingBytes,
+	}
+	if b, err := newMember(t).cache(nobody{}, &agreed{k}).Proving(t.Context(), k.Fingerprint); err != nil || uint64(len(b)) != k.ProvingBytes {
+		t.Errorf("%d bytes, %v", len(b), err)
+	}
+	k.ProvingBlob[0]++
+	if _, err := newMember(t).cache(nobody{}, &agreed{k}).Proving(t.Context(), k.Fingerprint); !fault.Is(err, fault.CodeNotFound) {
+		t.Errorf("other bytes: %v", err)
+	}
+}

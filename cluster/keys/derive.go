@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
@@ -41,32 +42,39 @@ func (c *Cache) Derive(ctx context.Context, id fsm.VariantID, build string) (*fs
 }
 
 func (c *Cache) derive(id fsm.VariantID) error {
-	v, profile, hash, err := Find(id)
+	vk, proving, err := c.compute(id)
 	if err != nil {
 		return err
 	}
 	c.cfg.Observer.Miss(id.Family)
-	dev := device.NewCPU(c.cfg.Workers)
-	vk, err := derive.Verifying(v, profile, hash, dev)
-	if err != nil {
-		return err
-	}
-	pk, err := derive.Proving(vk, v.Circuit(), 0, dev)
-	if err != nil {
-		return err
-	}
-	defer pk.Release()
 	name := keycache.Name{Family: id.Family, Variant: id.Variant, Profile: id.Profile, Hash: id.Hash, Kind: keycache.Verifying}
 	fingerprint := keycache.Fingerprint(vk.Fingerprint())
 	if _, err := c.cfg.Index.Put(keycache.Entry{Name: name, Fingerprint: fingerprint}, vk.Encode()); err != nil {
 		return err
 	}
 	name.Kind = keycache.Proving
-	if _, err := c.cfg.Index.Put(keycache.Entry{Name: name, Fingerprint: fingerprint}, derive.Encode(vk, pk)); err != nil {
+	if _, err := c.cfg.Index.Put(keycache.Entry{Name: name, Fingerprint: fingerprint}, proving); err != nil {
 		return err
 	}
 	c.cfg.Log.Info("key derived", "target", "plonky3", "key", id, "fingerprint", fingerprint)
 	return nil
+}
+
+func (c *Cache) compute(id fsm.VariantID) (vk *key.Verifying, proving []byte, err error) {
+	v, profile, hash, err := Find(id)
+	if err != nil {
+		return nil, nil, err
+	}
+	dev := device.NewCPU(c.cfg.Workers)
+	if vk, err = derive.Verifying(v, profile, hash, dev); err != nil {
+		return nil, nil, err
+	}
+	pk, err := derive.Proving(vk, v.Circuit(), 0, dev)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer pk.Release()
+	return vk, derive.Encode(vk, pk), nil
 }
 
 // Find looks a variant's names up. A variant's is that of its keys, which says the version.

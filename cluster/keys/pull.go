@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/circuit"
@@ -43,7 +45,7 @@ func (c *Cache) pull(ctx context.Context, k fsm.Key) error {
 				continue
 			}
 			c.cfg.Observer.Miss(k.Family)
-			if err := c.pullBlob(ctx, b); err != nil {
+			if err := c.pullBlob(ctx, k, b); err != nil {
 				return fmt.Errorf("%s key of %s: %w", kindName(b.kind), k.VariantID, err)
 			}
 			if b.kind == keycache.Verifying {
@@ -67,12 +69,25 @@ func kindName(k keycache.Kind) string {
 	return "proving"
 }
 
-// pullBlob gets one blob, unless its bytes are there already.
-func (c *Cache) pullBlob(ctx context.Context, b blob) error {
+// pullBlob gets one blob, unless its bytes are there already. One that no peer has is derived: a leader
+// may be lost before anybody has pulled what it has registered.
+func (c *Cache) pullBlob(ctx context.Context, k fsm.Key, b blob) error {
 	if have, err := c.cfg.Blobs.Has(artifact.Digest(b.digest)); err != nil || have {
 		return err
 	}
-	return c.cfg.Peers.Fetch(ctx, b.digest, int64(b.bytes))
+	absent := c.cfg.Peers.Fetch(ctx, b.digest, int64(b.bytes))
+	if !fault.Is(absent, fault.CodeNotFound) {
+		return absent
+	}
+	vk, data, err := c.compute(k.VariantID)
+	if err == nil && b.kind == keycache.Verifying {
+		data = vk.Encode()
+	}
+	if err != nil || blake3.Sum256(data) != b.digest {
+		return absent
+	}
+	_, err = c.cfg.Blobs.Put(artifact.Key, data)
+	return err
 }
 
 // checkVerifying compares a verifying key with the fingerprint and the names that it was

@@ -119,31 +119,38 @@ func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) to
 	return took{all - turns.beside, all + time.Duration(participants-1)*expansion}
 }
 
-// TestSharingSpeed prints what state/block-512 takes on several one-core workers, over what it takes on one,
-// as time/processor time. It judges none of them.
-func TestSharingSpeed(t *testing.T) {
+// oneCoreWorkers starts a cluster, and returns a validator of it.
+func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Context, *node.Caller) {
+	ctx, w := start(t, 3, workers, func(o *Options) {
+		o.Device = func(ctx context.Context, node string, _ int) (worker.Device, error) {
+			return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
+		}
+		o.Dial = func(ctx context.Context, node, address string) (net.Conn, error) {
+			c, err := dialTCP(ctx, node, address)
+			if err != nil {
+				return nil, err
+			}
+			return &paced{Conn: c, on: gigabit}, nil
+		}
+	})
+	return ctx, w.validator(ctx, t, "acme")
+}
+
+func wantedPairs(t *testing.T) int {
 	pairs, _ := strconv.Atoi(os.Getenv("PAIRS"))
 	if os.Getenv("GATE") == "" || pairs < 1 {
 		t.Skip("run it with 'make compare-shards'")
 	}
+	return pairs
+}
+
+// TestSharingSpeed prints what state/block-512 takes on several one-core workers, over what it takes on one,
+// as time/processor time. It judges none of them.
+func TestSharingSpeed(t *testing.T) {
+	pairs := wantedPairs(t)
 	var gigabit atomic.Bool
-	cluster := func(workers int) (context.Context, *node.Caller) {
-		ctx, w := start(t, 3, workers, func(o *Options) {
-			o.Device = func(ctx context.Context, node string, _ int) (worker.Device, error) {
-				return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
-			}
-			o.Dial = func(ctx context.Context, node, address string) (net.Conn, error) {
-				c, err := dialTCP(ctx, node, address)
-				if err != nil {
-					return nil, err
-				}
-				return &paced{Conn: c, on: &gigabit}, nil
-			}
-		})
-		return ctx, w.validator(ctx, t, "acme")
-	}
-	_, one := cluster(1)
-	ctx, two := cluster(2)
+	_, one := oneCoreWorkers(t, 1, &gigabit)
+	ctx, two := oneCoreWorkers(t, 2, &gigabit)
 	var peak uint64
 	prove := func(c *node.Caller, witness []byte, devices int) (k took) {
 		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
@@ -176,21 +183,6 @@ func TestSharingSpeed(t *testing.T) {
 		}
 		gigabit.Store(true)
 	}
-	gigabit.Store(false)
-
-	blocks := chainOf(t, "state", 8, 2)
-	bundled := func(c *node.Caller) float64 {
-		began := time.Now()
-		ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int) {})
-		if err == nil {
-			_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		return time.Since(began).Seconds()
-	}
-	chained := bundled(two) / bundled(one)
 
 	p, err := proving.Prepare("state", all[0])
 	if err != nil {
@@ -208,6 +200,39 @@ func TestSharingSpeed(t *testing.T) {
 	for _, w := range all[:pairs] {
 		local, four = append(local, accounted(t, pk, w, 1)), append(four, accounted(t, pk, w, 4))
 	}
-	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s bundle=%.3f seat_peak_mib=%d\n", medianOver(split[:1], alone),
-		medianOver(split[1:1+pairs], alone[1:]), medianOver(split[1+pairs:], alone[1+pairs:]), medianOver(four, local), chained, peak>>20)
+	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s seat_peak_mib=%d\n", medianOver(split[:1], alone),
+		medianOver(split[1:1+pairs], alone[1:]), medianOver(split[1+pairs:], alone[1+pairs:]), medianOver(four, local), peak>>20)
+}
+
+// TestBundleSpeed prints the same for a bundle of eight such blocks, from its submission to its file.
+func TestBundleSpeed(t *testing.T) {
+	pairs := wantedPairs(t)
+	var times [2][]took
+	var callers [2]*node.Caller
+	for i := range callers {
+		_, callers[i] = oneCoreWorkers(t, 1+i, new(atomic.Bool))
+	}
+	for pair := range pairs {
+		ctx, blocks := t.Context(), chainOf(t, "state", 8, uint64(2+pair))
+		for _, i := range []int{pair % 2, 1 - pair%2} {
+			c, began := callers[i], time.Now()
+			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(n int) { t.Logf("child %d accepted after %v", n, time.Since(began)) })
+			if err == nil {
+				_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			k := took{wall: time.Since(began)}
+			for _, id := range ids {
+				for _, l := range spansOf(ctx, t, c, id, "lease") {
+					k.cpu += time.Duration(l.CpuUs) * time.Microsecond
+					t.Log(l)
+				}
+			}
+			t.Logf("%d workers: %v, processor %v", 1+i, k.wall, k.cpu)
+			times[i] = append(times[i], k)
+		}
+	}
+	fmt.Printf("sharing bundle=%s\n", medianOver(times[1], times[0]))
 }

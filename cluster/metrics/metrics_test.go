@@ -55,6 +55,7 @@ func touch(m *Metrics) {
 	m.CacheEvicted("pruning")
 	m.DeviceCrashed("out of memory")
 	m.SetGPU("0", 0.5)
+	m.GPUWork("0", 30, 1)
 	m.CPUTime("voter", time.Second)
 	m.CPUTime("voter", 2*time.Second)
 	m.SetRaft(3, 20, 19, true)

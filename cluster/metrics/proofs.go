@@ -26,6 +26,7 @@ type proofs struct {
 	lastSuccess, lastError           prometheus.Gauge
 	crashes                          *prometheus.CounterVec
 	gpu                              *prometheus.GaugeVec
+	gpuTasks, gpuFallbacks           *prometheus.CounterVec
 	cpu                              *prometheus.CounterVec
 }
 
@@ -62,6 +63,10 @@ func (m *Metrics) newProofs() proofs {
 			"Device processes that ended without an answer.", "reason"),
 		gpu: m.gauges("rpp_cluster_gpu_utilisation_ratio",
 			"Share of time that a GPU computed; absent when none is used.", "gpu"),
+		gpuTasks: m.counters("rpp_cluster_gpu_tasks_total",
+			"Steps of shards that a GPU has done.", "gpu"),
+		gpuFallbacks: m.counters("rpp_cluster_gpu_fallbacks_total",
+			"Proofs that the processor finished because a GPU failed.", "gpu"),
 		cpu: m.counters("rpp_cluster_cpu_seconds_total",
 			"CPU time spent in a role.", "role"),
 	}
@@ -148,6 +153,13 @@ func (m *Metrics) DeviceCrashed(reason string) {
 // SetGPU says how busy a GPU is, by its index. Nobody calls it when GPUs are off.
 func (m *Metrics) SetGPU(index string, ratio float64) {
 	m.proofs.gpu.WithLabelValues(gpus.of(index)).Set(ratio)
+}
+
+// GPUWork says what a GPU has done while the node has run.
+func (m *Metrics) GPUWork(index string, tasks, fallbacks uint64) {
+	g := gpus.of(index)
+	m.proofs.gpuTasks.WithLabelValues(g).Add(m.totals.grown("gpu-tasks", g, float64(tasks)))
+	m.proofs.gpuFallbacks.WithLabelValues(g).Add(m.totals.grown("gpu-fallbacks", g, float64(fallbacks)))
 }
 
 // CPUTime says how much CPU time a role has taken since the node started: voter, worker

@@ -85,6 +85,11 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	took := o.n.cfg.Now().Sub(began)
 	family := t.Spec.Family
 	var failed *device.Error
+	if err == nil {
+		o.n.countGPU(o.Info(), r.Usage.GPU)
+	} else if errors.As(err, &failed) {
+		o.n.countGPU(o.Info(), failed.Usage.GPU)
+	}
 	switch {
 	case t.Role&device.Helps != 0 && err == nil:
 		o.n.deviceCPU.Add(int64(r.Usage.CPU))

@@ -3,8 +3,8 @@ package node
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -43,6 +43,10 @@ func (n *Node) refresh(m *metrics.Metrics) {
 			m.SetReserve(s.TotalBytes, s.KeptBytes)
 		}
 	}
+	for i, d := range n.gpuHealth().Devices {
+		m.SetGPU(strconv.Itoa(i), d.Utilisation)
+		m.GPUWork(strconv.Itoa(i), d.Tasks, d.Fallbacks)
+	}
 	n.refreshCertificates(m)
 	if n.raft != nil {
 		m.SetRaft(n.raft.Term(), n.raft.CommitIndex(), n.raft.AppliedIndex(), n.Leading())
@@ -79,7 +83,7 @@ func (n *Node) refresh(m *metrics.Metrics) {
 	k := v.Counters
 	for event, total := range map[string]uint64{
 		"grant": k.Grants, "adoption": k.Adoptions, "steal": k.Steals, "steal-abandoned": k.StealsAbandoned, "hedge": k.Hedges,
-		"expiry": k.Expiries, "suspicion": k.Suspicions, "dispute": k.Disputes,
+		"expiry": k.Expiries, "suspicion": k.Suspicions, "dispute": k.Disputes, "split": k.Splits, "recall": k.Recalls,
 		"device-quarantined": k.DevicesQuarantined, "spec-quarantined": k.SpecsQuarantined,
 	} {
 		m.LeaseEvents(event, total)
@@ -200,7 +204,7 @@ func (f facts) Backend() health.BackendFacts {
 	if ms := n.rotatedAt(); ms > 0 {
 		b.LastKeyRotation = time.UnixMilli(ms)
 	}
-	b.GPU = health.NewGPU(n.cfg.Config.Devices.UseGPU, os.Getenv("PLONKY3_GPU_DISABLE"), nil)
+	b.GPU = n.gpuHealth()
 	return b
 }
 

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect"
@@ -286,7 +287,11 @@ func (n *Node) meta(level health.Level) gossip.Meta {
 }
 
 func deviceKind(kind string) gossip.DeviceKind {
-	switch kind {
+	switch kind, _, _ = strings.Cut(kind, ":"); kind {
+	case "cuda":
+		return gossip.CUDA
+	case "opencl":
+		return gossip.OpenCL
 	case "cpu-avx512":
 		return gossip.AVX512
 	case "cpu-avx2":

@@ -68,14 +68,15 @@ type sharing struct {
 	n       *shardTally
 	notes   string
 	samples uint64
+	hash    merkle.Kind
 	rows    uint64 // of a proof in which nothing is made twice
 	leaves  uint64
 }
 
-func newSharing(t *testing.T, n *shardTally) *sharing {
+func newSharing(t *testing.T, n *shardTally, patches []patch) *sharing {
 	s := &sharing{n: n, notes: t.TempDir(), samples: seed(t) << 32}
 	t.Setenv(stopsEnv, s.notes)
-	bin, err := faultyProgram(t.TempDir(), stopping)
+	bin, err := faultyProgram(t.TempDir(), patches)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,11 +134,11 @@ func (s *sharing) prove(family string, meanwhile func(id []byte)) (id []byte) {
 	s.samples++
 	w, err := f.Sample(f.DefaultSize, s.samples)
 	s.must(err)
-	want := newTask(s.t, family, w.Binary(), soundness.Profiles()[0], merkle.Poseidon2).file
+	want := newTask(s.t, family, w.Binary(), soundness.Profiles()[0], s.hash).file
 	ctx, cancel := context.WithTimeout(s.t.Context(), 3*time.Minute)
 	defer cancel()
 	c := s.access("acme")
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: w.Binary()}))
+	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()}))
 	s.must(err)
 	if id = resp.Msg.Job.Id; meanwhile != nil {
 		meanwhile(id)
@@ -243,7 +244,7 @@ func TestShardsGate(t *testing.T) {
 		}
 	}
 	t.Run("processes", func(t *testing.T) {
-		s := newSharing(t, n)
+		s := newSharing(t, n, stopping)
 		s.only(4)
 		conductor := s.first(s.prove("consensus", nil), "conduct")
 		s.rows, s.leaves = 4*conductor.RowsExtended, 4*conductor.LeavesHashed

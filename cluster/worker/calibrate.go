@@ -1,10 +1,16 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
+
+	"rpp-node/cluster/internal/books"
+	"rpp-node/prover/circuit"
+	"rpp-node/scheduler"
 )
 
 // calibrateTimeout bounds the calibration of one family on one device.
@@ -16,26 +22,63 @@ func (w *Worker) calibrate() {
 	var all sync.WaitGroup
 	for _, d := range w.books.Devices {
 		all.Go(func() {
+			if scheduler.IsGPU(d.Kind) {
+				for _, f := range circuit.Families() {
+					rates := variantRates(&f, func(sample string) float64 { return w.measure(d, sample) })
+					w.update(func() { maps.Copy(d.Rates, rates) })
+				}
+				return
+			}
 			for _, family := range w.cfg.Families {
-				w.mu.Lock()
-				_, known := d.Rates[family]
-				w.mu.Unlock()
-				if known || w.ctx.Err() != nil {
-					continue
+				if rate := w.measure(d, family); rate > 0 {
+					w.update(func() { d.Rates[family] = rate })
 				}
-				ctx, cancel := context.WithTimeout(w.ctx, calibrateTimeout)
-				rate, err := w.cfg.Devices[d.Index].Calibrate(ctx, family)
-				cancel()
-				if err != nil {
-					w.cfg.Log.Warn("device not calibrated", "target", "plonky3", "device", d.Name, "family", family, "error", err)
-					continue
-				}
-				w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", d.Name, "family", family, "cells_per_second", rate)
-				w.update(func() { d.Rates[family] = rate })
 			}
 		})
 	}
 	all.Wait()
+}
+
+// measure returns cells a second on a sample, 0 if that fails.
+func (w *Worker) measure(d *books.Device, sample string) float64 {
+	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
+		return rate
+	}
+	ctx, cancel := context.WithTimeout(w.ctx, calibrateTimeout)
+	defer cancel()
+	rate, err := w.cfg.Devices[d.Index].Calibrate(ctx, sample)
+	if err != nil {
+		w.cfg.Log.Warn("device not calibrated", "target", "plonky3", "device", d.Name, "family", sample, "error", err)
+		return 0
+	}
+	w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", d.Name, "family", sample, "cells_per_second", rate)
+	return rate
+}
+
+// variantRates gives each variant of a family a rate of its own, by time = a + b·cells: a GPU is slow at small
+// proofs and fast at large ones. The line goes through the smallest variant and the largest that is sure to end
+// in time; through the origin if there is none far enough from the first to tell a slope from noise.
+func variantRates(f *circuit.Family, measure func(sample string) float64) map[string]float64 {
+	bySize := slices.SortedStableFunc(slices.Values(f.Variants), func(a, b circuit.Variant) int { return cmp.Compare(a.Cells(), b.Cells()) })
+	least, rate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
+	if rate == 0 {
+		return nil
+	}
+	slope := 1 / rate
+	for _, v := range slices.Backward(bySize) {
+		if cells := float64(v.Cells()); cells >= 4*least && cells/rate <= calibrateTimeout.Seconds()/3 {
+			if second := measure(f.Name + "/" + v.Name); second > 0 {
+				slope = max(cells/second-least/rate, 0) / (cells - least)
+			}
+			break
+		}
+	}
+	rates := map[string]float64{}
+	for _, v := range slices.Concat(f.Variants, f.Former) {
+		cells := float64(v.Cells())
+		rates[f.Name+"/"+v.KeyName()] = cells / (least/rate + slope*max(cells-least, 0))
+	}
+	return rates
 }
 
 // Rates are the devices' cells a second, by device and family, as corrected by what parts

@@ -76,7 +76,7 @@ type Device interface {
 	Keep(ctx context.Context, t *Task) error
 	// Evicted counts, by family, the keys that had to go for others since it was asked last.
 	Evicted() map[string]int
-	// Calibrate measures cells a second on a sample of a family.
+	// Calibrate measures cells a second on a sample of a family, or of a family/variant.
 	Calibrate(ctx context.Context, family string) (float64, error)
 	// ResidentBytes is the memory that it takes now.
 	ResidentBytes() int64

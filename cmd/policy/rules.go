@@ -51,6 +51,8 @@ var verifierExceptions = []exception{
 var homes = map[string][]string{
 	"github.com/cockroachdb/pebble":     {"store", "cluster/clustertest"}, // its file system that crashes
 	"github.com/consensys/gnark-crypto": {"prover"},
+	"github.com/ebitengine/purego":      {"prover/gpu/internal/driver"},
+	"rpp-node/prover/gpu":               {"prover/gpu", "cmd"}, // whoever imports it needs glibc
 	"github.com/google/licensecheck":    {"cmd/licences"},
 	"github.com/hashicorp/memberlist":   {"cluster/gossip"},
 	"github.com/hashicorp/raft":         {"cluster/raft", "store/raftlog"},
@@ -85,6 +87,8 @@ var clockReads = []string{
 var purityExceptions = []exception{
 	{"cluster/internal/books", "log/slog", "writes to the logger that it is handed"},
 	{"cluster/internal/core", "log/slog", "writes to the logger that it is handed"},
+	{"prover/gpu/internal/cuda/internal/gen", "os", "writes PTX at generation time"},
+	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
 	{"prover/internal/asm", "os", "writes assembly at generation time; only generators import it"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},

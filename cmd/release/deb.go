@@ -29,7 +29,7 @@ Version: %s
 Architecture: %s
 Maintainer: rpp-node maintainers <maintainers@rpp-node.invalid>
 Installed-Size: %d
-Depends: passwd
+Depends: libc6, passwd
 Section: net
 Priority: optional
 Description: distributed Plonky3 proving cluster

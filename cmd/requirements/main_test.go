@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Every promise from 1 to 83 is there once, shown by a test that exists; only what needs GPUs,
+// Every promise from 1 to 83 is there once, shown by a test that exists; only what needs
 // proofs of proofs, a proof over several workers or two people's consent may say "not yet".
 func TestEveryRowIsShown(t *testing.T) {
 	if _, err := page(filepath.Join("..", "..")); err != nil {
@@ -19,7 +19,7 @@ func TestEveryRowIsShown(t *testing.T) {
 				t.Errorf("row %d stands where %d should", r.number, next)
 			}
 			next++
-			if r.notYet != "" && !slices.Contains([]int{28, 35, 36, 37, 46, 73, 81}, r.number) {
+			if r.notYet != "" && !slices.Contains([]int{28, 46, 81}, r.number) {
 				t.Errorf("row %d: not yet", r.number)
 			}
 		}

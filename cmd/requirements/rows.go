@@ -54,9 +54,9 @@ var parts = []part{
 		{32, "No public value can be changed", []string{"prover/circuit/consensus.TestEveryPublicValue", "prover/verifier.TestTapeBindsEveryField"}, ""},
 		{33, "A proof file above its limit is refused before it is read", []string{"cluster/api.TestBodiesThatAreTooLong"}, ""},
 		{34, "A malformed proof never stops the verifier", []string{"make gate-verifier", "prover/verifier.FuzzVerify"}, ""},
-		{35, "A GPU's proof is a processor's", nil, "there are no GPU kernels"},
-		{36, "GPUs can be switched off, and health says so", nil, "there are no GPU kernels; the switches are read"},
-		{37, "A GPU that fails is replaced by the processor", nil, "there are no GPU kernels"},
+		{35, "A GPU's proof is a processor's", []string{"make gate-gpu"}, ""},
+		{36, "GPUs can be switched off, and health says so", []string{"cluster/health.TestGPUSwitches", "cluster/processtest.TestGPUWorkerGate"}, ""},
+		{37, "A GPU that fails is replaced by the processor", []string{"prover/gpu.TestFallBack", "cluster/processtest.TestGPUWorkerGate"}, ""},
 	}},
 	{"The cluster", []row{
 		{38, "Who joins gets work at once, who leaves is missed at once", []string{"cluster/local.TestVotersComeAndGo", "cluster/gossip.TestKill"}, ""},
@@ -98,7 +98,7 @@ var parts = []part{
 		{70, "`/status/node` has `backend_health.plonky3` with every field", []string{"cluster/health.TestPromisedFields"}, ""},
 		{71, "Every node tells how all are", []string{"cluster/local.TestStatusEverywhere"}, ""},
 		{72, "Too many errors make a node degraded, not unready", []string{"cluster/health.TestLevels"}, ""},
-		{73, "How busy GPUs are is measured", nil, "there are no GPU kernels"},
+		{73, "How busy GPUs are is measured", []string{"cluster/processtest.TestGPUWorkerGate"}, ""},
 		{74, "Log lines of prover and verifier can be filtered", []string{"cluster/node.TestRefusedByTheCluster", "make gate-runbook"}, ""},
 	}},
 	{"Incidents and evidence", []row{

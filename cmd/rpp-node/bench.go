@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
@@ -70,6 +71,7 @@ type benchResult struct {
 	Stages     map[string]float64 `json:"stages_ms"`
 	Proven     float64            `json:"proven_bits"`
 	Revision   string             `json:"revision"`
+	GPU        *gpu.Usage         `json:"gpu,omitempty"`
 }
 
 // longestStop is how long the garbage collector has waited, at most and in microseconds,
@@ -140,6 +142,16 @@ func (c *benchRunCmd) Run(e *env) error {
 	if err := b.CheckRows(f, c.LogRows); err != nil {
 		return usageError{fmt.Errorf("--log-rows: %w", err)}
 	}
+	if c.Frugal && e.gpu != nil {
+		return errFrugalGPU
+	}
+	accelerator, on := e.prover(dev)
+	if e.gpu != nil { // so that compiling is not timed
+		if err := e.gpu.Check(f); err != nil {
+			return err
+		}
+		e.gpu.Usage()
+	}
 	start := time.Now()
 	built := b.Build(f)
 	s, err := system.New(&built, x, hash, key.Params(profile), nil)
@@ -152,7 +164,7 @@ func (c *benchRunCmd) Run(e *env) error {
 	heights := b.LogHeights(c.LogRows)
 	// Lookup columns are made from the traces after these are extended, so that traces with
 	// lookups cannot be extended where they lie, and room would be of no use.
-	room := !built.HasLookups()
+	room := !built.HasLookups() && e.gpu == nil
 	predicted := k.Footprint(heights, dev.Workers(), true, room)
 	if c.Frugal {
 		predicted, room = k.FrugalFootprint(heights, dev.Workers()), false
@@ -166,7 +178,7 @@ func (c *benchRunCmd) Run(e *env) error {
 	publics := b.Fill(f, traces, dev.Workers())
 	r := benchResult{
 		Circuit: c.Circuit, LogRows: c.LogRows, LogHeights: heights, Columns: describe(&built).Columns, Field: c.Field, Profile: c.Profile,
-		Hash: c.Hash, Device: dev.Name(), Threads: dev.Workers(), TraceMS: millis(start), Revision: revision(),
+		Hash: c.Hash, Device: on, Threads: dev.Workers(), TraceMS: millis(start), Revision: revision(),
 	}
 	report, err := key.Analyse(s, heights)
 	if err != nil {
@@ -182,11 +194,11 @@ func (c *benchRunCmd) Run(e *env) error {
 	}
 	cpu, _ := usage()
 	start = time.Now()
-	p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{Device: dev, Plan: plan, Begin: eachOf(keep, watch.begin), Consume: true, Frugal: c.Frugal})
+	p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{Device: dev, Plan: plan, Begin: eachOf(keep, watch.begin), Consume: true, Frugal: c.Frugal, Accelerator: accelerator})
 	if err != nil {
 		return err
 	}
-	r.ProveMS = millis(start)
+	r.ProveMS, r.GPU = millis(start), e.gpuUsage()
 	memory.Trim() // what the next proof would have used again
 	after, peak := usage()
 	r.StopMicros = longestStop()

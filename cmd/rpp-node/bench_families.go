@@ -11,6 +11,7 @@ import (
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
@@ -55,6 +56,7 @@ type familyFigures struct {
 	Bits       float64   `json:"proven_bits"`
 
 	Helpers []helperFigures `json:"helpers,omitempty"` // over all runs
+	GPU     *gpu.Usage      `json:"gpu,omitempty"`
 }
 
 // quantiles are of a few runs; p95 is the smallest value that 95 % of them do not exceed.
@@ -112,8 +114,9 @@ func (c *benchFamiliesCmd) Run(e *env) error {
 		}
 		families = append(families, f)
 	}
+	_, on := e.prover(dev)
 	r := familiesResult{
-		Date: time.Now().UTC().Format(time.DateOnly), Revision: revision(), Device: dev.Name(), Threads: dev.Workers(), Profile: c.Profile, Hash: c.Hash,
+		Date: time.Now().UTC().Format(time.DateOnly), Revision: revision(), Device: on, Threads: dev.Workers(), Profile: c.Profile, Hash: c.Hash,
 	}
 	notes := terminal.NewNotes(e.err)
 	for _, f := range families {
@@ -137,6 +140,7 @@ func (c *benchFamiliesCmd) measure(e *env, f *circuit.Family, profile soundness.
 		return nil, err
 	}
 	floor := floorFor(nil, c.Profile)
+	accelerator, _ := e.prover(dev)
 	judge := proving.NewVerifier(floor)
 	var keys *proving.Keys
 	var others helpers
@@ -173,7 +177,7 @@ func (c *benchFamiliesCmd) measure(e *env, f *circuit.Family, profile soundness.
 			return nil, err
 		}
 		start = time.Now()
-		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Helpers: others.all})
+		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Helpers: others.all, Accelerator: accelerator})
 		if err != nil {
 			return nil, err
 		}
@@ -190,7 +194,7 @@ func (c *benchFamiliesCmd) measure(e *env, f *circuit.Family, profile soundness.
 		}
 	}
 	r.ProveMS, r.VerifyMS, r.ProofBytes, r.PeakBytes = quantilesOf(prove), quantilesOf(verify), quantilesOf(bytes), ownPeak()
-	r.Pages, r.Helpers = memory.Pages(), others.report(e.err)
+	r.Pages, r.Helpers, r.GPU = memory.Pages(), others.report(e.err), e.gpuUsage()
 	return r, nil
 }
 

@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
@@ -88,6 +89,7 @@ var kinds = []struct {
 	}},
 	{"E112-bundle-file", exitRejected, is(bundle.ErrFile)},
 	{"E113-bundle-link", exitRejected, is(bundle.ErrLink)},
+	{"E114-wrong-result", exitRejected, is(shard.ErrWrong)},
 	{"E100-rejected", exitRejected, is(errRejected)},
 	{"E215-configuration", exitUsage, as[*config.Error]},
 	{"E301-start-up", exitStartUp, as[startUpError]},
@@ -108,6 +110,7 @@ var kinds = []struct {
 	{"E212-heights", exitUsage, is(system.ErrHeights)},
 	{"E213-public-values", exitUsage, is(system.ErrPublics)},
 	{"E214-memory-limit", exitUsage, as[*proving.MemoryError]},
+	{"E217-no-gpu", exitUsage, is(gpu.ErrAbsent)},
 	{"E200-usage", exitUsage, as[usageError]},
 	{"E402-interrupted", exitRuntime, is(context.Canceled)},
 	{"E401-key-directory", exitRuntime, func(err error) bool {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/plaintext"
 )
@@ -23,7 +24,7 @@ type cli struct {
 
 	ShowVersion versionFlag `name:"version" help:"Print version and device, as 'rpp-node version' does."`
 
-	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. None changes a byte."`
+	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon, cpu-portable, or a GPU: cuda, opencl, cuda:1. None changes a byte."`
 
 	Init   initCmd   `cmd:"" help:"Found a cluster: make the data directory of its first voter."`
 	Join   joinCmd   `cmd:"" help:"Join a cluster with a token, as a node or as a person."`
@@ -50,6 +51,7 @@ type cli struct {
 	Keys     keysCmd     `cmd:"" help:"Derive, list, show, verify and clean keys."`
 	Interop  interopCmd  `cmd:"" help:"Prove and verify rpp-circuit-1 files, ours or upstream's."`
 	Bench    benchCmd    `cmd:"" help:"Measure the prover on a benchmark circuit."`
+	GPU      gpuCmd      `cmd:"" name:"gpu" help:"List and check the GPUs of this machine."`
 	Version  versionCmd  `cmd:"" help:"Print version, features and devices."`
 
 	Help       helpCmd       `cmd:"" help:"Show what a command does, and how it is called."`
@@ -66,6 +68,7 @@ type env struct {
 	out, err io.Writer
 	log      *slog.Logger // of prover and verifier
 	device   string       // --device, for device processes
+	gpu      *gpu.Device  // what it names, if that is open
 	logLevel string       // --log-level
 }
 
@@ -120,6 +123,12 @@ func run(args []string, e *env) int {
 	err = useDevice(c.Device)
 	if _, backends := features(buildTags()); len(backends) == 0 && needsBackend(ctx.Command()) {
 		err = errNoBackend
+	}
+	if err == nil {
+		err = e.openGPU(ctx.Command())
+	}
+	if e.gpu != nil {
+		defer e.gpu.Close()
 	}
 	if err == nil {
 		err = ctx.Run()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
@@ -43,7 +45,8 @@ func (c *proveCmd) Help() string {
 		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
 		"  rpp-node prove --family pruning --witness block.json -o block.proof\n" +
 		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof\n" +
-		"  rpp-node prove --family pruning --witness block.json --participants 2 -o same.proof"
+		"  rpp-node prove --family pruning --witness block.json --participants 2 -o same.proof\n" +
+		"  rpp-node prove --family pruning --witness block.json --device cuda -o same.proof"
 }
 
 // proveResult is what the command prints.
@@ -63,6 +66,7 @@ type proveResult struct {
 	Pages       string             `json:"pages"`
 	Soundness   soundness.Report   `json:"soundness"`
 	Helpers     []helperFigures    `json:"helpers,omitempty"`
+	GPU         *gpu.Usage         `json:"gpu,omitempty"`
 }
 
 // proofJob is one proof to make.
@@ -78,6 +82,8 @@ type proofJob struct {
 	frugal  bool
 	helpers []*proving.Helper
 	dev     *device.CPU
+	gpu     shard.Accelerator
+	on      string // the name of either
 	show    io.Writer
 	log     *slog.Logger
 }
@@ -95,7 +101,7 @@ func (j *proofJob) run() (*proved, error) {
 	watch := newStages(j.show, j.input.Variant.Family)
 	watch.log = j.log
 	if j.show != nil {
-		fmt.Fprintf(j.show, "%s/%s: %s profile, %s tree, on %s; deriving its key\n", j.input.Variant.Family, j.input.Variant.Name, j.profile.Name, j.hash, j.dev.Name())
+		fmt.Fprintf(j.show, "%s/%s: %s profile, %s tree, on %s; deriving its key\n", j.input.Variant.Family, j.input.Variant.Name, j.profile.Name, j.hash, cmp.Or(j.on, j.dev.Name()))
 	}
 	defer watch.run()()
 	vk, pk, err := provingKey(j.input.Variant, j.profile, j.hash, j.chainID, j.keys, j.dev)
@@ -106,7 +112,7 @@ func (j *proofJob) run() (*proved, error) {
 	plan.LogShards = j.shards
 	made, err := j.input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, proving.Options{
 		Device: j.dev, Plan: plan, Floor: j.floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.begin,
-		Frugal: j.frugal, Helpers: j.helpers,
+		Frugal: j.frugal, Helpers: j.helpers, Accelerator: j.gpu,
 	})
 	if err != nil {
 		return nil, memoryLimit(witnessError(lowerFloor(err)))
@@ -150,6 +156,9 @@ func (c *proveCmd) Run(e *env) error {
 	if c.Participants > 1 && (c.Memory != 0 || c.Frugal) {
 		return usageError{errors.New("--participants: --memory-limit and --frugal are for a proof by one process; leave them out")}
 	}
+	if c.Frugal && e.gpu != nil {
+		return errFrugalGPU
+	}
 	in, err := loadWitness(c.Family, c.Witness)
 	if err != nil {
 		return err
@@ -167,12 +176,13 @@ func (c *proveCmd) Run(e *env) error {
 		input: in, profile: profile, hash: hash, chainID: c.ChainID, keys: c.Keys, frugal: c.Frugal, helpers: others.all,
 		floor: floorFor(c.Floor, c.Profile), shards: c.Shards, memory: c.Memory, dev: dev, show: show, log: e.log,
 	}
+	job.gpu, job.on = e.prover(dev)
 	p, err := job.run()
 	if err != nil {
 		return err
 	}
 	v := in.Variant
-	e.log.Info("proved", "family", v.Family, "variant", v.Name, "profile", profile.Name, "hash", c.Hash, "chain_id", c.ChainID, "device", dev.Name(),
+	e.log.Info("proved", "family", v.Family, "variant", v.Name, "profile", profile.Name, "hash", c.Hash, "chain_id", c.ChainID, "device", job.on,
 		"fingerprint", fmt.Sprintf("%x", p.File.Fingerprint), "ms", p.took, "bytes", len(p.File.Proof))
 	b := p.File.Encode()
 	if err := writeFile(c.Out, b); err != nil {
@@ -184,10 +194,10 @@ func (c *proveCmd) Run(e *env) error {
 		}
 	}
 	r := proveResult{
-		Family: v.Family, Variant: v.Name, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: dev.Name(),
+		Family: v.Family, Variant: v.Name, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
 		ProveMS: p.took, Stages: p.watch.Took, PeakBytes: ownPeak(), Pages: memory.Pages(), Soundness: p.Report,
-		Helpers: others.report(e.err),
+		Helpers: others.report(e.err), GPU: e.gpuUsage(),
 	}
 	if c.JSON {
 		return writeJSON(e.out, &r)

@@ -15,7 +15,9 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/cmd/internal/gpus"
 	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/kernels"
 )
 
@@ -26,7 +28,7 @@ type serveDeviceCmd struct {
 	Keys    byteSize `name:"key-cache"`
 }
 
-func (c *serveDeviceCmd) Run(*env) error {
+func (c *serveDeviceCmd) Run(e *env) error {
 	dev, err := threads(c.Threads)
 	if err != nil {
 		return err
@@ -36,8 +38,7 @@ func (c *serveDeviceCmd) Run(*env) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
 	outlive()
 	leaveNoCore()
-	in, out := device.Standard()
-	return device.Serve(in, out, device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
+	return gpus.Serve(gpu.Name(e.device), device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
 }
 
 // deviceShare is what one device of a node may use.
@@ -46,18 +47,19 @@ type deviceShare struct {
 	threads int
 	memory  int64
 	keys    int64 // memory for keys that are not in use
+	gpuRoom int64 // memory of the card, if the device is one
 }
 
 // shares divides the machine among a node's devices, as far as the configuration does not.
-func shares(d config.Devices, worker bool) deviceShare {
+func shares(d config.Devices, worker bool, cards int) deviceShare {
 	s := deviceShare{count: d.Count, threads: d.Threads, memory: int64(d.Memory)}
 	if s.count < 0 {
 		s.count = 0
-		if worker {
+		if worker && cards == 0 {
 			s.count = 1
 		}
 	}
-	n := max(s.count, 1)
+	n := max(s.count+cards, 1)
 	if s.threads == 0 {
 		s.threads = max(runtime.GOMAXPROCS(0)/n, 1)
 	}
@@ -95,6 +97,7 @@ func openDevice(ctx context.Context, name, kernel string, s deviceShare, log *sl
 	}
 	d, err := child.Open(ctx, child.Options{
 		Name: name, Command: command, Env: os.Environ(), Threads: s.threads, MemoryBytes: s.memory, Nice: child.DefaultNice, Log: log, Now: time.Now,
+		GPUBytes: gpu.Admits(s.gpuRoom, s.memory),
 	})
 	if err != nil {
 		return nil, err

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/gpu"
 )
 
 // startCmd runs a voter.
@@ -44,7 +45,8 @@ func (c *workerCmd) Help() string {
 		"says that the machine will be taken away soon (a spot instance): what cannot be proved in time is handed back.\n\n" +
 		"Examples:\n" +
 		"  rpp-node worker --data w --name w --listen 127.0.0.1:7430 --join \"$(rpp-node cluster token create worker --data a)\"\n" +
-		"  rpp-node worker --data w --devices 2 --threads 8 --memory 16GiB"
+		"  rpp-node worker --data w --devices 2 --threads 8 --memory 16GiB\n" +
+		"  rpp-node worker --data w --device cuda:0"
 }
 
 func (c *workerCmd) Run(e *env) error { return c.run(e, identity.Worker, c.Devices) }
@@ -77,6 +79,9 @@ func (f *runFlags) run(e *env, role identity.Role, devices *int) error {
 		k.Devices.Memory = config.Bytes(f.Memory)
 	}
 	if err := k.Check(); err != nil {
+		return err
+	}
+	if err := chooseGPUs(&k.Devices, e.device); err != nil {
 		return err
 	}
 	if err := f.belong(e, role, k); err != nil {
@@ -173,16 +178,26 @@ func openNode(e *env, k config.Config, peers []string) (*node.Node, error) {
 		return nil, startUpError{err}
 	}
 	log := nodeLog(e, k.Log).With("node", m.Name)
-	s := shares(k.Devices, m.Role == identity.Worker.String())
+	cards, about := nodeGPUs(k.Devices, log)
+	s := shares(k.Devices, m.Role == identity.Worker.String(), len(cards))
+	name := func(i int) string { return fmt.Sprintf("%s/%d", m.Name, i) }
+	for i := range cards {
+		about.Devices[i].Name = name(s.count + i)
+	}
 	s.keys = int64(k.Store.KeyCache)
 	n, err := node.Open(context.Background(), node.Config{
 		Config: k, Version: version, Build: build(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Listen: hosts.Listen, Dial: transport.TCP,
 		Device: func(ctx context.Context, i int) (worker.Device, error) {
-			return openDevice(ctx, fmt.Sprintf("%s/%d", m.Name, i), e.device, s, log)
+			if i < s.count {
+				return openDevice(ctx, name(i), e.cpu(), s, log)
+			}
+			card, s := cards[i-s.count], s
+			s.gpuRoom = gpu.Room(card)
+			return openDevice(ctx, name(i), card.Name, s, log)
 		},
 		Reference: func(ctx context.Context) (worker.Device, error) { return openReference(ctx, log) },
-		Devices:   s.count, Peers: peers,
+		Devices:   s.count + len(cards), GPUs: about, Peers: peers,
 	})
 	if err != nil {
 		return nil, startUpError{err}

@@ -12,6 +12,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/kernels"
 	"rpp-node/prover/key"
 )
@@ -32,6 +33,7 @@ type versionResult struct {
 	Device       string   `json:"device"`
 	ProofVersion int      `json:"proof_version"`
 	Upstream     string   `json:"upstream_commit"`
+	GPU          bool     `json:"gpu"` // it can load drivers, and needs glibc
 }
 
 // upstreamCommit is the Plonky3 that proofs are equal to.
@@ -88,11 +90,15 @@ func (c *versionCmd) Run(e *env) error {
 	r := versionResult{
 		Version: version, Revision: revision(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Backends: backends, Features: features, Devices: devices(), Device: device.CPUName(kernels.Active()),
-		ProofVersion: key.ProofVersion, Upstream: upstreamCommit,
+		ProofVersion: key.ProofVersion, Upstream: upstreamCommit, GPU: gpu.Built,
 	}
 	if c.JSON {
 		return writeJSON(e.out, &r)
 	}
-	_, err := fmt.Fprintf(e.out, "rpp-node %s (%s, %s, %s), proofs as Plonky3 %.8s, on %s\n", r.Version, r.Revision, r.Go, r.Platform, r.Upstream, r.Device)
+	kind := "nogpu"
+	if r.GPU {
+		kind = "dynamic: loads GPU drivers"
+	}
+	_, err := fmt.Fprintf(e.out, "rpp-node %s (%s, %s, %s, %s), proofs as Plonky3 %.8s, on %s\n", r.Version, r.Revision, r.Go, r.Platform, kind, r.Upstream, r.Device)
 	return err
 }

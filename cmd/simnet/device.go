@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"os/signal"
@@ -12,18 +14,29 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/cmd/internal/gpus"
+	"rpp-node/prover/gpu"
 )
 
 // deviceCmd is the process of one device of an embedded cluster.
 type deviceCmd struct {
-	Threads int `default:"1"`
+	Threads int  `default:"1"`
+	GPU     bool `name:"gpu" env:"RPP_SIMNET_GPU"` // the first card
 }
 
 func (c *deviceCmd) Run(*env) error {
 	// When it ends is for the worker to say: it closes the pipe.
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
-	in, out := device.Standard()
-	return device.Serve(in, out, device.Options{Threads: c.Threads, Now: time.Now})
+	card := ""
+	if c.GPU {
+		all, err := gpu.List()
+		cards := gpus.Cards(all)
+		if len(cards) == 0 {
+			return fmt.Errorf("consensus.use_gpu: %w", cmp.Or(err, gpu.ErrAbsent))
+		}
+		card = cards[0]
+	}
+	return gpus.Serve(card, device.Options{Threads: c.Threads, Now: time.Now})
 }
 
 // openDevice starts a device process, which is this program.

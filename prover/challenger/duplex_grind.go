@@ -1,13 +1,19 @@
 package challenger
 
+import "rpp-node/prover/field"
+
 // search implements source. A witness and the bits drawn after it take one permutation,
 // whether the witness fills the rate or the draw asks for it, so that many witnesses are
 // tried side by side.
 func (d *duplex) search(n int) func(from, to uint64) (uint64, bool) {
-	at := d.inLen
+	return d.perm.NewSearch(d.awaiting(), d.inLen, n).First // samples are taken from the rate's end
+}
+
+// awaiting is the state that has absorbed a witness of 0.
+func (d *duplex) awaiting() []field.Elem {
 	base := *d
-	base.in[at] = 0
+	base.in[d.inLen] = 0
 	base.inLen++
 	base.absorb()
-	return d.perm.NewSearch(base.state[:d.perm.Width()], at, n).First // samples are taken from the rate's end
+	return base.state[:d.perm.Width()]
 }

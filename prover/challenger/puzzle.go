@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/keccak"
 	"rpp-node/prover/merkle"
 )
 
@@ -26,6 +27,30 @@ func (p Puzzle) Solve(k merkle.Kind, f *field.Field, bits int, from, to uint32, 
 		return 0, ErrPuzzle
 	}
 	return uint32(smallest(s, bits, uint64(from), uint64(to), workers)), nil
+}
+
+// State is for searches on other devices: the words of the sponge before the permutation that takes a
+// witness of 0, and the place of that. Keccak's padding is still to come.
+func (p Puzzle) State(k merkle.Kind, f *field.Field) (words []uint32, at int, err error) {
+	s := newSource(k, f)
+	if !s.resume(p) {
+		return nil, 0, ErrPuzzle
+	}
+	if d, ok := s.(*duplex); ok {
+		return field.Words(d.awaiting()), d.inLen, nil
+	}
+	const rate = 34
+	var lanes [25]uint64
+	for _, word := range p {
+		lanes[at/2] ^= uint64(word) << (32 * (at % 2))
+		if at = (at + 1) % rate; at == 0 {
+			keccak.Permute(&lanes)
+		}
+	}
+	for _, lane := range lanes {
+		words = append(words, uint32(lane), uint32(lane>>32))
+	}
+	return words, at, nil
 }
 
 func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.state[:], d.in[:d.inLen])) }

@@ -62,13 +62,17 @@ func (p *Prepared) share(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	}
 	helpers, s := crew.Invite(links, in, o.Clock), o.Seat
 	defer helpers.Dismiss()
-	if err := s.take(k, p, o.Plan, o.Device); err != nil {
+	if err := s.take(k, p, &o); err != nil {
 		return nil, err
 	}
 	helpers.Conduct(&s.seat)
-	made, err := p.conduct(k, chainID, &stark.Witness{Traces: s.traces, Publics: s.seat.Job.Publics}, want, o, stark.Options{
+	return k.verified(p.conduct(k, chainID, &stark.Witness{Traces: s.traces, Publics: s.seat.Job.Publics}, want, o, stark.Options{
 		Own: s.seat.Part, Runner: func(*shard.Job, *shard.Participant) shard.Runner { return helpers },
-	})
+	}))
+}
+
+// verified judges a proof to which other devices have contributed.
+func (k *Keys) verified(made *Made, err error) (*Made, error) {
 	if err == nil {
 		f := made.File
 		err = verifier.VerifyBytes(k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
@@ -99,7 +103,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 			p, err = p.For(k.VK)
 		}
 		if err == nil {
-			err = s.take(k, p, in.Plan, dev)
+			err = s.take(k, p, &Options{Plan: in.Plan, Device: dev})
 		}
 		if err == nil {
 			err = s.seat.Serve(link, nil)

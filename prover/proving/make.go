@@ -33,6 +33,9 @@ func (k *Keys) Release() { k.PK.Release() }
 type Options struct {
 	Device *device.CPU
 	Plan   shard.Plan
+	// Accelerator, if set, does this process's steps, and the proof is verified. An error that wraps
+	// shard.ErrWrong says that it is not to be trusted. Not with Frugal.
+	Accelerator shard.Accelerator
 	// Floor is the fewest proven bits that are acceptable.
 	Floor float64
 	// MemoryLimit refuses a proof that would take more bytes than this, and has the
@@ -115,11 +118,19 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if o.Seat != nil {
 		return p.share(k, chainID, want, o)
 	}
+	if o.Accelerator != nil {
+		return p.accelerate(k, chainID, want, o)
+	}
+	return p.whole(k, chainID, want, o)
+}
+
+// whole proves the witness with one participant.
+func (p *Prepared) whole(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
 	traces, publics, err := p.expand(k)
 	if err != nil {
 		return nil, err
 	}
-	return p.conduct(k, chainID, &stark.Witness{Traces: traces, Publics: publics}, want, o, stark.Options{Consume: true})
+	return p.conduct(k, chainID, &stark.Witness{Traces: traces, Publics: publics}, want, o, stark.Options{Consume: true, Accelerator: o.Accelerator})
 }
 
 // expand makes the traces, whose sizes index memory from there on. Whether they satisfy the circuit

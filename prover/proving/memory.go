@@ -38,7 +38,7 @@ func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells)
 
 func (o *Options) footprint(pk *stark.Key, heights []int) stark.Footprint {
 	f := footprint(pk, heights, o.Device.Workers(), o.Frugal)
-	if o.Seat == nil {
+	if o.Seat == nil && o.Accelerator == nil { // the processor may have to take over
 		return f
 	}
 	var cells int64

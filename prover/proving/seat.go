@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/device"
 	"rpp-node/prover/internal/crew"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
@@ -54,8 +53,8 @@ func (s *Seat) Release() {
 }
 
 // take expands a witness, unless the seat has it for that plan.
-func (s *Seat) take(k *Keys, p *Prepared, plan shard.Plan, dev *device.CPU) error {
-	if s.seat.Job != nil && s.seat.Job.Plan == plan {
+func (s *Seat) take(k *Keys, p *Prepared, o *Options) error {
+	if s.seat.Job != nil && s.seat.Job.Plan == o.Plan {
 		return nil
 	}
 	s.Release()
@@ -70,13 +69,13 @@ func (s *Seat) take(k *Keys, p *Prepared, plan shard.Plan, dev *device.CPU) erro
 	if err := k.PK.Sys.CheckHeights(heights); err != nil {
 		return err
 	}
-	job := shard.NewJob(k.PK.Sys, k.PK.Prep, k.PK.Programs, heights, publics, plan)
-	s.seat = crew.Seat{Job: job, Part: shard.NewParticipant(job, traces, dev, shard.Part{})}
+	job := shard.NewJob(k.PK.Sys, k.PK.Prep, k.PK.Programs, heights, publics, o.Plan)
+	s.seat = crew.Seat{Job: job, Part: shard.NewParticipant(job, traces, o.Device, shard.Part{Accelerator: o.Accelerator})}
 	return nil
 }
 
 // Help takes part in the proof of a spec, which the other end of a stream conducts with
-// Options.HelpersHaveWitness and the same plan. Of the options it reads those about device, plan,
+// Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
 // clock and memory.
 func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
 	p, err := prepareFor(k, sp, witness)
@@ -99,7 +98,7 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 	if in.Plan != o.Plan { // the memory was admitted for ours
 		return fmt.Errorf("%w: the conductor's is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
-	if err := s.take(k, p, o.Plan, o.Device); err != nil {
+	if err := s.take(k, p, &o); err != nil {
 		return err
 	}
 	keep, err := o.admit(k.PK, s.seat.Job.LogHeights)

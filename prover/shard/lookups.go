@@ -37,6 +37,11 @@ func (p *Participant) makeLookups() error {
 	return nil
 }
 
+func (p *Participant) dropLookups() {
+	putAll(p.lookups)
+	p.lookups, p.terminals = nil, nil
+}
+
 // fractionProgram compiles a table's fractions. Its expressions read no permutation
 // column.
 func fractionProgram(s *system.System, table int) *packet.Program {
@@ -50,15 +55,18 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 // permutation makes one table's running sum and fractions: rows of the trace domain in
 // natural order, in a buffer with room for their extension.
 func (p *Participant) permutation(i int) (matrix.Matrix, field.E, error) {
+	if p.away != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
+		terminal, err := p.away.Terminal(&p.ch, i)
+		return matrix.Matrix{}, terminal, err
+	}
 	s := p.job.Sys
 	x, l := s.Ext, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D
 	columns := matrix.GetWithin(1<<log, 1<<(log+s.FRI.LogBlowup), l.Width()*d)
-	values := append(append([]field.Elem(nil), p.job.Publics[i]...), lookupValues(x, s.Layout, p.ch.Lookups, field.E{})...)
-	prog := p.job.Programs.fractions[i]()
+	e := p.job.Fractions(i, &p.ch)
 	var failed atomic.Bool
 	p.dev.For((1<<log+fractionRows-1)/fractionRows, func(from, to int) {
-		w := &fractionWorker{p: p, table: i, machine: prog.NewMachine(values), columns: columns}
+		w := &fractionWorker{p: p, table: i, machine: e.Program.NewMachine(e.Publics), columns: columns}
 		if !w.rows(from*fractionRows, min(to*fractionRows, 1<<log)) {
 			failed.Store(true)
 		}

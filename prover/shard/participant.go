@@ -18,6 +18,9 @@ type Participant struct {
 	part Part
 	ch   Challenges
 
+	away     Accelerated // nil without an accelerator, or after its failure
+	heldAway []int       // shards
+
 	// What rows are made of, by matrix. One that is alone gives each up at its last use.
 	traces, lookups, chunks []matrix.Matrix
 	ownChunks               bool       // made by Split
@@ -48,6 +51,8 @@ type Part struct {
 	// Frugal has one that is alone hold a single shard of the traces' extension, and turn that into
 	// the next. It counts only where there are as many shards as the blow-up.
 	Frugal bool
+	// Accelerator, if set, does the steps. Such a participant is not Alone.
+	Accelerator Accelerator
 }
 
 type treeKey struct {
@@ -58,9 +63,13 @@ type treeKey struct {
 // NewParticipant prepares a job. Unless Consume is set, the caller keeps the traces
 // unchanged until the proof is made.
 func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
+	var away Accelerated
+	if part.Accelerator != nil {
+		away, part.Alone = part.Accelerator.Take(j, traces), false
+	}
 	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
 	return &Participant{
-		job: j, dev: dev, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
+		job: j, dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
 		rows:    map[rowsKey]matrix.Matrix{},
 		trees:   map[treeKey]*tree.Tree{},
 		reduced: map[wordKey][]field.E{},
@@ -83,7 +92,7 @@ func (p *Participant) Made() Work { return p.made }
 // Holds lists the shards whose rows of the traces it has hashed.
 func (p *Participant) Holds() (shards []int) {
 	for i := range p.job.Shards() {
-		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil {
+		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.heldAway, i) {
 			shards = append(shards, i)
 		}
 	}
@@ -93,7 +102,7 @@ func (p *Participant) Holds() (shards []int) {
 // Expect extends the traces for shards that steps will ask for one by one: together, they share
 // an interpolation.
 func (p *Participant) Expect(shards []int) {
-	if len(shards) > 0 {
+	if len(shards) > 0 && p.away == nil {
 		p.extendShards(system.Main, shards)
 	}
 }
@@ -105,9 +114,10 @@ func (p *Participant) SetChallenges(c *Challenges) error {
 	if c.Lookups == nil || p.terminals != nil {
 		return nil
 	}
-	if err := p.makeLookups(); err != nil {
-		putAll(p.lookups)
-		p.lookups, p.terminals = nil, nil
+	if err := p.makeLookups(); p.fallBack(err) {
+		return p.SetChallenges(c)
+	} else if err != nil {
+		p.dropLookups()
 		return err
 	}
 	if p.part.Alone {
@@ -132,7 +142,7 @@ func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
 	if p.chunks == nil {
 		p.chunks = slices.Clone(s.Seen.Chunks)
 	}
-	if s.Kind == Commit && !p.part.Alone {
+	if s.Kind == Commit && !p.part.Alone && p.away == nil {
 		p.extendShards(s.Tree.Round, shards) // together, they share an interpolation
 	}
 	out := make([]Result, len(shards))
@@ -140,7 +150,9 @@ func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
 	for k := range shards {
 		i := (first + k) % len(shards)
 		var err error
-		if out[i], err = p.do(s, shards[i]); err != nil {
+		if out[i], err = p.do(s, shards[i]); p.fallBack(err) {
+			return p.Do(s, shards...)
+		} else if err != nil {
 			return nil, err
 		}
 	}
@@ -150,6 +162,9 @@ func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
 func (p *Participant) do(s *Step, shard int) (r Result, err error) {
 	j, seen := p.job, &s.Seen
 	p.ran[s.Kind]++
+	if p.away != nil {
+		return p.doAway(s, shard)
+	}
 	switch s.Kind {
 	case Commit, CommitFold:
 		r.Digests = slices.Clone(p.subtree(seen, s.Tree, shard).Top()) // the tree may go before the result
@@ -186,6 +201,10 @@ func (p *Participant) dropTraces() {
 
 // Release gives all buffers back. The participant must not be used again.
 func (p *Participant) Release() {
+	if p.away != nil {
+		p.away.Release()
+		p.away = nil
+	}
 	for _, m := range p.rows {
 		m.Put()
 	}

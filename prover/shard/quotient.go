@@ -58,20 +58,15 @@ type quotientJob struct {
 }
 
 func (p *Participant) newQuotient(table int) *quotientJob {
-	s := p.job.Sys
-	t, l := &s.Circuit.Tables[table], &s.Layout.Tables[table]
-	q := &quotientJob{
-		p: p, domain: newQuotientDomain(s, p.job.LogHeights[table]),
-		prog: p.job.Programs.quotient[table](), values: p.job.Publics[table],
-		main: p.newSource(system.Main, table), prep: p.newSource(system.Preprocessed, table),
+	var terminal *field.E
+	if p.terminals != nil {
+		terminal = p.terminals[table]
 	}
-	if l.Width() > 0 {
-		q.perm = p.newSource(system.Permutation, table)
-		q.values = append(q.values[:len(q.values):len(q.values)],
-			lookupValues(s.Ext, s.Layout, p.ch.Lookups, *p.terminals[table])...)
+	e := p.job.Constraints(table, &p.ch, terminal)
+	return &quotientJob{
+		p: p, domain: newQuotientDomain(p.job.Sys, p.job.LogHeights[table]), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
+		main: p.newSource(system.Main, table), perm: p.newSource(system.Permutation, table), prep: p.newSource(system.Preprocessed, table),
 	}
-	q.coefs = q.coefficients(p.ch.Alpha, len(t.Constraints), len(l.Columns), l.LogChunks)
-	return q
 }
 
 // quotientProgram compiles a table's constraints and those of its lookups. The
@@ -88,34 +83,6 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 	g.assertColumns(t.Width)
 	all := g.b.Table()
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
-}
-
-// coefficients are, for each chunk of committed rows, what the outputs of the program are
-// multiplied by before they are added up: a power of α over the value that the vanishing
-// polynomial has there, for a coefficient i of a lookup constraint also times X^i.
-func (q *quotientJob) coefficients(alpha field.E, constraints, columns, logChunks int) [][]field.Elem {
-	x := q.p.job.Sys.Ext
-	count := constraints
-	if columns > 0 {
-		count += columns + 3
-	}
-	powers := x.Powers(alpha, count)
-	out := make([][]field.Elem, 1<<logChunks)
-	for c := range out {
-		inv := q.domain.vanishingInv(c)
-		for k := range count {
-			v := x.MulBase(powers[count-1-k], inv)
-			if k < constraints {
-				out[c] = append(out[c], v[:x.D]...)
-				continue
-			}
-			for i := range x.D {
-				e := x.Mul(v, x.Monomial(i))
-				out[c] = append(out[c], e[:x.D]...)
-			}
-		}
-	}
-	return out
 }
 
 // prefetch makes every shard available that holds rows [from, to) or their successors: a

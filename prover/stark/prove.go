@@ -41,6 +41,8 @@ type Options struct {
 	Device       device.Device
 	Plan         shard.Plan
 	Participants int // in this process; at least one
+	// Accelerator, if set, does the steps of the first participant. Prove does not verify what comes of it.
+	Accelerator shard.Accelerator
 	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
 	// it may be given shards like any other, and is left alone between steps.
 	Runner func(job *shard.Job, own *shard.Participant) shard.Runner
@@ -94,15 +96,17 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	if o.Begin == nil {
 		o.Begin = func(Stage) {}
 	}
-	alone := o.Participants <= 1 && o.Runner == nil // others need the traces to the end
+	alone := o.Participants <= 1 && o.Runner == nil && o.Accelerator == nil // others need the traces to the end
 	if o.Frugal && alone {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	o.Begin(StagePrepare)
 	parts := make([]*shard.Participant, max(1, o.Participants))
+	part := shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal, Accelerator: o.Accelerator}
 	for i := range parts {
-		parts[i] = shard.NewParticipant(job, w.Traces, o.Device, shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal})
+		parts[i] = shard.NewParticipant(job, w.Traces, o.Device, part)
+		part.Accelerator = nil
 	}
 	local := shard.LocalOf(parts...)
 	defer local.Release()
@@ -111,12 +115,12 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	}
 	c := &conductor{
 		job: job, dev: o.Device, runner: local, own: parts[0], t: challenger.New(s.Hash, s.Ext), begin: o.Begin, force: o.Force,
-		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil,
+		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil || o.Accelerator != nil,
 	}
 	if o.Transcript != nil {
 		c.t = o.Transcript(c.t)
 	}
-	if c.shared {
+	if o.Runner != nil {
 		c.own = cmp.Or(o.Own, c.own)
 		c.runner = o.Runner(job, c.own)
 	}

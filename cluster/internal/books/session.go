@@ -3,8 +3,8 @@ package books
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,14 +30,27 @@ type Session struct {
 	queue []*internalv1.WorkerMessage
 }
 
+func (d *Device) offer() *internalv1.DeviceOffer {
+	o := &internalv1.DeviceOffer{
+		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
+		Rates: map[string]float64{}, VariantRates: map[string]float64{},
+	}
+	for key, rate := range d.Rates {
+		if strings.Contains(key, "/") {
+			o.VariantRates[key] = rate
+		} else {
+			o.Rates[key] = rate
+		}
+	}
+	return o
+}
+
 // Open begins a session.
 func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
 	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
 	for _, d := range b.Devices {
-		h.Devices = append(h.Devices, &internalv1.DeviceOffer{
-			Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)), Rates: maps.Clone(d.Rates),
-		})
+		h.Devices = append(h.Devices, d.offer())
 	}
 	for _, p := range s.known {
 		list := &h.Resident

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -72,8 +73,8 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		if d.Name != string(deviceName(w, i)) {
 			return e, fault.New(fault.CodeField, "hello.devices: name %q, want %q", d.Name, deviceName(w, i))
 		}
-		if len(d.Kind) > maxNameBytes || len(d.Rates) > maxRates {
-			return e, fault.New(fault.CodeTooBig, "hello.devices: %s: kind of %d bytes and %d rates, at most %d and %d", d.Name, len(d.Kind), len(d.Rates), maxNameBytes, maxRates)
+		if rates := len(d.Rates) + len(d.VariantRates); len(d.Kind) > maxNameBytes || rates > maxRates {
+			return e, fault.New(fault.CodeTooBig, "hello.devices: %s: kind of %d bytes and %d rates, at most %d and %d", d.Name, len(d.Kind), rates, maxNameBytes, maxRates)
 		}
 		memory := d.MemoryBytes
 		if memory == 0 { // no limit of its own
@@ -107,8 +108,13 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 // that claims next to nothing would have submissions refused for the wait.
 func claimed(d *internalv1.DeviceOffer) map[string]float64 {
 	most := claimedMost * float64(min(max(d.Threads, 1), threadsMost))
+	if scheduler.IsGPU(d.Kind) {
+		most = claimedMost * threadsMost
+	}
 	out := make(map[string]float64, len(d.Rates))
-	for key, rate := range d.Rates {
+	maps.Copy(out, d.Rates)
+	maps.Copy(out, d.VariantRates)
+	for key, rate := range out {
 		out[key] = min(max(rate, claimedLeast), most)
 	}
 	return out
@@ -141,8 +147,8 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
 		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
-		Spoiled: r.Journal.GetSpoiled(),
-		Moved:   slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
+		Wrong: r.Code == string(fault.CodeWrongResult), Spoiled: r.Journal.GetSpoiled(),
+		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}
 	job, ok := digestOf(r.Job)
 	switch {

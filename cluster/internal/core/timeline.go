@@ -26,7 +26,7 @@ func (t *Term) leased(p *part, reason string) {
 	if t.timelines[p.job] == nil {
 		t.timelines[p.job] = new(timeline.Recorder)
 	}
-	p.span = &rppv1.Span{Kind: timeline.Lease, Name: "prove", Device: string(p.device), Reason: strings.ToValidUTF8(reason, "")}
+	p.span = &rppv1.Span{Kind: timeline.Lease, Name: "prove", Device: string(p.device), Reason: reason}
 	if p.crew.GetSeat() > 0 {
 		p.span.Name = "help"
 	} else if p.crew != nil {
@@ -38,7 +38,7 @@ func (t *Term) leased(p *part, reason string) {
 // ended ends that of a lease.
 func (t *Term) ended(f scheduler.Fence, outcome string) {
 	if p := t.parts[f]; p != nil {
-		timeline.End(p.span, t.cfg.Now(), strings.ToValidUTF8(outcome, "")) // reasons are cut by bytes
+		timeline.End(p.span, t.cfg.Now(), outcome)
 	}
 }
 

@@ -95,6 +95,8 @@ func (p *process) answer(id uint64) (device.Message, error) {
 			if m.ID < id {
 				return nil, errStale
 			}
+		case *device.GPUWork:
+			about = m.ID
 		case *device.Proved:
 			about = m.ID
 		case *device.Failed:

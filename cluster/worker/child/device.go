@@ -1,6 +1,7 @@
 package child
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,9 @@ type Options struct {
 	// below which each process gets one, so that the bound covers what RLIMIT_DATA does not.
 	MemoryBytes int64
 	CgroupDir   string
+	// GPUBytes, for a GPU, is offered in place of MemoryBytes: the peak on a processor of the largest proof
+	// that fits. Its process has time to compile kernels, and no RLIMIT_DATA, which counts what drivers map.
+	GPUBytes int64
 	// Nice is its priority; the worker's own threads go first.
 	Nice int
 	CPUs []int // that it may run on; empty for all
@@ -74,7 +78,7 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	}
 	d.own(p)
 	d.info = worker.Info{
-		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: o.MemoryBytes,
+		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels
@@ -231,6 +235,7 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 	relay := p.relay(ctx, id, t.Links)
 	defer relay.end()
 	var journal *internalv1.Journal
+	var work device.GPUWork
 	for {
 		m, err := p.answer(id)
 		if err != nil {
@@ -245,14 +250,17 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 		case *device.Piece:
 			relay.put(m)
 			continue
+		case *device.GPUWork:
+			work = *m
+			continue
 		case *device.Journal:
 			if journal = new(internalv1.Journal); proto.Unmarshal(m.Message, journal) == nil {
 				continue
 			}
 		case *device.Proved:
-			m.Usage.Journal = journal
+			m.Usage.Journal, m.Usage.GPU = journal, work
 		case *device.Failed:
-			m.Usage.Journal = journal
+			m.Usage.Journal, m.Usage.GPU = journal, work
 		}
 		return m, nil
 	}
@@ -265,16 +273,26 @@ func (d *Device) answered(p *process, m device.Message) (*worker.Result, error) 
 		if m.ID == d.waited {
 			d.failures = 0
 			p.reported += m.Usage.CPU
+			d.distrust(m.Usage, "")
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
 		if m.ID == d.waited || m.ID == 0 {
 			d.failures = 0
 			p.reported += m.Usage.CPU
+			d.distrust(m.Usage, m.Code)
 			return nil, failure(m)
 		}
 	}
 	return nil, d.confused(p, m)
+}
+
+// distrust lets a process go whose GPU has failed or erred: a driver's errors last, and the next process
+// begins with known answers.
+func (d *Device) distrust(u device.Usage, code string) {
+	if u.GPU.Failure != "" || code == string(fault.CodeWrongResult) {
+		d.retire()
+	}
 }
 
 // confused ends a process that answers what it was not asked.

@@ -9,7 +9,8 @@ const (
 	MaxLineBytes = 1 << 10
 
 	// startTimeout is how long a process may take to be ready.
-	startTimeout = 10 * time.Second
+	startTimeout    = 10 * time.Second
+	gpuStartTimeout = 5 * time.Minute
 	// closeTimeout is how long an idle process may take to end by itself.
 	closeTimeout = time.Second
 	// pauseMin is the pause after one process that ended by itself; each further one

@@ -67,7 +67,12 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 		p.state = p.cmd.ProcessState
 		close(p.done)
 	}()
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	patience := startTimeout
+	if d.o.GPUBytes > 0 {
+		patience = gpuStartTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer context.AfterFunc(d.ctx, cancel)()
 	defer cancel()
 	if err := p.settle(ctx, d.o); err != nil {
 		p.end()

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"rpp-node/prover/challenger"
@@ -24,18 +25,28 @@ const calibrationProfile = "production"
 // and is made again.
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
+	if s.gpu != nil {
+		if w := s.gpu.work(0); w.Failure != "" {
+			err = errors.New(w.Failure)
+		}
+	}
 	if err != nil {
 		return s.write(failure(0, usage, err))
 	}
 	return s.write(&Measured{usage})
 }
 
-func (s *server) measure(family string) (Usage, error) {
+func (s *server) measure(sample string) (Usage, error) {
+	family, variant, _ := strings.Cut(sample, "/")
 	f, err := circuit.ByName(family)
 	if err != nil {
 		return Usage{}, errors.Join(errNoKey, err)
 	}
-	w, err := f.Sample(f.DefaultSize, 1)
+	size, err := f.SampleSize(variant)
+	if err != nil {
+		return Usage{}, errors.Join(errNoKey, err)
+	}
+	w, err := f.SampleOf(circuit.SampleOptions{Variant: variant, Size: size, Seed: 1})
 	if err != nil {
 		return Usage{}, err
 	}
@@ -69,7 +80,7 @@ func (s *server) measure(family string) (Usage, error) {
 		}
 		usage.Cells = made.Cells
 	}
-	grind, err := meanGrind(k.PK.Sys, bits, s.cpu.Workers(), s.o.Now)
+	grind, err := s.meanGrind(k.PK.Sys, bits)
 	usage.Wall += grind
 	return usage, err
 }
@@ -79,12 +90,18 @@ const grindSample = 1 << 14
 
 // meanGrind is the time of 2^bits tries: by the median of a few short searches, because one stall of
 // the machine would count many times over.
-func meanGrind(s *system.System, bits, workers int, now func() time.Time) (time.Duration, error) {
-	puzzle := challenger.New(s.Hash, s.Ext).Puzzle()
+func (s *server) meanGrind(sys *system.System, bits int) (time.Duration, error) {
+	puzzle, workers, now := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers(), s.o.Now
+	search := func() (uint32, error) {
+		if s.gpu != nil { // as many as in a step
+			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindSample)
+		}
+		return puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindSample, workers)
+	}
 	var times [5]float64
 	for i := range times {
 		began := now()
-		tried, err := puzzle.Solve(s.Hash, s.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindSample, workers)
+		tried, err := search()
 		if err != nil {
 			return 0, err
 		}

@@ -35,6 +35,8 @@ func decode(k Kind, b []byte) (Message, error) {
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		t.Witness = r.rest(circuit.MaxWitnessBytes)
 		m = t
+	case KindGPUWork:
+		m = &GPUWork{ID: r.u64(), Tasks: r.u32(), Busy: r.duration(), Failure: string(r.rest(MaxReasonBytes))}
 	case KindCalibrate:
 		m = &Calibrate{Family: r.name()}
 	case KindDrop:

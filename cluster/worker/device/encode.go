@@ -21,6 +21,11 @@ func (m *Piece) encode() (head, tail []byte) {
 
 func (m *Journal) encode() (head, tail []byte) { return nil, m.Message }
 
+func (m *GPUWork) encode() (head, tail []byte) {
+	head = binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint64(nil, m.ID), m.Tasks)
+	return binary.LittleEndian.AppendUint64(head, uint64(m.Busy)), []byte(m.Failure[:min(len(m.Failure), MaxReasonBytes)])
+}
+
 func (m *Calibrate) encode() (head, tail []byte) { return appendName(nil, m.Family), nil }
 
 func (m *Drop) encode() (head, tail []byte) {

@@ -38,6 +38,7 @@ func samples() []Message {
 		&Task{ID: 6, Spec: []byte("a spec"), Witness: []byte("a witness"), Role: Helps | Resumes, Links: 1},
 		&Piece{ID: 6, Link: 2, Data: []byte("a step")},
 		&Journal{Message: []byte("a journal")},
+		&GPUWork{ID: 7, Tasks: 30, Busy: time.Second, Failure: "why"},
 	}
 }
 

@@ -46,5 +46,6 @@ var maxPayload = map[Kind]int{
 	KindStage:     8 + 1 + MaxNameBytes,
 	KindProved:    8 + usageBytes + container.MaxBytes,
 	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes,
+	KindGPUWork:   8 + 4 + 8 + MaxReasonBytes,
 	KindMeasured:  usageBytes,
 }

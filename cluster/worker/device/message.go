@@ -26,6 +26,7 @@ const (
 	KindFailed   Kind = 133
 	KindMeasured Kind = 134
 	KindJournal  Kind = 135
+	KindGPUWork  Kind = 136
 )
 
 // Message is what one frame says.
@@ -78,12 +79,20 @@ type Piece struct {
 // Journal is an rpp.internal.v1.Journal of the task at hand.
 type Journal struct{ Message []byte }
 
+// GPUWork goes before each answer of a device that is a GPU.
+type GPUWork struct {
+	ID      uint64
+	Tasks   uint32
+	Busy    time.Duration
+	Failure string // why the processor has taken over, if it has
+}
+
 // Drop takes back a task that has not begun; neither has an answer then. One that has begun
 // goes on.
 type Drop struct{ ID uint64 }
 
-// Calibrate asks for the proof of a family's sample, which nobody wants. The device
-// answers with Measured or Failed.
+// Calibrate asks for the proof of a sample, of a family or a family/variant, which nobody wants.
+// The device answers with Measured or Failed.
 type Calibrate struct{ Family string }
 
 // Ready is the device's first message.
@@ -133,6 +142,7 @@ type Usage struct {
 	Cells     uint64 // of the traces
 	Stages    []StageUsage
 	Journal   *internalv1.Journal // of a proof that is split; it has a frame of its own
+	GPU       GPUWork             // likewise
 }
 
 // StageUsage is what one stage of it took.
@@ -141,6 +151,7 @@ type StageUsage struct {
 	Wall time.Duration
 }
 
+func (*GPUWork) kind() Kind   { return KindGPUWork }
 func (*Piece) kind() Kind     { return KindPiece }
 func (*Journal) kind() Kind   { return KindJournal }
 func (*Calibrate) kind() Kind { return KindCalibrate }

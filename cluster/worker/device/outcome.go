@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 )
 
@@ -55,6 +56,8 @@ func failure(id uint64, u Usage, err error) *Failed {
 	var witness *proving.InvalidWitness
 	var memory *proving.MemoryError
 	switch {
+	case errors.Is(err, shard.ErrWrong):
+		f.Outcome, f.Code = Unavailable, string(fault.CodeWrongResult)
 	case errors.Is(err, errOrphaned):
 		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
 	case errors.As(err, &witness):

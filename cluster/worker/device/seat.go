@@ -64,7 +64,7 @@ func (s *server) share(t *Task, in []*Queue, k *proving.Keys, sp *spec.Spec, o p
 	kept := s.seat.Made()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}
-		if err = s.seat.Help(l, k, sp, t.Witness, o); err != nil && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
+		if err = s.seat.Help(l, k, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
 			err = errOrphaned
 		}
 	} else {

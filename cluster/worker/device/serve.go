@@ -22,6 +22,7 @@ type Options struct {
 	MemoryLimit int64 // bytes of the process; 0 for none
 	KeyBytes    int64 // of memory for keys that are kept beside the one in use; 0 for KeptKeyBytes
 	Now         func() time.Time
+	GPU         GPU // nil for none
 	// Started, if set, is told of each task before it is proved. Tests make a device fail
 	// there.
 	Started func(witness []byte)
@@ -39,10 +40,15 @@ const stageEvery = 250 * time.Millisecond
 // Serve speaks for a device until the input ends, which is no error.
 func Serve(in io.Reader, out io.Writer, o Options) error {
 	s := &server{o: o, out: out, cpu: device.NewCPU(o.Threads)}
+	kind := s.cpu.Name()
+	if o.GPU != nil {
+		s.gpu, kind = &timedGPU{GPU: o.GPU, now: o.Now}, o.GPU.Kind()
+	}
+	defer s.leave()
 	if err := WriteMagic(out); err != nil {
 		return err
 	}
-	if err := Write(out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: s.cpu.Name()}); err != nil {
+	if err := Write(out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: kind}); err != nil {
 		return err
 	}
 	if err := ReadMagic(in); err != nil {
@@ -70,6 +76,9 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 			}
 		case <-idle.C:
 			s.leave()
+			if s.gpu != nil {
+				s.gpu.Trim()
+			}
 			memory.Trim()
 			debug.FreeOSMemory()
 		}
@@ -80,6 +89,7 @@ type server struct {
 	o     Options
 	out   io.Writer
 	cpu   *device.CPU
+	gpu   *timedGPU   // nil for none
 	keys  []loadedKey // most recently used last
 	costs proving.Predictor
 	warm  bool // it has proved a sample
@@ -125,6 +135,9 @@ func (s *server) prove(t *Task, links []*Queue) error {
 	})
 	clear(t.Witness)
 	usage := meter.end()
+	if s.gpu != nil {
+		_ = s.write(s.gpu.work(t.ID)) // as above
+	}
 	if err != nil {
 		return s.write(failure(t.ID, usage, err))
 	}
@@ -154,5 +167,9 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*pro
 }
 
 func (s *server) options(begin func(stark.Stage)) proving.Options {
-	return proving.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin}
+	o := proving.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin}
+	if s.gpu != nil {
+		o.Accelerator = s.gpu
+	}
+	return o
 }

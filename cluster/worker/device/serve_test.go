@@ -268,13 +268,15 @@ func TestMeanGrind(t *testing.T) {
 	}
 	var clock time.Time
 	calls := 0
-	got, err := meanGrind(j.keys.PK.Sys, 20, 1, func() time.Time {
+	s := &server{cpu: device.NewCPU(1)}
+	s.o.Now = func() time.Time {
 		if calls++; calls == 2 {
 			clock = clock.Add(time.Hour)
 		}
 		clock = clock.Add(time.Second)
 		return clock
-	})
+	}
+	got, err := s.meanGrind(j.keys.PK.Sys, 20)
 	if want := time.Second << 20 / grindSample; got != want || err != nil {
 		t.Errorf("%v, %v, want %v", got, err, want)
 	}

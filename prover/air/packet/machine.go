@@ -64,19 +64,8 @@ func aligned(n int) []field.Elem {
 }
 
 func (m *Machine) setScalars(publics []field.Elem) {
-	f := m.p.f
-	values := make([]field.Elem, len(m.p.scalars))
-	for i := range m.p.scalars {
-		s := &m.p.scalars[i]
-		switch {
-		case s.known:
-			values[i] = s.value
-		case s.op == air.OpPublic:
-			values[i] = publics[s.a]
-		default:
-			values[i] = s.eval(f, values[s.a], values[s.b])
-		}
-		m.scalars = append(m.scalars, uint32(values[i]), uint32(values[i])*m.mu)
+	for _, v := range m.p.Scalars(publics) {
+		m.scalars = append(m.scalars, uint32(v), uint32(v)*m.mu)
 	}
 }
 

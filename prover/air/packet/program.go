@@ -1,9 +1,12 @@
 package packet
 
 import (
+	"sync"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/flat"
 	"rpp-node/prover/kernels"
 )
 
@@ -20,6 +23,8 @@ type Program struct {
 	registers int
 	outputs   int
 	encodings [kernels.NEON + 1]encoding // by set of kernels
+	flatten   sync.Once
+	flat      flat.Program
 }
 
 // instr is an instruction before its operands become offsets: registers, or a scalar in b,

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -110,7 +111,7 @@ func (r *Run) found(ctx context.Context) (_ *cluster, err error) {
 			k.Advanced.Heartbeat = config.Duration(lease / 10)
 		},
 		Device: func(ctx context.Context, name string, i int) (worker.Device, error) {
-			d, err := r.Device(ctx, fmt.Sprintf("%s/%d", name, i), r.threads(), env, log(name))
+			d, err := r.Device(ctx, fmt.Sprintf("%s/%d", name, i), r.threads(), slices.Concat(env, []string{fmt.Sprint("RPP_SIMNET_GPU=", r.Scenario.Consensus.UseGPU)}), log(name))
 			if err != nil {
 				return nil, err
 			}

@@ -156,8 +156,6 @@ func (s *Scenario) Check() error {
 		return wrong("nodes, wallets", "want none: simnet starts its own cluster (key cluster), or is told of one with --data")
 	case s.P2P != nil:
 		return wrong("p2p", "want null: key operation says what is done to the cluster")
-	case c.UseGPU:
-		return wrong("consensus.use_gpu", "true, and no device of this program is a GPU; want false")
 	}
 	if err := s.checkOperation(); err != nil {
 		return err

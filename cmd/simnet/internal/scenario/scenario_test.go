@@ -68,7 +68,6 @@ func TestReadNamesWhatIsWrong(t *testing.T) {
 		`{"name": "a", "consensus": {"validators": 129}}`:              "consensus.validators",
 		`{"name": "a", "consensus": {"validators": 3}}`:                "consensus.validators",
 		`{"name": "a", "consensus": {"witness_commitments": 257}}`:     "consensus.witness_commitments",
-		`{"name": "a", "consensus": {"use_gpu": true}}`:                "consensus.use_gpu",
 		`{"name": "a", "consensus": {"tamper": {"every_n": 0}}}`:       "every_n",
 		`{"name": "a", "consensus": {"summary_path": "../../x.json"}}`: "summary_path",
 		`{"name": "a", "nodes": [{"label": "n"}]}`:                     "nodes",

@@ -2052,7 +2052,9 @@ type DeviceOffer struct {
 	Threads     uint32                 `protobuf:"varint,3,opt,name=threads,proto3" json:"threads,omitempty"`
 	MemoryBytes uint64                 `protobuf:"varint,4,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
 	// Cells a second by family, measured or remembered.
-	Rates         map[string]float64 `protobuf:"bytes,5,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	Rates map[string]float64 `protobuf:"bytes,5,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	// The same by family/variant. They are more than the first release takes in rates.
+	VariantRates  map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2118,6 +2120,13 @@ func (x *DeviceOffer) GetMemoryBytes() uint64 {
 func (x *DeviceOffer) GetRates() map[string]float64 {
 	if x != nil {
 		return x.Rates
+	}
+	return nil
+}
+
+func (x *DeviceOffer) GetVariantRates() map[string]float64 {
+	if x != nil {
+		return x.VariantRates
 	}
 	return nil
 }
@@ -3668,15 +3677,19 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bdraining\x18\x05 \x01(\bR\bdraining\x12'\n" +
 	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
 	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
-	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\"\xeb\x01\n" +
+	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\"\x81\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
 	"\athreads\x18\x03 \x01(\rR\athreads\x12!\n" +
 	"\fmemory_bytes\x18\x04 \x01(\x04R\vmemoryBytes\x12=\n" +
-	"\x05rates\x18\x05 \x03(\v2'.rpp.internal.v1.DeviceOffer.RatesEntryR\x05rates\x1a8\n" +
+	"\x05rates\x18\x05 \x03(\v2'.rpp.internal.v1.DeviceOffer.RatesEntryR\x05rates\x12S\n" +
+	"\rvariant_rates\x18\x06 \x03(\v2..rpp.internal.v1.DeviceOffer.VariantRatesEntryR\fvariantRates\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1a?\n" +
+	"\x11VariantRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd9\x01\n" +
 	"\bResident\x12\x10\n" +
@@ -3850,7 +3863,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
 	(Order)(0),                    // 1: rpp.internal.v1.Order
@@ -3899,7 +3912,8 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*Renewal)(nil),               // 44: rpp.internal.v1.Renewal
 	(*Taken)(nil),                 // 45: rpp.internal.v1.Taken
 	nil,                           // 46: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 47: rpp.internal.v1.PartReport.StagesMsEntry
+	nil,                           // 47: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 48: rpp.internal.v1.PartReport.StagesMsEntry
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	26, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
@@ -3915,62 +3929,63 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	30, // 10: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
 	30, // 11: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
 	46, // 12: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	26, // 13: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	41, // 14: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	32, // 15: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	26, // 16: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	26, // 17: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	26, // 18: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 19: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	47, // 20: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	34, // 21: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	35, // 22: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	26, // 23: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	38, // 24: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	40, // 25: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	43, // 26: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	44, // 27: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	45, // 28: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	39, // 29: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	26, // 30: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 31: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	26, // 32: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	26, // 33: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	41, // 34: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	42, // 35: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	26, // 36: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	26, // 37: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	26, // 38: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	26, // 39: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 40: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 41: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 42: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 43: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 44: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 45: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	17, // 46: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	19, // 47: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	21, // 48: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 49: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	27, // 50: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 51: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 52: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 53: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 54: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 55: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 56: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 57: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	18, // 58: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	20, // 59: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	22, // 60: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 61: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	37, // 62: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 63: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	52, // [52:64] is the sub-list for method output_type
-	40, // [40:52] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	47, // 13: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	26, // 14: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	41, // 15: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	32, // 16: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	26, // 17: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	26, // 18: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	26, // 19: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	0,  // 20: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	48, // 21: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	34, // 22: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	35, // 23: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	26, // 24: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	38, // 25: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	40, // 26: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	43, // 27: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	44, // 28: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	45, // 29: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	39, // 30: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	26, // 31: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 32: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	26, // 33: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	26, // 34: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	41, // 35: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	42, // 36: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	26, // 37: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	26, // 38: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	26, // 39: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	26, // 40: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 41: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 42: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 43: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 44: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 45: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 46: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	17, // 47: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	19, // 48: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	21, // 49: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 50: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	27, // 51: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 52: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 53: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 54: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 55: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 56: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 57: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 58: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	18, // 59: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	20, // 60: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	22, // 61: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 62: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	37, // 63: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 64: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	53, // [53:65] is the sub-list for method output_type
+	41, // [41:53] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -3997,7 +4012,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   46,
+			NumMessages:   47,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

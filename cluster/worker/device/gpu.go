@@ -1,0 +1,57 @@
+package device
+
+import (
+	"time"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// GPU does the steps of a device's proofs. The program hands it in: whoever links the drivers needs glibc,
+// and clients of a cluster must not.
+type GPU interface {
+	shard.Accelerator
+	// Kind is its name, such as cuda:0.
+	Kind() string
+	Solve(p challenger.Puzzle, s *system.System, bits int, from, to uint32) (uint32, error)
+	// Tally says what it has done after it was last asked: tasks, and why the processor had to take over.
+	Tally() (tasks int, failure string)
+	// Trim gives its buffers back.
+	Trim()
+}
+
+// timedGPU adds up how long a GPU's steps take.
+type timedGPU struct {
+	GPU
+	shard.Accelerated // its one job
+	now               func() time.Time
+	busy              time.Duration
+}
+
+func (g *timedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
+	g.Accelerated = g.GPU.Take(j, traces)
+	return g
+}
+
+func (g *timedGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
+	defer g.count(g.now())
+	return g.Accelerated.Terminal(c, table)
+}
+
+func (g *timedGPU) Do(s *shard.Step, at int) (shard.Result, error) {
+	defer g.count(g.now())
+	return g.Accelerated.Do(s, at)
+}
+
+func (g *timedGPU) count(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
+
+// work ends the count of a task.
+func (g *timedGPU) work(id uint64) *GPUWork {
+	tasks, failure := g.Tally()
+	w := &GPUWork{ID: id, Tasks: uint32(tasks), Busy: g.busy, Failure: failure}
+	g.busy = 0
+	return w
+}

@@ -1,0 +1,57 @@
+package gpus
+
+import (
+	"fmt"
+	"os"
+
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu"
+)
+
+// Open opens a GPU, unless the environment forbids that.
+func Open(name string) (*gpu.Device, error) {
+	if health.GPUDisabled(os.Getenv(health.GPUSwitch)) {
+		return nil, fmt.Errorf("%w may be used: %s is set", gpu.ErrAbsent, health.GPUSwitch)
+	}
+	return gpu.Open(name)
+}
+
+// Cards names those devices that are worth using unasked: an emulation is slower than the processor's own kernels.
+func Cards(all []gpu.Info) (names []string) {
+	for _, i := range all {
+		if !i.Emulated {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
+
+// Serve is device.Serve on standard input and output, with the GPU of that name if there is one. A GPU
+// gives known answers first.
+func Serve(name string, o device.Options) error {
+	if name != "" {
+		d, err := Open(name)
+		if err != nil {
+			return err
+		}
+		defer d.Close()
+		if err := d.Check(field.KoalaBear); err != nil {
+			return err
+		}
+		d.Usage() // which is no task's
+		o.GPU = served{d}
+	}
+	in, out := device.Standard()
+	return device.Serve(in, out, o)
+}
+
+type served struct{ *gpu.Device }
+
+func (s served) Kind() string { return s.Name }
+
+func (s served) Tally() (tasks int, failure string) {
+	u := s.Usage()
+	return u.Tasks, u.Failure
+}

@@ -1,0 +1,142 @@
+package gpu
+
+import (
+	"fmt"
+	"reflect"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// Check asks for known answers: every step of small proofs over a base field, with each of its extensions
+// and both hashes, beside the processor. That compiles the kernels too. A difference wraps shard.ErrWrong.
+func (d *Device) Check(f *field.Field) error {
+	for _, x := range source.Extensions() {
+		for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
+			if x.Base != f {
+				continue
+			}
+			if err := d.examine(standardExam(x, hash)); err != nil {
+				return fmt.Errorf("%s, degree %d, %s: %w", f.Name(), x.D, hash, err)
+			}
+		}
+	}
+	return nil
+}
+
+// exam is a proof that needs every kernel. Its witness need not satisfy anything.
+type exam struct {
+	x            *field.Ext
+	hash         merkle.Kind
+	fri          fri.Params
+	plan         shard.Plan
+	logs, widths []int // by table; three columns at least
+	draw         func() field.Elem
+}
+
+func standardExam(x *field.Ext, hash merkle.Kind) *exam {
+	state := uint64(0)
+	return &exam{
+		x: x, hash: hash, fri: fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 4, QueryPoWBits: 8},
+		plan: shard.Plan{LogShards: 1, LogCrown: 2}, logs: []int{7, 5, 5, 2}, widths: []int{37, 3, 16, 5},
+		draw: func() field.Elem {
+			state = state*6364136223846793005 + 1442695040888963407 // Knuth's, for MMIX
+			return field.Elem(uint32(state>>32) % x.Base.Modulus())
+		},
+	}
+}
+
+func (e *exam) values(n int) []field.Elem {
+	out := make([]field.Elem, n)
+	for i := range out {
+		out[i] = e.draw()
+	}
+	return out
+}
+
+// table has preprocessed columns and lookups by the bits of its number.
+func (e *exam) table(i int) air.Table {
+	b := air.NewBuilder(e.x.Base, fmt.Sprint("table", i), e.widths[i], 1)
+	u, v, w := b.Main(0), b.Next(1), b.Main(e.widths[i]-1)
+	if i&1 == 0 {
+		b.SetPreprocessed(2, e.values(2<<e.logs[i]))
+		w = w.Add(b.Prep(0)).Sub(b.PrepNext(1))
+	}
+	if i&2 == 0 {
+		b.Send("bus", u, 1, v, w)
+		b.Receive("bus", b.Const(1), 1, w, b.Public(0))
+	}
+	sum := u.AddConst(5)
+	for _, c := range []air.Expr{
+		sum.Square().Mul(sum), u, b.Public(0), v.Neg(), w.Square().Mul(w),
+		b.First().Mul(u.Not()), b.Last().Mul(w.Scale(2)), b.Transition().Mul(v.Scale(7).Sub(u.Square())),
+	} {
+		b.AssertZero(c)
+	}
+	return b.Table()
+}
+
+// set returns the key and the witness.
+func (e *exam) set() (*stark.Key, *stark.Witness, error) {
+	c, w := &air.Circuit{Name: "exam", Field: e.x.Base}, new(stark.Witness)
+	for i, width := range e.widths {
+		c.Tables, w.Publics = append(c.Tables, e.table(i)), append(w.Publics, e.values(1))
+		w.Traces = append(w.Traces, matrix.Matrix{Width: width, Values: e.values(width << e.logs[i])})
+	}
+	s, err := system.New(c, e.x, e.hash, e.fri, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	return stark.NewKey(s, device.NewCPU(1)), w, nil
+}
+
+func (d *Device) examine(e *exam) error {
+	k, w, err := e.set()
+	if err != nil {
+		return err
+	}
+	defer k.Release()
+	var x examiner
+	_, err = stark.Prove(k, w, stark.Options{
+		Device: device.NewCPU(1), Plan: e.plan, Force: true,
+		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+			x = examiner{shard.LocalOf(own), d.Take(j, w.Traces)}
+			return x
+		},
+	})
+	if x.candidate != nil {
+		x.candidate.Release()
+	}
+	return err
+}
+
+// examiner runs each step twice.
+type examiner struct {
+	reference shard.Runner
+	candidate shard.Accelerated
+}
+
+func (x examiner) RunStep(s *shard.Step) ([]shard.Result, error) {
+	want, err := x.reference.RunStep(s)
+	for i := range want {
+		got, err := x.candidate.Do(s, i)
+		if err != nil {
+			return nil, err
+		}
+		if len(want[i].Digests) == 0 {
+			want[i].Digests = nil
+		}
+		if !reflect.DeepEqual(got, want[i]) {
+			return nil, fmt.Errorf("%w: step %s is not the processor's", shard.ErrWrong, s.Kind)
+		}
+	}
+	return want, err
+}

@@ -1,0 +1,103 @@
+package gpu
+
+import (
+	"cmp"
+	"fmt"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/source"
+)
+
+// Device is an open GPU.
+type Device struct {
+	Info
+
+	driver   driver.Driver
+	programs map[source.Program]driver.Program
+	kernels  map[kernelKey]driver.Kernel
+	pool
+	err   error // the job's first
+	usage Usage
+}
+
+type kernelKey struct {
+	program source.Program
+	name    string
+}
+
+// Usage is what a device has done.
+type Usage struct {
+	Tasks      int    `json:"tasks"`
+	Fallbacks  int    `json:"fallbacks"`         // jobs that the processor had to finish
+	Failure    string `json:"failure,omitempty"` // why, the last time
+	Launches   int    `json:"launches"`
+	Uploaded   int64  `json:"uploaded_bytes"`
+	Downloaded int64  `json:"downloaded_bytes"`
+	PeakBytes  int64  `json:"peak_memory_bytes"`
+	Predicted  int64  `json:"predicted_memory_bytes"`
+}
+
+// Usage returns what was done after it was last asked for.
+func (d *Device) Usage() (u Usage) {
+	u, d.usage = d.usage, u
+	return u
+}
+
+// Close wipes the device's memory and lets it go.
+func (d *Device) Close() error {
+	d.Trim()
+	return cmp.Or(d.err, d.driver.Close())
+}
+
+func (d *Device) kernel(p source.Program, name string) (k driver.Kernel, err error) {
+	key := kernelKey{p, name}
+	if d.programs[p] == 0 {
+		d.programs[p], err = d.driver.Build(p.Name(), p.Text())
+	}
+	if err == nil && d.kernels[key] == 0 {
+		d.kernels[key], err = d.driver.Kernel(d.programs[p], name)
+	}
+	return d.kernels[key], err
+}
+
+// launch runs so many items of a kernel for each column.
+func (d *Device) launch(p source.Program, name string, items, columns int, args ...any) {
+	if d.err != nil || items == 0 {
+		return
+	}
+	k, err := d.kernel(p, name)
+	if err == nil {
+		d.usage.Launches++
+		err = d.driver.Launch(k, pieces(items, source.Group), columns, appendArgs(appendArgs(nil, items), args...))
+	}
+	if err != nil {
+		d.err = fmt.Errorf("kernel %s: %w", name, err)
+	}
+}
+
+func appendArgs(list []driver.Arg, args ...any) []driver.Arg {
+	for _, a := range args {
+		arg := driver.Arg{Bytes: 4}
+		switch a := a.(type) {
+		case view:
+			list = appendArgs(list, a.buffer, a.row, a.column, a.down, a.across)
+			continue
+		case driver.Buffer:
+			arg = driver.Arg{Value: uint64(a), Bytes: 8}
+		case field.Elem:
+			arg.Value = uint64(a)
+		case bool:
+			if a {
+				arg.Value = 1
+			}
+		default:
+			arg.Value = uint64(a.(int))
+		}
+		list = append(list, arg)
+	}
+	return list
+}
+
+// pieces is how many of a size hold n.
+func pieces(n, size int) int { return (n + size - 1) / size }

@@ -1,0 +1,90 @@
+package gpu
+
+import (
+	"errors"
+	"net"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+)
+
+// faulty is a driver that gives its launches to a function first.
+type faulty struct {
+	driver.Driver
+	before func(k driver.Kernel, args []driver.Arg) error
+}
+
+func (f faulty) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
+	if err := f.before(k, args); err != nil {
+		return err
+	}
+	return f.Driver.Launch(k, groups, columns, args)
+}
+
+// Wherever the driver fails, the processor makes the same proof, and that is counted.
+func TestFallBack(t *testing.T) {
+	d, s := open(t), smallest(t, "pruning", "fast", merkle.Keccak)
+	want, err := s.prove(d)
+	must(t, err)
+	launches, left := d.Usage().Launches, 0
+	d.driver = faulty{d.driver, func(driver.Kernel, []driver.Arg) error {
+		if left--; left == -1 {
+			return errors.New("fallen off the bus")
+		}
+		return nil
+	}}
+	check := func(failure string) {
+		got, err := s.prove(d)
+		if u := d.Usage(); got != want || u.Fallbacks != 1 || !strings.Contains(u.Failure, failure) {
+			t.Errorf("%v, %+v", err, u)
+		}
+	}
+	for at := 0; at < launches; at += launches / 16 {
+		left = at
+		check("off the bus")
+	}
+	d.MemoryBytes = 1 << 20
+	check("the proof needs")
+}
+
+// A kernel that skips its last item is the GPU's fault, never the witness's.
+func TestWrongResults(t *testing.T) {
+	s := smallest(t, "pruning", "fast", merkle.Keccak)
+	for name, m := range map[string]source.Module{"evaluate4": source.NTT, "nodes": source.Keccak, "running": source.AIR, "total": source.FRI, "reduce": source.FRI} {
+		d := open(t)
+		wrong, err := d.kernel(m.For(field.KoalaBear4), name)
+		must(t, err)
+		d.driver = faulty{d.driver, func(k driver.Kernel, args []driver.Arg) error {
+			if k == wrong {
+				args[0].Value--
+			}
+			return nil
+		}}
+		if _, err := s.prove(d); !errors.Is(err, shard.ErrWrong) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// A GPU conducts, a processor helps.
+func TestSharedWithAProcessor(t *testing.T) {
+	d, s := open(t), smallest(t, "pruning", "fast", merkle.Keccak)
+	want, err := s.prove(nil)
+	must(t, err)
+	here, there := net.Pipe()
+	ended := make(chan error)
+	go func() { ended <- proving.Help(there, s.keys, small.Chain, cpu) }()
+	helper := proving.NewHelper(here)
+	made, err := s.Prove(s.keys, small.Chain, proving.Options{Device: cpu, Plan: lowCrown, Accelerator: d, Helpers: []*proving.Helper{helper}})
+	must(t, errors.Join(err, helper.Err(), here.Close(), <-ended))
+	if u := d.Usage(); string(made.File.Proof) != want || u.Tasks == 0 || u.Fallbacks > 0 {
+		t.Errorf("%+v", u)
+	}
+}

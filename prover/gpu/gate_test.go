@@ -1,0 +1,140 @@
+package gpu
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+)
+
+// sample is a witness with its keys.
+type sample struct {
+	*proving.Prepared
+	keys *proving.Keys
+}
+
+var cpu = device.NewCPU(2)
+
+// lowCrown leaves the processor next to nothing, even of the smallest variants.
+var lowCrown = shard.Plan{LogCrown: 2, LogGather: 3}
+
+func smallest(t *testing.T, family, profile string, hash merkle.Kind) sample {
+	w, err := small.Samples(family)[0].Witness()
+	must(t, err)
+	p, err := proving.Prepare(family, w)
+	must(t, err)
+	parameters, err := soundness.ProfileByName(profile)
+	must(t, err)
+	k := new(proving.Keys)
+	k.VK, err = derive.Verifying(p.Variant, parameters, hash, cpu)
+	must(t, err)
+	k.PK, err = derive.Proving(k.VK, p.Variant.Circuit(), small.Chain, cpu)
+	must(t, err)
+	t.Cleanup(k.Release)
+	return sample{p, k}
+}
+
+func (s sample) prove(a shard.Accelerator) (string, error) {
+	made, err := s.Prove(s.keys, small.Chain, proving.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
+	if err != nil {
+		return "", err
+	}
+	return string(made.File.Proof), nil
+}
+
+// alternating gives each shard to the other participant with every step.
+type alternating [2]*shard.Participant
+
+func (a *alternating) RunStep(s *shard.Step) ([]shard.Result, error) {
+	a[0], a[1] = a[1], a[0]
+	return shard.LocalOf(a[:]...).RunStep(s)
+}
+
+func (s sample) alternate(t *testing.T, d *Device) string {
+	traces, publics, err := s.Witness.Traces()
+	must(t, err)
+	o := stark.Options{Device: cpu, Plan: lowCrown, Accelerator: d}
+	o.Plan.LogShards = 1
+	o.Runner = func(j *shard.Job, own *shard.Participant) shard.Runner {
+		return &alternating{own, shard.NewParticipant(j, traces, cpu, shard.Part{})}
+	}
+	p, err := stark.Prove(s.keys.PK, &stark.Witness{Traces: traces, Publics: publics}, o)
+	must(t, err)
+	return string(codec.Format{Ext: s.keys.PK.Sys.Ext, Hash: s.keys.VK.Hash}.Encode(nil, p))
+}
+
+// mutant is a driver that changes a program's text.
+type mutant struct {
+	driver.Driver
+	program, old, new string
+}
+
+func (m mutant) Build(name, text string) (driver.Program, error) {
+	if name == m.program {
+		text = strings.Replace(text, m.old, m.new, 1)
+	}
+	return m.Driver.Build(name, text)
+}
+
+var mutants = []mutant{
+	{nil, "move", "= AT(from, source, c)", "= AT(from, source ^ (r == 77 && c == 36), c)"},
+	{nil, "ntt_koalabear", "mul(x + P - y, t)", "mul(x - y, t)"},
+	{nil, "poseidon2_koalabear", "+ r) + i] = s[i]", "+ r) + i] = s[i] ^ (r == 200 && i == 7)"},
+	{nil, "keccak_koalabear", "c - i % LANE < width", "0"},
+	{nil, "air_koalabear5", "regs[GROUP] = mul(both, notFirst)", "regs[GROUP] = both"},
+	{nil, "fri_koalabear5", "2 * (first + i)", "2 * i"},
+}
+
+func TestGPUGate(t *testing.T) {
+	d := open(t)
+	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
+	fuzz(t, d, 300/min(max(scale, 1), 10))
+	digests := 0
+	for _, f := range circuit.Families() {
+		for _, hash := range hashes {
+			s := smallest(t, f.Name, "production", hash)
+			proofs := map[string]bool{s.alternate(t, d): true}
+			for _, a := range []shard.Accelerator{nil, d} {
+				p, err := s.prove(a)
+				must(t, err)
+				proofs[p] = true
+			}
+			digests = max(digests, len(proofs))
+		}
+	}
+	must(t, d.Check(field.KoalaBear))
+	planted, caught := mutants, 0
+	if strings.HasPrefix(d.Name, "cuda") { // it compiles no text
+		planted = nil
+	}
+	for _, m := range planted {
+		d := open(t)
+		m.Driver = d.driver
+		d.driver = m
+		if err := d.Check(field.KoalaBear); errors.Is(err, shard.ErrWrong) {
+			caught++
+		} else {
+			t.Errorf("mutant of %s: %v", m.program, err)
+		}
+	}
+	u := d.Usage()
+	fmt.Printf("gpu tasks=%d fallbacks=%d mutants=%d/%d digests=%d\n", u.Tasks, u.Fallbacks, caught, len(planted), digests)
+	if u.Tasks == 0 || u.Fallbacks > 0 || digests != 1 {
+		t.Errorf("%+v", u)
+	}
+}

@@ -1,0 +1,31 @@
+//go:build linux && (amd64 || arm64) && !nogpu
+
+package driver
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ebitengine/purego"
+)
+
+// Dynamic says whether this build can load libraries.
+const Dynamic = true
+
+// Bind loads a library, and sets variables to its functions of these names.
+func Bind(library string, functions map[string]any) error {
+	lib, err := purego.Dlopen(library, purego.RTLD_NOW|purego.RTLD_LOCAL)
+	if err != nil && strings.HasPrefix(err.Error(), library+": cannot open") {
+		return fmt.Errorf("%s is not installed", library)
+	} else if err != nil {
+		return err
+	}
+	for name, variable := range functions {
+		address, err := purego.Dlsym(lib, name)
+		if err != nil {
+			return err
+		}
+		purego.RegisterFunc(variable, address)
+	}
+	return nil
+}

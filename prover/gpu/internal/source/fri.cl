@@ -1,0 +1,85 @@
+// Openings, their reduction, and folding. An element of the extension is D neighbouring words.
+
+// addProduct adds a·b to sum. OVERFLOW has X^D, X^(D+1), … reduced.
+INLINE void addProduct(uint *sum, const uint *a, IN b) {
+  ulong wide[2 * D - 1];
+  EACH(k, 2 * D - 1) wide[k] = 0;
+  EACH(i, D) EACH(j, D) wide[i + j] = plus(wide[i + j], a[i], b[j]);
+  EACH(k, D - 1) {
+    uint high = reduced(wide[D + k]);
+    EACH(e, D) if (OVERFLOW[k * D + e] != 0) wide[e] = plus(wide[e], high, OVERFLOW[k * D + e]);
+  }
+  EACH(e, D) sum[e] = add(sum[e], reduced(wide[e]));
+}
+
+// ratios evaluates a quotient of two polynomials of degree D at committed rows: one over the extension,
+// then one over the base field, each from its highest coefficient.
+KERNEL ratios(uint items, OUT to, IN polynomials, IN twiddles, uint first) {
+  TAKE(i);
+  uint x = mul(GENERATOR, twiddles[first + i]), below = 0, above[D];
+  EACH(e, D) above[e] = 0;
+  LOOP(k, D + 1) {
+    EACH(e, D) above[e] = add(mul(above[e], x), polynomials[k * D + e]);
+    below = add(mul(below, x), polynomials[(D + 1 + k) * D]);
+  }
+  below = inverse(below);
+  EACH(e, D) to[(ulong)i * D + e] = mul(above[e], below);
+}
+
+// weigh adds up every items-th row of a column, each times its weight.
+KERNEL weigh(uint items, OUT parts, VIEW(m), uint height, uint width, IN weights) {
+  TAKE(i);
+  ulong sum[D];
+  EACH(e, D) sum[e] = 0;
+  for (uint r = i; r < height; r += items) {
+    uint v = AT(m, r, COLUMN);
+    EACH(e, D) sum[e] = plus(sum[e], v, weights[(ulong)r * D + e]);
+  }
+  EACH(e, D) parts[(i * width + COLUMN) * D + e] = reduced(sum[e]);
+}
+
+// total adds all parts to the first.
+KERNEL total(uint items, OUT parts, uint count) {
+  TAKE(i);
+  uint sum = 0;
+  for (uint k = 0; k < count; k++) sum = add(sum, parts[k * items + i]);
+  parts[i] = sum;
+}
+
+// reduce adds start·(sum - Σ α^c·m[c])/(z - x) to a codeword, for one point z or two. claims has start and
+// sum of each; here and next have 1/(z - x).
+KERNEL reduce(uint items, OUT word, VIEW(m), uint width, IN alphas, IN claims, uint points, IN here, IN next) {
+  TAKE(r);
+  ulong at = (ulong)r * D, row[D];
+  uint sum[D];
+  EACH(e, D) row[e] = 0, sum[e] = word[at + e];
+  for (uint c = 0; c < width; c++) {
+    uint v = AT(m, r, c);
+    EACH(e, D) row[e] = plus(row[e], v, alphas[c * D + e]);
+  }
+  LOOP(k, points) {
+    uint difference[D], term[D];
+    EACH(e, D) difference[e] = sub(claims[(2 * k + 1) * D + e], reduced(row[e])), term[e] = 0;
+    addProduct(term, difference, claims + 2 * k * D);
+    addProduct(sum, term, (k == 0 ? here : next) + at);
+  }
+  EACH(e, D) word[at + e] = sum[e];
+}
+
+// fold halves a codeword with betas[level], by the inverse twiddles. With roll, it adds an input times the
+// next of them.
+KERNEL fold(uint items, OUT to, IN word, IN twiddles, uint first, IN betas, uint level, IN input, uint roll) {
+  TAKE(i);
+  ulong at = (ulong)i * D;
+  uint even[D], odd[D], over = mul(twiddles[2 * (first + i)], HALF);
+  EACH(e, D) {
+    uint lo = word[2 * at + e], hi = word[2 * at + D + e];
+    even[e] = mul(lo + hi, HALF);
+    odd[e] = mul(sub(lo, hi), over);
+  }
+  LOOP(k, 1 + roll) {
+    if (k == 1) EACH(e, D) odd[e] = input[at + e];
+    addProduct(even, odd, betas + (level + k) * D);
+  }
+  EACH(e, D) to[at + e] = even[e];
+}

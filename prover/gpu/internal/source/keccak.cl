@@ -1,0 +1,40 @@
+// Keccak-f[1600] (FIPS 202, §3.2), for tree.cl. A lane is two words, the low one first.
+#define STATE 50
+#define RATE 34
+#define LANE 2
+
+INLINE ulong rotated(ulong x, uint n) { return x << n | x >> (-n & 63); }
+
+INLINE void permute(uint *s) {
+  ulong a[25], b[25], parity[5];
+  EACH(i, 25) a[i] = (ulong)s[2 * i + 1] << 32 | s[2 * i];
+  LOOP(r, 24) {
+    EACH(x, 5) parity[x] = a[x] ^ a[x + 5] ^ a[x + 10] ^ a[x + 15] ^ a[x + 20];
+    EACH(x, 5) {
+      ulong theta = parity[(x + 4) % 5] ^ rotated(parity[(x + 1) % 5], 1);
+      EACH(y, 5) b[y + 5 * ((2 * x + 3 * y) % 5)] = rotated(a[x + 5 * y] ^ theta, RHO[5 * x + y]);
+    }
+    EACH(y, 5) EACH(x, 5) a[x + 5 * y] = b[x + 5 * y] ^ (~b[(x + 1) % 5 + 5 * y] & b[(x + 2) % 5 + 5 * y]);
+    a[0] ^= IOTA[r];
+  }
+  EACH(i, STATE) s[i] = (uint)(a[i / 2] >> 32 * (i % 2));
+}
+
+INLINE void compress(uint *s) {
+  EACH(i, STATE - 16) s[16 + i] = 0;
+  permute(s);
+}
+
+// drawn is what the transcript gives after a nonce at that place: Keccak-256, read from its end. A nonce
+// that fills its block leaves the padding to another.
+INLINE uint drawn(uint *s, uint at) {
+  uint last = (at + 1) / RATE;
+  LOOP(block, last + 1) {
+    if (block == last) {
+      EACH(i, RATE) s[i] ^= i == (at + 1) % RATE;
+      s[RATE - 1] ^= 0x80000000u;
+    }
+    permute(s);
+  }
+  return swapped(s[7]);
+}

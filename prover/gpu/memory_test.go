@@ -1,0 +1,57 @@
+package gpu
+
+import (
+	"testing"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// The trace goes up once, nothing of its size comes back, and the memory is what was predicted.
+func TestTrafficAndMemory(t *testing.T) {
+	d, x := open(t), field.KoalaBear4
+	b, err := circuit.BenchmarkByName("poseidon2")
+	must(t, err)
+	c := b.Build(x.Base)
+	s, err := system.New(&c, x, merkle.Keccak, fri.Params{LogBlowup: 1, MaxLogArity: 3, NumQueries: 100}, nil)
+	must(t, err)
+	traces := []matrix.Matrix{matrix.New(1<<13, c.Tables[0].Width)}
+	w := &stark.Witness{Traces: traces, Publics: b.Fill(x.Base, traces, 2)}
+	_, err = stark.Prove(stark.NewKey(s, cpu), w, stark.Options{Device: cpu, Plan: shard.DefaultPlan(), Accelerator: d})
+	must(t, err)
+	u, trace := d.Usage(), 4*int64(len(traces[0].Values))
+	if u.Fallbacks > 0 || u.Uploaded > trace+trace/20 || u.Downloaded > trace/20 || u.PeakBytes > u.Predicted || u.Predicted > u.PeakBytes+u.PeakBytes/10+16<<20 {
+		t.Errorf("a trace of %d bytes: %+v", trace, u)
+	}
+}
+
+// What a scheduler admits by a processor's peak fits the GPU and its host.
+func TestAdmits(t *testing.T) {
+	var costs proving.Predictor
+	for _, f := range circuit.Families() {
+		for _, v := range f.Variants {
+			for _, profile := range soundness.Profiles()[:2] {
+				cost, err := costs.Cost(&spec.Spec{Family: f.Name, Variant: v.Name, Profile: profile.Name, Hash: "keccak"}, 1)
+				must(t, err)
+				s, err := derive.Check(&v, profile, merkle.Keccak)
+				must(t, err)
+				for _, heights := range v.Heights {
+					card, host := Footprint(shard.NewJob(s, nil, nil, heights, nil, shard.DefaultPlan())), proving.SeatBytes(cost.PeakBytes, cost.Cells)
+					if Admits(card, 0) > cost.PeakBytes || Admits(1<<50, host) > cost.PeakBytes {
+						t.Errorf("%s/%s, %s: %d bytes on a processor, %d on a GPU, %d on its host", f.Name, v.Name, profile.Name, cost.PeakBytes, card, host)
+					}
+				}
+			}
+		}
+	}
+}

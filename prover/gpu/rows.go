@@ -1,0 +1,102 @@
+package gpu
+
+import (
+	"fmt"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// commitment is the extended matrices of a round. Those of one height lie side by side in one buffer, as
+// a leaf reads them.
+type commitment struct {
+	mats    []view       // empty for those of the crown
+	byTable map[int]view // but for a quotient
+	blocks  map[int]view // by height
+}
+
+// commitment returns the rows of a round; none if the job has no such round.
+func (r *run) commitment(k system.RoundKind) *commitment {
+	if c := r.commitments[k]; c != nil {
+		return c
+	}
+	j, round := r.job, r.job.Round(k)
+	if round == nil {
+		return new(commitment)
+	}
+	c := &commitment{mats: make([]view, len(round.Mats)), byTable: map[int]view{}, blocks: map[int]view{}}
+	widths := map[int]int{}
+	for i, m := range round.Mats {
+		if height := 1 << j.LDELog(&m); j.Sharded(&m) {
+			c.mats[i] = view{column: widths[height], down: 1, across: height, height: height, width: m.Width}
+			widths[height] += m.Width
+		}
+	}
+	for height, width := range widths {
+		c.blocks[height] = r.newColumns(height, width)
+	}
+	for i, m := range round.Mats {
+		if v := &c.mats[i]; j.Sharded(&m) {
+			v.buffer = c.blocks[v.height].buffer
+			c.byTable[m.Table] = *v
+			r.fill(*v, k, i)
+		}
+	}
+	r.commitments[k] = c
+	return c
+}
+
+// fill makes a matrix of a round.
+func (r *run) fill(v view, k system.RoundKind, mat int) {
+	f, m := r.x.Base, &r.job.Round(k).Mats[mat]
+	layout, shift := &r.job.Sys.Layout.Tables[m.Table], f.Generator()
+	switch k {
+	case system.Preprocessed:
+		r.ship(r.job.Prep.LDE[mat], ntt.Reversed, v)
+		return
+	case system.Main:
+		to := []view{v}
+		if layout.Width() > 0 {
+			r.unextended[m.Table] = r.newColumns(1<<m.LogHeight, m.Width)
+			to = append(to, r.unextended[m.Table])
+		}
+		r.ship(r.traces[m.Table], ntt.Natural, to...)
+	case system.Permutation:
+		r.lookups(v, m.Table)
+	case system.Quotient: // chunk c has its values on g·w^c·H
+		r.ship(r.seen.Chunks[mat], ntt.Reversed, v)
+		shift = f.Exp(f.RootInv(m.LogHeight+layout.LogChunks), uint64(m.Chunk))
+	}
+	r.extend(v, m.LogHeight, shift)
+}
+
+func (r *run) powers(n int, start, base field.Elem, reversedBits int) driver.Buffer {
+	b := r.alloc(n)
+	r.launch(source.NTT.For(r.x), "powers", n, 1, b, start, base, reversedBits)
+	return b
+}
+
+// extend turns values in the first 2^log rows into those on a coset of the view's height, whose first point
+// is shift times theirs.
+func (r *run) extend(v view, log int, shift field.Elem) {
+	f, n, p := r.x.Base, 1<<log, source.NTT.For(r.x)
+	factors := r.powers(n, f.Inv(f.FromUint(uint64(n))), shift, 0)
+	defer r.free(factors)
+	top := max(log-1, 0) / source.Layers * source.Layers // the gap of the one pass that may have fewer layers
+	for gap := 0; gap <= top; gap += source.Layers {
+		k := min(log-gap, source.Layers)
+		r.launch(p, fmt.Sprint("interpolate", k), n>>k, v.width, v, r.inverses, gap, factors)
+	}
+	evaluate := func(gap, from, to, mask int) {
+		k := min(log-gap, source.Layers)
+		r.launch(p, fmt.Sprint("evaluate", k), (to-from)>>k, v.width, v, r.twiddles, gap, from>>k, mask)
+	}
+	evaluate(top, n, v.height, n-1) // before the first coset overwrites the coefficients
+	evaluate(top, 0, n, n-1)
+	for gap := top - source.Layers; gap >= 0; gap -= source.Layers {
+		evaluate(gap, 0, v.height, v.height-1)
+	}
+}

@@ -1,0 +1,117 @@
+package gpu
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+type treeKey struct {
+	id    shard.TreeID
+	shard int
+}
+
+// subtree is a shard's part of a tree, up to the crown.
+type subtree struct {
+	leaves int
+	nodes  view         // node i of a level of n is row n + i
+	mats   []view       // as queries open them
+	blocks map[int]view // as levels hash them, by width
+	top    []merkle.Digest
+}
+
+const digestWords = len(merkle.Digest{})
+
+func digests(words []field.Elem) (out []merkle.Digest) {
+	for d := range slices.Chunk(field.Words(words), digestWords) {
+		out = append(out, merkle.Digest(d))
+	}
+	return out
+}
+
+// hashing is the program of a system's trees and transcript.
+func (d *Device) hashing(s *system.System) source.Program {
+	if s.Hash == merkle.Keccak {
+		return source.Keccak.For(s.Ext)
+	} else if s.Hash != merkle.Poseidon2 {
+		d.err = cmp.Or(d.err, fmt.Errorf("there are no kernels for %s", s.Hash))
+	}
+	return source.Poseidon2.For(s.Ext)
+}
+
+func (r *run) subtree(id shard.TreeID, at int) *subtree {
+	if t := r.trees[treeKey{id, at}]; t != nil {
+		return t
+	}
+	j := r.job
+	t := &subtree{leaves: r.length(j.LogLeaves(id)), blocks: map[int]view{}}
+	if id.Folding {
+		t.mats = []view{byRows(r.codeword(id.Index, at), t.leaves, r.x.D<<j.Arities[id.Index])}
+		t.blocks[t.leaves] = t.mats[0]
+	} else {
+		c := r.commitment(id.Round)
+		for _, v := range c.mats {
+			t.mats = append(t.mats, r.part(v, at))
+		}
+		for height, v := range c.blocks {
+			t.blocks[height>>j.Plan.LogShards] = r.part(v, at)
+		}
+	}
+	t.nodes = byRows(r.alloc(2*t.leaves*digestWords), 2*t.leaves, digestWords)
+	p, stop := r.hashing(j.Sys), min(r.length(j.CrownLog()), t.leaves)
+	for width := t.leaves; width >= stop; width /= 2 {
+		v, rows := t.blocks[width]
+		if rows {
+			r.launch(p, "leaves", width, 1, t.nodes.buffer, v, v.width)
+		}
+		if width < t.leaves {
+			r.launch(p, "nodes", width, 1, t.nodes.buffer, rows)
+		}
+	}
+	t.top = digests(r.download(t.nodes.buffer, stop*digestWords, stop*digestWords))
+	r.audit(t)
+	r.trees[treeKey{id, at}] = t
+	return t
+}
+
+// query returns those of the rows and nodes of a tree that lie in a shard.
+func (r *run) query(s *shard.Step, at int) (out shard.Result) {
+	t := r.subtree(s.Tree, at)
+	var nodes, leaves []uint32
+	for _, n := range s.Nodes {
+		if width := n.Width >> r.job.Plan.LogShards; r.job.Owner(n) == at {
+			nodes = append(nodes, uint32(width+n.Index%width))
+		}
+	}
+	out.Digests = digests(r.pick(t.nodes, nodes).Values)
+	for _, leaf := range s.Rows {
+		if leaf/t.leaves == at {
+			leaves, out.Opened = append(leaves, uint32(leaf%t.leaves)), append(out.Opened, make([][]field.Elem, len(t.mats)))
+		}
+	}
+	for i, v := range t.mats {
+		if v.width == 0 {
+			continue
+		}
+		rows := r.pick(v, t.above(leaves, v.height))
+		for k := range leaves {
+			out.Opened[k][i] = slices.Clip(rows.Row(k))
+		}
+	}
+	return out
+}
+
+// above are the places of leaves' ancestors in the level of that width.
+func (t *subtree) above(leaves []uint32, width int) []uint32 {
+	out := make([]uint32, len(leaves))
+	for i, leaf := range leaves {
+		out[i] = leaf / uint32(t.leaves/width)
+	}
+	return out
+}

@@ -1,0 +1,50 @@
+package shard
+
+import (
+	"errors"
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+)
+
+// Accelerator is a device with memory of its own, which does the steps of a participant. The crown stays
+// with the participant's processor.
+type Accelerator interface {
+	// Take begins a job. The traces stay unchanged until it is released.
+	Take(j *Job, traces []matrix.Matrix) Accelerated
+}
+
+// Accelerated is a job on an Accelerator. After any error but ErrDenominator and ErrWrong it is released,
+// and the processor does that step and all later ones.
+type Accelerated interface {
+	// Terminal is the total of the lookup columns of a table that is cut.
+	Terminal(c *Challenges, table int) (field.E, error)
+	// Do is Participant.Do for a step that has been checked.
+	Do(s *Step, shard int) (Result, error)
+	Release()
+}
+
+// ErrWrong says that an accelerator has given a result that the processor contradicts. Nothing that it has
+// given before can be trusted, so the proof ends.
+var ErrWrong = errors.New("the GPU computes wrongly")
+
+// fallBack reports whether the accelerator has failed with err, and if so lets it go.
+func (p *Participant) fallBack(err error) bool {
+	if p.away == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
+		return false
+	}
+	p.away.Release()
+	p.dropLookups() // they lack the tables that are cut
+	p.away, p.heldAway = nil, nil
+	return true
+}
+
+// doAway has the accelerator do a step.
+func (p *Participant) doAway(s *Step, shard int) (Result, error) {
+	r, err := p.away.Do(s, shard)
+	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
+		p.heldAway = append(p.heldAway, shard)
+	}
+	return r, err
+}

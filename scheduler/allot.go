@@ -1,0 +1,152 @@
+package scheduler
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Among unlike devices, to give each job to whoever finishes it first wastes the fast ones on what others do as
+// well, and leaves long jobs for last. So what has not begun is allotted as a whole: how many jobs of each lot
+// each device is to have. The order of the queue still says which.
+
+const (
+	// unlike is how many times slower a device must be at some lot.
+	unlike = 3
+	// Beyond these there is no allotment: it is made anew in every step.
+	allotDevices, allotLots, allotJobs = 16, 8, 256
+	// allotGain is what taking parts back must save.
+	allotGain = 0.01
+	// passedFor is how long jobs that keep coming may have one wait for its allotted device.
+	passedFor = 5 * time.Second
+)
+
+// lot is jobs that are alike.
+type lot struct {
+	rate          int
+	cells, memory uint64
+	level         uint32
+}
+
+func lotOf(j *job) lot { return lot{j.rate, j.Cells, j.MemoryBytes, j.Level} }
+
+// allotment is that of one step.
+type allotment struct {
+	devices []*device
+	lots    []lot
+	shares  []share // by device
+}
+
+// ordinary tells whether the job goes where an allotment says.
+func (s *Scheduler) ordinary(j *job) bool {
+	return !j.alone && j.wanted == 1 && len(j.avoided) == 0 && j.splits == 0 && (j.passed.IsZero() || s.arrived.Sub(j.passed) < passedFor)
+}
+
+// left is how many more such jobs the device is to have; nil if the allotment does not say.
+func (s *Scheduler) left(d *device, j *job) *int {
+	if a := s.allotted; a != nil && s.ordinary(j) {
+		if i, k := slices.Index(a.devices, d), slices.Index(a.lots, lotOf(j)); i >= 0 && k >= 0 {
+			return &a.shares[i].count[k]
+		}
+	}
+	return nil
+}
+
+// allot makes the step's allotment, and asks for the parts back that are better elsewhere.
+func (s *Scheduler) allot() {
+	if s.allotted = nil; s.now.Before(s.holdUntil) || len(s.devices) > allotDevices || s.waiting() > allotJobs {
+		return
+	}
+	a := new(allotment)
+	var free []*job
+	var ahead []*lease
+	for _, d := range s.devices {
+		if !s.usable(d) {
+			continue
+		}
+		if !s.trusted(d) || s.behind(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() {
+			return // nobody waits for such a one
+		}
+		a.devices = append(a.devices, d)
+		for _, l := range d.queue {
+			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) {
+				ahead = append(ahead, l)
+			}
+		}
+	}
+	for _, c := range s.classes {
+		free = append(free, c.jobs.items...)
+	}
+	free = slices.DeleteFunc(free, func(j *job) bool { return !s.ordinary(j) })
+	if len(free)+len(ahead) < 2 || !s.survey(a, free, ahead) {
+		return
+	}
+	s.allotted = a
+	var counts [allotLots]int
+	for _, j := range free {
+		counts[slices.Index(a.lots, lotOf(j))]++
+	}
+	loosen := func(shares []share, revoking bool) {
+		for _, l := range ahead {
+			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking == revoking {
+				of := &shares[slices.Index(a.devices, l.device)]
+				of.end -= of.each[k]
+				counts[k]++
+			}
+		}
+	}
+	loosen(a.shares, true)
+	anew := slices.Clone(a.shares)
+	end := balance(a.shares, counts[:len(a.lots)])
+	if loosen(anew, false); len(ahead) > 0 && balance(anew, counts[:len(a.lots)]) < (1-allotGain)*end {
+		a.shares = anew
+		s.reallot(ahead)
+	}
+}
+
+// survey fills in lots and times, and tells whether there is anything to gain.
+func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bool) {
+	for _, l := range ahead {
+		jobs = append(jobs, l.job)
+	}
+	for _, d := range a.devices {
+		a.shares = append(a.shares, share{end: float64(s.freeAt(d).Sub(s.now))})
+	}
+	for _, j := range jobs {
+		if slices.Contains(a.lots, lotOf(j)) {
+			continue
+		} else if len(a.lots) == allotLots {
+			return false
+		}
+		least, most := durationMax, time.Duration(0)
+		for i, d := range a.devices {
+			each := durationMax
+			if d.fits(j) {
+				each = d.run(j)
+				least, most = min(least, each), max(most, each)
+			}
+			a.shares[i].each[len(a.lots)] = float64(each)
+		}
+		if most == 0 {
+			return false
+		}
+		a.lots, differ = append(a.lots, lotOf(j)), differ || most >= unlike*least
+	}
+	return differ
+}
+
+// reallot counts the parts that devices hold against their shares, and asks for the others back.
+func (s *Scheduler) reallot(ahead []*lease) {
+	for _, l := range ahead {
+		switch left := s.left(l.device, l.job); {
+		case l.revoking:
+		case *left > 0:
+			*left--
+		default:
+			const reason = "all that waits ends earlier if another device has it"
+			s.note(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
+			s.withdraw(l, nil, "steal: "+reason)
+			l.job.passed = cmp.Or(l.job.passed, s.now)
+		}
+	}
+}

@@ -1,0 +1,107 @@
+package scheduler
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+// A sample of a GPU's proofs waits for a second worker, if there is one; the reference says who is wrong.
+func TestSampledProofs(t *testing.T) {
+	for _, c := range []struct {
+		kind          string
+		liar          bool
+		others, every int
+		proofs        int
+	}{{"cuda:0", false, 1, 1, 2}, {"opencl:1", true, 1, 1, 2}, {"cuda:0", false, 0, 1, 1}, {"cuda:0", false, 1, 0, 1}, {"cuda:0", false, 1, 1000, 1}, {"cpu-avx2", false, 1, 1, 1}} {
+		config := DefaultConfig()
+		config.RepeatEvery = c.every
+		w, job := newWorld(config), jobNumber(1)
+		w.add("card", &modelDevice{rate: 8000, kind: c.kind, liar: c.liar})
+		for range c.others {
+			w.add("other", &modelDevice{rate: 1000})
+		}
+		w.submit(job)
+		w.run(time.Minute, w.allDone)
+		if j, n := w.jobs[job.ID], w.s.counters; !j.released || j.proofs != c.proofs || n.Rejections > 0 || w.s.quarantine.devices["card/0"] != c.liar {
+			t.Errorf("%+v: %+v, %+v", c, j, n)
+		}
+	}
+}
+
+func TestWorkerAccusesItsDevice(t *testing.T) {
+	f := newFleet(2, nil)
+	r := reportOf(f.step(cuttable(1, Transaction, 1000))[0], Unavailable)
+	r.Wrong, r.Worker = true, "b"
+	if f.step(r); len(f.quarantine.devices) > 0 {
+		t.Fatal("by another worker's word")
+	}
+	r.Worker = "a"
+	if next := f.step(r); len(next) != 1 || next[0].Device != "b/0" || !f.quarantine.devices["a/0"] {
+		t.Errorf("granted %+v, in quarantine %v", next, f.quarantine.devices)
+	}
+}
+
+// ideal is the least time in which a fast device and two slow ones can do so many jobs of three families.
+func ideal(count [3]int, slow, gain [3]float64) float64 {
+	var best func(family int, a, b, c float64) float64
+	best = func(k int, a, b, c float64) float64 {
+		if k == len(count) {
+			return max(a, b, c)
+		}
+		least := math.Inf(1)
+		for i := range count[k] + 1 {
+			for j := range count[k] - i + 1 {
+				least = min(least, best(k+1, a+float64(i)*slow[k], b+float64(j)*slow[k], c+float64(count[k]-i-j)*slow[k]/gain[k]))
+			}
+		}
+		return least
+	}
+	return best(0, 0, 0, 0)
+}
+
+// overIdeal is what ten jobs of each of three families take, in a drawn order, over the ideal. They wait when the
+// devices begin, or come one by one to devices that are idle.
+func overIdeal(seconds, gain [3]float64, oneByOne bool, seed uint64) float64 {
+	c := DefaultConfig()
+	c.TrustClaims = true
+	w, classes := newWorld(c), [3]Class{State, Consensus, Pruning}
+	fast := &modelDevice{rate: 1000, byKey: map[string]float64{}}
+	for k, class := range classes {
+		fast.byKey[class.String()] = 1000 * gain[k]
+	}
+	w.add("fast", fast)
+	w.add("a", &modelDevice{rate: 1000})
+	w.add("b", &modelDevice{rate: 1000})
+	if oneByOne {
+		w.run(c.HoldOff, nil)
+	}
+	for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(30) {
+		j := jobNumber(i)
+		j.RateKey, j.Cells, j.Class = classes[i%3].String(), uint64(1000*seconds[i%3]), classes[i%3]
+		w.submit(j)
+	}
+	w.run(time.Hour, w.allDone)
+	return (w.now.Sub(start) - c.HoldOff).Seconds() / ideal([3]int{10, 10, 10}, seconds, gain)
+}
+
+// A device that is eight times as fast, at all families or at one, beside two others.
+func TestUnlikeDevices(t *testing.T) {
+	for _, seconds := range [][3]float64{{3.4, 0.6, 0.1}, {4, 2, 1}, {9, 1.7, 0.35}} {
+		for _, gain := range [][3]float64{{8, 8, 8}, {8, 1, 1}} {
+			var over []float64
+			for seed := range uint64(9) {
+				over = append(over, overIdeal(seconds, gain, true, seed))
+			}
+			slices.Sort(over)
+			// The ideal knows what is to come; a device that has begun the wrong job did not.
+			waiting := overIdeal(seconds, gain, false, 0)
+			t.Logf("%v s, %v times: %.3f of the ideal %.2f s; one by one %.3f, at worst %.3f", seconds, gain, waiting, ideal([3]int{10, 10, 10}, seconds, gain), over[4], over[8])
+			if max(waiting, over[4]) > 1.03 {
+				t.Fail()
+			}
+		}
+	}
+}
