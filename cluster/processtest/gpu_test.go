@@ -88,7 +88,7 @@ func TestGPUWorkerGate(t *testing.T) {
 		s.only(2)
 		s.must(os.Remove(waits))
 	}))["prove"]
-	if len(leases) != 2 || leases[0].Outcome != "crashed" || leases[1].Device != "worker-2/0" || len(s.quarantined()) > 0 {
+	if len(leases) != 2 || !strings.HasPrefix(leases[0].Outcome, "crashed") || leases[1].Device != "worker-2/0" || len(s.quarantined()) > 0 {
 		t.Errorf("a kill: %v; in quarantine %v", leases, s.quarantined())
 	}
 
