@@ -16,6 +16,7 @@ const (
 	KeyspaceAudit        byte = 'u' // store/audit: records
 	KeyspaceAuditHead    byte = 'w' // store/audit: signed heads
 	KeyspaceTimeline     byte = 't' // the node: timelines of jobs
+	KeyspaceLoad         byte = 'o' // the node: recorded load
 )
 
 // KeyspaceBounds is the range [lower, upper) of the keys with a prefix.

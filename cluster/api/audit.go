@@ -18,8 +18,8 @@ type audits struct{ s *Server }
 
 func (a audits) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAuditRequest], out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
 	r := req.Msg
-	if r.SinceMs < 0 || r.UntilMs < 0 || r.UntilMs > 0 && r.UntilMs < r.SinceMs {
-		return a.s.toWire(ctx, badField("since_ms, until_ms", "%d to %d", r.SinceMs, r.UntilMs))
+	if err := checkPeriod(r.SinceMs, r.UntilMs); err != nil {
+		return a.s.toWire(ctx, err)
 	}
 	if r.To > 0 && r.To < r.From {
 		return a.s.toWire(ctx, badField("from, to", "%d to %d", r.From, r.To))

@@ -150,3 +150,11 @@ func (s *Server) checkFamily(field, family string) error {
 	}
 	return nil
 }
+
+// checkPeriod takes 0 for an end that does not bound.
+func checkPeriod(sinceMS, untilMS int64) error {
+	if sinceMS < 0 || untilMS < 0 || untilMS > 0 && untilMS < sinceMS {
+		return badField("since_ms, until_ms", "%d to %d", sinceMS, untilMS)
+	}
+	return nil
+}

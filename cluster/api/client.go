@@ -50,6 +50,7 @@ type Client struct {
 	Incidents rppv1connect.IncidentServiceClient
 	Control   rppv1connect.ControlServiceClient
 	Audit     rppv1connect.AuditServiceClient
+	Capacity  rppv1connect.CapacityServiceClient
 	Join      internalv1connect.JoinServiceClient
 	Peer      internalv1connect.PeerServiceClient
 	Workers   internalv1connect.WorkerServiceClient
@@ -80,6 +81,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
 	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
 	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
+	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)
 	client.Audit = rppv1connect.NewAuditServiceClient(through, anywhere, options)
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
 	client.Peer = internalv1connect.NewPeerServiceClient(through, anywhere, options)

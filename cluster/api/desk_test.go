@@ -343,6 +343,14 @@ func (d *desk) ReadAudit(ctx context.Context, c Caller, r *rppv1.ReadAuditReques
 	return send(res)
 }
 
+func (d *desk) ReadLoad(ctx context.Context, c Caller, r *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
+	res, err := note(ctx, d, c, r, &rppv1.ReadLoadResponse{})
+	if err != nil {
+		return err
+	}
+	return send(res)
+}
+
 func (d *desk) GetControl(ctx context.Context, c Caller, r *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error) {
 	return note(ctx, d, c, r, &rppv1.GetControlResponse{})
 }

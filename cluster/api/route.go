@@ -123,6 +123,8 @@ var routes = actions(map[identity.Action]route{
 
 	identity.AuditRead: streaming(here, smallBodyMax),
 
+	identity.CapacityReadLoad: streaming(voter, smallBodyMax),
+
 	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, read: readTimeout},
 
 	identity.PeerRenew:         short(voter, repeatable),
@@ -169,6 +171,7 @@ var contracts = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_incidents_proto,
 	rppv1.File_rpp_v1_control_proto,
 	rppv1.File_rpp_v1_audit_proto,
+	rppv1.File_rpp_v1_capacity_proto,
 	internalv1.File_rpp_internal_v1_internal_proto,
 }
 

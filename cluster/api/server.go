@@ -65,6 +65,8 @@ type Config struct {
 	Workers Workers
 	// Shards may be nil: then nobody helps here.
 	Shards Shards
+	// Capacity may be nil: then nobody reads the recorded load here.
+	Capacity Capacity
 
 	// Health answers gRPC health checks.
 	Health grpchealth.Checker
@@ -127,6 +129,9 @@ func New(c Config) (*Server, error) {
 	}
 	if c.Control != nil {
 		s.mux.Handle(rppv1connect.NewControlServiceHandler(control{s}, all))
+	}
+	if c.Capacity != nil {
+		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacity{s}, all))
 	}
 	if c.Audit != nil {
 		s.mux.Handle(rppv1connect.NewAuditServiceHandler(audits{s}, all))

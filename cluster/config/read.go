@@ -44,14 +44,23 @@ func Read(r io.Reader) (Config, error) {
 	if len(b) > MaxBytes {
 		return c, &Error{Why: fmt.Sprintf("more than %d bytes: not a configuration file", MaxBytes)}
 	}
-	if b, err = plaintext.UTF8(b); err != nil {
-		return c, &Error{Why: err.Error()}
-	}
-	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields().EnableUnmarshalerInterface()
-	if err := d.Decode(&c); err != nil {
-		return c, foreign(explain(err), b)
+	if err := Decode(b, &c, "'rpp-node init --help' names the keys, docs/configuration.md describes them"); err != nil {
+		return c, err
 	}
 	return c, c.Check()
+}
+
+// Decode reads any TOML that a person has written. keys says where the known keys are listed.
+func Decode(b []byte, to any, keys string) error {
+	b, err := plaintext.UTF8(b)
+	if err != nil {
+		return &Error{Why: err.Error()}
+	}
+	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields().EnableUnmarshalerInterface()
+	if err := d.Decode(to); err != nil {
+		return foreign(explain(err, keys), b)
+	}
+	return nil
 }
 
 // foreign adds to the error of a line what web pages and word processors put there in place
@@ -74,12 +83,12 @@ func foreign(err error, text []byte) error {
 }
 
 // explain turns the decoder's errors into ours.
-func explain(err error) error {
+func explain(err error, keys string) error {
 	var unknown *toml.StrictMissingError
 	if errors.As(err, &unknown) && len(unknown.Errors) > 0 {
 		first := unknown.Errors[0]
 		line, _ := first.Position()
-		return &Error{Key: strings.Join(first.Key(), "."), Why: "unknown key; 'rpp-node init --help' names the keys, docs/configuration.md describes them", Line: line}
+		return &Error{Key: strings.Join(first.Key(), "."), Why: "unknown key; " + keys, Line: line}
 	}
 	var bad *toml.DecodeError
 	if errors.As(err, &bad) {

@@ -69,6 +69,9 @@ const (
 // AuditRead is AuditService.
 const AuditRead Action = "/rpp.v1.AuditService/ReadAudit"
 
+// CapacityReadLoad is CapacityService.
+const CapacityReadLoad Action = "/rpp.v1.CapacityService/ReadLoad"
+
 // JoinService, PeerService, WorkerService and ShardService.
 const (
 	Join              Action = "/rpp.internal.v1.JoinService/Join"
@@ -169,6 +172,8 @@ var rights = map[Action]map[Role]Scope{
 	ControlReject:  {Operator: All, Auditor: All},
 
 	AuditRead: {Operator: All, Auditor: All},
+
+	CapacityReadLoad: {Voter: All, Operator: All, Auditor: All}, // a voter gathers the others' lines
 
 	Join: {Anonymous: All}, // the token decides
 

@@ -7,12 +7,14 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/usage"
 )
 
-// term is one node's time as the leader. Term and streams belong to the loop.
+// term is one node's time as the leader. Term, streams and usage belong to the loop.
 type term struct {
 	*core.Term
 	streams map[*core.Session]*session
+	usage   *usage.Recorder
 
 	cfg      *Config
 	ctx      context.Context // ends with the term; for its goroutines
@@ -30,6 +32,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	t.Term = core.New(core.Config{
 		Name: c.Name, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
 		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since,
+		Seams: core.Seams{Scheduler: t.record},
 	}, number)
 	return t
 }

@@ -18,7 +18,7 @@ func (n *Node) openAPI() error {
 		Role: n.role, Families: families(), Identity: transport.HolderOf, Verify: n.verifier.Client, Now: n.cfg.Now,
 		Leader: n.leaderAddress, Transport: h.Transport,
 		Jobs: jobs{n}, Cluster: clusterService{n}, Keys: keyService{n}, Incidents: incidentService{n}, Control: controlService{n},
-		Audit: auditService{n}, Joiner: joiner{n}, Peer: peerService{n}, Workers: workers{n}, Shards: shardService{n},
+		Audit: auditService{n}, Capacity: capacityService{n}, Joiner: joiner{n}, Peer: peerService{n}, Workers: workers{n}, Shards: shardService{n},
 		Health: checker{n}, BodyBytes: int64(n.cfg.Config.Limits.Bodies), Log: n.log, Observer: n.metrics,
 	})
 	if err != nil {

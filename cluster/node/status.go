@@ -37,7 +37,9 @@ func (c clusterService) Members(ctx context.Context, _ api.Caller, _ *rppv1.Memb
 func (n *Node) ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, error) {
 	if n.Leading() {
 		if v, err := n.leader.View(ctx); err == nil {
-			return n.status(&v), nil
+			resp := n.status(&v)
+			n.leader.Describe(ctx, resp)
+			return resp, nil
 		}
 	}
 	if ask, ok := n.askLeader(ctx); ok {
@@ -175,6 +177,7 @@ func (n *Node) more(m *rppv1.Member, payload []byte) {
 		return
 	}
 	m.Version, m.Health, m.Reasons, m.DiskFreeBytes = said.Version, said.Health, said.Reasons, said.DiskFreeBytes
+	m.Machine = said.Machine
 	if len(m.Devices) == 0 {
 		m.Devices = said.Devices
 	}
@@ -233,7 +236,7 @@ func (n *Node) Connected(ctx context.Context, worker string) bool {
 
 // self is what this node says of itself.
 func (n *Node) self(level health.Level, reasons []string) *rppv1.Member {
-	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons}
+	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons, Machine: n.ownMachine()}
 	if s, err := n.data.Space(); err == nil {
 		m.DiskFreeBytes = s.FreeBytes
 	}

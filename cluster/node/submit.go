@@ -71,7 +71,7 @@ func (n *Node) shed(ctx context.Context, req *rppv1.SubmitRequest) error {
 	if known {
 		return nil
 	}
-	return n.leader.Full(ctx, req.Tenant, classOf(req.Family))
+	return n.leader.Full(ctx, req.Tenant, ClassOf(req.Family))
 }
 
 // submitted finds what the same call has brought about before: it is answered as it was,
@@ -130,7 +130,7 @@ func (n *Node) order(ctx context.Context, req *rppv1.SubmitRequest) (*order, err
 	}
 	o := &order{variant: fsm.VariantID{
 		Family: req.Family, Variant: p.Variant.KeyName(), Profile: or(req.Profile, keys.DefaultProfile), Hash: or(req.Hash, keys.DefaultHash),
-	}, class: classOf(req.Family)}
+	}, class: ClassOf(req.Family)}
 	k, err := n.keyToSubmit(ctx, o.variant)
 	if err != nil {
 		return nil, err
@@ -193,8 +193,8 @@ func (n *Node) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitR
 	})
 }
 
-// classOf is a family's priority.
-func classOf(family string) scheduler.Class {
+// ClassOf is a family's priority.
+func ClassOf(family string) scheduler.Class {
 	switch family {
 	case "consensus":
 		return scheduler.Consensus

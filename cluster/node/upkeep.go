@@ -258,6 +258,9 @@ func (n *Node) collect(ctx context.Context, now time.Time) error {
 	if err := n.expireTimelines(now); err != nil {
 		n.log.Warn("expiring timelines", "error", err)
 	}
+	if err := n.loadShelf().Expire(now); err != nil {
+		n.log.Warn("expiring the recorded load", "error", err)
+	}
 	keep, err := n.keyIndex.Blobs()
 	if err != nil {
 		return err

@@ -31,8 +31,8 @@ type Gather interface {
 	Rejection() (code, reason string)
 }
 
-// Seams wrap the pieces of a term, for the simulator's oracle and its planted bugs. What is nil is
-// taken as it is.
+// Seams wrap the pieces of a term, for the record of the load, the simulator's oracle and its planted
+// bugs. What is nil is taken as it is.
 type Seams struct {
 	Scheduler func(*scheduler.Scheduler) Scheduler
 	Gather    func(*release.Gather) Gather

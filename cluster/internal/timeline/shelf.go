@@ -65,11 +65,5 @@ func (s Shelf) Get(job [32]byte, endedMS int64) ([]byte, error) {
 
 // Expire deletes those of jobs that ended before a time.
 func (s Shelf) Expire(beforeMS int64) error {
-	some := errors.New("there is one")
-	if err := s.DB.Scan(keyAt(0), keyAt(beforeMS), func(_, _ []byte) error { return some }); !errors.Is(err, some) {
-		return err
-	}
-	b := s.DB.NewBatch()
-	b.DeleteRange(keyAt(0), keyAt(beforeMS))
-	return b.Commit(false)
+	return s.DB.Clear(keyAt(0), keyAt(beforeMS))
 }

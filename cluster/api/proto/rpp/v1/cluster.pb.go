@@ -81,8 +81,10 @@ type StatusResponse struct {
 	// they differ, an upgrade waits for Finalise.
 	LogVersion         uint32 `protobuf:"varint,16,opt,name=log_version,json=logVersion,proto3" json:"log_version,omitempty"`
 	LogVersionReadable uint32 `protobuf:"varint,17,opt,name=log_version_readable,json=logVersionReadable,proto3" json:"log_version_readable,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Absent while no leader answers.
+	Capacity      *Capacity `protobuf:"bytes,18,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -232,6 +234,13 @@ func (x *StatusResponse) GetLogVersionReadable() uint32 {
 		return x.LogVersionReadable
 	}
 	return 0
+}
+
+func (x *StatusResponse) GetCapacity() *Capacity {
+	if x != nil {
+		return x.Capacity
+	}
+	return nil
 }
 
 type RequestIssuerRequest struct {
@@ -845,6 +854,8 @@ type Member struct {
 	// The head of the node's audit chain that the cluster has agreed on: its anchor.
 	AuditSequence uint64 `protobuf:"varint,18,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,19,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
+	// Of a node with devices.
+	Machine       *Machine `protobuf:"bytes,20,opt,name=machine,proto3" json:"machine,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1012,6 +1023,13 @@ func (x *Member) GetAuditHead() []byte {
 	return nil
 }
 
+func (x *Member) GetMachine() *Machine {
+	if x != nil {
+		return x.Machine
+	}
+	return nil
+}
+
 type Device struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unique in the cluster: node name, slash, index.
@@ -1025,9 +1043,11 @@ type Device struct {
 	Load        float64 `protobuf:"fixed64,7,opt,name=load,proto3" json:"load,omitempty"`
 	Quarantined bool    `protobuf:"varint,8,opt,name=quarantined,proto3" json:"quarantined,omitempty"`
 	// Cells a second, by family, measured.
-	Rates         map[string]float64 `protobuf:"bytes,9,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Rates map[string]float64 `protobuf:"bytes,9,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	// The same while every device is busy: less where devices share cores. Of one that takes work.
+	SustainedRates map[string]float64 `protobuf:"bytes,10,rep,name=sustained_rates,json=sustainedRates,proto3" json:"sustained_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
@@ -1119,6 +1139,13 @@ func (x *Device) GetQuarantined() bool {
 func (x *Device) GetRates() map[string]float64 {
 	if x != nil {
 		return x.Rates
+	}
+	return nil
+}
+
+func (x *Device) GetSustainedRates() map[string]float64 {
+	if x != nil {
+		return x.SustainedRates
 	}
 	return nil
 }
@@ -3417,8 +3444,8 @@ var File_rpp_v1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
-	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\"\x0f\n" +
-	"\rStatusRequest\"\xb4\x04\n" +
+	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"\x0f\n" +
+	"\rStatusRequest\"\xe2\x04\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -3438,7 +3465,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06now_ms\x18\x0f \x01(\x03R\x05nowMs\x12\x1f\n" +
 	"\vlog_version\x18\x10 \x01(\rR\n" +
 	"logVersion\x120\n" +
-	"\x14log_version_readable\x18\x11 \x01(\rR\x12logVersionReadable\"\x16\n" +
+	"\x14log_version_readable\x18\x11 \x01(\rR\x12logVersionReadable\x12,\n" +
+	"\bcapacity\x18\x12 \x01(\v2\x10.rpp.v1.CapacityR\bcapacity\"\x16\n" +
 	"\x14RequestIssuerRequest\"S\n" +
 	"\x15RequestIssuerResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
@@ -3483,7 +3511,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xaf\x04\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xda\x04\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -3509,7 +3537,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06weight\x18\x11 \x01(\x01R\x06weight\x12%\n" +
 	"\x0eaudit_sequence\x18\x12 \x01(\x04R\rauditSequence\x12\x1d\n" +
 	"\n" +
-	"audit_head\x18\x13 \x01(\fR\tauditHead\"\xc0\x02\n" +
+	"audit_head\x18\x13 \x01(\fR\tauditHead\x12)\n" +
+	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\"\xd0\x03\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3519,9 +3548,14 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arunning\x18\x06 \x01(\fR\arunning\x12\x12\n" +
 	"\x04load\x18\a \x01(\x01R\x04load\x12 \n" +
 	"\vquarantined\x18\b \x01(\bR\vquarantined\x12/\n" +
-	"\x05rates\x18\t \x03(\v2\x19.rpp.v1.Device.RatesEntryR\x05rates\x1a8\n" +
+	"\x05rates\x18\t \x03(\v2\x19.rpp.v1.Device.RatesEntryR\x05rates\x12K\n" +
+	"\x0fsustained_rates\x18\n" +
+	" \x03(\v2\".rpp.v1.Device.SustainedRatesEntryR\x0esustainedRates\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1aA\n" +
+	"\x13SustainedRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x10\n" +
 	"\x0eMembersRequest\";\n" +
@@ -3717,7 +3751,7 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
@@ -3776,76 +3810,82 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*ListValidatorsResponse)(nil),     // 54: rpp.v1.ListValidatorsResponse
 	(*ValidatorKeys)(nil),              // 55: rpp.v1.ValidatorKeys
 	nil,                                // 56: rpp.v1.Device.RatesEntry
-	nil,                                // 57: rpp.v1.KeyCoverage.NodesEntry
+	nil,                                // 57: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 58: rpp.v1.KeyCoverage.NodesEntry
+	(*Capacity)(nil),                   // 59: rpp.v1.Capacity
+	(*Machine)(nil),                    // 60: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	11, // 0: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
 	8,  // 1: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
 	10, // 2: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
 	46, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	9,  // 4: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	12, // 5: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	56, // 6: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	11, // 7: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	19, // 8: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	38, // 9: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	46, // 10: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	46, // 11: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	45, // 12: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	57, // 13: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	55, // 14: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	55, // 15: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 16: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	13, // 17: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	15, // 18: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	17, // 19: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	20, // 20: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	22, // 21: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	24, // 22: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	26, // 23: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	28, // 24: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	30, // 25: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	32, // 26: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	34, // 27: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	36, // 28: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	39, // 29: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	6,  // 30: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	2,  // 31: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	4,  // 32: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	41, // 33: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	43, // 34: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	47, // 35: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	49, // 36: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	51, // 37: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	53, // 38: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 39: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	14, // 40: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	16, // 41: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	18, // 42: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	21, // 43: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	23, // 44: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	25, // 45: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	27, // 46: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	29, // 47: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	31, // 48: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	33, // 49: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	35, // 50: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	37, // 51: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	40, // 52: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	7,  // 53: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	3,  // 54: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	5,  // 55: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	42, // 56: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	44, // 57: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	48, // 58: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	50, // 59: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	52, // 60: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	54, // 61: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	39, // [39:62] is the sub-list for method output_type
-	16, // [16:39] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	59, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	9,  // 5: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	12, // 6: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	60, // 7: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	56, // 8: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	57, // 9: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	11, // 10: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	19, // 11: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	38, // 12: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	46, // 13: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	46, // 14: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	45, // 15: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	58, // 16: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	55, // 17: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	55, // 18: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 19: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	13, // 20: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	15, // 21: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	17, // 22: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	20, // 23: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	22, // 24: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	24, // 25: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	26, // 26: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	28, // 27: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	30, // 28: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	32, // 29: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	34, // 30: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	36, // 31: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	39, // 32: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	6,  // 33: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	2,  // 34: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	4,  // 35: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	41, // 36: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	43, // 37: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	47, // 38: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	49, // 39: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	51, // 40: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	53, // 41: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 42: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	14, // 43: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	16, // 44: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	18, // 45: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	21, // 46: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	23, // 47: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	25, // 48: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	27, // 49: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	29, // 50: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	31, // 51: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	33, // 52: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	35, // 53: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	37, // 54: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	40, // 55: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	7,  // 56: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	3,  // 57: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	5,  // 58: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	42, // 59: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	44, // 60: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	48, // 61: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	50, // 62: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	52, // 63: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	54, // 64: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	42, // [42:65] is the sub-list for method output_type
+	19, // [19:42] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -3853,6 +3893,7 @@ func file_rpp_v1_cluster_proto_init() {
 	if File_rpp_v1_cluster_proto != nil {
 		return
 	}
+	file_rpp_v1_capacity_proto_init()
 	file_rpp_v1_cluster_proto_msgTypes[47].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -3860,7 +3901,7 @@ func file_rpp_v1_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   58,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -1,0 +1,180 @@
+package usage
+
+import (
+	"hash/crc32"
+	"time"
+
+	"rpp-node/cluster/load"
+	"rpp-node/scheduler"
+)
+
+const (
+	// linesMax wait to be taken, and asksMax to be accepted.
+	linesMax = 1 << 14
+	asksMax  = 1 << 14
+	// askKept is how long after its Retry-After a job that is asked for again is the same demand.
+	askKept = time.Minute
+)
+
+// Recorder is a scheduler that writes down what passes through it.
+type Recorder struct {
+	*scheduler.Scheduler
+	limits load.Limits
+	began  time.Time
+
+	asks    map[scheduler.JobID]*ask
+	jobs    map[scheduler.JobID]*job
+	leases  map[scheduler.Fence]*lease
+	devices map[scheduler.DeviceID]*device
+	shed    uint32
+	fleet   *load.Fleet // the last that was written
+	lines   []load.Line
+	recent  window
+}
+
+// ask is a job that is not accepted yet.
+type ask struct {
+	load.Job
+	until time.Time
+}
+
+type job struct {
+	load.Job
+	accepted, assembled time.Time
+	fences              []scheduler.Fence
+}
+
+// NewRecorder begins with a term.
+func NewRecorder(s *scheduler.Scheduler, c scheduler.Config, now time.Time) *Recorder {
+	return &Recorder{
+		Scheduler: s, limits: load.LimitsOf(c), began: now,
+		asks: map[scheduler.JobID]*ask{}, jobs: map[scheduler.JobID]*job{},
+		leases: map[scheduler.Fence]*lease{}, devices: map[scheduler.DeviceID]*device{},
+	}
+}
+
+// demand is a job's line before anything came of it. A tenant has the same number under every leader.
+func demand(at time.Time, a scheduler.Ask) load.Job {
+	return load.Job{
+		AtMS: at.UnixMilli(), Key: a.RateKey, Class: a.Class.String(), Tenant: crc32.ChecksumIEEE([]byte(a.Tenant)),
+		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.More,
+	}
+}
+
+// Admit is the scheduler's. A job has one line, however often it is refused.
+func (r *Recorder) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+	v := r.Scheduler.Admit(now, a)
+	if v.Code == scheduler.CodeQuarantined || v.Code == scheduler.CodeIntakeClosed { // no fleet would take it
+		return v
+	}
+	k := r.asks[a.Spec]
+	if k == nil {
+		if len(r.asks) == asksMax {
+			return r.count(v)
+		}
+		k = &ask{Job: demand(now, a)}
+		r.asks[a.Spec] = k
+	}
+	if k.until = now.Add(v.RetryAfter + askKept); !v.OK {
+		k.Outcome = load.Refused
+	}
+	return v
+}
+
+// Full is the scheduler's.
+func (r *Recorder) Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict {
+	return r.count(r.Scheduler.Full(now, tenant, c))
+}
+
+func (r *Recorder) count(v scheduler.Verdict) scheduler.Verdict {
+	if !v.OK {
+		r.shed++
+	}
+	return v
+}
+
+// Step is the scheduler's.
+func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	switch e := e.(type) {
+	case scheduler.WorkerJoined:
+		r.joined(now, e)
+	case scheduler.JobAccepted:
+		r.accepted(now, e.Job)
+	case scheduler.Report:
+		r.reported(now, e)
+	case scheduler.Dropped:
+		if l := r.leases[e.Fence]; l != nil && l.device.worker == e.Worker && !e.Started {
+			r.forget(e.Fence)
+		}
+	case scheduler.JobCancelled:
+		r.ended(now, e.ID, load.Cancelled)
+	case scheduler.JobFinished:
+		if e.Released {
+			r.ended(now, e.ID, load.Released)
+		} else {
+			r.ended(now, e.ID, load.Failed)
+		}
+	}
+	actions := r.Scheduler.Step(now, e)
+	for _, a := range actions {
+		r.decided(now, a)
+	}
+	return actions
+}
+
+func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
+	j := &job{accepted: a.Accepted, Job: demand(a.Accepted, scheduler.Ask{
+		Tenant: a.Tenant, RateKey: a.RateKey, Class: a.Class, Cells: a.Cells, MemoryBytes: a.MemoryBytes,
+	})}
+	if k := r.asks[a.Spec]; k != nil { // others come from an earlier term, or were held
+		j.More, j.Commit = k.More, load.Millis(now.Sub(a.Accepted))
+		if k.Outcome == load.Refused {
+			j.AtMS, j.Retried = k.AtMS, load.Millis(a.Accepted.Sub(time.UnixMilli(k.AtMS)))
+		}
+		delete(r.asks, a.Spec)
+	}
+	r.jobs[a.ID] = j
+}
+
+func (r *Recorder) ended(now time.Time, id scheduler.JobID, outcome string) {
+	j := r.jobs[id]
+	if j == nil {
+		return
+	}
+	delete(r.jobs, id)
+	for len(j.fences) > 0 {
+		r.cut(now, j.fences[0], load.Revoked)
+	}
+	j.Outcome, j.Latency = outcome, load.Millis(now.Sub(j.accepted))
+	if outcome == load.Released {
+		if !j.assembled.IsZero() {
+			j.Release = load.Millis(now.Sub(j.assembled))
+		}
+		r.recent.add(now, account{key: j.Key}, sums{proofs: 1, cells: float64(j.Cells)})
+	}
+	r.write(load.Line{Job: &j.Job})
+}
+
+func (r *Recorder) write(l load.Line) {
+	if len(r.lines) < linesMax {
+		r.lines = append(r.lines, l)
+	}
+}
+
+// Take returns the lines since it was called last. It is also when a change of the fleet is seen.
+func (r *Recorder) Take(now time.Time, on Machines) []load.Line {
+	r.muster(now, on)
+	for id, k := range r.asks {
+		if now.After(k.until) {
+			if delete(r.asks, id); k.Outcome == load.Refused {
+				r.write(load.Line{Job: &k.Job})
+			}
+		}
+	}
+	if r.shed > 0 {
+		r.write(load.Line{Shed: &load.Shed{AtMS: now.UnixMilli(), Count: r.shed}})
+	}
+	lines := r.lines
+	r.lines, r.shed = nil, 0
+	return lines
+}

@@ -1,0 +1,79 @@
+package usage
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/load"
+	"rpp-node/store"
+)
+
+// Kept is how long lines are: a week can be read for a day.
+const Kept = 8 * 24 * time.Hour
+
+// shelfVersion is in every key, so that lines of another format are never met.
+const shelfVersion = 1
+
+// Shelf holds the lines that a voter wrote while it led, by their time.
+type Shelf struct{ DB *store.DB }
+
+func keyAt(ms int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{store.KeyspaceLoad, shelfVersion}, uint64(max(ms, 0)))
+}
+
+func checksum(line []byte) []byte {
+	digest := blake3.Sum256(line)
+	return digest[:8]
+}
+
+// Put stores lines without waiting for the disk: all but those that the format does not hold.
+func (s Shelf) Put(lines []load.Line) (err error) {
+	b := s.DB.NewBatch()
+	for i, l := range lines {
+		text, wrong := l.Encode()
+		if wrong != nil {
+			err = wrong
+			continue
+		}
+		key := binary.BigEndian.AppendUint16(keyAt(l.AtMS()), uint16(i)) // equal jobs are refused in one millisecond
+		b.Set(append(key, checksum(text)...), text)
+	}
+	return errors.Join(err, b.Commit(false))
+}
+
+// Read hands over the lines of a time, about so many bytes at once, and holds nothing of the store
+// meanwhile. One that is damaged counts as missing.
+func (s Shelf) Read(fromMS, toMS int64, size int, each func(lines []byte) error) error {
+	full := errors.New("enough for now")
+	for from := keyAt(fromMS); ; {
+		var lines []byte
+		err := s.DB.Scan(from, keyAt(toMS), func(key, line []byte) error {
+			if len(lines) >= size {
+				from = bytes.Clone(key)
+				return full
+			}
+			if bytes.HasSuffix(key, checksum(line)) {
+				lines = append(lines, line...)
+			}
+			return nil
+		})
+		if err == nil {
+			return each(lines)
+		}
+		if !errors.Is(err, full) {
+			return err
+		}
+		if err := each(lines); err != nil {
+			return err
+		}
+	}
+}
+
+// Expire deletes what is older than Kept.
+func (s Shelf) Expire(now time.Time) error {
+	return s.DB.Clear(keyAt(0), keyAt(now.Add(-Kept).UnixMilli()))
+}

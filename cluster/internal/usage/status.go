@@ -1,0 +1,89 @@
+package usage
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// Describe adds to a status, which has its devices, what they have made lately and could make.
+func (r *Recorder) Describe(now time.Time, status *rppv1.StatusResponse) {
+	on, shown := Machines{}, map[string]*rppv1.Device{}
+	for _, m := range status.Members {
+		on[m.Name] = m.Machine
+		for _, d := range m.Devices {
+			shown[d.Name] = d
+		}
+	}
+	seconds := func(since time.Time) float64 { return max(min(now.Sub(since), now.Sub(windowStart(now))).Seconds(), 1) }
+	recent, working := r.recent.total(now), r.working()
+	released, cores := recent[""], on.divide(working)
+	c := &rppv1.Capacity{WindowMs: int64(1000 * seconds(r.began)), ProofsPerHour: 3600 * sum(released).proofs / seconds(r.began)}
+	var w *rppv1.WorkerCapacity
+	for _, d := range working {
+		if w.GetName() != string(d.worker) {
+			w = &rppv1.WorkerCapacity{Name: string(d.worker)}
+			c.Workers = append(c.Workers, w)
+		}
+		own, line := recent[d.Name], cmp.Or(shown[d.Name], &rppv1.Device{})
+		s, shares := cores[d]
+		line.SustainedRates = map[string]float64{}
+		for key, rate := range line.Rates {
+			line.SustainedRates[key] = rate * s.keeps(own[key])
+		}
+		busy, most := min(1, (sum(own).busy+d.running(now).Seconds())/seconds(d.came)), perHour(released, own, line.Rates, s)
+		w.Devices++
+		w.SharesCores = w.SharesCores || shares
+		w.ProofsPerHour += 3600 * sum(own).proofs / seconds(d.came)
+		w.Utilisation += (busy - w.Utilisation) / float64(w.Devices)
+		w.MostPerHour += most
+		w.AnotherPerHour += perHour(released, own, line.Rates, on.divide(siblings(working, d))[d])
+		c.Utilisation += busy / float64(len(working))
+		c.MostPerHour += most
+	}
+	status.Capacity = c
+}
+
+// siblings are the devices of a device's worker: they would share cores on a machine of its own too.
+func siblings(all []*device, of *device) (list []*device) {
+	for _, d := range all {
+		if d.worker == of.worker {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+func sum(byKey map[string]sums) (all sums) {
+	for _, s := range byKey {
+		all = all.plus(s)
+	}
+	return all
+}
+
+// perHour is how many proofs of the released mix a device would make that is never idle; 0 if
+// that is not known.
+func perHour(released, own map[string]sums, rates map[string]float64, cores share) float64 {
+	fastest := 0.0
+	for _, rate := range rates {
+		fastest = max(fastest, rate)
+	}
+	seconds := 0.0
+	for key, mix := range released {
+		family, _, _ := strings.Cut(key, "/")
+		rate := cmp.Or(rates[key], rates[family], fastest)
+		if timed := own[key]; timed.wall > 0 { // steadier than the scheduler's, which follows the last few
+			rate = timed.cells / timed.wall
+		}
+		if rate == 0 {
+			return 0
+		}
+		seconds += mix.cells / (rate * cores.keeps(own[key]))
+	}
+	if seconds == 0 {
+		return 0
+	}
+	return 3600 * sum(released).proofs / seconds
+}

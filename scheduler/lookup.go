@@ -1,0 +1,36 @@
+package scheduler
+
+// Share is how much of a whole proof's time a lease should take: 1 unless the proof is split, 0 if
+// that is not known.
+func (s *Scheduler) Share(f Fence) float64 {
+	switch l := s.leases[f]; {
+	case l == nil:
+		return 0
+	case l.split():
+		return l.share
+	}
+	return 1
+}
+
+// ClassNamed is the class whose String is name.
+func ClassNamed(name string) (Class, bool) {
+	for c := range classCount {
+		if classNames[c] == name {
+			return c, true
+		}
+	}
+	return 0, false
+}
+
+// Working lists the devices that take work, if only after a rest, in the order of their IDs.
+func (s *Scheduler) Working() (list []DeviceID) {
+	for _, d := range s.devices {
+		if d.standing() {
+			list = append(list, d.id)
+		}
+	}
+	return list
+}
+
+// Knows tells whether a device is there, working or not.
+func (s *Scheduler) Knows(id DeviceID) bool { return s.byID[id] != nil }
