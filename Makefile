@@ -120,7 +120,7 @@ generate-check: ## fail if a generated file is not what its generator makes
 # bound is missed. Each is a target gate-NAME in the list GATES; it divides its
 # work by SCALE, which is 1 for the full run and 10 in CI.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-runbook gate-monitoring
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-runbook gate-monitoring
 SCALE ?= 1
 export SCALE
 
@@ -175,6 +175,9 @@ gate-runbook: ## docs/runbook.md from top to bottom on a fresh cluster, its inci
 
 gate-throughput: ## 200 jobs over two one-core workers, beside two local provers; latency of an idle cluster
 	@$(call run-gate,throughput,./cluster/local,TestThroughputGate)
+
+gate-capacity: ## forecasts and a plan against real clusters of two and of three slowed devices; needs root
+	@$(call run-gate,capacity,./cluster/processtest,TestCapacityGate)
 
 gate-monitoring: ## a real Prometheus scrapes a real cluster: every panel has data, every alert fires and clears
 	@$(call run-gate,monitoring,./cluster/local,TestMonitoringGate)

@@ -60,7 +60,9 @@ var homes = map[string][]string{
 
 // pureFolders hold functions of their arguments: same inputs, same bytes, on
 // any machine. Their tests may read files and draw random numbers.
-var pureFolders = []string{"prover", "scheduler", "cluster/internal/core", "cluster/internal/books"}
+var pureFolders = []string{
+	"prover", "scheduler", "cluster/internal/core", "cluster/internal/books", "cluster/load", "cmd/rpp-node/internal/capacity",
+}
 
 // impureImports bring in the outside world. An entry covers the packages below
 // it too.
@@ -89,6 +91,7 @@ var purityExceptions = []exception{
 	{"cluster/internal/core", "log/slog", "writes to the logger that it is handed"},
 	{"prover/gpu/internal/cuda/internal/gen", "os", "writes PTX at generation time"},
 	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
+	{"cmd/rpp-node/internal/capacity", "math/rand/v2", "draws from the seed that it is handed"},
 	{"prover/internal/asm", "os", "writes assembly at generation time; only generators import it"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -52,7 +53,7 @@ func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
 	if err := printMembers(w, s.Members); err != nil {
 		return err
 	}
-	for _, print := range []func(io.Writer, *rppv1.StatusResponse) error{printDevices, printQueue} {
+	for _, print := range []func(io.Writer, *rppv1.StatusResponse) error{printDevices, printCapacity, printQueue} {
 		fmt.Fprintln(w)
 		if err := print(w, s); err != nil {
 			return err
@@ -96,7 +97,7 @@ func printDevices(w io.Writer, s *rppv1.StatusResponse) error {
 			}
 			var rates []string
 			for _, family := range slices.Sorted(maps.Keys(d.Rates)) {
-				rates = append(rates, fmt.Sprintf("%s %.3g", family, d.Rates[family]))
+				rates = append(rates, fmt.Sprintf("%s %.3g", family, cmp.Or(d.SustainedRates[family], d.Rates[family])))
 			}
 			t.row(d.Name, d.Kind, d.Threads, d.Queued, running, strings.Join(rates, ", "))
 		}

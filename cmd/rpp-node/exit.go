@@ -10,7 +10,9 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/load"
 	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/prover/air"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
@@ -90,8 +92,11 @@ var kinds = []struct {
 	{"E112-bundle-file", exitRejected, is(bundle.ErrFile)},
 	{"E113-bundle-link", exitRejected, is(bundle.ErrLink)},
 	{"E114-wrong-result", exitRejected, is(shard.ErrWrong)},
+	{"E120-target-missed", exitRejected, is(errTargetMissed)},
 	{"E100-rejected", exitRejected, is(errRejected)},
 	{"E215-configuration", exitUsage, as[*config.Error]},
+	{"E220-load-file", exitUsage, is(load.ErrFormat)},
+	{"E221-simulation", exitUsage, is(capacity.ErrInput)},
 	{"E301-start-up", exitStartUp, as[startUpError]},
 	{"E216-no-identity", exitUsage, func(err error) bool {
 		return errors.Is(err, node.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)

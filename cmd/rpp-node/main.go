@@ -40,6 +40,7 @@ type cli struct {
 	Incident  incidentCmd  `cmd:"" help:"Contain what went wrong: freeze a family, verify its proofs again."`
 	Evidence  evidenceCmd  `cmd:"" help:"Pack what shows how a cluster is, signed; check such a bundle."`
 	Diag      diagCmd      `cmd:"" help:"Look for the cause of what is slow."`
+	Capacity  capacityCmd  `cmd:"" help:"Plan a fleet: what devices do, what more of them would bring, which to have."`
 	Recover   recoverCmd   `cmd:"" help:"Bring a cluster back that has lost every voter, from a backup and the sealed root."`
 	Root      rootCmd      `cmd:"" help:"Use the sealed root: look at it, sign issuers anew, replace it."`
 

@@ -36,6 +36,11 @@ func (m *moment) UnmarshalText(b []byte) error {
 		return nil
 	}
 	ago, err := config.ParseDuration(strings.TrimSuffix(text, " ago"))
+	if digits, ok := strings.CutSuffix(strings.ToLower(strings.TrimSuffix(text, " ago")), "d"); ok {
+		var days uint64
+		days, err = wholeNumber(digits, 10_000)
+		ago = time.Duration(days) * 24 * time.Hour
+	}
 	if err != nil || ago < 0 {
 		return fmt.Errorf("%s: want how long ago, such as 90m or 24h, or a time, such as 2026-03-01T14:05:00Z", plaintext.Quote(text))
 	}

@@ -14,6 +14,7 @@ func TestMoment(t *testing.T) {
 		" 2026-03-01 14:05\r\n":     at,
 		"2026-03-01":                at.Truncate(24 * time.Hour),
 		"90m":                       time.Now().Add(-90 * time.Minute),
+		"7d":                        time.Now().Add(-7 * 24 * time.Hour),
 		"2h ago":                    time.Now().Add(-2 * time.Hour),
 	} {
 		var m moment

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// printCapacity is the part of a status that says what the workers make, and could make.
+func printCapacity(w io.Writer, s *rppv1.StatusResponse) error {
+	c := s.Capacity
+	if c == nil {
+		return say(w, 0, "capacity: not known; a leader of this release tells it")
+	}
+	most := "what more there could be shows with the next proof"
+	if c.MostPerHour > 0 {
+		most = fmt.Sprintf("%.0f an hour at most, of this mix", c.MostPerHour)
+	}
+	err := say(w, 0, "capacity: %.0f proofs an hour in the last %s, utilisation %.0f %%; %s",
+		c.ProofsPerHour, brief((time.Duration(c.WindowMs) * time.Millisecond).Round(time.Second)), 100*c.Utilisation, most)
+	if err != nil || len(c.Workers) == 0 {
+		return err
+	}
+	t := newTable(w, "WORKER", "PROOFS/H", "UTILISATION", "AT MOST/H", "ANOTHER SUCH WORKER")
+	for _, k := range c.Workers {
+		most, another := "", ""
+		if k.MostPerHour > 0 {
+			most, another = fmt.Sprintf("%.0f", k.MostPerHour), fmt.Sprintf("+%.0f/h (+%.0f %%) ", k.AnotherPerHour, 100*k.AnotherPerHour/c.MostPerHour)
+		}
+		if k.SharesCores {
+			another += "only on another machine: these cores are shared"
+		}
+		t.row(k.Name, fmt.Sprintf("%.0f", k.ProofsPerHour), fmt.Sprintf("%.0f %%", 100*k.Utilisation), most, strings.TrimSpace(another))
+	}
+	return t.flush()
+}

@@ -1,0 +1,78 @@
+package capacity
+
+import (
+	"math"
+	"math/rand/v2"
+	"sort"
+	"strconv"
+	"time"
+
+	"rpp-node/cluster/load"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/scheduler"
+)
+
+// demand is a load as runs take it.
+type demand struct {
+	span     time.Duration
+	shapes   []shape
+	arrivals []arrival
+}
+
+type arrival struct {
+	at time.Duration
+	*request
+}
+
+type request struct {
+	job   scheduler.Job // without name and time
+	more  bool
+	shape int
+}
+
+func demandOf(r *load.Recording) (*demand, error) {
+	if len(r.Jobs) == 0 {
+		return nil, refuse("the load has no job: take a longer time")
+	}
+	d, numbers := &demand{span: r.Span()}, map[shape]int{}
+	for _, j := range r.Jobs {
+		s := shapeOf(&j)
+		if _, known := numbers[s]; !known {
+			if len(d.shapes) == shapesMax {
+				return nil, refuse("the load has more than %d pairs of key and cells", shapesMax)
+			}
+			numbers[s], d.shapes = len(d.shapes), append(d.shapes, s)
+		}
+		class, _ := scheduler.ClassNamed(j.Class)
+		profile, _ := soundness.ProfileByName(s.parts()[2]) // one that is unknown has one shard
+		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: scheduler.Job{
+			Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes,
+			Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
+		}}})
+	}
+	return d, nil
+}
+
+// blocksMax keeps blocks long: the busy hour of a day stays in one piece.
+const blocksMax = 24
+
+// resampled is how the load might have come as well: blocks of it, each from anywhere in it, with
+// its end joined to its beginning.
+func (d *demand) resampled(random *rand.Rand) []arrival {
+	n := len(d.arrivals)
+	blocks := time.Duration(min(math.Ceil(math.Sqrt(float64(n))), blocksMax))
+	length, out := d.span/blocks, make([]arrival, 0, n)
+	for b := range blocks {
+		from := time.Duration(random.Int64N(int64(d.span)))
+		for i := sort.Search(n, func(i int) bool { return d.arrivals[i].at >= from }); ; i++ {
+			a := d.arrivals[i%n]
+			into := a.at + time.Duration(i/n)*d.span - from
+			if into >= length {
+				break
+			}
+			out = append(out, arrival{b*length + into, a.request})
+		}
+	}
+	return out
+}

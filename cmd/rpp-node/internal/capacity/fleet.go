@@ -1,0 +1,142 @@
+package capacity
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/load"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/plaintext"
+	"rpp-node/scheduler"
+)
+
+// Fleet is a file of kinds: what there is, or what can be had at which price.
+type Fleet struct {
+	Kinds  []Kind `toml:"kind"`
+	Limits struct {
+		QueueJobs  *int             `toml:"queue_jobs"`
+		TenantJobs *int             `toml:"tenant_jobs"`
+		QueueWait  *config.Duration `toml:"queue_wait"`
+		SplitMax   *int             `toml:"split_max"`
+	} `toml:"limits"`
+}
+
+// Kind is devices that are alike.
+type Kind struct {
+	Name       string           `toml:"name"`
+	Count      int              `toml:"count"`
+	Min        int              `toml:"min"`
+	Max        *int             `toml:"max"`
+	Price      float64          `toml:"price"` // of one, for an hour
+	Memory     config.Bytes     `toml:"memory"`
+	ReadyAfter config.Duration  `toml:"ready_after"`
+	Like       string           `toml:"like"`   // whose times it has; without it Name's
+	Factor     *float64         `toml:"factor"` // so many times as fast
+	Time       map[string]Typed `toml:"time"`   // by family
+}
+
+// Typed is a time that somebody has written down: Fixed + cells / Rate.
+type Typed struct {
+	Fixed config.Duration `toml:"fixed"`
+	Rate  float64         `toml:"cells_per_second"`
+}
+
+// most is how many a plan may choose.
+func (k *Kind) most() int {
+	const unlessTold = 64
+	return given(k.Max, max(k.Min, unlessTold))
+}
+
+func given[T any](p *T, otherwise T) T {
+	if p == nil {
+		return otherwise
+	}
+	return *p
+}
+
+func folded(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+
+// ReadFleet reads a file. Its errors are a *config.Error.
+func ReadFleet(b []byte) (*Fleet, error) {
+	f := &Fleet{}
+	if err := config.Decode(b, f, "docs/capacity.md describes the keys"); err != nil {
+		return nil, err
+	}
+	l := f.Limits
+	if err := firstWrong("",
+		bound{"the number of [[kind]] tables", float64(len(f.Kinds)), 1, kindsMax},
+		bound{"limits.queue_jobs", float64(given(l.QueueJobs, 1)), 1, 1e6},
+		bound{"limits.tenant_jobs", float64(given(l.TenantJobs, 1)), 1, 1e6},
+		bound{"limits.queue_wait in seconds", seconds(given(l.QueueWait, config.Duration(time.Second))), 0.001, proofMax.Seconds()},
+		bound{"limits.split_max", float64(given(l.SplitMax, 1)), 1, scheduler.SeatsMax},
+	); err != nil {
+		return nil, err
+	}
+	for i := range f.Kinds {
+		k := &f.Kinds[i]
+		k.Name = strings.TrimSpace(k.Name)
+		at := fmt.Sprintf("kind %s: ", plaintext.Quote(k.Name))
+		if slices.ContainsFunc(f.Kinds[:i], func(x Kind) bool { return folded(x.Name) == folded(k.Name) }) {
+			return nil, &config.Error{Why: at + "two kinds have this name"}
+		}
+		if err := k.check(at); err != nil {
+			return nil, err
+		}
+	}
+	return f, nil
+}
+
+// check also folds the names of families.
+func (k *Kind) check(at string) error {
+	bounds := []bound{
+		{"bytes of name", float64(len(k.Name)), 1, 128},
+		{"count", float64(k.Count), 0, devicesMax},
+		{"min", float64(k.Min), 0, devicesMax},
+		{"max", float64(k.most()), float64(k.Min), devicesMax},
+		{"price", k.Price, 0, 1e9},
+		{"factor", given(k.Factor, 1), 0.001, 1e6},
+		{"ready_after in seconds", seconds(k.ReadyAfter), 0, load.MaxSpan.Seconds()},
+	}
+	times := map[string]Typed{}
+	for _, name := range slices.Sorted(maps.Keys(k.Time)) {
+		t, family := k.Time[name], folded(name)
+		if _, err := circuit.ByName(family); err != nil {
+			return &config.Error{Key: at + "time", Why: plaintext.Cut(err.Error())}
+		}
+		if _, twice := times[family]; twice || t == (Typed{}) {
+			return &config.Error{Key: at + "time." + family, Why: "want it once, with fixed, cells_per_second or both"}
+		}
+		times[family], bounds = t, append(bounds, bound{"time." + family + ".cells_per_second", t.Rate, 0, 1e15})
+	}
+	k.Time = times
+	return firstWrong(at, bounds...)
+}
+
+func seconds(d config.Duration) float64 { return time.Duration(d).Seconds() }
+
+type bound struct {
+	key                string
+	value, least, most float64
+}
+
+func firstWrong(at string, bounds ...bound) error {
+	for _, b := range bounds {
+		if !(b.value >= b.least && b.value <= b.most) {
+			return &config.Error{Key: at + b.key, Why: fmt.Sprintf("%.10g, want %.10g to %.10g", b.value, b.least, b.most)}
+		}
+	}
+	return nil
+}
+
+// over lays the file's limits over those that were recorded.
+func (f *Fleet) over(l load.Limits) load.Limits {
+	l.QueueJobs, l.TenantJobs = given(f.Limits.QueueJobs, l.QueueJobs), given(f.Limits.TenantJobs, l.TenantJobs)
+	if l.SplitMax = given(f.Limits.SplitMax, l.SplitMax); f.Limits.QueueWait != nil {
+		l.QueueWait = load.Millis(time.Duration(*f.Limits.QueueWait))
+	}
+	return l
+}

@@ -1,0 +1,27 @@
+package capacity
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	kindsMax   = 8    // of a file
+	devicesMax = 1024 // of a fleet: each is a worker, of which a scheduler takes no more
+	shapesMax  = 512  // of the jobs of a load
+	proofMax   = 24 * time.Hour
+	// seedsMin runs are the fewest whose extremes enclose 80 %.
+	seedsMin, seedsMax = 9, 1000
+	// workMax bounds jobs times seeds.
+	workMax = 5_000_000
+	// rivalsMax bounds the fleets that a plan compares with its choice.
+	rivalsMax = 5000
+)
+
+// ErrInput is wrapped by every error about a load and a fleet that cannot be simulated.
+var ErrInput = errors.New("cannot be simulated")
+
+func refuse(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", ErrInput, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,167 @@
+package capacity
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+
+	"rpp-node/cluster/load"
+	"rpp-node/scheduler"
+)
+
+// enough proofs speak for themselves; fewer borrow from what is like them.
+const enough = 10
+
+// shape is what a proof's time depends on.
+type shape struct {
+	key   string
+	cells uint64
+}
+
+func shapeOf(j *load.Job) shape { return shape{j.Key, j.Cells} }
+
+// parts are family, variant, profile and hash.
+func (s shape) parts() (p [4]string) {
+	copy(p[:], strings.SplitN(s.key, "/", len(p)))
+	return p
+}
+
+// proofs are the seconds that proofs took, or would have taken whole.
+type proofs struct{ whole, split []float64 }
+
+// best leaves out what rests on the scheduler's model of a split, if it can.
+func (p proofs) best() []float64 {
+	if len(p.whole) >= enough {
+		return p.whole
+	}
+	return slices.Concat(p.whole, p.split)
+}
+
+// delays are what a job spends around its proof.
+type delays struct{ commit, transit, release load.MS }
+
+// measured is what a recording says about speed.
+type measured struct {
+	devices []recorded // by name and kind
+	kinds   map[string]recorded
+	delays  []delays
+	last    load.Fleet // that had devices
+}
+
+// recorded is a device while it was of one kind.
+type recorded struct {
+	load.Device
+	proofs map[shape]proofs
+}
+
+// kindOf names devices that should be alike.
+func kindOf(d load.Device) string { return fmt.Sprintf("%s-%dt", d.Kernels, d.Threads) }
+
+// closeness says whether a name is the device's own (3), its worker's (2), its kind's (1), or none.
+func closeness(name string, d load.Device) int {
+	worker, _, _ := strings.Cut(d.Name, "/")
+	return 1 + slices.Index([]string{folded(kindOf(d)), folded(worker), folded(d.Name)}, folded(name))
+}
+
+// identity tells a device from itself with other kernels or threads.
+func identity(d load.Device) string { return d.Name + " " + kindOf(d) }
+
+// eachAttempt goes through the attempts of the devices that a fleet names, each with its device as it
+// was when the job ended.
+func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device)) {
+	type change struct {
+		atMS int64
+		to   load.Device
+	}
+	lives := map[string][]change{}
+	for _, f := range r.Fleets {
+		for _, d := range f.Devices {
+			if l := lives[d.Name]; len(l) == 0 || kindOf(l[len(l)-1].to) != kindOf(d) {
+				lives[d.Name] = append(l, change{f.AtMS, d})
+			}
+		}
+	}
+	for i := range r.Jobs {
+		j := &r.Jobs[i]
+		for _, a := range j.Attempts {
+			if l := lives[a.Device]; len(l) > 0 {
+				later := sort.Search(len(l), func(i int) bool { return l[i].atMS > j.AtMS+int64(j.Retried+j.Latency) })
+				do(j, a, l[max(later-1, 0)].to)
+			}
+		}
+	}
+}
+
+func measure(r *load.Recording) *measured {
+	m := &measured{kinds: map[string]recorded{}, last: load.Fleet{Limits: load.LimitsOf(scheduler.DefaultConfig())}}
+	seen := map[string]recorded{}
+	for _, f := range r.Fleets {
+		for _, d := range f.Devices {
+			seen[identity(d)], m.last = recorded{d, map[shape]proofs{}}, f
+		}
+	}
+	eachAttempt(r, func(j *load.Job, a load.Attempt, d load.Device) {
+		if a.Outcome != load.Proved || a.Share == 0 || a.Wall < 0.001 {
+			return
+		}
+		own := seen[identity(d)].proofs
+		p, took := own[shapeOf(j)], a.Wall.Duration().Seconds()/a.Share
+		if a.Share == 1 {
+			p.whole = append(p.whole, took)
+		} else {
+			p.split = append(p.split, took)
+		}
+		own[shapeOf(j)] = p
+	})
+	for _, id := range slices.Sorted(maps.Keys(seen)) {
+		kind := kindOf(seen[id].Device)
+		m.devices, m.kinds[kind] = append(m.devices, seen[id]), m.kinds[kind].plus(seen[id])
+	}
+	var transit load.MS // a job that queued on its device has that of the one before
+	for _, j := range r.Jobs {
+		for _, a := range j.Attempts {
+			transit = cmp.Or(a.Transit, transit)
+		}
+		if j.Outcome == load.Released {
+			m.delays = append(m.delays, delays{j.Commit, transit, j.Release})
+		}
+	}
+	return m
+}
+
+// plus pools devices, beginning with the zero one. A pool has the least memory of them.
+func (d recorded) plus(other recorded) recorded {
+	if d.proofs == nil {
+		d = recorded{other.Device, map[shape]proofs{}}
+	}
+	d.MemoryBytes, d.SharesCores = min(d.MemoryBytes, other.MemoryBytes), d.SharesCores || other.SharesCores
+	for s, p := range other.proofs {
+		d.proofs[s] = proofs{append(d.proofs[s].whole, p.whole...), append(d.proofs[s].split, p.split...)}
+	}
+	return d
+}
+
+// named pools the devices of a kind, of a worker, or one.
+func (m *measured) named(name string) (pool recorded, found bool) {
+	for _, d := range m.devices {
+		if closeness(name, d.Device) > 0 {
+			pool, found = pool.plus(d), true
+		}
+	}
+	return pool, found
+}
+
+// fleet is the last one that was recorded.
+func (m *measured) fleet() *Fleet {
+	f, counts := &Fleet{}, map[string]int{}
+	for _, d := range m.last.Devices {
+		counts[kindOf(d)]++
+	}
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		f.Kinds = append(f.Kinds, Kind{Name: name, Count: counts[name]})
+	}
+	return f
+}

@@ -1,0 +1,68 @@
+package page
+
+import (
+	_ "embed"
+	"fmt"
+	"html"
+	"strings"
+
+	"rpp-node/prover/plaintext"
+)
+
+//go:embed page.css
+var style string
+
+// markup is written by hand: html/template calls methods by name, for which the linker keeps every
+// method of the whole program.
+type markup struct{ strings.Builder }
+
+// put escapes every text among the arguments.
+func (m *markup) put(format string, args ...any) {
+	for i, a := range args {
+		if text, ok := a.(string); ok {
+			args[i] = html.EscapeString(plaintext.Screen(text, len(text)))
+		}
+	}
+	fmt.Fprintf(m, format, args...)
+}
+
+func (m *markup) row(tag string, cells []string) {
+	m.put("<tr>")
+	for _, c := range cells {
+		m.put("<%s>%s</%[1]s>", tag, c)
+	}
+	m.put("</tr>\n")
+}
+
+// HTML is the page as one file.
+func (p *Page) HTML() []byte {
+	var m markup
+	m.put(`<!DOCTYPE html>
+<html lang="en"><head><meta charset="utf-8"/>
+<meta name="viewport" content="width=device-width, initial-scale=1"/>
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'"/>
+`)
+	m.WriteString("<style>\n" + style + "</style>\n")
+	m.put("<title>%s</title></head><body><main>\n<h1>%[1]s</h1>\n", p.Title)
+	for _, s := range p.Sections {
+		if s.Title != "" {
+			m.put("<h2>%s</h2>\n", s.Title)
+		}
+		for _, text := range s.Text {
+			m.put("<p>%s</p>\n", text)
+		}
+		for _, plot := range s.plots {
+			plot.draw(&m)
+		}
+		if len(s.Rows) > 0 {
+			m.put("<table>\n")
+			m.row("th", s.Heads)
+			for _, cells := range s.Rows {
+				m.row("td", cells)
+			}
+			m.put("</table>\n")
+		}
+	}
+	m.put("</main></body></html>\n")
+	return []byte(m.String())
+}

@@ -1,0 +1,28 @@
+package page
+
+// Page is an answer. Its first section has no title, and says what matters most.
+type Page struct {
+	Title    string
+	Sections []Section
+}
+
+// Section has text, then plots, then a table, if it has rows.
+type Section struct {
+	Title string
+	Text  []string
+	plots []plot
+	Heads []string
+	Rows  [][]string
+}
+
+func (s *Section) row(cells ...string) { s.Rows = append(s.Rows, cells) }
+
+// add leaves out what would say nothing.
+func (p *Page) add(sections ...Section) *Page {
+	for _, s := range sections {
+		if len(s.Text)+len(s.Rows) > 0 {
+			p.Sections = append(p.Sections, s)
+		}
+	}
+	return p
+}

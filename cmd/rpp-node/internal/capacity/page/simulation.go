@@ -1,0 +1,138 @@
+package page
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"rpp-node/cmd/rpp-node/internal/capacity"
+)
+
+// OfSimulation says what a fleet makes of a load.
+func OfSimulation(s *capacity.Simulation) *Page {
+	p := &Page{Title: "Capacity simulation"}
+	return p.add(Section{Text: append([]string{summary(s.Fleet)}, s.Notes...)}).details(s, 0)
+}
+
+// OfPlan says which fleet to have.
+func OfPlan(plan *capacity.Plan) *Page {
+	t := plan.Target
+	text := []string{fmt.Sprintf("Target: p95 of %s jobs within %s and at most %s refused, 9 times in 10.", t.Class, millis(t.P95), percent(t.Refused))}
+	switch {
+	case plan.Wanted == nil:
+		text = append(text, "No fleet meets it. The largest is "+summary(plan.Fleet)+misses(plan.Misses))
+	case plan.Cheaper == nil:
+		text = append(text, "The cheapest fleet there is meets it, "+summary(plan.Fleet))
+	default:
+		text = append(text, "The cheapest that meets it is "+summary(plan.Fleet), "The next cheaper is "+summary(plan.Cheaper)+misses(plan.Misses))
+	}
+	p := &Page{Title: "Capacity plan"}
+	return p.add(Section{Text: append(text, plan.Notes...)}).details(plan.Simulation, t.P95)
+}
+
+func summary(f *capacity.Forecast) string {
+	text := fmt.Sprintf("%s, by %s times: p95 %s, %s refused, %s busy", f.Devices, basis(f.Assumed), millis(f.All.P95.Value), percent(f.All.Refused.Value), percent(f.Busy.Value))
+	if f.CostPerHour > 0 {
+		text += fmt.Sprintf("; it costs %s an hour, %s a proof", money(f.CostPerHour), money(f.CostPerProof))
+	}
+	return text + "."
+}
+
+func misses(list []capacity.Miss) string {
+	var words []string
+	for _, m := range list {
+		switch {
+		case m.What == "refused":
+			words = append(words, "up to "+percent(m.High)+" refused")
+		case m.High == 0:
+			words = append(words, "no such job released")
+		default:
+			words = append(words, "a p95 of up to "+millis(m.High))
+		}
+	}
+	return " It misses with " + strings.Join(words, " and ") + "."
+}
+
+func (p *Page) details(s *capacity.Simulation, target float64) *Page {
+	p.add(figures(s), model(s.Model))
+	for _, c := range s.Curves {
+		p.add(curve(c, s.Fleet.Devices[c.Kind], target))
+	}
+	return p.add(times(s.Times))
+}
+
+func figures(sim *capacity.Simulation) Section {
+	f := sim.Fleet
+	s := Section{
+		Title: "Prediction",
+		Text:  []string{fmt.Sprintf("%d jobs in %s, %d seeds. Each interval holds 8 outcomes of 10.", f.All.Jobs, lasting(sim.Seconds), sim.Seeds)},
+		Heads: []string{"figure", "median", "interval", "by arrivals", "by service times"},
+	}
+	if f.Assumed {
+		s.Title = "If the assumed times hold"
+	}
+	row := func(name string, f capacity.Figure, unit func(float64) string) {
+		s.row(name, unit(f.Value), between(f.Interval, unit), between(f.Arrivals, unit), between(f.Service, unit))
+	}
+	class := func(name string, c capacity.Class) {
+		row(name+"p50", c.P50, millis)
+		row(name+"p95", c.P95, millis)
+		row(name+"p99", c.P99, millis)
+		row(name+"refused", c.Refused, percent)
+	}
+	class("", f.All)
+	row("busy", f.Busy, percent)
+	row("longest queue", f.Queue, number)
+	row("proofs an hour", f.ProofsPerHour, number)
+	if len(f.Classes) > 1 {
+		for _, c := range f.Classes {
+			class(c.Class+" ", c)
+		}
+	}
+	return s
+}
+
+func model(b *capacity.Backtest) Section {
+	text := "Not yet tested against reality: that takes a recording with ten proofs or more."
+	if b != nil {
+		text = fmt.Sprintf("%s of p95: the recording, simulated with the devices that it had, gives %s and %s refused; it was %s and %s.",
+			signed(b.Error), millis(b.SimulatedP95), percent(b.SimulatedRefused), millis(b.Observed.P95), percent(b.Observed.Refused))
+	}
+	return Section{Title: "Error of the model", Text: []string{text}}
+}
+
+func curve(c capacity.Curve, count int, target float64) Section {
+	s := Section{
+		Title: "What each further " + c.Kind + " gains", Text: []string{"No knee is in sight."},
+		Heads: []string{"count", "p95 of " + c.Class, "gain each", "refused", "busy", "cost an hour", "times", "is"},
+	}
+	if c.Knee != nil {
+		s.Text[0] = fmt.Sprintf("The knee is at %d: no step beyond it gains %s of p95.", *c.Knee, percent(capacity.KneeGain))
+	}
+	across := "devices of " + c.Kind
+	latency := plot{title: "p95, by " + basis(c.Points[len(c.Points)-1].Assumed) + " times", across: across, unit: millis, target: target}
+	cost := plot{title: "cost an hour", across: across, unit: money}
+	for _, p := range c.Points {
+		var marks []string
+		if p.Count == count {
+			marks = append(marks, "this")
+		}
+		if c.Knee != nil && p.Count == *c.Knee {
+			marks = append(marks, "knee")
+		}
+		label, mark := strconv.Itoa(p.Count), strings.Join(marks, ", ")
+		s.row(label, millis(p.P95), millis(p.Gain), percent(p.Refused), percent(p.Busy), money(p.CostPerHour), basis(p.Assumed), mark)
+		latency.points = append(latency.points, point{label, mark, p.P95, p.P95 == 0})
+		cost.points = append(cost.points, point{label, mark, p.CostPerHour, false})
+	}
+	s.plots = []plot{latency, cost}
+	return s
+}
+
+func times(list []capacity.Time) Section {
+	s := Section{Title: "Times of one proof", Heads: []string{"kind", "job", "mean", "p95", "source"}}
+	for _, t := range list {
+		s.row(t.Kind, t.Key, millis(t.Mean), millis(t.P95), basis(t.Assumed)+" ("+t.Source+")")
+	}
+	return s
+}

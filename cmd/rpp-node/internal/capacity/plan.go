@@ -1,0 +1,182 @@
+package capacity
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sort"
+
+	"rpp-node/prover/plaintext"
+	"rpp-node/scheduler"
+)
+
+// Target is what a fleet must keep, at the upper end of its intervals.
+type Target struct {
+	Class   string  `json:"class"` // whose p95, or "all"
+	P95     float64 `json:"p95_ms"`
+	Refused float64 `json:"refused"` // the share of all jobs
+}
+
+// Plan is the cheapest fleet that meets a target. If none does, Wanted is nil and the simulation
+// is that of the largest.
+type Plan struct {
+	Target Target  `json:"target"`
+	Wanted Devices `json:"wanted"`
+	*Simulation
+	Cheaper *Forecast `json:"next_cheaper"` // nil if there is none
+	Misses  []Miss    `json:"misses"`       // of that one, or of the largest
+}
+
+// Miss is a part of the target that a fleet breaks: "p95_ms" or "refused".
+type Miss struct {
+	What string  `json:"what"`
+	High float64 `json:"high"`
+}
+
+// search takes it that a further device never does harm.
+type search struct {
+	*study
+	Target
+	class       int
+	least, most []int
+}
+
+// Choose makes a plan.
+func Choose(ctx context.Context, q Question, t Target) (*Plan, error) {
+	s, err := newSearch(ctx, q, t)
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{Target: s.Target, Misses: []Miss{}}
+	best := s.first()
+	if best == nil {
+		p.Simulation = s.simulation(s.most, s.class)
+		p.Misses = s.misses(p.Fleet)
+		return p, ctx.Err()
+	}
+	var rivals [][]int
+	for {
+		if rivals, err = s.rivals(s.cost(best)); err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(rivals, s.meets)
+		if i < 0 {
+			break
+		}
+		best = s.shrink(rivals[i])
+	}
+	p.Wanted, p.Simulation = s.devices(best), s.simulation(best, s.class)
+	if len(rivals) > 0 {
+		p.Cheaper = s.forecast(rivals[0])
+		p.Misses = s.misses(p.Cheaper)
+	}
+	return p, ctx.Err()
+}
+
+func newSearch(ctx context.Context, q Question, t Target) (*search, error) {
+	st, err := newStudy(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	t.Class = folded(t.Class)
+	s := &search{study: st, Target: t, class: all, least: st.counts(func(k *Kind) int { return k.Min }), most: st.counts((*Kind).most)}
+	if t.Class != className(all) {
+		c, ok := scheduler.ClassNamed(t.Class)
+		if s.class = int(c); !ok || observed(q.Load).classes[c].Jobs == 0 {
+			return nil, refuse("the load has no job of class %s: want all, or consensus, state, pruning or transaction", plaintext.Quote(t.Class))
+		}
+	}
+	for i, k := range s.Fleet.Kinds {
+		if s.least[i] < s.most[i] && k.Price < 1e-6 {
+			return nil, refuse("kind %s has no price: give it one, or equal min and max", plaintext.Quote(k.Name))
+		}
+	}
+	if n := total(s.most); n == 0 || n > devicesMax {
+		return nil, refuse("the kinds' max come to %d, want 1 to %d", n, devicesMax)
+	}
+	return s, nil
+}
+
+// meets is whether a forecast would have no misses. Most fleets fail after a few runs.
+func (s *search) meets(counts []int) bool {
+	if total(counts) == 0 || s.ctx.Err() != nil {
+		return false
+	}
+	for n := 0; n < s.Seeds; {
+		n = min(max(2*n, edge(s.Seeds)), s.Seeds)
+		broken := func(g gauge, limit float64) bool {
+			return len(slices.DeleteFunc(g.read(s.runs(counts, ofBoth, n)), func(v float64) bool { return v <= limit })) >= edge(s.Seeds)
+		}
+		if broken(p95(s.class), s.P95) || broken(refused(all), s.Refused) {
+			return false
+		}
+	}
+	return len(s.misses(s.forecast(counts))) == 0
+}
+
+func (s *search) misses(f *Forecast) (list []Miss) {
+	for _, c := range append([]Class{f.All}, f.Classes...) {
+		if c.Class == s.Class && (c.P95.High > s.P95 || c.P95.Value == 0) {
+			list = append(list, Miss{"p95_ms", c.P95.High})
+		}
+	}
+	if high := f.All.Refused.High; high > s.Refused {
+		list = append(list, Miss{"refused", high})
+	}
+	return list
+}
+
+// first is a fleet to beat: the cheapest of those that add one kind only, else a part of the largest.
+func (s *search) first() (best []int) {
+	for kind := range s.least {
+		for more, fleet := 0, s.least; more == 0 || fleet[kind] < s.most[kind]; more = max(2*more, 1) {
+			if fleet = with(s.least, kind, min(s.least[kind]+more, s.most[kind])); best != nil && s.cost(fleet) >= s.cost(best) {
+				break
+			}
+			if s.meets(fleet) {
+				best = s.shrink(fleet)
+				break
+			}
+		}
+	}
+	if best == nil && s.meets(s.most) {
+		return s.shrink(s.most)
+	}
+	return best
+}
+
+// shrink takes from a fleet that meets the target what it can spare.
+func (s *search) shrink(fleet []int) []int {
+	for kind, least := range s.least {
+		fleet = with(fleet, kind, least+sort.Search(fleet[kind]-least, func(n int) bool { return s.meets(with(fleet, kind, least+n)) }))
+	}
+	return fleet
+}
+
+// rivals are the fleets below a cost to which no device can be added, the dearest first: if none of
+// them meets the target, no cheaper one does.
+func (s *search) rivals(cost float64) (list [][]int, err error) {
+	grows := func(fleet []int, kind int) bool {
+		return fleet[kind] < s.most[kind] && s.cost(with(fleet, kind, fleet[kind]+1)) < cost
+	}
+	looks := 1000 * rivalsMax
+	var walk func(fleet []int, from int)
+	walk = func(fleet []int, from int) {
+		full := true
+		for kind := 0; kind < len(fleet) && looks > 0; kind++ {
+			if looks--; grows(fleet, kind) {
+				if full = false; kind >= from {
+					walk(with(fleet, kind, fleet[kind]+1), kind)
+				}
+			}
+		}
+		if full && total(fleet) > 0 && s.cost(fleet) < cost {
+			list = append(list, fleet)
+		}
+	}
+	if walk(s.least, 0); looks <= 0 || len(list) > rivalsMax {
+		return nil, refuse("too many fleets cost less than %g to compare them, %d at most: name fewer kinds, or narrow them with min and max", cost, rivalsMax)
+	}
+	slices.SortStableFunc(list, func(a, b []int) int { return cmp.Compare(s.cost(b), s.cost(a)) })
+	return list, nil
+}

@@ -1,0 +1,123 @@
+package capacity
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+
+	"rpp-node/cluster/load"
+)
+
+// periodsMax is into how many a report cuts its time.
+const periodsMax = 24
+
+// Report is what a fleet has done.
+type Report struct {
+	FromMS        int64     `json:"from_ms"`
+	ToMS          int64     `json:"to_ms"`
+	ProofsPerHour float64   `json:"proofs_per_hour"`
+	All           Served    `json:"all"`
+	Classes       []Served  `json:"classes"`
+	Devices       []*Device `json:"devices"`
+	Times         []Time    `json:"times"`
+	Periods       []Period  `json:"periods"`
+	Model         *Backtest `json:"model"` // nil with too few proofs
+	Notes         []string  `json:"notes"`
+}
+
+// Device is what one has done.
+type Device struct {
+	Name         string  `json:"name"`
+	Kind         string  `json:"kind"`
+	SharesCores  bool    `json:"shares_cores"`
+	Hours        float64 `json:"hours"` // in which it took work
+	Busy         float64 `json:"busy"`
+	Proofs       int     `json:"proofs"`
+	Failures     int     `json:"failures"`
+	Cost         float64 `json:"cost"` // 0 without a price
+	CostPerProof float64 `json:"cost_per_proof"`
+	// Of its proofs' times over the mean of its kind, less 1: the mean, and the median size.
+	Bias  float64 `json:"time_bias"`
+	Error float64 `json:"time_error"`
+}
+
+// Period is a part of a report's time.
+type Period struct {
+	FromMS int64 `json:"from_ms"`
+	Served
+}
+
+// Review makes a report. prices may be nil.
+func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*Report, error) {
+	if err := c.check(0); err != nil {
+		return nil, err
+	}
+	m, o := measure(r), observed(r)
+	out := &Report{
+		FromMS: r.FromMS, ToMS: r.ToMS, ProofsPerHour: o.perHour, All: o.classes[all], Times: []Time{}, Periods: []Period{},
+		Classes: slices.DeleteFunc(slices.Clone(o.classes[:all]), func(s Served) bool { return s.Jobs == 0 }),
+		Devices: reviewDevices(r, m, cmp.Or(prices, &Fleet{})), Model: backtest(ctx, r, m, c), Notes: gaps(r),
+	}
+	for _, kind := range slices.Sorted(maps.Keys(m.kinds)) {
+		for _, s := range slices.SortedFunc(maps.Keys(m.kinds[kind].proofs), compareShapes) {
+			t, _ := m.kinds[kind].timing(s)
+			out.Times = append(out.Times, t.shown(kind, s))
+		}
+	}
+	periods := int64(min(len(r.Jobs)/enough, periodsMax))
+	for i := range periods {
+		from, to := r.FromMS+(r.ToMS-r.FromMS)*i/periods, r.FromMS+(r.ToMS-r.FromMS)*(i+1)/periods
+		if from < to {
+			out.Periods = append(out.Periods, Period{from, observed(r.Between(from, to)).classes[all]})
+		}
+	}
+	return out, ctx.Err()
+}
+
+func reviewDevices(r *load.Recording, m *measured, prices *Fleet) []*Device {
+	list, byID := []*Device{}, map[string]*Device{}
+	for _, d := range m.devices {
+		list = append(list, &Device{Name: d.Name, Kind: kindOf(d.Device), SharesCores: d.SharesCores})
+		byID[identity(d.Device)] = list[len(list)-1]
+	}
+	for _, s := range stays(r) {
+		byID[s.device].Hours += (cmp.Or(s.until, r.Span()) - s.from).Hours()
+	}
+	eachAttempt(r, func(_ *load.Job, a load.Attempt, by load.Device) {
+		d := byID[identity(by)]
+		d.Busy = min(1, d.Busy+ratio(a.Wall.Duration().Hours(), d.Hours))
+		switch a.Outcome {
+		case load.Proved:
+			d.Proofs++
+		case load.Failed:
+			d.Failures++
+		}
+	})
+	for i, d := range list {
+		d.Cost = d.Hours * prices.price(m.devices[i].Device)
+		d.CostPerProof = ratio(d.Cost, float64(d.Proofs))
+		var errors, sizes []float64
+		for _, s := range slices.SortedFunc(maps.Keys(m.devices[i].proofs), compareShapes) {
+			expected := mean(m.kinds[d.Kind].proofs[s].best())
+			for _, took := range m.devices[i].proofs[s].best() {
+				errors, sizes = append(errors, took/expected-1), append(sizes, math.Abs(took/expected-1))
+			}
+		}
+		d.Bias, d.Error = mean(errors), quantile(sizes, 0.5)
+	}
+	return list
+}
+
+// price is that of the kind which names a device most closely. One that only borrows its times is
+// another machine.
+func (f *Fleet) price(d load.Device) (price float64) {
+	closest := 0
+	for _, k := range f.Kinds {
+		if c := closeness(cmp.Or(k.Like, k.Name), d); c > closest && (k.Like == "" || given(k.Factor, 1) == 1 && len(k.Time) == 0) {
+			closest, price = c, k.Price
+		}
+	}
+	return price
+}

@@ -1,0 +1,164 @@
+package capacity
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"math/rand/v2"
+	"time"
+
+	"rpp-node/cluster/load"
+	"rpp-node/scheduler"
+)
+
+// setup is all of a run but its luck.
+type setup struct {
+	*demand
+	delays []delays
+	limits load.Limits
+	stints []stint
+}
+
+// stint is a device for a time; until is 0 if it stays.
+type stint struct {
+	*model
+	from, until time.Duration
+}
+
+// luck says what a run leaves to chance. The rest is as recorded, or at its mean.
+type luck struct{ arrivals, service bool }
+
+var (
+	ofArrivals = luck{arrivals: true}
+	ofService  = luck{service: true}
+	ofBoth     = luck{true, true}
+)
+
+// patience replaces the scheduler's time-outs: no worker is lost here, and so idle ones need not
+// beat every second.
+const patience = time.Hour
+
+// run stands where the leader does.
+type run struct {
+	*setup
+	clock
+	scheduler *scheduler.Scheduler
+	luck      luck
+	random    *rand.Rand
+	off       float64 // by how many standard errors the measured means are wrong
+	devices   []*device
+	named     map[scheduler.DeviceID]*device
+	jobs      map[scheduler.JobID]*job
+	open      int           // jobs that have not ended, those to come included
+	woken     int           // counts the WakeAts: only the last holds
+	heard     time.Duration // when all workers last beat
+	tally     tally
+}
+
+type job struct {
+	arrival
+	delays
+	luck  float64 // the same on every device, as that of grinding is
+	begun bool
+}
+
+// play makes one run. Under one seed a job has the same luck on every fleet, so that fleets differ by
+// what they are.
+func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
+	c := s.limits.Config()
+	// It is a cluster that has been running: its term is not new, and its devices are known.
+	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
+	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = patience, patience, patience, 2*proofMax, 2*proofMax
+	r := &run{
+		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)),
+		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{},
+	}
+	r.off = r.random.NormFloat64()
+	for _, st := range s.stints {
+		r.hire(st)
+	}
+	arrivals := s.arrivals
+	if l.arrivals {
+		arrivals = s.resampled(r.random)
+	}
+	r.open = len(arrivals)
+	r.expect(arrivals)
+	for r.open > 0 && ctx.Err() == nil && r.advance() {
+	}
+	end := max(r.now, s.span)
+	for _, st := range s.stints {
+		r.tally.present += max(cmp.Or(st.until, end)-st.from, 0).Seconds()
+	}
+	for _, j := range r.jobs { // its devices have left
+		r.tally.classes[j.job.Class].refused++
+	}
+	return r.tally.outcome(end)
+}
+
+func (r *run) expect(arrivals []arrival) {
+	if len(arrivals) > 0 {
+		r.at(arrivals[0].at, func() {
+			r.submit(arrivals[0], len(arrivals))
+			r.expect(arrivals[1:])
+		})
+	}
+}
+
+func (r *run) submit(a arrival, number int) {
+	r.rollCall()
+	j, s := &job{arrival: a, luck: r.random.Float64()}, a.job
+	if r.luck.service && len(r.delays) > 0 {
+		j.delays = r.delays[r.random.IntN(len(r.delays))]
+	}
+	binary.BigEndian.PutUint64(s.ID[:], uint64(number))
+	s.Spec, s.Accepted = s.ID, r.time()
+	v := r.scheduler.Admit(r.time(), scheduler.Ask{
+		Tenant: s.Tenant, Spec: s.Spec, RateKey: s.RateKey, Class: s.Class, Cells: s.Cells, MemoryBytes: s.MemoryBytes, More: a.more,
+	})
+	if r.tally.classes[s.Class].asked++; !v.OK {
+		r.tally.classes[s.Class].refused++
+		r.open--
+		return
+	}
+	r.jobs[s.ID] = j
+	r.tally.wait(1)
+	r.after(j.commit.Duration(), func() { r.step(scheduler.JobAccepted{Job: s, Reservation: v.Reservation}) })
+}
+
+func (r *run) step(e scheduler.Event) {
+	for _, a := range r.scheduler.Step(r.time(), e) {
+		switch a := a.(type) {
+		case scheduler.Grant:
+			r.named[a.Device].granted(a)
+		case scheduler.Revoke:
+			r.named[a.Device].revoked(a)
+		case scheduler.Assembled:
+			j := r.jobs[a.Job]
+			r.after(j.release.Duration(), func() {
+				c := &r.tally.classes[j.job.Class]
+				c.latencies = append(c.latencies, float64(load.Millis(r.now-j.at)))
+				r.open--
+				delete(r.jobs, a.Job)
+				r.step(scheduler.JobFinished{ID: a.Job, Released: true})
+			})
+		case scheduler.WakeAt:
+			r.woken++
+			mine := r.woken
+			r.at(a.At.Sub(epoch), func() {
+				if mine == r.woken {
+					r.step(scheduler.Tick{})
+				}
+			})
+		}
+	}
+}
+
+// rollCall keeps idle workers from counting as silent.
+func (r *run) rollCall() {
+	if r.now-r.heard > patience/2 {
+		r.heard = r.now
+		for _, d := range r.devices {
+			d.beat()
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"rpp-node/cluster/load"
+)
+
+// Simulation is a forecast with what it rests on.
+type Simulation struct {
+	Seconds float64   `json:"seconds"` // of the load
+	Seeds   int       `json:"seeds"`
+	Fleet   *Forecast `json:"fleet"`
+	Curves  []Curve   `json:"curves"`
+	Times   []Time    `json:"times"`
+	Model   *Backtest `json:"model"` // nil without a past
+	Notes   []string  `json:"notes"`
+}
+
+// Time is what one kind takes for one proof.
+type Time struct {
+	Kind    string  `json:"kind"`
+	Key     string  `json:"key"`
+	Cells   uint64  `json:"cells"`
+	Mean    float64 `json:"mean_ms"`
+	P95     float64 `json:"p95_ms"`
+	Assumed bool    `json:"assumed"`
+	Source  string  `json:"source"`
+}
+
+func (t timing) shown(kind string, s shape) Time {
+	return Time{kind, s.key, s.cells, 1000 * t.mean, 1000 * t.draw(0.95, 0), t.assumed, t.source}
+}
+
+// Simulate says what the fleet makes of the load.
+func Simulate(ctx context.Context, q Question) (*Simulation, error) {
+	s, err := newStudy(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	counts := s.counts(func(k *Kind) int { return k.Count })
+	if n := total(counts); n == 0 || n > devicesMax {
+		return nil, refuse("the counts of the fleet's kinds come to %d, want 1 to %d", n, devicesMax)
+	}
+	return s.simulation(counts, all), ctx.Err()
+}
+
+// simulation has the curves of a class.
+func (s *study) simulation(counts []int, class int) *Simulation {
+	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load)}
+	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
+	for i, k := range s.Fleet.Kinds {
+		out.Curves = append(out.Curves, s.curve(counts, i, class))
+		m, few := s.models[i], false
+		for n, t := range m.times {
+			out.Times, few = append(out.Times, t.shown(k.Name, s.demand.shapes[n])), few || len(t.scatter) < enough
+		}
+		if few {
+			note("A time of %s rests on fewer than %d proofs: its scatter is not known, and intervals are too narrow.", k.Name, enough)
+		}
+		if m.sharesCores {
+			note("%s was measured on devices that share cores; here each has its own.", k.Name)
+		}
+		if slices.ContainsFunc(s.demand.arrivals, func(a arrival) bool { return a.job.MemoryBytes > m.memory }) {
+			note("Some jobs need more memory than %s has.", k.Name)
+		}
+	}
+	if len(s.measured.delays) == 0 {
+		note("Nothing was recorded of what voters and network add to a proof: it is assumed to be nothing.")
+	}
+	out.Model = backtest(s.ctx, s.Rates, s.measured, s.Chance)
+	return out
+}
+
+// gaps says what a recording lacks.
+func gaps(r *load.Recording) []string {
+	notes, shed := []string{}, 0
+	if len(r.Missing) > 0 {
+		notes = append(notes, "No recording could be had of "+strings.Join(r.Missing, ", ")+": jobs that ended under such a leader are missing.")
+	}
+	for _, s := range r.Shed {
+		shed += int(s.Count)
+	}
+	if shed > 0 {
+		notes = append(notes, fmt.Sprintf("Submissions that met a full queue before it was known what they ask for are in no figure: %d.", shed))
+	}
+	return notes
+}

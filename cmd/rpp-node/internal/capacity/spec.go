@@ -1,0 +1,76 @@
+package capacity
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/load"
+	"rpp-node/cluster/node"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+)
+
+// Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
+// at random moments.
+func Generate(text string, span time.Duration, seed uint64) (*load.Recording, error) {
+	if span < time.Second || span > load.MaxSpan {
+		return nil, refuse("a load of %v: want a second to a year", span)
+	}
+	r, random := &load.Recording{FromMS: 1, ToMS: 1 + span.Milliseconds()}, rand.New(rand.NewPCG(seed, 0))
+	var costs proving.Predictor
+	for stream := range strings.FieldsFuncSeq(strings.Join(strings.Fields(folded(text)), ""), func(c rune) bool { return c == ',' || c == ';' }) {
+		key, rate, _ := strings.Cut(stream, "=")
+		job, unknown := jobOf(key, &costs)
+		perSecond, wrong := rateOf(rate)
+		if err := cmp.Or(wrong, unknown); err != nil {
+			return nil, refuse("%s: %s", plaintext.Quote(stream), plaintext.Cut(err.Error()))
+		}
+		count := math.Round(perSecond * span.Seconds())
+		if count < 1 || count > float64(load.MaxLines-len(r.Jobs)) {
+			return nil, refuse("%s makes %.6g jobs in %v, want 1 to %d in all: change --for", plaintext.Quote(stream), count, span, load.MaxLines)
+		}
+		for range int(count) {
+			job.AtMS = r.FromMS + random.Int64N(span.Milliseconds())
+			r.Jobs = append(r.Jobs, job)
+		}
+	}
+	return r, r.Settle()
+}
+
+func rateOf(text string) (perSecond float64, err error) {
+	count, per, _ := strings.Cut(text, "/")
+	n, err := strconv.ParseFloat(count, 64)
+	every, wrong := config.ParseDuration(cmp.Or(map[string]string{"s": "1s", "m": "1m", "min": "1m", "h": "1h", "d": "24h"}[per], per))
+	if err != nil || wrong != nil || !(n > 0) || every == 0 {
+		return 0, errors.New("want a family and a rate, such as state=40/m or consensus=0.5/s, with a point for fractions")
+	}
+	return n / every.Seconds(), nil
+}
+
+// jobOf is what a leader would make of a submission. A key may end after any part.
+func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
+	p := shape{key: key}.parts()
+	f, err := circuit.ByName(p[0])
+	if err != nil {
+		return load.Job{}, err
+	}
+	v, err := f.Variant(cmp.Or(p[1], f.Default))
+	if err != nil {
+		return load.Job{}, err
+	}
+	s := &spec.Spec{Family: f.Name, Variant: v.Name, Profile: cmp.Or(p[2], keys.DefaultProfile), Hash: cmp.Or(p[3], keys.DefaultHash)}
+	cost, err := costs.Cost(s, 1)
+	return load.Job{
+		Key: strings.Join([]string{f.Name, v.KeyName(), s.Profile, s.Hash}, "/"), Class: node.ClassOf(f.Name).String(),
+		Cells: cost.Cells, MemoryBytes: uint64(cost.PeakBytes),
+	}, err
+}

@@ -1,0 +1,125 @@
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/load"
+)
+
+// Chance is where luck comes from, and how many runs make a figure.
+type Chance struct {
+	Seed  uint64
+	Seeds int
+}
+
+func (c Chance) check(jobs int) error {
+	switch {
+	case c.Seeds < seedsMin || c.Seeds > seedsMax:
+		return refuse("%d seeds, want %d to %d", c.Seeds, seedsMin, seedsMax)
+	case jobs*c.Seeds > workMax:
+		return refuse("%d jobs with %d seeds are more than %d in all: take a shorter time, or fewer seeds", jobs, c.Seeds, workMax)
+	}
+	return nil
+}
+
+// extend adds runs until there are so many.
+func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup, l luck) []outcome {
+	var playing sync.WaitGroup
+	more, cores := make([]outcome, max(count-len(runs), 0)), make(chan struct{}, runtime.GOMAXPROCS(0))
+	for i := range more {
+		cores <- struct{}{}
+		playing.Go(func() {
+			more[i] = s.play(ctx, l, c.Seed, uint64(len(runs)+i))
+			<-cores
+		})
+	}
+	playing.Wait()
+	return append(runs, more...)
+}
+
+// Question is what is asked about.
+type Question struct {
+	Load  *load.Recording
+	Rates *load.Recording // where times were measured, and the model is tested; it may be Load
+	Fleet *Fleet          // nil for the last one of Rates
+	Chance
+	Trying func(fleet string) // is told of each
+}
+
+// study tries fleets of the same kinds, each given by its counts. Once ctx has ended its figures mean nothing.
+type study struct {
+	Question
+	ctx      context.Context
+	demand   *demand
+	measured *measured
+	models   []*model // by kind
+	played   map[string][]outcome
+}
+
+func newStudy(ctx context.Context, q Question) (s *study, err error) {
+	if err := q.check(len(q.Load.Jobs)); err != nil {
+		return nil, err
+	}
+	s = &study{Question: q, ctx: ctx, measured: measure(q.Rates), played: map[string][]outcome{}}
+	if s.demand, err = demandOf(q.Load); err != nil {
+		return nil, err
+	}
+	if s.Fleet == nil {
+		s.Fleet = s.measured.fleet()
+	}
+	if n := len(s.Fleet.Kinds); n == 0 || n > kindsMax {
+		return nil, refuse("%d kinds of device were recorded, want 1 to %d: describe them with --fleet, or take a recording with --rates", n, kindsMax)
+	}
+	for _, k := range s.Fleet.Kinds {
+		m, err := s.measured.model(&k, s.demand.shapes)
+		if err != nil {
+			return nil, err
+		}
+		s.models = append(s.models, m)
+	}
+	return s, nil
+}
+
+func (s *study) counts(of func(*Kind) int) (counts []int) {
+	for _, k := range s.Fleet.Kinds {
+		counts = append(counts, of(&k))
+	}
+	return counts
+}
+
+// with is the fleet with another count of one kind.
+func with(counts []int, kind, count int) []int {
+	counts = slices.Clone(counts)
+	counts[kind] = count
+	return counts
+}
+
+// cost is that of an hour, to a millionth: fleets that cost the same must compare so.
+func (s *study) cost(counts []int) (sum float64) {
+	for i, k := range s.Fleet.Kinds {
+		sum += math.Round(k.Price*1e6) * float64(counts[i])
+	}
+	return sum / 1e6
+}
+
+// runs are the first so many of a fleet. None is played twice.
+func (s *study) runs(counts []int, l luck, count int) []outcome {
+	key := fmt.Sprint(counts, l)
+	if len(s.played[key]) < count {
+		s.Trying(s.devices(counts).String())
+		set := &setup{demand: s.demand, delays: s.measured.delays, limits: s.Fleet.over(s.measured.last.Limits)}
+		for i, k := range s.Fleet.Kinds {
+			for range counts[i] {
+				set.stints = append(set.stints, stint{model: s.models[i], from: time.Duration(k.ReadyAfter)})
+			}
+		}
+		s.played[key] = s.extend(s.ctx, s.played[key], count, set, l)
+	}
+	return s.played[key][:count]
+}

@@ -1,0 +1,132 @@
+package capacity
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/prover/plaintext"
+)
+
+// timing is what a device takes for one shape of job.
+type timing struct {
+	mean    float64   // seconds
+	scatter []float64 // of single proofs, as multiples of their mean, ascending; none if it is not known
+	doubt   float64   // standard error of the mean, as a share of it
+	assumed bool
+	source  string
+}
+
+// timed is the timing of proofs.
+func timed(took []float64) timing {
+	t, squares := timing{mean: mean(took), source: fmt.Sprintf("proofs: %d", len(took))}, 0.0
+	for _, s := range slices.Sorted(slices.Values(took)) {
+		t.scatter = append(t.scatter, s/t.mean)
+		squares += (s/t.mean - 1) * (s/t.mean - 1)
+	}
+	t.doubt = math.Sqrt(squares / float64(max(len(took)-1, 1)*len(took)))
+	return t
+}
+
+// draw is a proof's time by its luck, from 0 to 1, if the mean is off by so many standard errors.
+func (t *timing) draw(luck, off float64) float64 {
+	if len(t.scatter) == 0 {
+		return t.mean
+	}
+	return t.mean * t.scatter[int(luck*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
+}
+
+// timing is the best that is known: proofs of the shape, of other sizes of its family, calibration.
+func (d recorded) timing(s shape) (timing, bool) {
+	if took := d.proofs[s].best(); len(took) > 0 {
+		t := timed(took)
+		if split := len(took) - len(d.proofs[s].whole); split > 0 {
+			t.source += fmt.Sprintf(", of them split: %d", split)
+		}
+		return t, true
+	}
+	if t, ok := d.fitted(s); ok {
+		return t, true
+	}
+	family := s.parts()[0]
+	if d.Rates[family] < 1 { // as the scheduler does: of small proofs a good part is grinding
+		for _, other := range slices.Sorted(maps.Keys(d.Rates)) {
+			if d.Rates[other] > d.Rates[family] {
+				family = other
+			}
+		}
+	}
+	return timing{mean: float64(s.cells) / d.Rates[family], assumed: true, source: "calibration of " + family}, d.Rates[family] >= 1
+}
+
+// fitted lays a + b·cells through the other sizes of a family, with the same profile and hash.
+func (d recorded) fitted(s shape) (timing, bool) {
+	var cells, took, scatter []float64
+	for _, other := range slices.SortedFunc(maps.Keys(d.proofs), compareShapes) {
+		if p, q := s.parts(), other.parts(); p[0] == q[0] && p[2] == q[2] && p[3] == q[3] {
+			t := timed(d.proofs[other].best())
+			cells, took, scatter = append(cells, float64(other.cells)), append(took, t.mean), append(scatter, t.scatter...)
+		}
+	}
+	if len(cells) == 0 {
+		return timing{}, false
+	}
+	a, b := line(cells, took)
+	t := timed(scatter)
+	t.mean, t.assumed, t.source = a+b*float64(s.cells), true, fmt.Sprintf("other sizes: %.3g s + %.3g ns a cell", a, b*1e9)
+	return t, true
+}
+
+func compareShapes(a, b shape) int {
+	return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.cells, b.cells))
+}
+
+// model is a device as runs have it.
+type model struct {
+	memory      uint64
+	splits      bool
+	sharesCores bool
+	times       []timing // by shape
+}
+
+// model settles the times of a kind.
+func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
+	name := cmp.Or(k.Like, k.Name)
+	like, found := m.named(name)
+	if !found && (k.Like != "" || len(k.Time) == 0) {
+		return nil, refuse("kind %s: no kind, worker or device %s was recorded (kinds: %s): name one with like, take a recording that has it with --rates, or assume a time",
+			plaintext.Quote(k.Name), plaintext.Quote(name), cmp.Or(strings.Join(slices.Sorted(maps.Keys(m.kinds)), ", "), "none"))
+	}
+	return like.model(k, shapes)
+}
+
+func (d recorded) model(k *Kind, shapes []shape) (*model, error) {
+	o := &model{memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), splits: d.Splits, sharesCores: d.SharesCores}
+	for _, s := range shapes {
+		t, known := d.timing(s)
+		if factor := given(k.Factor, 1); factor != 1 {
+			t.mean, t.assumed, t.source = t.mean/factor, true, fmt.Sprintf("%g times as fast as %s; %s", factor, cmp.Or(k.Like, k.Name), t.source)
+		}
+		if typed, ok := k.Time[s.parts()[0]]; ok {
+			if t, known = (timing{mean: seconds(typed.Fixed), assumed: true, source: "typed"}), true; typed.Rate > 0 {
+				t.mean += float64(s.cells) / typed.Rate
+			}
+		}
+		switch {
+		case !known:
+			return nil, refuse("kind %s has no time for %s: name a recorded kind with like, or assume a time for the family", plaintext.Quote(k.Name), plaintext.Quote(s.key))
+		case t.mean > proofMax.Seconds():
+			return nil, refuse("kind %s would take more than a day for one %s", plaintext.Quote(k.Name), plaintext.Quote(s.key))
+		}
+		o.times = append(o.times, t)
+	}
+	return o, nil
+}
+
+func duration(seconds float64) time.Duration {
+	return max(time.Duration(min(seconds, proofMax.Seconds())*1e9), time.Microsecond)
+}
