@@ -35,7 +35,7 @@ func (l Line) check() error {
 	case l.Shed == nil || l.Job != nil || l.Fleet != nil:
 		return errors.New("want one of job, fleet and shed")
 	}
-	return errors.Join(err, within("at_ms", l.AtMS(), 0, atMax))
+	return errors.Join(err, within("at_ms", l.AtMS(), 0, atMax-1))
 }
 
 func (j *Job) check() error {

@@ -28,14 +28,10 @@ func (s Shed) at() int64  { return s.AtMS }
 // with its first line.
 func (r *Recording) Settle() error {
 	ends := slices.Concat(order(r.Jobs), order(r.Fleets), order(r.Shed))
-	if r.FromMS != 0 {
-		ends = append(ends, r.FromMS)
+	for _, at := range ends {
+		r.ToMS = max(r.ToMS, at+1)
 	}
-	if len(ends) == 0 {
-		r.FromMS = r.ToMS
-		return nil
-	}
-	r.FromMS, r.ToMS = slices.Min(ends), max(r.ToMS, slices.Max(ends)+1)
+	r.FromMS = slices.Min(append(ends, r.ToMS, cmp.Or(r.FromMS, r.ToMS)))
 	if r.ToMS-r.FromMS > MaxSpan.Milliseconds() {
 		return fmt.Errorf("%w: it lasts from %d to %d ms, more than a year", ErrFormat, r.FromMS, r.ToMS)
 	}

@@ -49,13 +49,10 @@ type trial struct {
 }
 
 func newTrial(t *testing.T, program string, devices int) *trial {
-	r := &trial{devices: devices, rig: newRig(t, 1, &tally{}, options{program: program, adapt: func(_ string, c *config.Config) {
+	r := &trial{devices: devices, rig: newRig(t, 1, &tally{}, options{program: program, workers: devices, adapt: func(_ string, c *config.Config) {
 		c.Cluster.SecurityFloor, c.Log.Level, c.Advanced = 0, "warn", config.Default().Advanced
 		c.Advanced.Election, c.Limits.QueueWait = config.Duration(3*time.Second), config.Duration(time.Hour)
 	}})}
-	for _, p := range r.workers()[devices:] {
-		p.kill()
-	}
 	r.validator("acme")
 	for round := 0; !r.warm(); round++ {
 		if round == 30 || t.Failed() {

@@ -3,6 +3,7 @@
 package processtest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -44,6 +45,8 @@ type options struct {
 	small bool
 	// program is what the nodes run, if not the one of the sources.
 	program string
+	// workers is how many there are, if not workerCount.
+	workers int
 	// adapt changes a node's configuration.
 	adapt func(name string, c *config.Config)
 }
@@ -81,7 +84,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	for i := range voterCount {
 		names = append(names, fmt.Sprintf("voter-%d", i+1))
 	}
-	for i := range workerCount {
+	for i := range cmp.Or(o.workers, workerCount) {
 		names = append(names, fmt.Sprintf("worker-%d", i+1))
 	}
 	var err error
@@ -105,7 +108,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	if err := r.found(); err != nil {
 		r.fatal("founding: %v", err)
 	}
-	t.Logf("a cluster of %d voters and %d workers after %v", voterCount, workerCount, time.Since(began).Round(time.Millisecond))
+	t.Logf("a cluster of %d voters and %d workers after %v", voterCount, len(r.workers()), time.Since(began).Round(time.Millisecond))
 	return r
 }
 
@@ -329,7 +332,7 @@ func (r *rig) awaitWhole(limit time.Duration) error {
 			}
 		}
 		last = fmt.Sprintf("%d voters vote, %d workers work; leader %q", voting, working, s.Leader)
-		return voting == voterCount && working == workerCount && s.Leader != ""
+		return voting == voterCount && working == len(r.workers()) && s.Leader != ""
 	})
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, last)
@@ -381,7 +384,7 @@ func (r *rig) follower() *process {
 	return nil
 }
 
-func (r *rig) worker() *process { return r.workers()[r.random.IntN(workerCount)] }
+func (r *rig) worker() *process { return r.workers()[r.random.IntN(len(r.workers()))] }
 
 // rounds is how often to do what a full run does so many times.
 func (r *rig) rounds(full int) int {

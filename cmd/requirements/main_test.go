@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Every promise from 1 to 83 is there once, shown by a test that exists; only what needs
+// Every promise from 1 to 86 is there once, shown by a test that exists; only what needs
 // proofs of proofs, a proof over several workers or two people's consent may say "not yet".
 func TestEveryRowIsShown(t *testing.T) {
 	if _, err := page(filepath.Join("..", "..")); err != nil {
@@ -24,7 +24,7 @@ func TestEveryRowIsShown(t *testing.T) {
 			}
 		}
 	}
-	if next != 84 {
+	if next != 87 {
 		t.Errorf("the last row is %d", next-1)
 	}
 }

@@ -112,4 +112,9 @@ var parts = []part{
 		{82, "One command packs signed evidence", []string{"cmd/rpp-node/internal/evidence.TestBundle"}, ""},
 		{83, "What happened between two times can be exported", []string{"cmd/rpp-node.TestFigures", "cmd/rpp-node/internal/evidence.TestBundle"}, ""},
 	}},
+	{"Capacity", []row{
+		{84, "What a further device gains is known before it is bought", []string{"make gate-capacity", "cmd/rpp-node/internal/capacity.TestAssumedTimes"}, ""},
+		{85, "The cheapest fleet for a target is found", []string{"make gate-capacity", "cmd/rpp-node/internal/capacity.TestPlan"}, ""},
+		{86, "Status says what workers make and could make", []string{"cmd/rpp-node/testdata/script/capacity.txt", "cluster/internal/usage.TestSharedCores"}, ""},
+	}},
 }

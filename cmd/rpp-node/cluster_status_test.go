@@ -18,6 +18,8 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 		Members: []*rppv1.Member{{Name: "voter-1", Role: "voter", Liveness: "alive", RaftState: "leader", Health: "healthy", KeysReady: 5, KeysWanted: 5,
 			DiskFreeBytes: 60 << 30, Version: "0.1.0", ApiAddress: "voter-1.example.net:7400",
 			Devices: []*rppv1.Device{{Name: "voter-1/0", Kind: "cpu-avx512", Threads: 16, Running: bytes.Repeat([]byte{0x9f}, 32), Rates: map[string]float64{"pruning": 1e7, "state": 2.5e7}}}}},
+		Capacity: &rppv1.Capacity{WindowMs: 900_000, ProofsPerHour: 1200, Utilisation: 0.4, MostPerHour: 3000,
+			Workers: []*rppv1.WorkerCapacity{{Name: "voter-1", MostPerHour: 1500, AnotherPerHour: 3000, SharesCores: true}}},
 		Queue: &rppv1.Queue{Waiting: 1234, Running: 8, Assembled: 3, OldestUnprovenMs: 754_321, Released: 123456, Failed: 12, Cancelled: 345, Steals: 6789,
 			Classes: []*rppv1.ClassQueue{{Class: "transaction", Waiting: 1234, WaitP50Ms: 1234.5, WaitP95Ms: 23456.7, WaitP99Ms: 345678.9}}},
 		Decisions: []*rppv1.Decision{{AtMs: 1_900_000_000_000, Kind: "grant", Job: bytes.Repeat([]byte{0x9f}, 32), Device: "voter-1/0", Reason: "pruning, finishes first there, in 407ms"}},
@@ -38,6 +40,7 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 	}
 	wide := print("")
 	for _, want := range []string{
+		"+3000/h (+100 %) only on another machine",
 		"cluster production, chain 4711: degraded; leader voter-1, term 12, applied 1234567 of 1234570; told by voter-2\n",
 		"must stay so?]0;title?\n",
 		"queue: 1234 waiting, 8 running, 3 assembled, the oldest 12m34.321s; released 123456, failed 12, cancelled 345; steals 6789\n",

@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"math/bits"
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -15,42 +16,34 @@ type Machines map[string]*rppv1.Machine
 // share is how many cores a device has alone, and while all are busy.
 type share struct{ alone, together float64 }
 
-type core struct {
-	machine string
-	number  int
-}
-
-// cores are those that a device computes on.
-func (on Machines) cores(d *device) (list []core) {
-	m := on[string(d.worker)]
-	if m.GetId() == "" || !strings.HasPrefix(d.Kernels, "cpu") {
-		return nil
-	}
-	for i := range min(8*len(m.Cores), MaxCores) {
-		if m.Cores[i/8]>>(i%8)&1 != 0 {
-			list = append(list, core{m.Id, i})
-		}
-	}
-	return list
-}
-
 // divide finds the devices that take cores from each other. Each spreads its threads evenly over
 // its cores, and a core that is wanted more than once is divided in proportion.
 func (on Machines) divide(devices []*device) map[*device]share {
-	spread := func(d *device, each func(c core, wants float64)) {
-		cores := on.cores(d)
-		for _, c := range cores {
-			each(c, min(1, float64(d.Threads)/float64(len(cores))))
+	machines := map[string][]float64{} // how much of each core is wanted
+	spread := func(d *device, each func(wanted *float64, wants float64)) {
+		m := on[string(d.worker)]
+		if m.GetId() == "" || len(m.Cores) > MaxCores/8 || !strings.HasPrefix(d.Kernels, "cpu") {
+			return
+		}
+		cores, count := machines[m.Id], 0
+		cores = append(cores, make([]float64, max(8*len(m.Cores)-len(cores), 0))...)
+		machines[m.Id] = cores
+		for _, b := range m.Cores {
+			count += bits.OnesCount8(b)
+		}
+		for i := range 8 * len(m.Cores) {
+			if m.Cores[i/8]>>(i%8)&1 != 0 {
+				each(&cores[i], min(1, float64(d.Threads)/float64(count)))
+			}
 		}
 	}
-	wanted := map[core]float64{}
 	for _, d := range devices {
-		spread(d, func(c core, wants float64) { wanted[c] += wants })
+		spread(d, func(wanted *float64, wants float64) { *wanted += wants })
 	}
 	shares := map[*device]share{}
 	for _, d := range devices {
 		var s share
-		spread(d, func(c core, wants float64) { s = share{s.alone + wants, s.together + wants/max(1, wanted[c])} })
+		spread(d, func(wanted *float64, wants float64) { s = share{s.alone + wants, s.together + wants/max(1, *wanted)} })
 		if s.together < 0.999*s.alone { // more than rounding
 			shares[d] = s
 		}

@@ -22,9 +22,10 @@ func (r *Recorder) Describe(now time.Time, status *rppv1.StatusResponse) {
 	released, cores := recent[""], on.divide(working)
 	c := &rppv1.Capacity{WindowMs: int64(1000 * seconds(r.began)), ProofsPerHour: 3600 * sum(released).proofs / seconds(r.began)}
 	var w *rppv1.WorkerCapacity
-	for _, d := range working {
+	var apart map[*device]share // how its devices would share a machine of their own
+	for i, d := range working {
 		if w.GetName() != string(d.worker) {
-			w = &rppv1.WorkerCapacity{Name: string(d.worker)}
+			w, apart = &rppv1.WorkerCapacity{Name: string(d.worker)}, on.divide(ofFirstWorker(working[i:]))
 			c.Workers = append(c.Workers, w)
 		}
 		own, line := recent[d.Name], cmp.Or(shown[d.Name], &rppv1.Device{})
@@ -39,21 +40,20 @@ func (r *Recorder) Describe(now time.Time, status *rppv1.StatusResponse) {
 		w.ProofsPerHour += 3600 * sum(own).proofs / seconds(d.came)
 		w.Utilisation += (busy - w.Utilisation) / float64(w.Devices)
 		w.MostPerHour += most
-		w.AnotherPerHour += perHour(released, own, line.Rates, on.divide(siblings(working, d))[d])
+		w.AnotherPerHour += perHour(released, own, line.Rates, apart[d])
 		c.Utilisation += busy / float64(len(working))
 		c.MostPerHour += most
 	}
 	status.Capacity = c
 }
 
-// siblings are the devices of a device's worker: they would share cores on a machine of its own too.
-func siblings(all []*device, of *device) (list []*device) {
-	for _, d := range all {
-		if d.worker == of.worker {
-			list = append(list, d)
+func ofFirstWorker(devices []*device) []*device {
+	for i, d := range devices {
+		if d.worker != devices[0].worker {
+			return devices[:i]
 		}
 	}
-	return list
+	return devices
 }
 
 func sum(byKey map[string]sums) (all sums) {

@@ -38,7 +38,7 @@ func money(v float64) string {
 	switch {
 	case v == 0:
 		return nothing
-	case v < 1:
+	case v < 1 && len(number(v)) > len("0.00"):
 		return number(v)
 	}
 	return fmt.Sprintf("%.2f", v)
