@@ -1,8 +1,8 @@
 package capacity
 
 const (
-	// curveSeeds are few: jobs have the same luck at every point, so that differences are steady.
-	curveSeeds = 5
+	// CurveSeeds are few: jobs have the same luck at every point, so that differences are steady.
+	CurveSeeds = 5
 	pointsMax  = 24
 	// KneeGain is the share of p95 below which a step gains little.
 	KneeGain = 0.1
@@ -39,7 +39,7 @@ func (s *study) curve(counts []int, kind, class int) Curve {
 			continue
 		}
 		fleet := with(counts, kind, n)
-		runs := s.runs(fleet, ofService, curveSeeds)
+		runs := s.runs(fleet, ofService, CurveSeeds)
 		p := Point{
 			Count: n, Assumed: s.assumed(fleet), CostPerHour: s.cost(fleet),
 			P95: p95(class).median(runs), Refused: refused(all).median(runs), Busy: gauge(busy).median(runs),

@@ -79,6 +79,9 @@ func ReadFleet(b []byte) (*Fleet, error) {
 	for i := range f.Kinds {
 		k := &f.Kinds[i]
 		k.Name = strings.TrimSpace(k.Name)
+		if k.Name == "" {
+			return nil, &config.Error{Why: fmt.Sprintf("kind number %d has no name", i+1)}
+		}
 		at := fmt.Sprintf("kind %s: ", plaintext.Quote(k.Name))
 		if slices.ContainsFunc(f.Kinds[:i], func(x Kind) bool { return folded(x.Name) == folded(k.Name) }) {
 			return nil, &config.Error{Why: at + "two kinds have this name"}

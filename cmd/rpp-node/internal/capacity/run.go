@@ -70,10 +70,9 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
 	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = patience, patience, patience, 2*proofMax, 2*proofMax
 	r := &run{
-		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)),
+		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{},
 	}
-	r.off = r.random.NormFloat64()
 	for _, st := range s.stints {
 		r.hire(st)
 	}

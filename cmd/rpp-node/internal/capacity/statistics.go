@@ -2,6 +2,7 @@ package capacity
 
 import (
 	"math"
+	"math/bits"
 	"slices"
 )
 
@@ -48,6 +49,12 @@ func interval(list []float64) Interval {
 	}
 	slices.Sort(list)
 	return Interval{list[edge(len(list))-1], list[len(list)-edge(len(list))]}
+}
+
+// deviate is the nth of normal deviates of which any first few lie evenly around 0: random ones
+// would move the median of a few runs.
+func deviate(n uint64) float64 {
+	return math.Sqrt2 * math.Erfinv(float64(bits.Reverse64(n+1))/(1<<63)-1)
 }
 
 // line is y = a + b·x by least squares, with neither below 0; of one x it goes through the origin.

@@ -109,6 +109,7 @@ func curve(c capacity.Curve, count int, target float64) Section {
 	if c.Knee != nil {
 		s.Text[0] = fmt.Sprintf("The knee is at %d: no step beyond it gains %s of p95.", *c.Knee, percent(capacity.KneeGain))
 	}
+	s.Text[0] += fmt.Sprintf(" Each point has %d seeds.", capacity.CurveSeeds)
 	across := "devices of " + c.Kind
 	latency := plot{title: "p95, by " + basis(c.Points[len(c.Points)-1].Assumed) + " times", across: across, unit: millis, target: target}
 	cost := plot{title: "cost an hour", across: across, unit: money}
