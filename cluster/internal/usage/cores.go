@@ -2,9 +2,9 @@ package usage
 
 import (
 	"math/bits"
-	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/scheduler"
 )
 
 // MaxCores of a machine are told apart.
@@ -22,7 +22,7 @@ func (on Machines) divide(devices []*device) map[*device]share {
 	machines := map[string][]float64{} // how much of each core is wanted
 	spread := func(d *device, each func(wanted *float64, wants float64)) {
 		m := on[string(d.worker)]
-		if m.GetId() == "" || len(m.Cores) > MaxCores/8 || !strings.HasPrefix(d.Kernels, "cpu") {
+		if m.GetId() == "" || len(m.Cores) > MaxCores/8 || scheduler.IsGPU(d.Kernels) {
 			return
 		}
 		cores, count := machines[m.Id], 0

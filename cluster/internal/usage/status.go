@@ -2,10 +2,10 @@ package usage
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/load"
 )
 
 // Describe adds to a status, which has its devices, what they have made lately and could make.
@@ -66,14 +66,9 @@ func sum(byKey map[string]sums) (all sums) {
 // perHour is how many proofs of the released mix a device would make that is never idle; 0 if
 // that is not known.
 func perHour(released, own map[string]sums, rates map[string]float64, cores share) float64 {
-	fastest := 0.0
-	for _, rate := range rates {
-		fastest = max(fastest, rate)
-	}
 	seconds := 0.0
 	for key, mix := range released {
-		family, _, _ := strings.Cut(key, "/")
-		rate := cmp.Or(rates[key], rates[family], fastest)
+		rate := rates[load.Nearest(rates, key)]
 		if timed := own[key]; timed.wall > 0 { // steadier than the scheduler's, which follows the last few
 			rate = timed.cells / timed.wall
 		}

@@ -57,8 +57,11 @@ type recorded struct {
 	proofs map[shape]proofs
 }
 
-// kindOf names devices that should be alike.
-func kindOf(d load.Device) string { return fmt.Sprintf("%s-%dt", d.Kernels, d.Threads) }
+// kindOf names devices that should be alike, whichever card of their machine they are.
+func kindOf(d load.Device) string {
+	kernels, _, _ := strings.Cut(d.Kernels, ":")
+	return fmt.Sprintf("%s-%dt", kernels, d.Threads)
+}
 
 // closeness says whether a name is the device's own (3), its worker's (2), its kind's (1), or none.
 func closeness(name string, d load.Device) int {

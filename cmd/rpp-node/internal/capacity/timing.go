@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/load"
 	"rpp-node/prover/plaintext"
 )
 
@@ -49,18 +50,12 @@ func (d recorded) timing(s shape) (timing, bool) {
 		}
 		return t, true
 	}
-	if t, ok := d.fitted(s); ok {
+	// A variant's calibration knows what part of the time is fixed; proofs of one other size do not.
+	p, name := s.parts(), load.Nearest(d.Rates, s.key)
+	if t, ok := d.fitted(s); ok && name != p[0]+"/"+p[1] {
 		return t, true
 	}
-	family := s.parts()[0]
-	if d.Rates[family] < 1 { // as the scheduler does: of small proofs a good part is grinding
-		for _, other := range slices.Sorted(maps.Keys(d.Rates)) {
-			if d.Rates[other] > d.Rates[family] {
-				family = other
-			}
-		}
-	}
-	return timing{mean: float64(s.cells) / d.Rates[family], assumed: true, source: "calibration of " + family}, d.Rates[family] >= 1
+	return timing{mean: float64(s.cells) / d.Rates[name], assumed: true, source: "calibration of " + name}, d.Rates[name] > 0
 }
 
 // fitted lays a + b·cells through the other sizes of a family, with the same profile and hash.
