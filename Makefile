@@ -33,9 +33,9 @@ install: ## install program, manual pages, completion and units below PREFIX (/u
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## three voters, two workers, every family; a worker and the leader are killed on the way
+demo: ## three voters, two workers, every family; a worker and the leader are killed on the way; DEMO_STAY=1
 	@.ci/build
-	@bin/rpp-node demo
+	@bin/rpp-node demo $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
 bench: ## run the Go benchmarks of every package
 	go test -run '^$$' -bench . -benchmem ./...
@@ -93,7 +93,13 @@ arm64: ## cross-compile for arm64 and run the short form of those tests under qe
 fuzz: ## run every fuzz target for FUZZTIME (5s)
 	.ci/fuzz $(FUZZTIME)
 
-lint: ## formatting, house rules, vet, staticcheck, tidy go.mod
+web := cluster/console/web
+$(web)/node_modules: $(web)/package-lock.json
+	npm ci --silent --prefix $(web)
+
+lint: $(web)/node_modules ## formatting, house rules, vet, staticcheck, tidy go.mod; tsc and oxlint, which need Node 20
+	npm run --silent --prefix $(web) lint
+	go vet -C $(web) .
 	go run ./cmd/policy
 	go vet ./...
 	go tool staticcheck ./...
@@ -108,7 +114,7 @@ vuln: ## known vulnerabilities, by the offline database VULNDB
 ##### Generate
 
 .PHONY: generate generate-check
-generate: ## make every generated file again; needs clang-15
+generate: ## make every generated file again; needs clang-15 and npm
 	go generate ./...
 
 generate-check: ## fail if a generated file is not what its generator makes
@@ -120,7 +126,7 @@ generate-check: ## fail if a generated file is not what its generator makes
 # bound is missed. Each is a target gate-NAME in the list GATES; it divides its
 # work by SCALE, which is 1 for the full run and 10 in CI.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-runbook gate-monitoring
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring
 SCALE ?= 1
 export SCALE
 
@@ -152,6 +158,9 @@ gate-process: ## processes on hosts of their own: killed, stopped, cut off, disk
 
 gate-shards: ## one proof over many workers: shards moved, rows falsified, every role killed in every stage; needs root
 	@$(call run-gate,shards,./cluster/processtest,TestShardsGate)
+
+gate-console: $(web)/node_modules ## Chromium on a cluster of processes: every view, axe, budgets; pictures in artifacts/console
+	@$(call run-gate,console,./cluster/console,TestConsoleGate)
 
 GPU ?= opencl
 gate-gpu: ## on GPU (opencl: PoCL will do): kernels and proofs are the processor's; a worker that fails or errs; needs root

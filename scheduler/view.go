@@ -41,6 +41,7 @@ type DeviceView struct {
 	// Standing says why it gets no work, "" if it does.
 	Standing string
 	Running  JobID
+	Left     time.Duration // of that, predicted
 	Waiting  []JobID
 	FreeAt   time.Time // predicted
 	Rates    map[string]float64
@@ -120,7 +121,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 		switch {
 		case l.over:
 		case l.begun:
-			v.Running = l.job.ID
+			v.Running, v.Left = l.job.ID, l.remaining(s.now)
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)
 		}

@@ -54,7 +54,7 @@ func (s *Server) checkList(r *rppv1.ListRequest) error {
 			return err
 		}
 	}
-	return first(checkTenant("tenant", r.Tenant), checkText("page", r.Page, pageBytesMax))
+	return first(checkTenant("tenant", r.Tenant), checkText("page", r.Page, pageBytesMax), checkText("search", r.Search, textBytesMax))
 }
 
 func checkVerify(r *rppv1.VerifyRequest) error {

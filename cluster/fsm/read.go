@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"strings"
 
 	"rpp-node/cluster/fsm/internal/wire"
 )
@@ -45,11 +46,19 @@ type Filter struct {
 	Tenant string
 	State  JobState
 	Family string
+	// Search, in lower case, is the beginning of an identifier or a part of a key: of the tenant, if one is named.
+	Search string
 }
 
 func (f *Filter) matches(j *Job) bool {
 	return (f.State == 0 || j.State == f.State) && (f.Family == "" || j.Family == f.Family) &&
-		(f.Tenant == "" || j.Known(f.Tenant))
+		(f.Tenant == "" || j.Known(f.Tenant)) && (f.Search == "" || f.finds(j))
+}
+
+func (f *Filter) finds(j *Job) bool {
+	return strings.HasPrefix(j.ID.String(), f.Search) || slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool {
+		return (f.Tenant == "" || s.Tenant == f.Tenant) && strings.Contains(strings.ToLower(s.Key), f.Search)
+	})
 }
 
 // Jobs lists jobs, the one accepted last first. Page is 0 for the first page, then what

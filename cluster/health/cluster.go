@@ -2,85 +2,10 @@ package health
 
 import (
 	"encoding/hex"
-	"fmt"
 	"maps"
-	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
-
-// Assess judges a cluster by what one node knows of it: it marks the members whose last
-// report is old as stale, and writes level and reasons into the answer. Doing it twice
-// changes nothing.
-func Assess(s *rppv1.StatusResponse, now time.Time) {
-	var findings []Finding
-	add := func(level Level, format string, args ...any) {
-		findings = append(findings, Finding{level, fmt.Sprintf(format, args...)})
-	}
-	if s.Leader == "" {
-		add(Unhealthy, "no leader")
-	}
-	voters, votersAlive, devices := 0, 0, 0
-	for _, m := range s.Members {
-		if m.Liveness == livenessLeft {
-			continue
-		}
-		if m.Liveness == livenessAlive && now.Sub(time.UnixMilli(m.SeenMs)) > staleAfter {
-			m.Liveness = livenessStale
-		}
-		alive := m.Liveness == livenessAlive
-		if m.Role == roleVoter {
-			voters++
-			if alive {
-				votersAlive++
-			}
-		}
-		if !alive {
-			add(Degraded, "%s is %s", m.Name, m.Liveness)
-			continue
-		}
-		if m.Health != "" && m.Health != Healthy.String() {
-			add(Degraded, "%s is %s: %s", m.Name, m.Health, firstOf(m.Reasons))
-		}
-		if m.KeysReady < m.KeysWanted {
-			add(Degraded, "%s holds %d of %d keys", m.Name, m.KeysReady, m.KeysWanted)
-		}
-		if m.Quarantined {
-			add(Degraded, "%s is quarantined", m.Name)
-			continue
-		}
-		for _, d := range m.Devices {
-			if d.Quarantined {
-				add(Degraded, "%s is quarantined", d.Name)
-			} else if !m.Draining {
-				devices++
-			}
-		}
-	}
-	if voters > 0 && votersAlive <= voters/2 {
-		add(Unhealthy, "%d of %d voters are alive: no majority", votersAlive, voters)
-	}
-	if devices == 0 {
-		add(Degraded, "no device takes work")
-	}
-	level, reasons := worst(findings)
-	s.Health, s.Reasons = level.String(), reasons
-}
-
-// Words of Member.
-const (
-	livenessAlive = "alive"
-	livenessLeft  = "left"
-	livenessStale = "stale"
-	roleVoter     = "voter"
-)
-
-func firstOf(reasons []string) string {
-	if len(reasons) == 0 {
-		return "no reason given"
-	}
-	return reasons[0]
-}
 
 // ClusterStatus answers /status/cluster.
 type ClusterStatus struct {

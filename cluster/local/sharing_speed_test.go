@@ -15,6 +15,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/worker"
 	proverdevice "rpp-node/prover/device"
@@ -119,12 +120,14 @@ func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) to
 	return took{all - turns.beside, all + time.Duration(participants-1)*expansion}
 }
 
+func oneCoreEach(ctx context.Context, node string, _ int) (worker.Device, error) {
+	return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
+}
+
 // oneCoreWorkers starts a cluster, and returns a validator of it.
 func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Context, *node.Caller) {
 	ctx, w := start(t, 3, workers, func(o *Options) {
-		o.Device = func(ctx context.Context, node string, _ int) (worker.Device, error) {
-			return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
-		}
+		o.Device = oneCoreEach
 		o.Dial = func(ctx context.Context, node, address string) (net.Conn, error) {
 			c, err := dialTCP(ctx, node, address)
 			if err != nil {
@@ -208,15 +211,28 @@ func TestSharingSpeed(t *testing.T) {
 func TestBundleSpeed(t *testing.T) {
 	pairs := wantedPairs(t)
 	var times [2][]took
-	var callers [2]*node.Caller
-	for i := range callers {
-		_, callers[i] = oneCoreWorkers(t, 1+i, new(atomic.Bool))
+	// One cluster, of which a worker is drained in turns: a second would idle on the same cores.
+	ctx, w := start(t, 3, 2, func(o *Options) {
+		adapt, usual := o.Adapt, config.Default().Advanced
+		o.Device, o.Adapt = oneCoreEach, func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Advanced.Lease, c.Advanced.Heartbeat = usual.Lease, usual.Heartbeat
+		}
+	})
+	c := w.validator(ctx, t, "acme")
+	operator, err := w.Operator()
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer operator.Close()
 	for pair := range pairs {
-		ctx, blocks := t.Context(), chainOf(t, "state", 8, uint64(2+pair))
+		ctx := t.Context()
 		for _, i := range []int{pair % 2, 1 - pair%2} {
-			c, began := callers[i], time.Now()
-			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(n int) { t.Logf("child %d accepted after %v", n, time.Since(began)) })
+			if _, err := operator.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: i == 1})); err != nil {
+				t.Fatal(err)
+			}
+			blocks, began := chainOf(t, "state", 8, uint64(2+2*pair+i)), time.Now()
+			ids, err := c.SubmitBundle(ctx, &rppv1.SubmitRequest{Family: "state"}, blocks, func(int) {})
 			if err == nil {
 				_, err = c.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return watch(ctx, c, id[:]) })
 			}
@@ -227,7 +243,6 @@ func TestBundleSpeed(t *testing.T) {
 			for _, id := range ids {
 				for _, l := range spansOf(ctx, t, c, id, "lease") {
 					k.cpu += time.Duration(l.CpuUs) * time.Microsecond
-					t.Log(l)
 				}
 			}
 			t.Logf("%d workers: %v, processor %v", 1+i, k.wall, k.cpu)

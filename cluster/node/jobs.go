@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -108,6 +109,7 @@ func (j jobs) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest) (*rp
 		return nil, err
 	}
 	resp := &rppv1.GetResponse{Job: j.n.jobMessage(ctx, job)}
+	resp.Job.Subscriptions = subscriptions(job, req.Tenant)
 	if req.Timeline {
 		resp.Timeline = j.n.timelineOf(ctx, job)
 	}
@@ -131,11 +133,12 @@ func (j jobs) List(ctx context.Context, _ api.Caller, req *rppv1.ListRequest) (*
 	}
 	var list []*fsm.Job
 	j.n.machine.View(func(s *fsm.State) {
-		list, page = s.Jobs(fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family}, page, limit)
+		list, page = s.Jobs(fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search)}, page, limit)
 	})
 	resp := &rppv1.ListResponse{}
 	for _, job := range list {
 		m := j.n.jobMessage(ctx, job)
+		m.Subscriptions = subscriptions(job, req.Tenant)
 		if req.State == 0 || m.State == req.State {
 			resp.Jobs = append(resp.Jobs, m)
 		}

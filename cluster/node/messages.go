@@ -55,6 +55,17 @@ func (n *Node) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	return m
 }
 
+// subscriptions are those of a tenant, or of all. The API puts a caller's own tenant into every request.
+func subscriptions(j *fsm.Job, tenant string) (list []*rppv1.Subscription) {
+	const most = 16
+	for _, s := range j.Subscriptions {
+		if (tenant == "" || s.Tenant == tenant) && len(list) < most {
+			list = append(list, &rppv1.Subscription{Tenant: s.Tenant, IdempotencyKey: s.Key})
+		}
+	}
+	return list
+}
+
 // running adds what the scheduler knows of a live job.
 func running(m *rppv1.Job, v scheduler.JobView) {
 	m.Attempts, m.Decision = uint32(v.Attempts), v.Decision

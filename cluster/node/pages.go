@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/console"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/keys"
@@ -134,7 +135,7 @@ func (n *Node) votersAlive() (voters, alive int) {
 	return voters, alive
 }
 
-// openPages serves status, health and metrics on this machine, and on the API's port.
+// openPages serves status, health, metrics and the console on this machine.
 func (n *Node) openPages() error {
 	address := n.cfg.Config.Listen.HTTP
 	if address == "" {
@@ -145,8 +146,9 @@ func (n *Node) openPages() error {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 	n.httpAddr = l.Addr().String()
+	door := console.NodeDoor(n.ctx, n.ClusterStatus, health.Handler(n.sources(), health.Loopback))
 	n.serve("http", &http.Server{
-		Handler: health.Handler(n.sources(), health.Loopback), ReadHeaderTimeout: applyTimeout, ReadTimeout: applyTimeout,
+		Handler: door, ReadHeaderTimeout: applyTimeout, ReadTimeout: applyTimeout,
 		WriteTimeout: replicateTimeout, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
 	}, l)
 	return nil

@@ -121,6 +121,11 @@ func (n *Node) replicated(resp *rppv1.StatusResponse) {
 				AuditSequence: m.AuditSequence, AuditHead: anchorBytes(m),
 			})
 		}
+		for _, i := range s.Incidents() {
+			if i.LiftedMS == 0 && !slices.Contains(resp.Frozen, i.Family) {
+				resp.Frozen = append(resp.Frozen, i.Family)
+			}
+		}
 		c := s.Counters()
 		resp.Queue = &rppv1.Queue{
 			Waiting: uint32(c.Live), Released: c.Totals.Released, Failed: c.Totals.Failed + c.Totals.Quarantined, Cancelled: c.Totals.Cancelled,
@@ -177,7 +182,7 @@ func (n *Node) more(m *rppv1.Member, payload []byte) {
 		return
 	}
 	m.Version, m.Health, m.Reasons, m.DiskFreeBytes = said.Version, said.Health, said.Reasons, said.DiskFreeBytes
-	m.Machine = said.Machine
+	m.Machine, m.CertificateEndMs = said.Machine, said.CertificateEndMs
 	if len(m.Devices) == 0 {
 		m.Devices = said.Devices
 	}
@@ -220,7 +225,7 @@ func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *core.View) {
 			Quarantined: d.Standing == "quarantined", Rates: d.Rates,
 		}
 		if d.Running != (scheduler.JobID{}) {
-			m.Running, m.Load = d.Running[:], 1
+			m.Running, m.Load, m.LeftMs = d.Running[:], 1, d.Left.Milliseconds()
 		}
 		resp.Members[i].Devices = append(resp.Members[i].Devices, m)
 	}
@@ -236,7 +241,7 @@ func (n *Node) Connected(ctx context.Context, worker string) bool {
 
 // self is what this node says of itself.
 func (n *Node) self(level health.Level, reasons []string) *rppv1.Member {
-	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons, Machine: n.ownMachine()}
+	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons, CertificateEndMs: n.keeper.NotAfter().UnixMilli(), Machine: n.ownMachine()}
 	if s, err := n.data.Space(); err == nil {
 		m.DiskFreeBytes = s.FreeBytes
 	}

@@ -25,6 +25,7 @@ type demoCmd struct {
 	Jobs    int    `help:"Jobs of each family; a quarter of those with very large proofs." default:"3"`
 	Threads int    `help:"Worker threads; 0 for all cores." default:"0"`
 	Local   bool   `help:"Without a cluster: prove and verify one sample of every family in this process."`
+	Stay    bool   `help:"Keep the cluster and its console running afterwards, until SIGINT."`
 	JSON    bool   `help:"Print the results as JSON."`
 }
 
@@ -64,13 +65,7 @@ func (c *demoCmd) Run(e *env) error {
 	defer os.RemoveAll(dir)
 	ctx, stop := interruptible()
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, demoTimeout)
-	defer cancel()
-	r, err := c.run(ctx, e, dir)
-	if err != nil {
-		return answered(ctx, err)
-	}
-	return c.print(e, r)
+	return c.run(ctx, e, dir)
 }
 
 // demo is a demo that runs.
@@ -96,24 +91,46 @@ type demoJob struct {
 	device  string     // that it was last seen on
 }
 
-func (c *demoCmd) run(ctx context.Context, e *env, dir string) (*demoResult, error) {
+func (c *demoCmd) run(open context.Context, e *env, dir string) (err error) {
+	ctx, cancel := context.WithTimeout(open, demoTimeout)
+	defer cancel()
+	defer func() { err = answered(ctx, err) }()
 	d := &demo{notes: terminal.NewNotes(e.err), began: time.Now()}
 	defer d.notes.Clear()
 	o, err := localOptions(e, dir, "demo", demoVoters, demoWorkers, c.Threads)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	o.Progress = d.say
 	// On a slow machine the state proof alone is a longer wait than a cluster admits by default.
 	o.Adapt = func(_ string, k *config.Config) { k.Limits.QueueWait = config.Duration(time.Hour) }
 	if d.cluster, err = local.Start(ctx, o); err != nil {
-		return nil, startUpError{err}
+		return startUpError{err}
 	}
 	defer d.cluster.Close()
 	if d.as, err = d.cluster.Validator(ctx, demoTenant); err != nil {
-		return nil, startUpError{err}
+		return startUpError{err}
 	}
 	defer d.as.Close()
+	address, end, err := localConsole(open, e, dir, d.cluster.Addresses())
+	if err != nil {
+		return err
+	}
+	defer end()
+	d.notes.Clear()
+	fmt.Fprintln(e.err, "the console, for one browser:", address)
+	r, err := d.play(ctx, c)
+	if d.notes.Clear(); err == nil {
+		err = c.print(e, r)
+	}
+	if err == nil && c.Stay {
+		fmt.Fprintln(e.err, "the cluster and its console stay until Ctrl-C")
+		<-open.Done()
+	}
+	return err
+}
+
+func (d *demo) play(ctx context.Context, c *demoCmd) (*demoResult, error) {
 	if err := d.submit(ctx, c.Seed, c.Jobs); err != nil {
 		return nil, err
 	}

@@ -42,6 +42,7 @@ type devResult struct {
 	API       []string  `json:"api"`
 	Operator  string    `json:"operator"`
 	Validator string    `json:"validator"`
+	Console   string    `json:"console"`
 }
 
 type devNode struct {
@@ -83,8 +84,14 @@ func (c *devCmd) Run(e *env) error {
 		return startUpError{err}
 	}
 	v.Close()
+	address, end, err := localConsole(ctx, e, dir, cluster.Addresses())
+	if err != nil {
+		return err
+	}
+	defer end()
 	r := devResult{
 		Cluster: "dev", Data: dir, API: cluster.Addresses(), Operator: node.OperatorDir(filepath.Join(dir, "voter-1")), Validator: filepath.Join(dir, "validator-"+devTenant),
+		Console: address,
 	}
 	for _, name := range cluster.Names() {
 		n := cluster.Node(name)
@@ -113,6 +120,7 @@ func (c *devCmd) print(e *env, r *devResult) error {
 	for _, n := range r.Nodes {
 		fmt.Fprintf(w, "%s\tAPI %s\tstatus http://%s/status/cluster\n", n.Name, n.API, n.HTTP)
 	}
+	fmt.Fprintln(w, "the console, for one browser:", r.Console)
 	if err := w.Flush(); err != nil {
 		return err
 	}

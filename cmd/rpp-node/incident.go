@@ -48,7 +48,7 @@ func (c *incidentContainCmd) Run(e *env) error {
 		if !c.JSON {
 			fmt.Fprintf(e.out, "%s is frozen: incident %s\n", i.Family, i.Id)
 		}
-		suspects, final, err := c.recheck(ctx, to, i.Id)
+		suspects, final, err := recheck(ctx, to, i.Id)
 		if err != nil {
 			return fmt.Errorf("%s stays frozen, but its proofs were not all verified again: run this again with --id %s: %w", i.Family, i.Id, err)
 		}
@@ -69,7 +69,7 @@ func (c *incidentContainCmd) Run(e *env) error {
 }
 
 // recheck follows the voters until all proofs are judged.
-func (c *incidentContainCmd) recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
+func recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
 	stream, err := to.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
 	if err != nil {
 		return nil, nil, err

@@ -32,6 +32,7 @@ type cli struct {
 	Worker workerCmd `cmd:"" help:"Run a worker."`
 	Dev    devCmd    `cmd:"" help:"Run voters and workers in one process on loopback."`
 
+	Console   consoleCmd   `cmd:"" help:"Open the cluster in a browser, with your rights."`
 	Renew     renewCmd     `cmd:"" help:"Renew a person's certificate."`
 	Cluster   clusterCmd   `cmd:"" help:"Operate a cluster: status, tokens, members, backups, quarantine."`
 	Validator validatorCmd `cmd:"" help:"Have a cluster make proofs, and ask how it is."`

@@ -82,7 +82,9 @@ type StatusResponse struct {
 	LogVersion         uint32 `protobuf:"varint,16,opt,name=log_version,json=logVersion,proto3" json:"log_version,omitempty"`
 	LogVersionReadable uint32 `protobuf:"varint,17,opt,name=log_version_readable,json=logVersionReadable,proto3" json:"log_version_readable,omitempty"`
 	// Absent while no leader answers.
-	Capacity      *Capacity `protobuf:"bytes,18,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	Capacity *Capacity `protobuf:"bytes,18,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	// Families that an incident holds.
+	Frozen        []string `protobuf:"bytes,19,rep,name=frozen,proto3" json:"frozen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -239,6 +241,13 @@ func (x *StatusResponse) GetLogVersionReadable() uint32 {
 func (x *StatusResponse) GetCapacity() *Capacity {
 	if x != nil {
 		return x.Capacity
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetFrozen() []string {
+	if x != nil {
+		return x.Frozen
 	}
 	return nil
 }
@@ -855,9 +864,11 @@ type Member struct {
 	AuditSequence uint64 `protobuf:"varint,18,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,19,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
 	// Of a node with devices.
-	Machine       *Machine `protobuf:"bytes,20,opt,name=machine,proto3" json:"machine,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Machine *Machine `protobuf:"bytes,20,opt,name=machine,proto3" json:"machine,omitempty"`
+	// By its own word.
+	CertificateEndMs int64 `protobuf:"varint,21,opt,name=certificate_end_ms,json=certificateEndMs,proto3" json:"certificate_end_ms,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
@@ -1030,6 +1041,13 @@ func (x *Member) GetMachine() *Machine {
 	return nil
 }
 
+func (x *Member) GetCertificateEndMs() int64 {
+	if x != nil {
+		return x.CertificateEndMs
+	}
+	return 0
+}
+
 type Device struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unique in the cluster: node name, slash, index.
@@ -1046,8 +1064,10 @@ type Device struct {
 	Rates map[string]float64 `protobuf:"bytes,9,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// The same while every device is busy: less where devices share cores. Of one that takes work.
 	SustainedRates map[string]float64 `protobuf:"bytes,10,rep,name=sustained_rates,json=sustainedRates,proto3" json:"sustained_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Of what it runs, as predicted.
+	LeftMs        int64 `protobuf:"varint,11,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
@@ -1148,6 +1168,13 @@ func (x *Device) GetSustainedRates() map[string]float64 {
 		return x.SustainedRates
 	}
 	return nil
+}
+
+func (x *Device) GetLeftMs() int64 {
+	if x != nil {
+		return x.LeftMs
+	}
+	return 0
 }
 
 type MembersRequest struct {
@@ -3445,7 +3472,7 @@ var File_rpp_v1_cluster_proto protoreflect.FileDescriptor
 const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"\x0f\n" +
-	"\rStatusRequest\"\xe2\x04\n" +
+	"\rStatusRequest\"\xfa\x04\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -3466,7 +3493,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vlog_version\x18\x10 \x01(\rR\n" +
 	"logVersion\x120\n" +
 	"\x14log_version_readable\x18\x11 \x01(\rR\x12logVersionReadable\x12,\n" +
-	"\bcapacity\x18\x12 \x01(\v2\x10.rpp.v1.CapacityR\bcapacity\"\x16\n" +
+	"\bcapacity\x18\x12 \x01(\v2\x10.rpp.v1.CapacityR\bcapacity\x12\x16\n" +
+	"\x06frozen\x18\x13 \x03(\tR\x06frozen\"\x16\n" +
 	"\x14RequestIssuerRequest\"S\n" +
 	"\x15RequestIssuerResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
@@ -3511,7 +3539,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xda\x04\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\x88\x05\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -3538,7 +3566,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0eaudit_sequence\x18\x12 \x01(\x04R\rauditSequence\x12\x1d\n" +
 	"\n" +
 	"audit_head\x18\x13 \x01(\fR\tauditHead\x12)\n" +
-	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\"\xd0\x03\n" +
+	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\x12,\n" +
+	"\x12certificate_end_ms\x18\x15 \x01(\x03R\x10certificateEndMs\"\xe9\x03\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3550,7 +3579,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vquarantined\x18\b \x01(\bR\vquarantined\x12/\n" +
 	"\x05rates\x18\t \x03(\v2\x19.rpp.v1.Device.RatesEntryR\x05rates\x12K\n" +
 	"\x0fsustained_rates\x18\n" +
-	" \x03(\v2\".rpp.v1.Device.SustainedRatesEntryR\x0esustainedRates\x1a8\n" +
+	" \x03(\v2\".rpp.v1.Device.SustainedRatesEntryR\x0esustainedRates\x12\x17\n" +
+	"\aleft_ms\x18\v \x01(\x03R\x06leftMs\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +

@@ -426,7 +426,9 @@ type Job struct {
 	// How often the job was taken up again after it failed or was cancelled.
 	Revived uint32 `protobuf:"varint,16,opt,name=revived,proto3" json:"revived,omitempty"`
 	// Of the keys under which it is proved; 0 if it has none.
-	KeyEpoch      uint64 `protobuf:"varint,17,opt,name=key_epoch,json=keyEpoch,proto3" json:"key_epoch,omitempty"`
+	KeyEpoch uint64 `protobuf:"varint,17,opt,name=key_epoch,json=keyEpoch,proto3" json:"key_epoch,omitempty"`
+	// Who has asked for it, of the tenants that the caller may see: the first 16. In answers of Get and List.
+	Subscriptions []*Subscription `protobuf:"bytes,18,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -580,6 +582,65 @@ func (x *Job) GetKeyEpoch() uint64 {
 	return 0
 }
 
+func (x *Job) GetSubscriptions() []*Subscription {
+	if x != nil {
+		return x.Subscriptions
+	}
+	return nil
+}
+
+type Subscription struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Tenant         string                 `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	IdempotencyKey string                 `protobuf:"bytes,2,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Subscription) Reset() {
+	*x = Subscription{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Subscription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Subscription) ProtoMessage() {}
+
+func (x *Subscription) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
+func (*Subscription) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Subscription) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
+func (x *Subscription) GetIdempotencyKey() string {
+	if x != nil {
+		return x.IdempotencyKey
+	}
+	return ""
+}
+
 // Receipt is a voter's signature: it has stored the proof and verified it against its
 // own record of the job.
 type Receipt struct {
@@ -593,7 +654,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -605,7 +666,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -618,7 +679,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Receipt) GetVoter() []byte {
@@ -656,7 +717,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -668,7 +729,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -681,7 +742,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *GetRequest) GetId() []byte {
@@ -723,7 +784,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -735,7 +796,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -748,7 +809,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GetResponse) GetJob() *Job {
@@ -777,7 +838,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -789,7 +850,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -802,7 +863,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Timeline) GetSpans() []*Span {
@@ -851,7 +912,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -863,7 +924,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -876,7 +937,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Span) GetKind() string {
@@ -1000,7 +1061,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1073,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1025,7 +1086,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1046,7 +1107,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1058,7 +1119,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1071,7 +1132,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1097,14 +1158,16 @@ type ListRequest struct {
 	// At most 1,000; 0 means 100.
 	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	// From the last answer.
-	Page          string `protobuf:"bytes,5,opt,name=page,proto3" json:"page,omitempty"`
+	Page string `protobuf:"bytes,5,opt,name=page,proto3" json:"page,omitempty"`
+	// A part of an idempotency key, or the beginning of an identifier in hexadecimal; in any case.
+	Search        string `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1116,7 +1179,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1129,7 +1192,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1167,6 +1230,13 @@ func (x *ListRequest) GetPage() string {
 	return ""
 }
 
+func (x *ListRequest) GetSearch() string {
+	if x != nil {
+		return x.Search
+	}
+	return ""
+}
+
 type ListResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Jobs          []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
@@ -1177,7 +1247,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1189,7 +1259,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1202,7 +1272,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -1230,7 +1300,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1242,7 +1312,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1255,7 +1325,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -1288,7 +1358,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1300,7 +1370,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1313,7 +1383,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -1332,7 +1402,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1344,7 +1414,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1427,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -1377,7 +1447,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1389,7 +1459,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1402,7 +1472,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -1429,7 +1499,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1441,7 +1511,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1454,7 +1524,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -1478,7 +1548,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1490,7 +1560,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1503,7 +1573,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -1543,7 +1613,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1555,7 +1625,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1568,7 +1638,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -1593,7 +1663,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +1675,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1688,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -1678,7 +1748,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +1760,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +1773,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -1762,7 +1832,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04more\x18\t \x01(\bR\x04more\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x82\x04\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xbe\x04\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -1784,7 +1854,11 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\bdecision\x18\x0e \x01(\tR\bdecision\x12#\n" +
 	"\rwitness_bytes\x18\x0f \x01(\x04R\fwitnessBytes\x12\x18\n" +
 	"\arevived\x18\x10 \x01(\rR\arevived\x12\x1b\n" +
-	"\tkey_epoch\x18\x11 \x01(\x04R\bkeyEpoch\"S\n" +
+	"\tkey_epoch\x18\x11 \x01(\x04R\bkeyEpoch\x12:\n" +
+	"\rsubscriptions\x18\x12 \x03(\v2\x14.rpp.v1.SubscriptionR\rsubscriptions\"O\n" +
+	"\fSubscription\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12'\n" +
+	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\"S\n" +
 	"\aReceipt\x12\x14\n" +
 	"\x05voter\x18\x01 \x01(\fR\x05voter\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x14\n" +
@@ -1827,13 +1901,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\fR\x02id\"J\n" +
 	"\rWatchResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\x8f\x01\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xa7\x01\n" +
 	"\vListRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12&\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12\x16\n" +
 	"\x06family\x18\x03 \x01(\tR\x06family\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
-	"\x04page\x18\x05 \x01(\tR\x04page\"L\n" +
+	"\x04page\x18\x05 \x01(\tR\x04page\x12\x16\n" +
+	"\x06search\x18\x06 \x01(\tR\x06search\"L\n" +
 	"\fListResponse\x12\x1f\n" +
 	"\x04jobs\x18\x01 \x03(\v2\v.rpp.v1.JobR\x04jobs\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"`\n" +
@@ -1906,7 +1981,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
@@ -1914,62 +1989,64 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*SubmitRequest)(nil),      // 3: rpp.v1.SubmitRequest
 	(*SubmitResponse)(nil),     // 4: rpp.v1.SubmitResponse
 	(*Job)(nil),                // 5: rpp.v1.Job
-	(*Receipt)(nil),            // 6: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 7: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 8: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 9: rpp.v1.Timeline
-	(*Span)(nil),               // 10: rpp.v1.Span
-	(*WatchRequest)(nil),       // 11: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 12: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 13: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 14: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 15: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 16: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 17: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 18: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 19: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 20: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 21: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 22: rpp.v1.VerifyResponse
-	(*ErrorDetail)(nil),        // 23: rpp.v1.ErrorDetail
+	(*Subscription)(nil),       // 6: rpp.v1.Subscription
+	(*Receipt)(nil),            // 7: rpp.v1.Receipt
+	(*GetRequest)(nil),         // 8: rpp.v1.GetRequest
+	(*GetResponse)(nil),        // 9: rpp.v1.GetResponse
+	(*Timeline)(nil),           // 10: rpp.v1.Timeline
+	(*Span)(nil),               // 11: rpp.v1.Span
+	(*WatchRequest)(nil),       // 12: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 13: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 14: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 15: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 16: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 17: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 18: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 19: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 20: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 21: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 22: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 23: rpp.v1.VerifyResponse
+	(*ErrorDetail)(nil),        // 24: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	2,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
 	5,  // 1: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
 	1,  // 2: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
 	0,  // 3: rpp.v1.Job.state:type_name -> rpp.v1.JobState
-	6,  // 4: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
-	5,  // 5: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	9,  // 6: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	10, // 7: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	5,  // 8: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 9: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	5,  // 10: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	5,  // 11: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 12: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	5,  // 13: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 14: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	3,  // 15: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	7,  // 16: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	11, // 17: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	13, // 18: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	15, // 19: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	17, // 20: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	21, // 21: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	19, // 22: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	4,  // 23: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	8,  // 24: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	12, // 25: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	14, // 26: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	16, // 27: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	18, // 28: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	22, // 29: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	20, // 30: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	23, // [23:31] is the sub-list for method output_type
-	15, // [15:23] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	7,  // 4: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
+	6,  // 5: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
+	5,  // 6: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
+	10, // 7: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	11, // 8: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	5,  // 9: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 10: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	5,  // 11: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	5,  // 12: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 13: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	5,  // 14: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 15: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	3,  // 16: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	8,  // 17: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	12, // 18: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	14, // 19: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	16, // 20: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	18, // 21: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	22, // 22: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	20, // 23: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	4,  // 24: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	9,  // 25: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	13, // 26: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	15, // 27: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	17, // 28: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	19, // 29: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	23, // 30: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	21, // 31: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	24, // [24:32] is the sub-list for method output_type
+	16, // [16:24] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -1983,7 +2060,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,66 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/circuit"
+)
+
+// A simulated cluster, in which each worker ends a job every four seconds.
+const crowdWorkers, crowdJobs = 64, 10_000
+
+func jobID(n int64) []byte {
+	id := blake3.Sum256(fmt.Append(nil, n))
+	return id[:]
+}
+
+func crowd(context.Context) (*rppv1.StatusResponse, error) {
+	now := time.Now().UnixMilli()
+	rng := rand.New(rand.NewPCG(uint64(now), 0))
+	s := &rppv1.StatusResponse{
+		Cluster: "simulated", Leader: "voter-1", Health: "healthy", NowMs: now, CommitIndex: uint64(now),
+		Queue:    &rppv1.Queue{Waiting: crowdJobs - crowdWorkers, Running: crowdWorkers, OldestUnprovenMs: rng.Int64N(9e4)},
+		Capacity: &rppv1.Capacity{WindowMs: 9e5, ProofsPerHour: 57e3 + 600*rng.Float64(), MostPerHour: 58e3, Utilisation: 0.98},
+	}
+	held := map[string]string{}
+	for i := range int64(3 + crowdWorkers) {
+		m := &rppv1.Member{Name: fmt.Sprint("voter-", i+1), Role: "voter", Liveness: "alive", Health: "healthy", SeenMs: now, CertificateEndMs: (now/1e8+2)*1e8 + i}
+		if at := now + 61*i; i >= 3 {
+			m.Name, m.Role = fmt.Sprint("worker-", i-2), "worker"
+			m.Devices = []*rppv1.Device{{Name: m.Name + "/0", Kind: "cpu-avx512", Running: jobID(at/4000*100 + i), Load: float64(min(rng.IntN(20), 1)), LeftMs: 4000 - at%4000}}
+			// A mean over 900 s moves by a per cent in 9 s at most.
+			s.Capacity.Workers = append(s.Capacity.Workers, &rppv1.WorkerCapacity{Name: m.Name, Utilisation: 0.9 + float64((now/1000+i)%90)/900, ProofsPerHour: 900, AnotherPerHour: 900})
+			s.Decisions = append(s.Decisions, &rppv1.Decision{
+				AtMs: now, Kind: "steal", Job: jobID(i), Device: m.Name + "/0", From: fmt.Sprintf("worker-%d/0", 1+rng.IntN(crowdWorkers)), Reason: "of tenant acme",
+			})
+		}
+		s.Members, held[m.Name] = append(s.Members, m), "ready"
+	}
+	for _, f := range circuit.Families() {
+		s.Keys = append(s.Keys, &rppv1.KeyCoverage{Family: f.Name, Nodes: held})
+		s.Queue.Classes = append(s.Queue.Classes, &rppv1.ClassQueue{Class: f.Name, Waiting: 1900 + rng.Uint32N(200), WaitP50Ms: 2e4 * rng.Float64(), WaitP95Ms: 3e4})
+	}
+	return s, nil
+}
+
+// crowdList is the first page of its jobs.
+func crowdList(_ context.Context, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {
+	const every = 4000 / crowdWorkers
+	resp := &rppv1.ListResponse{NextPage: "1"}
+	for i := range int64(min(req.Limit, crowdJobs)) {
+		n := time.Now().UnixMilli()/every - i
+		resp.Jobs = append(resp.Jobs, &rppv1.Job{
+			Id: jobID(n), State: rppv1.JobState_JOB_STATE_ACCEPTED, AcceptedMs: n * every,
+			Spec:          &rppv1.Spec{Family: "state", Variant: "block-512", Publics: []*rppv1.Values{{Elements: slices.Repeat([]uint32{1 << 30}, 41)}}},
+			Subscriptions: []*rppv1.Subscription{{Tenant: fmt.Sprint("tenant-", n%7), IdempotencyKey: fmt.Sprint("block-", n%crowdJobs)}},
+		})
+	}
+	return resp, nil
+}

@@ -1,0 +1,104 @@
+package console
+
+import (
+	"context"
+	"embed"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/prover/circuit"
+)
+
+//go:embed page
+var page embed.FS
+
+var pageFiles = map[string]string{"/{$}": "index.html", "/console.js": "console.js", "/console.css": "console.css"}
+
+// policy lets the page run its own script, and speak to its door. Trusted types forbid every way from text to markup.
+const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+
+// Status says how a cluster stands. The answer is the caller's to change.
+type Status func(context.Context) (*rppv1.StatusResponse, error)
+
+// Door is what a page can see and do.
+type Door struct {
+	Name, Tenant, Flags string // as in consolev1.Viewer
+	Status              Status
+	Calls               map[string]Call
+}
+
+// NodeDoor serves the console beside a node's other pages. Its streams end with ctx.
+func NodeDoor(ctx context.Context, status Status, others http.Handler) http.Handler {
+	d := Door{Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
+		s, err := status(ctx)
+		for _, m := range s.GetMembers() {
+			for _, d := range m.Devices {
+				d.Running = nil
+			}
+		}
+		return s, err
+	}}
+	mux := d.routes(ctx, "", func(h http.Handler) http.Handler { return h })
+	mux.Handle("/", others)
+	return mux
+}
+
+// routes serves the page below a path. All but its files, which are no secret, goes through admit.
+func (d Door) routes(ctx context.Context, base string, admit func(http.Handler) http.Handler) *http.ServeMux {
+	mux := http.NewServeMux()
+	for path, name := range pageFiles {
+		mux.Handle("GET "+base+path, guarded(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			http.ServeFileFS(w, r, page, "page/"+name)
+		})))
+	}
+	viewer := &consolev1.Viewer{Name: d.Name, Tenant: d.Tenant, Flags: d.Flags, WitnessBytes: circuit.MaxWitnessBytes}
+	for _, f := range circuit.Families() {
+		viewer.Families = append(viewer.Families, f.Name)
+	}
+	calls := map[string]Call{"Console/Viewer": Answer(func(context.Context, *consolev1.Nothing) (*consolev1.Viewer, error) { return viewer, nil })}
+	maps.Copy(calls, d.Calls)
+	viewer.Calls = slices.Sorted(maps.Keys(calls))
+	for name, c := range calls {
+		mux.Handle("POST "+base+"/call/"+name, guarded(admit(c)))
+	}
+	mux.Handle("GET "+base+"/events", guarded(admit(&feed{ctx: ctx, status: d.Status, families: viewer.Families})))
+	return mux
+}
+
+// guarded keeps other sites out: those that call from their own pages, and those whose name has been pointed at
+// this machine. Any port will do, for a tunnel's sake, and any site may link to the page.
+func guarded(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for name, value := range map[string]string{
+			"Content-Security-Policy": policy, "X-Content-Type-Options": "nosniff", "Referrer-Policy": "same-origin",
+			"Cross-Origin-Resource-Policy": "same-origin", "Cache-Control": "no-store",
+		} {
+			w.Header().Set(name, value)
+		}
+		host := (&url.URL{Host: r.Host}).Hostname()
+		origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site")
+		linked := r.Method == http.MethodGet && r.Header.Get("Sec-Fetch-Dest") == "document"
+		switch {
+		case !strings.EqualFold(host, "localhost") && !net.ParseIP(host).IsLoopback():
+			refuse(w, denied(fault.CodeDenied, "the console answers to localhost only", "open it there, or through a tunnel: ssh -L"))
+		case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && !linked:
+			refuse(w, denied(fault.CodeDenied, "the console answers its own page only", ""))
+		default:
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+func denied(code fault.Code, message, remedy string) error {
+	e := fault.New(code, "%s", message)
+	e.Remedy = remedy
+	return e
+}

@@ -1,0 +1,89 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/health"
+)
+
+// movesShown is how many steals and their like an update has.
+const movesShown = 6
+
+// updateOf cuts a status down to what the page shows, so that a node differs only if it looks different.
+func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
+	u := &consolev1.Update{Status: s, Findings: findings(s)}
+	slices.SortFunc(s.Members, func(a, b *rppv1.Member) int {
+		return cmp.Or(cmp.Compare(a.Role, b.Role), len(a.Name)-len(b.Name), cmp.Compare(a.Name, b.Name))
+	})
+	for _, m := range s.Members {
+		u.Nodes, u.Changed = append(u.Nodes, m.Name), append(u.Changed, nodeOf(s, m, families))
+	}
+	var moves []*rppv1.Decision // without jobs, and without reasons, which may name tenants
+	for _, d := range s.Decisions {
+		if len(moves) < movesShown && (d.Kind == "steal" || d.Kind == "hedge" || d.Kind == "split") {
+			moves = append(moves, &rppv1.Decision{AtMs: d.AtMs, Kind: d.Kind, Device: d.Device, From: d.From})
+		}
+	}
+	if s.Members, s.Keys, s.Reasons, s.Decisions = nil, nil, nil, moves; s.Capacity != nil {
+		s.Capacity.Workers = nil
+	}
+	return u
+}
+
+// findings are the worst first; then what operators have done on purpose, and may have forgotten.
+func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
+	add := func(level, reason, remedy string) {
+		list = append(list, &consolev1.Finding{Level: level, Reason: reason, Remedy: remedy})
+	}
+	all := health.Advise(s, time.UnixMilli(s.NowMs))
+	slices.SortStableFunc(all, func(a, b health.Advice) int { return cmp.Compare(b.Level, a.Level) })
+	for _, a := range all {
+		add(a.Level.String(), a.Reason, a.Remedy)
+	}
+	for _, family := range s.Frozen {
+		add("frozen", family+" is frozen by an incident: none of its jobs is taken or proved",
+			"see why with 'rpp-node incident list'; when that is mended: 'rpp-node incident lift ID'")
+	}
+	for _, m := range s.Members {
+		if m.Draining {
+			add("drained", m.Name+" is drained and gets no work", "when it is to work again: 'rpp-node cluster drain "+m.Name+" --undo'")
+		}
+	}
+	return list
+}
+
+func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consolev1.NodeUpdate {
+	n := &consolev1.NodeUpdate{
+		Name: m.Name, Role: cmp.Or(m.RaftState, m.Role), Liveness: m.Liveness, State: cmp.Or(m.Health, "unknown"), Draining: m.Draining,
+		CertificateEndMs: m.CertificateEndMs, Keys: make([]string, len(families)),
+	}
+	if m.Quarantined {
+		n.State = "quarantined"
+	} else if m.Draining {
+		n.State = "drained"
+	}
+	for _, k := range s.Keys {
+		if i := slices.Index(families, k.Family); i >= 0 && (n.Keys[i] == "" || n.Keys[i] == "ready") {
+			n.Keys[i] = cmp.Or(k.Nodes[m.Name], "unknown")
+		}
+	}
+	for _, d := range m.Devices {
+		state := "idle"
+		if d.Quarantined {
+			state = "quarantined"
+		} else if d.Load > 0 {
+			state = "running"
+		}
+		n.Devices = append(n.Devices, &consolev1.DeviceUpdate{Name: d.Name, Kind: d.Kind, State: state, Job: d.Running, LeftMs: float64(d.LeftMs)})
+	}
+	for _, w := range s.Capacity.GetWorkers() {
+		if w.Name == m.Name {
+			n.BusyPercent, n.ProofsPerHour, n.AnotherPerHour = uint32(100*w.Utilisation+0.5), uint32(w.ProofsPerHour+0.5), uint32(w.AnotherPerHour+0.5)
+		}
+	}
+	return n
+}

@@ -1,0 +1,45 @@
+import axe from "axe-core";
+import { chromium, type Page } from "playwright-core";
+
+export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu"] });
+export const faults: string[] = [];
+export const seen = new Set<string>();
+const desk = { width: 1280, height: 720 };
+
+export async function open(address: string): Promise<Page> {
+  const page = await browser.newPage({ viewport: desk });
+  page.setDefaultTimeout(60e3);
+  page.on("pageerror", (error) => faults.push(String(error)));
+  page.on("console", (message) => message.text().includes("Content Security Policy") && faults.push(message.text()));
+  await page.goto(address);
+  await page.locator(".card").first().waitFor();
+  return page;
+}
+
+export const go = (page: Page, view: string) => page.getByRole("link", { name: view, exact: true }).press("Enter");
+export const shot = (page: Page, name: string) => page.screenshot({ path: `${process.env.SHOTS}/${name}.png`, fullPage: true, caret: "initial" });
+
+/** Keeps pictures of a view, dark on a phone and light on a desk, and has axe judge both. */
+export async function inspect(page: Page, name: string) {
+  seen.add(await page.locator("h1").innerText());
+  await page.evaluate(axe.source);
+  for (const [ending, colorScheme, size] of [["-phone", "dark", { width: 375, height: 700 }], ["", "light", desk]] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize(size);
+    await shot(page, name + ending);
+    const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ preload: false, resultTypes: ['violations'] })");
+    for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}${ending}: ${v.id}: ${v.nodes[0]?.html}`);
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.push(`${name}${ending}: wider than the screen`);
+  }
+}
+
+/** Does a deed by keyboard, and returns the command line that was shown for it. */
+export async function confirm(page: Page, label: string, outcome = /^Done/): Promise<string> {
+  await page.getByRole("button", { name: `${label}…`, exact: true }).press("Enter");
+  const dialog = page.getByRole("dialog"), command = await dialog.locator("pre").innerText();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter");
+  await dialog.getByText(outcome).waitFor();
+  await page.keyboard.press("Escape");
+  return command;
+}

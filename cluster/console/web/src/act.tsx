@@ -1,0 +1,52 @@
+import { render } from "preact";
+import { useState } from "preact/hooks";
+import { call, problemOf } from "./client";
+import type { Calls, Problem } from "./contracts";
+import { shellWord, visible } from "./format";
+import { type Live, may } from "./live";
+import { Trouble } from "./parts";
+
+interface Deed<K extends keyof Calls> {
+  live: Live;
+  label: string;
+  effect: string;
+  /** The words of the equal command line. */
+  command: string[];
+  name: K;
+  request: Partial<Calls[K][0]>;
+  said?: (answer: Calls[K][1]) => string;
+}
+
+function Confirm<K extends keyof Calls>({ deed, close }: { deed: Deed<K>; close: () => void }) {
+  const [state, set] = useState<{ busy?: boolean; done?: string; problem?: Problem }>({});
+  const go = () => {
+    set({ busy: true });
+    call(deed.name, deed.request).then((answer) => set({ done: deed.said?.(answer) ?? "Done." }), (error) => set({ problem: problemOf(error) }));
+  };
+  return (
+    <>
+      <h2>{deed.label}</h2>
+      <p>{visible(deed.effect)}</p>
+      <p class="quiet">The same on the command line:</p>
+      <pre>{visible(`rpp-node ${deed.command.map(shellWord).join(" ")}${deed.live.viewer.flags}`)}</pre>
+      <Trouble problem={state.problem} />
+      <output>{state.busy ? "Working…" : state.done}</output>
+      <div class="row">
+        <button onClick={close}>Close</button>
+        {!state.done && <button class="primary" disabled={state.busy} onClick={go}>{state.problem ? "Try again" : "Confirm"}</button>}
+      </div>
+    </>
+  );
+}
+
+/** A button for whoever may. Its dialog lies outside the view, so that no update changes what is confirmed. */
+export function Act<K extends keyof Calls>(deed: Deed<K>) {
+  const ask = () => {
+    const dialog = document.body.appendChild(document.createElement("dialog"));
+    dialog.ariaLabel = deed.label;
+    dialog.addEventListener("close", () => dialog.remove());
+    render(<Confirm deed={deed} close={() => dialog.close()} />, dialog);
+    dialog.showModal();
+  };
+  return may(deed.live, deed.name) ? <button onClick={ask}>{deed.label}…</button> : null;
+}

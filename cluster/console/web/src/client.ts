@@ -1,0 +1,37 @@
+import { useEffect, useState } from "preact/hooks";
+import type { Calls, Problem } from "./contracts";
+
+export class Refusal extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.message);
+  }
+}
+
+export function problemOf(error: unknown): Problem {
+  if (error instanceof Refusal) return error.problem;
+  return { code: "C509-unreachable", message: "The program that serves this page does not answer.", remedy: "start it again, or open the page of another node" };
+}
+
+export async function call<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]>): Promise<Calls[K][1]> {
+  const answer = await fetch(`call/${name}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request) });
+  if (!answer.ok) throw new Refusal(await answer.json());
+  return answer.json();
+}
+
+/** Asks when the request or the stamp changes, one call at a time; not at all without a request. */
+export function useCall<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]> | false, stamp: unknown = 0) {
+  const key = JSON.stringify(request);
+  const [state, set] = useState<{ key?: string; stamp?: unknown; answer?: Calls[K][1]; problem?: Problem }>({});
+  const [flight] = useState({ busy: false });
+  useEffect(() => {
+    if (!request || flight.busy || (state.key === key && state.stamp === stamp)) return;
+    flight.busy = true;
+    void call(name, request)
+      .then((answer) => ({ answer }), (error) => ({ problem: problemOf(error) }))
+      .then((outcome) => {
+        flight.busy = false;
+        set({ key, stamp, ...outcome });
+      });
+  });
+  return state.key === key ? state : {};
+}

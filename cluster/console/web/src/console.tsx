@@ -1,0 +1,58 @@
+import { type ComponentType, render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Calls } from "./contracts";
+import { moment } from "./format";
+import { type Live, may, useLive } from "./live";
+import { Mark, Trouble } from "./parts";
+import { Audit } from "./views/audit";
+import { Capacity } from "./views/capacity";
+import { Cluster } from "./views/cluster";
+import { Job } from "./views/job";
+import { Jobs } from "./views/jobs";
+import { Now } from "./views/now";
+
+const views: { path: string; title: string; needs: keyof Calls; View: ComponentType<{ live: Live; id: string }> }[] = [
+  { path: "now", title: "Now", needs: "Console/Viewer", View: Now },
+  { path: "cluster", title: "Cluster", needs: "Console/Viewer", View: Cluster },
+  { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs },
+  { path: "job", title: "Job", needs: "Job/Get", View: Job },
+  { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },
+  { path: "audit", title: "Audit and incidents", needs: "Console/Audit", View: Audit },
+];
+
+function Console() {
+  const { live, problem } = useLive();
+  const [hash, setHash] = useState(location.hash);
+  const [path, id = ""] = hash.slice(1).split("/");
+  const open = views.filter((v) => live && may(live, v.needs));
+  const view = open.find((v) => v.path === path) ?? views[0]!;
+  const health = problem ? "stale" : (live?.status.health ?? "connecting");
+  useEffect(() => {
+    addEventListener("hashchange", () => {
+      setHash(location.hash);
+      document.querySelector("h1")?.focus();
+    });
+  }, []);
+  const title = `${health} · ${view.title} · ${live?.status.cluster ?? "rpp-node"}`;
+  useEffect(() => void (document.title = title), [title]);
+  return (
+    <>
+      <header>
+        <b>rpp-node <span class="quiet">{live?.status.cluster}</span></b>
+        <output><Mark is={health} /></output>
+        <nav>{open.map((v) => v.path !== "job" && <a href={`#${v.path}`} aria-current={v === view && "page"}>{v.title}</a>)}</nav>
+        <span class="quiet">{live && (live.viewer.name || `as ${live.status.node} sees it, read-only`)}</span>
+      </header>
+      <main class={problem ? "stale" : ""}>
+        <h1 tabIndex={-1} class="wide">{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
+        <Trouble problem={problem} />
+        {live && <view.View key={id} live={live} id={id} />}
+      </main>
+      {live && !live.viewer.name && <footer class="quiet">For jobs and actions: <code>rpp-node console --as DIR</code>, with the folder of your identity.</footer>}
+    </>
+  );
+}
+
+const root = document.createElement("div");
+document.body.replaceChildren(root);
+render(<Console />, root);

@@ -1,0 +1,24 @@
+import type { JobState } from "./contracts";
+
+export const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+export const hex = (base64: string) => atob(base64).replace(/[^]/g, (c) => c.charCodeAt(0).toString(16).padStart(2, "0"));
+export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => String.fromCharCode(parseInt(pair, 16))));
+
+export const percent = (share: number) => `${Math.round(100 * share)} %`;
+export const stateName = (state: JobState) => state.slice("JOB_STATE_".length).toLowerCase();
+export const unfinished = (state: JobState) => /ACCEPTED|RUNNING|ASSEMBLED/.test(state);
+
+export function duration(ms: number): string {
+  if (ms < 1e3) return `${Math.round(ms)} ms`;
+  if (ms < 1e5) return `${(ms / 1e3).toFixed(1)} s`;
+  if (ms < 6e6) return `${Math.round(ms / 6e4)} min`;
+  return ms < 2e8 ? `${Math.round(ms / 36e5)} h` : `${Math.round(ms / 864e5)} days`;
+}
+
+/** In UTC, like the logs. */
+export const moment = (ms: string | number) => (+ms ? `${new Date(+ms).toISOString().slice(0, 19).replace("T", " ")}Z` : "");
+
+/** Shows what would otherwise be invisible, or turn the text beside it around. */
+export const visible = (text: string) => text.replace(/[\p{Cc}\p{Cf}]/gu, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);
+
+export const shellWord = (word: string) => (/^[\w./:=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);

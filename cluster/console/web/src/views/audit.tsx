@@ -1,0 +1,65 @@
+import { useState } from "preact/hooks";
+import { Act } from "../act";
+import { useCall } from "../client";
+import { moment } from "../format";
+import { type Live, may } from "../live";
+import { Card, Field, Mark, Table, Trouble } from "../parts";
+import { FamilyActions, NodeActions } from "./actions";
+
+function Approvals({ live }: { live: Live }) {
+  const { answer, problem } = useCall("Control/GetControl", {}, live.status.commitIndex);
+  return (
+    <Card title="Dual control" wide>
+      <Trouble problem={problem} />
+      <Table heads={["Request", "By", "Wanted by", "Until", "Action"]}
+        none={answer?.approvers.length ? `On: two of ${answer.approvers.join(", ")}. Nothing waits.` : "Off: every operator acts alone."}
+        rows={answer?.requests.map(({ id, act, by, consents, untilMs, approved }) => [act, by, consents.join(", "), moment(untilMs), <>
+          {approved ? "Approved. " : <Act live={live} label="Approve" name="Control/Approve" request={{ id }} command={["cluster", "dual-control", "approve", id]}
+            effect={`You agree that ${by} does this once: ${act}. Nothing happens until they do.`} />}
+          <Act live={live} label="Reject" name="Control/Reject" request={{ id }} command={["cluster", "dual-control", "reject", id]} effect={`This request is void: ${act}.`} />
+        </>])} />
+    </Card>
+  );
+}
+
+function Incidents({ live }: { live: Live }) {
+  const { answer, problem } = useCall("Incident/ListIncidents", {}, live.status.commitIndex);
+  return (
+    <Card title="Incidents" wide>
+      <Trouble problem={problem} />
+      <Table heads={["Incident", "Family", "Reason", "False proofs", "State"]} none="There has been none."
+        rows={answer?.incidents.map(({ id, family, reason, suspects, proofs, checkedMs, liftedMs }) => [
+          id, family, reason, +checkedMs ? `${suspects.length} of ${proofs}` : "not checked yet", +liftedMs ? `lifted ${moment(liftedMs)}` : <>
+            <Mark is="frozen" /> <Act live={live} label="Lift" name="Incident/Lift" request={{ id }} command={["incident", "lift", id]}
+              effect={`${family} is taken up again, unless another incident holds it. Under dual control this needs approval.`} />
+          </>])} />
+    </Card>
+  );
+}
+
+function Log({ live: { status } }: { live: Live }) {
+  const [search, setSearch] = useState("");
+  // To read every voter's log is dear: at most every five seconds, and a record may follow its commit by a moment.
+  const round = Math.floor(+status.nowMs / 5e3);
+  const [seen] = useState({ index: "", round });
+  if (seen.index !== status.commitIndex) Object.assign(seen, { index: status.commitIndex, round });
+  const { answer, problem } = useCall("Console/Audit", { search: search.trim() }, Math.min(round, seen.round + 1));
+  return (
+    <Card title="Audit log" wide>
+      <search class="row"><Field label="Search the voters' latest records" value={search} set={setSearch} /></search>
+      <Trouble problem={problem} />
+      {!!answer?.missing.length && <p>Without the records of {answer.missing.join(", ")}, which could not be read.</p>}
+      <Table heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="No such record."
+        rows={answer?.records.map((r) => [moment(r.atMs), r.action, r.subject, r.actor, r.detail, `${r.node} #${r.sequence}`])} />
+    </Card>
+  );
+}
+
+export const Audit = ({ live }: { live: Live }) => (
+  <>
+    {may(live, "Cluster/Drain") && <><NodeActions live={live} /><FamilyActions live={live} /></>}
+    <Approvals live={live} />
+    <Incidents live={live} />
+    <Log live={live} />
+  </>
+);

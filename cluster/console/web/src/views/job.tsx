@@ -1,0 +1,61 @@
+import { useState } from "preact/hooks";
+import { Act } from "../act";
+import { call, problemOf, useCall } from "../client";
+import type { Problem } from "../contracts";
+import { bytesOf, duration, fromHex, moment, stateName, unfinished } from "../format";
+import { jobStamp, type Live } from "../live";
+import { Card, Facts, Mark, Trouble } from "../parts";
+import { Gantt } from "./gantt";
+
+export function Job({ live, id: text }: { live: Live; id: string }) {
+  const id = fromHex(text);
+  const { answer, problem } = useCall("Job/Get", { id, timeline: true }, jobStamp(live));
+  const job = answer?.job;
+  const statement = useCall("Console/Statement", !!job && { id }, job?.state);
+  const [failed, setFailed] = useState<Problem>();
+  const save = (name: "Console/Proof" | "Console/Trace", ending: string) => () =>
+    call(name, { id }).then(({ data }) => {
+      const href = URL.createObjectURL(new Blob([bytesOf(data)]));
+      Object.assign(document.createElement("a"), { href, download: text.slice(0, 12) + ending }).click();
+      setTimeout(() => URL.revokeObjectURL(href), 60e3);
+      setFailed(undefined);
+    }, (error) => setFailed(problemOf(error)));
+  if (!job) return <Trouble problem={problem} />;
+  return (
+    <>
+      <Facts large of={[
+        ["State", <output><Mark is={stateName(job.state)} /></output>],
+        ["Circuit", `${job.spec?.family}/${job.spec?.variant}`],
+        [unfinished(job.state) ? "So far" : "Took", duration(Math.max((+job.finishedMs || +live.status.nowMs) - +job.acceptedMs, 0))],
+        ["Voters who verified", job.receipts.length],
+      ]} />
+      <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
+      <div class="row wide">
+        {job.state === "JOB_STATE_RELEASED" && <button class="primary" onClick={save("Console/Proof", ".proof")}>Verify and download proof</button>}
+        {answer.timeline && <button onClick={save("Console/Trace", ".trace.json")}>Download trace</button>}
+        {unfinished(job.state) && (
+          <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["validator", "proofs", "cancel", text]}
+            effect={live.viewer.tenant ? "Your request is taken back. The job ends unless another tenant wants the same proof." : "The job ends for every tenant who wants it."} />
+        )}
+      </div>
+      <Card title="Timeline" wide><Gantt spans={answer.timeline?.spans ?? []} /></Card>
+      <Card title="What the proof states">
+        <Trouble problem={statement.problem} />
+        <Facts of={statement.answer?.values.map((v) => [v.name, v.value]) ?? []} />
+      </Card>
+      <Card title="Request and soundness">
+        <Facts of={[
+          ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Scheduler", job.decision], ["Device", job.device],
+          ...job.subscriptions.map((s): [string, string] => [`Key of ${s.tenant}`, s.idempotencyKey]),
+          ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
+        ]} />
+        {statement.answer && (
+          <p>
+            At least <b>{Math.floor(statement.answer.provenBits)} bits</b> are proven: a false statement passes one try in
+            2<sup>{Math.floor(statement.answer.provenBits)}</sup> at most. The proof does not hide its witness.
+          </p>
+        )}
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,49 @@
+import { useState } from "preact/hooks";
+import { useCall } from "../client";
+import type { JobState } from "../contracts";
+import { moment, stateName } from "../format";
+import { jobStamp, type Live, may } from "../live";
+import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
+import { Submit } from "./submit";
+
+const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
+const limit = 20;
+
+export function Jobs({ live }: { live: Live }) {
+  const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "" });
+  const [pages, setPages] = useState<string[]>([]);
+  const bind = (name: keyof typeof filter) => ({
+    value: filter[name],
+    set: (value: string) => {
+      setFilter({ ...filter, [name]: value });
+      setPages([]);
+    },
+  });
+  const { answer, problem } = useCall("Job/List", {
+    search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
+    state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
+  }, jobStamp(live));
+  return (
+    <>
+      {may(live, "Job/Submit") && <Submit live={live} />}
+      <Card title="Newest first" wide>
+        <search class="row">
+          <Field label="Job or idempotency key" {...bind("search")} />
+          <Field label="State" options={states} empty="any" {...bind("state")} />
+          <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
+          {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
+        </search>
+        <Trouble problem={problem} />
+        <Table heads={["Job", "State", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
+          rows={answer?.jobs.map((j) => [
+            <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, `${j.spec?.family}/${j.spec?.variant}`,
+            j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => s.idempotencyKey).join(", "), moment(j.acceptedMs),
+          ])} />
+        <div class="row">
+          <button disabled={!pages.length} onClick={() => setPages(pages.slice(0, -1))}>Newer</button>
+          <button disabled={!answer?.nextPage} onClick={() => setPages([...pages, answer!.nextPage])}>Older</button>
+        </div>
+      </Card>
+    </>
+  );
+}

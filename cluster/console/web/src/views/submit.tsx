@@ -1,0 +1,64 @@
+import { useEffect, useState } from "preact/hooks";
+import { call, problemOf, Refusal } from "../client";
+import type { Problem } from "../contracts";
+import { hex } from "../format";
+import type { Live } from "../live";
+import { Card, Field, Trouble } from "../parts";
+
+const refuse = (code: string, message: string) => new Refusal({ code, message, remedy: "" });
+
+const base64Of = (file: File) =>
+  new Promise<string>((resolve, reject) => {
+    const reader = new FileReader();
+    reader.addEventListener("load", () => resolve((reader.result as string).split(",")[1] ?? ""));
+    reader.addEventListener("error", () => reject(refuse("E203-no-such-file", `${file.name} is no file that can be read.`)));
+    reader.readAsDataURL(file);
+  });
+
+export function Submit({ live: { viewer, status } }: { live: Live }) {
+  const [family, setFamily] = useState("");
+  const [key, setKey] = useState("");
+  const [tenant, setTenant] = useState("");
+  const [state, set] = useState<{ busy?: string; problem?: Problem }>({});
+  const submit = async ([file, ...more]: File[]) => {
+    if (!file || state.busy) return;
+    set({ busy: `Submitting ${file.name}…` });
+    try {
+      if (more.length) throw refuse("E200-usage", "One file at a time.");
+      if (file.size > viewer.witnessBytes) throw refuse("E200-usage", `${file.name} is larger than a witness may be, ${viewer.witnessBytes >> 20} MiB.`);
+      const { job } = await call("Job/Submit", {
+        family, idempotencyKey: key.trim(), tenant: tenant.trim().toLowerCase(), chainId: status.chainId, witness: await base64Of(file),
+      });
+      location.hash = `job/${hex(job!.id)}`;
+    } catch (error) {
+      set({ problem: problemOf(error) });
+    }
+  };
+  useEffect(() => {
+    const over = new AbortController();
+    addEventListener("dragover", (e) => e.preventDefault(), over);
+    addEventListener("drop", (e) => {
+      e.preventDefault();
+      void submit([...(e.dataTransfer?.files ?? [])]);
+    }, over);
+    return () => over.abort();
+  }, [family, key, tenant, state]);
+  return (
+    <Card title="Submit" wide>
+      <div class="row">
+        <Field label="Of family" value={family} set={setFamily} options={viewer.families} empty="as the file says" />
+        <Field label="With key (optional)" value={key} set={setKey} />
+        {!viewer.tenant && <Field label="For tenant" value={tenant} set={setTenant} />}
+        <label class="drop">
+          Drop a witness file on this page, or choose one
+          <input type="file" onChange={({ currentTarget: input }) => {
+            void submit([...(input.files ?? [])]);
+            input.value = "";
+          }} />
+        </label>
+      </div>
+      <output>{state.busy}</output>
+      <Trouble problem={state.problem} />
+    </Card>
+  );
+}

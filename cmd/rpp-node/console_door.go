@@ -1,0 +1,114 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/console"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/prover/proving"
+)
+
+// viewer is the person for whom a console calls.
+type viewer struct {
+	*node.Caller
+	flags callFlags
+	costs proving.Predictor
+}
+
+// door has the calls that the page makes, as far as the person has the right. The cluster asks again.
+func (v *viewer) door() console.Door {
+	id := v.Identity
+	d := console.Door{
+		Name: strings.TrimSpace(id.Role.String() + " " + id.Tenant), Tenant: id.Tenant, Flags: v.flags.words(),
+		Status: v.status, Calls: map[string]console.Call{},
+	}
+	add := func(name, right string, c console.Call) {
+		if identity.ScopeOf(id.Role, identity.Action("/rpp.v1."+strings.Replace(right, "/", "Service/", 1))) != identity.None {
+			d.Calls[name] = c
+		}
+	}
+	for name, c := range map[string]console.Call{
+		"Job/Submit":             console.Pass(v.submit),
+		"Job/Get":                console.Pass(v.Jobs.Get),
+		"Job/List":               console.Pass(v.Jobs.List),
+		"Job/Cancel":             console.Pass(v.Jobs.Cancel),
+		"Cluster/Drain":          console.Pass(v.Cluster.Drain),
+		"Cluster/Remove":         console.Pass(v.Cluster.Remove),
+		"Cluster/ListQuarantine": console.Pass(v.Cluster.ListQuarantine),
+		"Cluster/LiftQuarantine": console.Pass(v.Cluster.LiftQuarantine),
+		"Key/Rotate":             console.Pass(v.Keys.Rotate),
+		"Incident/ListIncidents": console.Pass(v.Incidents.ListIncidents),
+		"Incident/Lift":          console.Pass(v.Incidents.Lift),
+		"Control/GetControl":     console.Pass(v.Control.GetControl),
+		"Control/Approve":        console.Pass(v.Control.Approve),
+		"Control/Reject":         console.Pass(v.Control.Reject),
+	} {
+		add(name, name, c)
+	}
+	add("Console/Statement", "Job/Get", console.Answer(v.statement))
+	add("Console/Trace", "Job/Get", console.Answer(v.trace))
+	add("Console/Proof", "Job/FetchProof", console.Answer(v.proof))
+	add("Console/Contain", "Incident/Contain", console.Answer(v.contain))
+	add("Console/Audit", "Audit/ReadAudit", console.Answer(v.audit))
+	add("Console/Forecast", "Capacity/ReadLoad", console.Answer(v.forecast))
+	return d
+}
+
+// status also learns of voters that the identity's directory does not know: a console stays open while they change.
+func (v *viewer) status(ctx context.Context) (*rppv1.StatusResponse, error) {
+	s, err := status(ctx, v.Caller)
+	if err == nil && len(v.flags.API) == 0 {
+		addresses := []string{v.Address()}
+		for _, m := range s.Members {
+			if m.Role == identity.Voter.String() && !slices.Contains(addresses, m.ApiAddress) {
+				addresses = append(addresses, m.ApiAddress)
+			}
+		}
+		v.SetAddresses(addresses)
+	}
+	return s, err
+}
+
+func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1.Incident, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patientTimeout) // a page that is closed stops no half of it
+	defer cancel()
+	resp, err := v.Incidents.Contain(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	_, final, err := recheck(ctx, v.Caller, resp.Msg.Incident.Id)
+	if err != nil {
+		return nil, fault.New(fault.Of(err).Code, "%s is frozen by %s, but its proofs were not all verified again: %v", req.Family, resp.Msg.Incident.Id, err)
+	}
+	return final, nil
+}
+
+func (v *viewer) forecast(ctx context.Context, _ *consolev1.Nothing) (*consolev1.Forecast, error) {
+	r, err := (&loadSource{callFlags: v.flags}).fetch(0, 0)
+	if err != nil {
+		return nil, err
+	}
+	s, err := capacity.Simulate(ctx, capacity.Question{Load: r, Rates: r, Chance: capacity.Chance{Seed: 1, Seeds: 9}, Trying: func(string) {}})
+	if err != nil {
+		return &consolev1.Forecast{Notes: []string{"No curve: " + err.Error()}}, nil
+	}
+	f := &consolev1.Forecast{Notes: s.Notes}
+	for _, c := range s.Curves {
+		curve := &consolev1.Curve{Kind: c.Kind, Knee: int32(*cmp.Or(c.Knee, new(-1)))}
+		for _, p := range c.Points {
+			curve.Points = append(curve.Points, &consolev1.Point{Count: uint32(p.Count), P95Ms: p.P95, Refused: p.Refused, Busy: p.Busy, Assumed: p.Assumed})
+		}
+		f.Curves = append(f.Curves, curve)
+	}
+	return f, nil
+}
