@@ -133,8 +133,11 @@ export SCALE
 .PHONY: gates gates-small $(GATES)
 gates: $(GATES) ## run every gate at full size
 
+# These judge no time at that size, and leave a core idle: two run side by side.
+untimed := gate-memory gate-gpu gate-years gate-circuits gate-verifier
 gates-small: ## run every gate at a tenth of its size
-	@$(MAKE) --no-print-directory gates SCALE=10
+	@$(MAKE) --no-print-directory -j2 $(untimed) SCALE=10
+	@$(MAKE) --no-print-directory $(filter-out $(untimed),$(GATES)) SCALE=10
 
 # Runs a test that prints a line "NAME ..." and shows that line alone, or all there is
 # if the test fails.

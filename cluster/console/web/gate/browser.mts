@@ -4,7 +4,7 @@ import { chromium, type Page } from "playwright-core";
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu"] });
 export const faults: string[] = [];
 export const seen = new Set<string>();
-const desk = { width: 1280, height: 720 };
+export const desk = { width: 1280, height: 720 };
 
 export async function open(address: string): Promise<Page> {
   const page = await browser.newPage({ viewport: desk });
@@ -17,7 +17,14 @@ export async function open(address: string): Promise<Page> {
 }
 
 export const go = (page: Page, view: string) => page.getByRole("link", { name: view, exact: true }).press("Enter");
-export const shot = (page: Page, name: string) => page.screenshot({ path: `${process.env.SHOTS}/${name}.png`, fullPage: true, caret: "initial" });
+
+/** What is out of sight is not drawn, so the window grows to the page. */
+export async function shot(page: Page, name: string) {
+  const { width } = page.viewportSize()!;
+  await page.setViewportSize({ width, height: 4000 });
+  await page.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+  await page.locator("body").screenshot({ path: `${process.env.SHOTS}/${name}.png`, caret: "initial" });
+}
 
 /** Keeps pictures of a view, dark on a phone and light on a desk, and has axe judge both. */
 export async function inspect(page: Page, name: string) {

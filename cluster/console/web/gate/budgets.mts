@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { go, open, shot } from "./browser.mjs";
+import { desk, go, open, shot } from "./browser.mjs";
 import { ticks } from "./cluster.mjs";
 
 const full = (process.env.SCALE ?? "1") === "1";
@@ -21,6 +21,7 @@ export async function underLoad(address: string) {
   const spent = async () => (await tools.send("Performance.getMetrics")).metrics
     .filter((m) => /^(Script|Layout|RecalcStyle)Duration$/.test(m.name)).reduce((sum, m) => sum + 1e3 * m.value, 0);
   for (const view of ["Now", "Cluster", "Jobs", "Capacity"]) {
+    await page.setViewportSize(desk);
     await go(page, view);
     await sleep(full ? 3e3 : 500);
     const [before, from] = [await spent(), count];

@@ -1,4 +1,4 @@
-import { type ComponentType, render } from "preact";
+import { type ComponentType, options, render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Calls } from "./contracts";
 import { moment } from "./format";
@@ -26,7 +26,7 @@ function Console() {
   const [path, id = ""] = hash.slice(1).split("/");
   const open = views.filter((v) => live && may(live, v.needs));
   const view = open.find((v) => v.path === path) ?? views[0]!;
-  const health = problem ? "stale" : (live?.status.health ?? "connecting");
+  const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "frozen" : (live?.status.health ?? "connecting");
   useEffect(() => {
     addEventListener("hashchange", () => {
       setHash(location.hash);
@@ -53,6 +53,7 @@ function Console() {
   );
 }
 
+options.debounceRendering = (draw) => void requestAnimationFrame(draw);
 const root = document.createElement("div");
 document.body.replaceChildren(root);
 render(<Console />, root);

@@ -4,6 +4,8 @@ export const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => 
 export const hex = (base64: string) => atob(base64).replace(/[^]/g, (c) => c.charCodeAt(0).toString(16).padStart(2, "0"));
 export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => String.fromCharCode(parseInt(pair, 16))));
 
+/** Cuts the digests in a text to the length that names have. */
+export const brief = (text: string) => text.replace(/\b([0-9a-f]{16})[0-9a-f]{48}\b/g, "$1…");
 export const percent = (share: number) => `${Math.round(100 * share)} %`;
 export const stateName = (state: JobState) => state.slice("JOB_STATE_".length).toLowerCase();
 export const unfinished = (state: JobState) => /ACCEPTED|RUNNING|ASSEMBLED/.test(state);

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
-import { moment } from "../format";
+import { brief, moment } from "../format";
 import { type Live, may } from "../live";
 import { Card, Field, Mark, Table, Trouble } from "../parts";
 import { FamilyActions, NodeActions } from "./actions";
@@ -50,7 +50,7 @@ function Log({ live: { status } }: { live: Live }) {
       <Trouble problem={problem} />
       {!!answer?.missing.length && <p>Without the records of {answer.missing.join(", ")}, which could not be read.</p>}
       <Table heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="No such record."
-        rows={answer?.records.map((r) => [moment(r.atMs), r.action, r.subject, r.actor, r.detail, `${r.node} #${r.sequence}`])} />
+        rows={answer?.records.map((r) => [moment(r.atMs), r.action, brief(r.subject), brief(r.actor), brief(r.detail), `${r.node} #${r.sequence}`])} />
     </Card>
   );
 }

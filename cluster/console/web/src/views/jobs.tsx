@@ -1,7 +1,7 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { useCall } from "../client";
 import type { JobState } from "../contracts";
-import { moment, stateName } from "../format";
+import { brief, moment, stateName } from "../format";
 import { jobStamp, type Live, may } from "../live";
 import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
 import { Submit } from "./submit";
@@ -23,6 +23,13 @@ export function Jobs({ live }: { live: Live }) {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
     state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
   }, jobStamp(live));
+  const table = useMemo(() => (
+    <Table heads={["Job", "State", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
+      rows={answer?.jobs.map((j) => [
+        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, `${j.spec?.family}/${j.spec?.variant}`,
+        j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => brief(s.idempotencyKey)).join(", "), moment(j.acceptedMs),
+      ])} />
+  ), [answer]);
   return (
     <>
       {may(live, "Job/Submit") && <Submit live={live} />}
@@ -34,11 +41,7 @@ export function Jobs({ live }: { live: Live }) {
           {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
         </search>
         <Trouble problem={problem} />
-        <Table heads={["Job", "State", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
-          rows={answer?.jobs.map((j) => [
-            <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, `${j.spec?.family}/${j.spec?.variant}`,
-            j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => s.idempotencyKey).join(", "), moment(j.acceptedMs),
-          ])} />
+        {table}
         <div class="row">
           <button disabled={!pages.length} onClick={() => setPages(pages.slice(0, -1))}>Newer</button>
           <button disabled={!answer?.nextPage} onClick={() => setPages([...pages, answer!.nextPage])}>Older</button>
