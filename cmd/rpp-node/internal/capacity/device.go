@@ -64,8 +64,11 @@ func (d *device) granted(g scheduler.Grant) {
 	})
 }
 
+// revoking is what a Revoke and its answer take. Were it nothing, a part that goes to and fro would stop the clock.
+const revoking = time.Millisecond
+
 func (d *device) revoked(a scheduler.Revoke) {
-	d.post(0, func() {
+	d.post(revoking, func() {
 		meant := func(p *part) bool { return p != nil && p.Fence == a.Fence }
 		started := meant(d.running) || slices.ContainsFunc(d.reporting, meant)
 		d.queue = slices.DeleteFunc(d.queue, meant)

@@ -11,7 +11,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-var fleets = flag.Uint64("fleets", 20, "how many TestEveryJobEnds draws")
+var fleets = flag.Uint64("fleets", 40, "how many TestEveryJobEnds draws")
 
 // On unlike devices that come and go, with and without delays, every job that is admitted is released.
 func TestEveryJobEnds(t *testing.T) {
