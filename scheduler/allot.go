@@ -17,6 +17,10 @@ const (
 	allotDevices, allotLots, allotJobs = 16, 8, 256
 	// allotGain is what taking parts back must save.
 	allotGain = 0.01
+	// movesMax is how often a job is asked back: the next step's deal may be another.
+	movesMax = 2
+	// urgentLoss is how much longer than on the fastest device a consensus job may run.
+	urgentLoss = 2 * time.Second
 	// passedFor is how long jobs that keep coming may have one wait for its allotted device.
 	passedFor = 5 * time.Second
 )
@@ -69,7 +73,7 @@ func (s *Scheduler) allot() {
 		}
 		a.devices = append(a.devices, d)
 		for _, l := range d.queue {
-			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) {
+			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) && (l.revoking || l.job.moves < movesMax) {
 				ahead = append(ahead, l)
 			}
 		}
@@ -89,8 +93,7 @@ func (s *Scheduler) allot() {
 	loosen := func(shares []share, revoking bool) {
 		for _, l := range ahead {
 			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking == revoking {
-				of := &shares[slices.Index(a.devices, l.device)]
-				of.end -= of.each[k]
+				shares[slices.Index(a.devices, l.device)].end -= float64(l.device.run(l.job))
 				counts[k]++
 			}
 		}
@@ -119,11 +122,15 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 			return false
 		}
 		least, most := durationMax, time.Duration(0)
-		for i, d := range a.devices {
-			each := durationMax
+		for _, d := range a.devices {
 			if d.fits(j) {
-				each = d.run(j)
-				least, most = min(least, each), max(most, each)
+				least, most = min(least, d.run(j)), max(most, d.run(j))
+			}
+		}
+		for i, d := range a.devices {
+			each := d.run(j)
+			if !d.fits(j) || j.Class == Consensus && each > least+urgentLoss {
+				each = durationMax
 			}
 			a.shares[i].each[len(a.lots)] = float64(each)
 		}
@@ -146,6 +153,7 @@ func (s *Scheduler) reallot(ahead []*lease) {
 			const reason = "all that waits ends earlier if another device has it"
 			s.note(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
 			s.withdraw(l, nil, "steal: "+reason)
+			l.job.moves++
 			l.job.passed = cmp.Or(l.job.passed, s.now)
 		}
 	}

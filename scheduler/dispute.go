@@ -83,7 +83,7 @@ func (s *Scheduler) reference(e ReferenceResult) {
 	if e.Err != "" {
 		s.note(Decision{Kind: "reference", Job: e.Job, Reason: "no answer, nobody is blamed: " + clip(e.Err)})
 		if waiting {
-			s.conclude(j, j.round[0])
+			s.conclude(j, j.likelier())
 		}
 		return
 	}
@@ -145,7 +145,7 @@ func (s *Scheduler) judge(j *job) bool {
 	s.dequeue(j)
 	s.cancelAll(j, "the comparison is done")
 	if len(j.round) < 2 || j.round[0].digest == j.round[1].digest {
-		s.conclude(j, j.round[0])
+		s.conclude(j, j.likelier())
 		return true
 	}
 	a, b := j.round[0], j.round[1]
@@ -161,7 +161,7 @@ func (s *Scheduler) judge(j *job) bool {
 	s.setState(j, JobDisputed)
 	j.decision = "two devices disagree: the reference decides"
 	if !s.ask(j, a, b) {
-		s.conclude(j, a)
+		s.conclude(j, j.likelier())
 	}
 	return true
 }
@@ -174,6 +174,10 @@ func (s *Scheduler) judgeAlone(j *job) bool {
 // conclude blames whoever made the rejected proof, unless r repeats it: then all devices
 // agree and the fault is not theirs.
 func (s *Scheduler) conclude(j *job, r result) {
+	if j.sampling() && (s.quarantine.devices[r.device] || s.quarantine.workers[r.worker]) {
+		s.anew(j, 1, "its device was quarantined while the sample waited")
+		return
+	}
 	j.wanted = 1
 	if slices.Contains(j.rejected, r.digest) {
 		s.fail(j, CodeProofRejected, fmt.Sprintf("voters reject a proof that %s makes as well", r.device))

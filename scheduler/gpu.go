@@ -20,3 +20,14 @@ func (s *Scheduler) sampled(j *job, r result) bool {
 	}
 	return slices.ContainsFunc(append(r.helpers[:], r.device), func(id DeviceID) bool { return s.byID[id] != nil && IsGPU(s.byID[id].kind) })
 }
+
+// sampling tells whether the job has a proof, and is only being repeated.
+func (j *job) sampling() bool { return j.wanted > 1 && len(j.rejected) == 0 }
+
+// likelier is the proof to go by where the reference does not say: of a sample, not the GPU's.
+func (j *job) likelier() result {
+	if j.sampling() {
+		return j.round[len(j.round)-1]
+	}
+	return j.round[0]
+}

@@ -31,6 +31,24 @@ func TestSampledProofs(t *testing.T) {
 	}
 }
 
+// A repeat that crashes costs the job nothing; the proof that has waited counts unless its GPU is quarantined by then.
+func TestSampleThatIsNotRepeated(t *testing.T) {
+	for _, quarantined := range []bool{false, true} {
+		f := newFleet(2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery = 1 })
+		f.byID["a/0"].kind = "cuda:0"
+		repeat := f.step(reportOf(f.step(cuttable(1, State, 1000))[0], Proved))[0]
+		if quarantined {
+			f.step(DeviceQuarantined{"a/0"})
+		}
+		f.step(reportOf(repeat, Crashed))
+		f.at = f.at.Add(time.Second)
+		f.step(Tick{})
+		if j := f.jobs[JobID{1}]; j.attempts > 0 || (j.state == JobAssembled) == quarantined {
+			t.Errorf("quarantined %v: %s after %d attempts: %s", quarantined, j.state, j.attempts, j.decision)
+		}
+	}
+}
+
 func TestWorkerAccusesItsDevice(t *testing.T) {
 	f := newFleet(2, nil)
 	r := reportOf(f.step(cuttable(1, Transaction, 1000))[0], Unavailable)

@@ -62,6 +62,7 @@ type job struct {
 	grants      int
 	reserved    *device
 	passed      time.Time // when an allotment first had it wait
+	moves       int       // how often one has asked it back
 	waitCounted bool
 	decision    string
 }

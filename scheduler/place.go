@@ -77,6 +77,9 @@ func (s *Scheduler) place(j *job) bool {
 	if placed, wait := s.takeOver(j); placed || wait {
 		return placed
 	}
+	if j.sampling() && s.judgeAlone(j) {
+		return true
+	}
 	best, bestAt, busyAt := s.choose(j)
 	if best == nil {
 		s.reserve(j)
@@ -110,7 +113,7 @@ func (s *Scheduler) grantReason(j *job, d *device, at time.Time) string {
 	switch {
 	case j.alone:
 		return "suspected: runs with nothing beside it"
-	case j.wanted > 1 && len(j.rejected) == 0:
+	case j.sampling():
 		return "repeats a GPU's proof, as a sample"
 	case j.wanted > 1:
 		return "repeats a rejected proof on two devices"

@@ -37,6 +37,10 @@ func (s *Scheduler) report(r Report) {
 	if l.conducts && s.conducted(l, r) {
 		return
 	}
+	if j.sampling() && r.Outcome != Proved { // nothing is held against a job that has a proof
+		s.unavailable(j, d, r)
+		return
+	}
 	switch r.Outcome {
 	case Proved:
 		d.failures = 0

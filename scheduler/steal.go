@@ -20,12 +20,10 @@ func (s *Scheduler) steal() {
 	if s.waiting() > 0 {
 		s.relieve()
 	}
-	if s.allotted != nil { // which has moved what is to move
-		return
-	}
 	for range s.devices {
 		thief := s.thief()
-		if thief == nil || !s.stealFor(thief) {
+		// An allotment looks at the end of all only: beside it, whoever is idle steals.
+		if thief == nil || s.allotted != nil && thief.held() > 0 || !s.stealFor(thief) {
 			return
 		}
 	}

@@ -24,7 +24,7 @@ step() { # seconds, name, command
   local log=results/$2.log
   if ! command -v "$3" > /dev/null; then
     echo "== $2: skipped, there is no $3"
-  elif timeout "$1" "${@:3}" > "$log" 2>&1; then
+  elif timeout "$1" "${@:3}" > "$log" 2>&1 && ! grep -q 'processor has taken over' "$log"; then
     echo "== $2: ok"
     grep -E '^gpu |"(prove_ms|fallbacks)"' "$log" || tail -n 8 "$log"
   else

@@ -47,7 +47,7 @@ func (f *feed) current() (*consolev1.Update, time.Time) {
 	s, err := f.status(ctx)
 	if f.next = time.Now().Add(calm); err != nil {
 		f.latest = &consolev1.Update{Problem: problemOf(err)}
-	} else if f.latest = updateOf(s, f.families); len(s.Queue.GetClasses()) == 0 {
+	} else if f.latest = updateOf(s, f.families); !fromLeader(s) {
 		f.next = time.Now().Add(urgent)
 	}
 	return f.latest, f.next

@@ -59,7 +59,7 @@ func (s *session) enter(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !matches(s.ticket, r.PathValue("ticket")) {
-		refuse(w, errNoSession)
+		http.Error(w, "An address of the console works once. Go on in the tab that it has opened, or run 'rpp-node console' for another.", http.StatusForbidden)
 		return
 	}
 	s.ticket, s.cookie, s.end = "", rand.Text(), time.AfterFunc(s.idle, s.renew)

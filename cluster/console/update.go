@@ -34,19 +34,19 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 	return u
 }
 
-// findings are the worst first; then what operators have done on purpose, and may have forgotten.
+// findings are what health says, the worst first, and what operators have done on purpose and may have forgotten.
 func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 	add := func(level, reason, remedy string) {
 		list = append(list, &consolev1.Finding{Level: level, Reason: reason, Remedy: remedy})
+	}
+	for _, family := range s.Frozen {
+		add("frozen", family+" is frozen by an incident: none of its jobs is taken or proved",
+			"see why with 'rpp-node incident list'; when that is mended: 'rpp-node incident lift ID'")
 	}
 	all := health.Advise(s, time.UnixMilli(s.NowMs))
 	slices.SortStableFunc(all, func(a, b health.Advice) int { return cmp.Compare(b.Level, a.Level) })
 	for _, a := range all {
 		add(a.Level.String(), a.Reason, a.Remedy)
-	}
-	for _, family := range s.Frozen {
-		add("frozen", family+" is frozen by an incident: none of its jobs is taken or proved",
-			"see why with 'rpp-node incident list'; when that is mended: 'rpp-node incident lift ID'")
 	}
 	for _, m := range s.Members {
 		if m.Draining {
@@ -55,6 +55,9 @@ func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 	}
 	return list
 }
+
+// fromLeader tells whether a status has the scheduler's figures.
+func fromLeader(s *rppv1.StatusResponse) bool { return len(s.Queue.GetClasses()) > 0 }
 
 func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consolev1.NodeUpdate {
 	n := &consolev1.NodeUpdate{
@@ -73,7 +76,9 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 	}
 	for _, d := range m.Devices {
 		state := "idle"
-		if d.Quarantined {
+		if !fromLeader(s) {
+			state = "unknown"
+		} else if d.Quarantined {
 			state = "quarantined"
 		} else if d.Load > 0 {
 			state = "running"

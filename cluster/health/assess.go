@@ -30,8 +30,9 @@ type Advice struct {
 const (
 	noLeader    = "an election takes a second or two; if this lasts, bring a majority of the voters back, or let them reach each other"
 	noMajority  = "start the voters that are down: nothing accepted is lost meanwhile. If all their disks are lost: 'rpp-node recover --help'"
-	noDevice    = "start a worker, lift a quarantine, or take a drain back with 'rpp-node cluster drain NODE --undo'; until then jobs are refused"
-	notAlive    = "start NAME again, or mend its network; if it is gone for good: 'rpp-node cluster remove NAME'"
+	noDevice    = "all jobs are refused until you start a worker, lift a quarantine, or take a drain back with 'rpp-node cluster drain NODE --undo'"
+	notAlive    = "start NAME again, or mend its network"
+	gone        = "; only if it is gone for good: 'rpp-node cluster remove NAME'"
 	notHealthy  = "read the log of NAME, and run 'rpp-node preflight' on its machine"
 	lacksKeys   = "it fetches them by itself; if this lasts: 'rpp-node validator proofs preload --wait'"
 	quarantined = "see why with 'rpp-node cluster quarantine list', mend that, then 'rpp-node cluster quarantine lift "
@@ -64,7 +65,11 @@ func Advise(s *rppv1.StatusResponse, now time.Time) (all []Advice) {
 			}
 		}
 		if !alive {
-			add(Degraded, notAlive, "%s is %s", m.Name, m.Liveness)
+			remedy := notAlive
+			if m.Liveness == "dead" && s.Leader != "" {
+				remedy += gone
+			}
+			add(Degraded, remedy, "%s is %s", m.Name, m.Liveness)
 			continue
 		}
 		if m.Health != "" && m.Health != Healthy.String() {

@@ -102,6 +102,7 @@ func TestGPUWorkerGate(t *testing.T) {
 		s.prove("pruning", func(id []byte) {
 			s.must(s.await("an attempt's end", 2*time.Minute, func() bool { l := s.leases(id)["prove"]; return len(l) > 0 && l[0].Outcome != "" }))
 			if s.first(id, "prove").Outcome != "proved" {
+				s.must(s.await("a quarantine", time.Minute, func() bool { return len(s.quarantined()) > 0 }))
 				s.only(2)
 			}
 		})

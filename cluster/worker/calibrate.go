@@ -77,6 +77,9 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 	for _, v := range slices.Concat(f.Variants, f.Former) {
 		cells := float64(v.Cells())
 		rates[f.Name+"/"+v.KeyName()] = cells / (least/rate + slope*max(cells-least, 0))
+		if v.Name == f.Default { // for leaders that know no others
+			rates[f.Name] = rates[f.Name+"/"+v.KeyName()]
+		}
 	}
 	return rates
 }

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/circuit/pruning"
 	"rpp-node/prover/circuit/state"
@@ -51,6 +52,9 @@ func decodePublics(family, variant string, values []field.Elem) (typed any, sent
 		return p, fmt.Sprintf("Signed heartbeats of epoch %d lead from the timetoke records before to those after.", p.Epoch), err
 	case transaction.Family.Name:
 		ledger = transaction.Family
+	case state.Family.Name:
+	default:
+		return nil, "", fmt.Errorf("%w: family %.64q", circuit.ErrUnknown, family)
 	}
 	v, err := ledger.Variant(variant)
 	if err != nil {

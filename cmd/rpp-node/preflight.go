@@ -207,7 +207,12 @@ func dirWritable(dir string) error {
 // checkMemory compares what devices and caches may take with what the machine has.
 func checkMemory(k config.Config) []check {
 	m, err := node.ReadMembership(identity.OS, k.Node.Data)
-	s := shares(k.Devices, err == nil && m.Role == identity.Worker.String(), 0)
+	cards := 0 // as far as the configuration tells
+	if k.Devices.UseGPU {
+		cards = max(len(k.Devices.GPUs), 1)
+	}
+	s := shares(k.Devices, err == nil && m.Role == identity.Worker.String(), cards)
+	s.count += cards
 	total := memoryTotal()
 	wanted := int64(k.Store.Cache) + int64(s.count)*s.memory
 	x := check{"memory", checkOK, fmt.Sprintf("%d devices of %s and a cache of %s, of %s", s.count, inUnits(uint64(s.memory)), k.Store.Cache, inUnits(uint64(total)))}

@@ -18,8 +18,11 @@ type pool struct {
 // pageWords divides every buffer, so that small ones are alike.
 const pageWords = 1 << 10
 
-// Room is the memory that jobs may take. The rest is the driver's, for its context and the kernels.
-func Room(i Info) int64 { return i.MemoryBytes - min(i.MemoryBytes/8, 1<<30) }
+// Room is the memory that jobs may take: not what the driver needs for its context and the kernels, and no more
+// than lets Admits keep each commitment within one buffer.
+func Room(i Info) int64 {
+	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
+}
 
 // alloc returns a buffer with anything in it. It lives until the job ends, unless it is freed.
 func (d *Device) alloc(words int) (b driver.Buffer) {
@@ -33,7 +36,9 @@ func (d *Device) alloc(words int) (b driver.Buffer) {
 		d.idleBytes -= bytes
 	} else {
 		if d.liveBytes+d.idleBytes+bytes > Room(d.Info) {
-			d.Trim()
+			if d.Trim(); d.err != nil {
+				return 0
+			}
 		}
 		if b, d.err = d.driver.Alloc(words); d.err != nil {
 			return 0
@@ -61,8 +66,10 @@ func (d *Device) free(buffers ...driver.Buffer) {
 func (d *Device) Trim() {
 	for words, idle := range d.idle {
 		for _, b := range idle {
+			before := d.err
+			d.err = nil // which would leave this one unwiped
 			d.wipe(view{buffer: b, down: 1, across: words / pageWords, height: words / pageWords, width: pageWords})
-			d.err = cmp.Or(d.err, d.driver.Free(b))
+			d.err = cmp.Or(before, d.err, d.driver.Free(b))
 		}
 	}
 	clear(d.idle)

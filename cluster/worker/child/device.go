@@ -50,9 +50,10 @@ type Device struct {
 	info worker.Info
 	turn chan struct{} // holds one token: who has it owns the fields below
 
-	current  *process // nil if the last one has ended
-	waited   uint64   // the task whose answer Run waits for
-	failures int      // processes that ended by themselves since the last answer
+	current  *process     // nil if the last one has ended
+	starting chan started // nil unless the next one is on its way
+	waited   uint64       // the task whose answer Run waits for
+	failures int          // processes that ended by themselves since the last answer
 	notUntil time.Time
 	closed   bool
 
@@ -312,6 +313,9 @@ func (d *Device) Close() error {
 	<-d.turn
 	defer d.release()
 	d.closed = true
+	if d.starting != nil {
+		_, _ = d.adopt(<-d.starting) // to end it
+	}
 	d.retire()
 	return nil
 }

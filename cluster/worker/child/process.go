@@ -72,7 +72,6 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 		patience = gpuStartTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer context.AfterFunc(d.ctx, cancel)()
 	defer cancel()
 	if err := p.settle(ctx, d.o); err != nil {
 		p.end()

@@ -47,16 +47,36 @@ func (d *Device) process(ctx context.Context) (*process, error) {
 	case <-d.ctx.Done():
 		return nil, ErrClosed
 	}
-	p, err := d.start(ctx)
-	if err != nil {
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		d.failed()
-		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
+	// A start outlasts the task that has asked for it: a GPU's takes longer than a hedge, and would never end.
+	if d.starting == nil {
+		done := make(chan started, 1)
+		d.starting = done
+		go func() {
+			p, err := d.start(d.ctx)
+			done <- started{p, err}
+		}()
 	}
-	d.own(p)
-	return p, nil
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case s := <-d.starting:
+		return d.adopt(s)
+	}
+}
+
+// started is how a start has ended.
+type started struct {
+	p   *process
+	err error
+}
+
+func (d *Device) adopt(s started) (*process, error) {
+	if d.starting = nil; s.err != nil {
+		d.failed()
+		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: s.err.Error()}
+	}
+	d.own(s.p)
+	return s.p, nil
 }
 
 func (d *Device) own(p *process) {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -25,6 +26,9 @@ const calibrationProfile = "production"
 // and is made again.
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
+	if errors.Is(err, shard.ErrWrong) {
+		s.wrong = err
+	}
 	if s.gpu != nil {
 		if w := s.gpu.work(0); w.Failure != "" {
 			err = errors.New(w.Failure)

@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -92,7 +93,8 @@ type server struct {
 	gpu   *timedGPU   // nil for none
 	keys  []loadedKey // most recently used last
 	costs proving.Predictor
-	warm  bool // it has proved a sample
+	warm  bool  // it has proved a sample
+	wrong error // with a sample: every task is answered with it, for the leader to hear
 
 	seat    proving.Seat
 	seatOf  spec.ID    // zero while it is empty
@@ -150,7 +152,7 @@ func (s *server) prove(t *Task, links []*Queue) error {
 
 func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*proving.Made, error) {
 	sp, err := spec.Decode(t.Spec)
-	if err != nil {
+	if err = cmp.Or(s.wrong, err); err != nil {
 		return nil, err
 	}
 	k, err := s.key(sp)

@@ -33,15 +33,14 @@ func Cards(all []gpu.Info) (names []string) {
 func Serve(name string, o device.Options) error {
 	if name != "" {
 		d, err := Open(name)
-		if err != nil {
-			return err
+		if err == nil {
+			defer d.Close()
+			err = d.Check(field.KoalaBear)
+			d.Usage() // which is no task's
 		}
-		defer d.Close()
-		if err := d.Check(field.KoalaBear); err != nil {
-			return err
+		if o.GPU = (served{d}); err != nil {
+			o.GPU = broken{name, err}
 		}
-		d.Usage() // which is no task's
-		o.GPU = served{d}
 	}
 	in, out := device.Standard()
 	return device.Serve(in, out, o)

@@ -16,26 +16,31 @@ export async function open(address: string): Promise<Page> {
   return page;
 }
 
+export const drawn = (page: Page) => page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
 export const go = (page: Page, view: string) => page.getByRole("link", { name: view, exact: true }).press("Enter");
 
 /** What is out of sight is not drawn, so the window grows to the page. */
 export async function shot(page: Page, name: string) {
   const { width } = page.viewportSize()!;
   await page.setViewportSize({ width, height: 4000 });
-  await page.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+  await drawn(page);
   await page.locator("body").screenshot({ path: `${process.env.SHOTS}/${name}.png`, caret: "initial" });
+}
+
+export async function judge(page: Page, name: string) {
+  if (!(await page.evaluate("!!window.axe"))) await page.evaluate(axe.source);
+  const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ preload: false, resultTypes: ['violations'] })");
+  for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}: ${v.id}: ${v.nodes[0]?.html}`);
 }
 
 /** Keeps pictures of a view, dark on a phone and light on a desk, and has axe judge both. */
 export async function inspect(page: Page, name: string) {
   seen.add(await page.locator("h1").innerText());
-  await page.evaluate(axe.source);
   for (const [ending, colorScheme, size] of [["-phone", "dark", { width: 375, height: 700 }], ["", "light", desk]] as const) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(size);
     await shot(page, name + ending);
-    const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ preload: false, resultTypes: ['violations'] })");
-    for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}${ending}: ${v.id}: ${v.nodes[0]?.html}`);
+    await judge(page, name + ending);
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.push(`${name}${ending}: wider than the screen`);
   }
 }
@@ -47,6 +52,7 @@ export async function confirm(page: Page, label: string, outcome = /^Done/): Pro
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await dialog.getByText(outcome).waitFor();
+  await judge(page, label);
   await page.keyboard.press("Escape");
   return command;
 }

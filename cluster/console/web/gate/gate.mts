@@ -1,9 +1,11 @@
 // What people do with the console, in Chromium, on a cluster of processes. TestConsoleGate starts it.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, confirm, faults, go, inspect, open, seen, shot } from "./browser.mjs";
+import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, shot } from "./browser.mjs";
 import { idleCost, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
 
@@ -16,6 +18,7 @@ const figure = (page: Page) => page.locator(".figures dd").first();
 async function drop(page: Page, file: string, key: string): Promise<string> {
   await go(page, "Jobs");
   await page.getByLabel("With key").fill(key);
+  await drawn(page);
   const tools = await page.context().newCDPSession(page);
   for (const type of ["dragEnter", "dragOver", "drop"] as const) {
     await tools.send("Input.dispatchDragEvent", { type, x: 600, y: 80, data: { items: [], files: [file], dragOperationsMask: 1 } });
@@ -36,12 +39,12 @@ operator("validator", "proofs", "preload", "--wait");
 
 // A validator: from a dropped file to a verified proof, and nothing of another tenant.
 const submit = (seed: number) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), "--idempotency-key", `secret-${seed}`, "--wait", "--json");
-for (let tries = 0; ; tries++) {
+for (const end = Date.now() + 120e3; ; await sleep(500)) {
   try {
     submit(1);
     break;
   } catch (error) {
-    if (tries > 100 || !String(error).includes("C306")) throw error; // while the workers calibrate
+    if (Date.now() > end || !String(error).includes("C306")) throw error; // while the workers calibrate
   }
 }
 const foreign = /"id": "(\w{64})"/.exec(submit(2))![1]!;
@@ -74,6 +77,7 @@ await inspect(op, "jobs");
 await op.getByLabel("Job or idempotency key").fill(own.slice(0, 10).toUpperCase());
 await op.getByText("secret-1").waitFor({ state: "detached" });
 await sees(op, markup);
+assert.equal(await op.locator("tbody tr").count(), 1);
 await go(op, "Capacity");
 await op.locator("canvas").first().waitFor();
 await inspect(op, "capacity");
@@ -86,7 +90,9 @@ assert.match(operator("audit", "show", "--api", nodes.get(keeper)!.said.api!), n
 
 // Containment never waits; to lift it takes two.
 await op.getByLabel(/^Family/).selectOption("pruning");
-await confirm(op, "Freeze and contain", /Of 2 proofs 0 are false/);
+await confirm(op, "Rotate keys");
+const contain = await confirm(op, "Freeze and contain", /Of 2 proofs 0 are false/);
+assert.match(run(...contain.split(" ").slice(1)), /^pruning is frozen/); // the same incident: one lift ends it
 operator("cluster", "dual-control", "on", ...JSON.parse(operator("cluster", "dual-control", "show", "--json")).candidates);
 await confirm(op, "Lift", /C112-approval-needed/);
 await sees(op, "Reject…");
@@ -101,10 +107,9 @@ await auditor.close();
 await confirm(op, "Lift");
 
 // A job is cancelled, its worker quarantined.
-nodes.get("worker-2")!.child.kill("SIGSTOP");
+execFileSync("pkill", ["-STOP", "-P", String(nodes.get("worker-2")!.child.pid)]); // its device, so that the job lasts
 await drop(acme, witness("pruning", 3), "");
 await confirm(acme, "Cancel job");
-nodes.get("worker-2")!.child.kill("SIGCONT");
 await figure(acme).getByText("cancelled").waitFor();
 await acme.close();
 operator("cluster", "quarantine", "add", "device", "worker-2/0", "--reason", "its memory fails");
@@ -118,14 +123,19 @@ operator("cluster", "drain", "worker-1", "--undo");
 
 // The leader dies: the console says who leads, and its own page that it is stale.
 await go(op, "Now");
-const leader = await figure(op).innerText(), orphan = await open(pageOf(leader)), killed = Date.now();
+const leader = await figure(op).getByText(/^voter-/).innerText(), orphan = await open(pageOf(leader)), killed = Date.now();
 nodes.get(leader)!.child.kill("SIGKILL");
 await op.waitForFunction((old) => new RegExp(`^(?!${old})voter-`).test(document.querySelector("dd")!.innerText), leader, { polling: 20 });
 const failover = Date.now() - killed;
 await sees(orphan, /stale, as of/);
 await shot(orphan, "stale");
+await judge(orphan, "stale");
 await sees(op, `${leader} is dead`);
 await inspect(op, "now");
+await go(op, "Audit and incidents");
+await op.getByLabel(/^Node/).selectOption("worker-2");
+await confirm(op, "Remove");
+await op.getByRole("button", { name: "Remove…" }).waitFor({ state: "detached" });
 
 await browser.close();
 console.log(faults.join("\n"));

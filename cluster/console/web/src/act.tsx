@@ -32,7 +32,7 @@ function Confirm<K extends keyof Calls>({ deed, close }: { deed: Deed<K>; close:
       <Trouble problem={state.problem} />
       <output>{state.busy ? "Working…" : state.done}</output>
       <div class="row">
-        <button onClick={close}>Close</button>
+        <button disabled={state.busy} onClick={close}>Close</button>
         {!state.done && <button class="primary" disabled={state.busy} onClick={go}>{state.problem ? "Try again" : "Confirm"}</button>}
       </div>
     </>

@@ -18,7 +18,9 @@ export async function call<K extends keyof Calls>(name: K, request: Partial<Call
   return answer.json();
 }
 
-/** Asks when the request or the stamp changes, one call at a time; not at all without a request. */
+const againMs = 3000;
+
+/** Asks when the request or the stamp changes, and after a failure; one call at a time; not at all without a request. */
 export function useCall<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]> | false, stamp: unknown = 0) {
   const key = JSON.stringify(request);
   const [state, set] = useState<{ key?: string; stamp?: unknown; answer?: Calls[K][1]; problem?: Problem }>({});
@@ -30,7 +32,8 @@ export function useCall<K extends keyof Calls>(name: K, request: Partial<Calls[K
       .then((answer) => ({ answer }), (error) => ({ problem: problemOf(error) }))
       .then((outcome) => {
         flight.busy = false;
-        set({ key, stamp, ...outcome });
+        set((old) => ({ key, stamp, answer: old.key === key ? old.answer : undefined, ...outcome }));
+        if ("problem" in outcome) setTimeout(() => set((old) => (old.problem === outcome.problem ? { ...old, stamp: null } : old)), againMs);
       });
   });
   return state.key === key ? state : {};

@@ -34,11 +34,11 @@ function Console() {
     });
   }, []);
   const title = `${health} · ${view.title} · ${live?.status.cluster ?? "rpp-node"}`;
-  useEffect(() => void (document.title = title), [title]);
+  if (document.title !== title) document.title = title;
   return (
     <>
       <header>
-        <b>rpp-node <span class="quiet">{live?.status.cluster}</span></b>
+        <b>rpp-node <span class="quiet">{live && `cluster ${live.status.cluster}`}</span></b>
         <output><Mark is={health} /></output>
         <nav>{open.map((v) => v.path !== "job" && <a href={`#${v.path}`} aria-current={v === view && "page"}>{v.title}</a>)}</nav>
         <span class="quiet">{live && (live.viewer.name || `as ${live.status.node} sees it, read-only`)}</span>

@@ -18,6 +18,7 @@ export const jobStamp = ({ status: s }: Live) => (s.queue?.running ? s.nowMs : s
 
 const silenceMs = 4000;
 const retryMs = 1000;
+const paused = { code: "paused", message: "The page does not follow the cluster while it is hidden.", remedy: "" };
 
 /** Follows the event stream while the page can be seen. With a problem, what is shown is stale. */
 export function useLive() {
@@ -45,11 +46,15 @@ export function useLive() {
     const connect = () => {
       clearTimeout(timer);
       source?.close();
-      if (document.hidden) return;
+      if (document.hidden) {
+        document.title = "paused · rpp-node"; // nothing is drawn while it is hidden
+        return stale(paused);
+      }
       after(silenceMs, lost);
       // A stream does not say why it is refused; a call does.
       call("Console/Viewer", {}).then((answer) => {
         source?.close();
+        if (document.hidden) return;
         viewer = answer;
         source = new EventSource("events");
         source.addEventListener("message", take);

@@ -38,9 +38,9 @@ export const Facts = ({ of, large }: { of: [string, Children][]; large?: boolean
   </dl>
 );
 
-/** Sets the commands in a remedy apart, to be copied. */
-export const Remedy = ({ text }: { text: string }) =>
-  text ? <p class="remedy"><b>What to do:</b> {text.split(/'(rpp-node [^']*)'/).map((part, i) => (i % 2 ? <code>{part}</code> : part))}</p> : null;
+/** Sets the commands in a remedy apart, to be copied; those that call a cluster get the flags. */
+export const Remedy = ({ text, flags = "" }: { text: string; flags?: string }) =>
+  text ? <p class="remedy"><b>What to do:</b> {text.split(/'(rpp-node [^']*)'/).map((part, i) => (i % 2 ? <code>{part}{/^rpp-node (cluster|incident|validator) /.test(part) && flags}</code> : part))}</p> : null;
 
 export const Trouble = ({ problem }: { problem?: Problem }) =>
   problem ? (

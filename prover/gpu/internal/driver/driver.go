@@ -12,6 +12,7 @@ type Info struct {
 	MemoryBytes int64  `json:"memory_bytes"`
 	ECC         bool   `json:"ecc"`
 	Emulated    bool   `json:"emulated"` // on the processor
+	BufferBytes int64  `json:"-"`        // of the largest, if the driver has a limit
 	NVIDIA      bool   `json:"-"`
 }
 

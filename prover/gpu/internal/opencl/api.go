@@ -21,6 +21,7 @@ const (
 
 	deviceType       = 0x1000
 	deviceVendor     = 0x1001
+	deviceMaxAlloc   = 0x1010
 	deviceMemory     = 0x101f
 	deviceCorrection = 0x1024
 	deviceName       = 0x102b

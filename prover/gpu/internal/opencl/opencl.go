@@ -41,7 +41,7 @@ func List() (list []driver.Info, err error) {
 		var name [1024]byte
 		ask(deviceName, len(name), pointer(&name))
 		list = append(list, driver.Info{
-			Model: driver.Text(name[:]), MemoryBytes: number(deviceMemory),
+			Model: driver.Text(name[:]), MemoryBytes: number(deviceMemory), BufferBytes: number(deviceMaxAlloc),
 			ECC: number(deviceCorrection) != 0, Emulated: number(deviceType)&typeCPU != 0, NVIDIA: number(deviceVendor) == vendorNVIDIA,
 		})
 	}

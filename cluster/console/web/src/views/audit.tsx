@@ -3,7 +3,7 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import { brief, moment } from "../format";
 import { type Live, may } from "../live";
-import { Card, Field, Mark, Table, Trouble } from "../parts";
+import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
 import { FamilyActions, NodeActions } from "./actions";
 
 function Approvals({ live }: { live: Live }) {
@@ -29,7 +29,7 @@ function Incidents({ live }: { live: Live }) {
       <Trouble problem={problem} />
       <Table heads={["Incident", "Family", "Reason", "False proofs", "State"]} none="There has been none."
         rows={answer?.incidents.map(({ id, family, reason, suspects, proofs, checkedMs, liftedMs }) => [
-          id, family, reason, +checkedMs ? `${suspects.length} of ${proofs}` : "not checked yet", +liftedMs ? `lifted ${moment(liftedMs)}` : <>
+          id, family, reason, +checkedMs ? <>{suspects.length} of {proofs}{suspects.map((job) => <> <JobLink id={job} /></>)}</> : "not checked yet", +liftedMs ? `lifted ${moment(liftedMs)}` : <>
             <Mark is="frozen" /> <Act live={live} label="Lift" name="Incident/Lift" request={{ id }} command={["incident", "lift", id]}
               effect={`${family} is taken up again, unless another incident holds it. Under dual control this needs approval.`} />
           </>])} />
@@ -49,7 +49,7 @@ function Log({ live: { status } }: { live: Live }) {
       <search class="row"><Field label="Search the voters' latest records" value={search} set={setSearch} /></search>
       <Trouble problem={problem} />
       {!!answer?.missing.length && <p>Without the records of {answer.missing.join(", ")}, which could not be read.</p>}
-      <Table heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="No such record."
+      <Table heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="None among the latest; 'rpp-node audit export' has all."
         rows={answer?.records.map((r) => [moment(r.atMs), r.action, brief(r.subject), brief(r.actor), brief(r.detail), `${r.node} #${r.sequence}`])} />
     </Card>
   );

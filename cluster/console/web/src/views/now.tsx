@@ -4,7 +4,7 @@ import { Card, Facts, JobLink, Mark, Remedy, Table } from "../parts";
 
 const runningShown = 8;
 
-export function Now({ live: { status, findings, nodes } }: { live: Live }) {
+export function Now({ live: { status, findings, nodes, viewer } }: { live: Live }) {
   const { queue, capacity } = status;
   const running = nodes.flatMap((n) => n.devices).filter((d) => d.state === "running");
   return (
@@ -22,7 +22,7 @@ export function Now({ live: { status, findings, nodes } }: { live: Live }) {
         {findings.map((f) => (
           <div class="finding">
             <p><Mark is={f.level} /> <b>{visible(f.reason)}</b></p>
-            <Remedy text={f.remedy} />
+            {viewer.name && viewer.name !== "operator" ? <Remedy text={`ask an operator: ${f.remedy}`} /> : <Remedy text={f.remedy} flags={viewer.flags} />}
           </div>
         ))}
       </Card>
@@ -30,10 +30,10 @@ export function Now({ live: { status, findings, nodes } }: { live: Live }) {
         <Table heads={["Class", "Waiting", "Wait, median", "Wait, p95"]} none="Only a leader knows it."
           rows={queue?.classes.map((c) => [c.class, c.waiting, duration(c.waitP50Ms), duration(c.waitP95Ms)]) ?? []} />
       </Card>
-      <Card title={`Running on ${running.length} ${running.length === 1 ? "device" : "devices"}`}>
-        <Table heads={["Device", "Job", "Time left"]} none="Nothing runs."
+      <Card title="Running">
+        <Table heads={["Device", "Job", "Time left"]} none={queue?.classes.length ? "Nothing runs." : "Only a leader knows it."}
           rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? duration(d.leftMs) : "?"])} />
-        {running.length > runningShown && <p><a href="#cluster">All devices</a></p>}
+        {running.length > runningShown && <p><a href="#cluster">{running.length - runningShown} more</a></p>}
       </Card>
     </>
   );

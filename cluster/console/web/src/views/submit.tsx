@@ -1,4 +1,4 @@
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { call, problemOf, Refusal } from "../client";
 import type { Problem } from "../contracts";
 import { hex } from "../format";
@@ -34,7 +34,7 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
       set({ problem: problemOf(error) });
     }
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     const over = new AbortController();
     addEventListener("dragover", (e) => e.preventDefault(), over);
     addEventListener("drop", (e) => {

@@ -1,0 +1,37 @@
+package gpus
+
+import (
+	"errors"
+	"testing"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// A card that is gone costs no proof; one that has given wrong answers makes none.
+func TestBroken(t *testing.T) {
+	b, err := circuit.BenchmarkByName("fibonacci")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, cpu := b.Build(field.KoalaBear), device.NewCPU(1)
+	s, err := system.New(&c, field.KoalaBear4, merkle.Keccak, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 2}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &stark.Witness{Traces: []matrix.Matrix{matrix.New(16, 2)}}
+	w.Publics = b.Fill(field.KoalaBear, w.Traces, 1)
+	for failure, want := range map[error]error{gpu.ErrAbsent: nil, shard.ErrWrong: shard.ErrWrong} {
+		if _, err := stark.Prove(stark.NewKey(s, cpu), w, stark.Options{Device: cpu, Accelerator: broken{err: failure}}); !errors.Is(err, want) {
+			t.Errorf("%v: %v, want %v", failure, err, want)
+		}
+	}
+}
