@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// The status is asked for so often; more often while no leader answers.
-	calm, urgent = time.Second, 250 * time.Millisecond
-	// statusTimeout is short of the silence after which a page calls itself stale.
+	// The status is asked for so often: without jobs, with some, and while no leader answers.
+	resting, calm, urgent = 2 * time.Second, time.Second, 250 * time.Millisecond
+	// statusTimeout and a pause are short of the silence after which a page calls itself stale.
 	statusTimeout = 2 * time.Second
 	writeTimeout  = 10 * time.Second
 	streamsMax    = 32
@@ -49,6 +49,8 @@ func (f *feed) current() (*consolev1.Update, time.Time) {
 		f.latest = &consolev1.Update{Problem: problemOf(err)}
 	} else if f.latest = updateOf(s, f.families); !fromLeader(s) {
 		f.next = time.Now().Add(urgent)
+	} else if s.Queue.Waiting+s.Queue.Running+s.Queue.Assembled == 0 {
+		f.next = time.Now().Add(resting)
 	}
 	return f.latest, f.next
 }

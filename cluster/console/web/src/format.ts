@@ -1,7 +1,13 @@
 import type { JobState } from "./contracts";
 
 export const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
-export const hex = (base64: string) => atob(base64).replace(/[^]/g, (c) => c.charCodeAt(0).toString(16).padStart(2, "0"));
+const pairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+export function hex(base64: string): string {
+  const bytes = atob(base64);
+  let text = "";
+  for (let i = 0; i < bytes.length; i++) text += pairs[bytes.charCodeAt(i)];
+  return text;
+}
 export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => String.fromCharCode(parseInt(pair, 16))));
 
 /** Cuts the digests in a text to the length that names have. */

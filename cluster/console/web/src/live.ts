@@ -16,7 +16,7 @@ export const may = (live: Live, name: keyof Calls) => live.viewer.calls.includes
 /** Changes whenever a job may have. */
 export const jobStamp = ({ status: s }: Live) => (s.queue?.running ? s.nowMs : s.commitIndex);
 
-const silenceMs = 4000;
+const silenceMs = 5000;
 const retryMs = 1000;
 const paused = { code: "paused", message: "The page does not follow the cluster while it is hidden.", remedy: "" };
 

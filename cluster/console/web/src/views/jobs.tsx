@@ -23,6 +23,15 @@ export function Jobs({ live }: { live: Live }) {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
     state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
   }, jobStamp(live));
+  const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
+  const filters = useMemo(() => (
+    <search class="row">
+      <Field label="Job or idempotency key" {...bind("search")} />
+      <Field label="State" options={states} empty="any" {...bind("state")} />
+      <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
+      {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
+    </search>
+  ), [filter, live.viewer]);
   const table = useMemo(() => (
     <Table heads={["Job", "State", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
       rows={answer?.jobs.map((j) => [
@@ -32,14 +41,9 @@ export function Jobs({ live }: { live: Live }) {
   ), [answer]);
   return (
     <>
-      {may(live, "Job/Submit") && <Submit live={live} />}
+      {submit}
       <Card title="Newest first" wide>
-        <search class="row">
-          <Field label="Job or idempotency key" {...bind("search")} />
-          <Field label="State" options={states} empty="any" {...bind("state")} />
-          <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
-          {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
-        </search>
+        {filters}
         <Trouble problem={problem} />
         {table}
         <div class="row">
