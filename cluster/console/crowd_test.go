@@ -1,10 +1,12 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -50,14 +52,16 @@ func crowd(context.Context) (*rppv1.StatusResponse, error) {
 	return s, nil
 }
 
-// crowdList is the first page of its jobs.
+// crowdList is a page of its jobs. Each changes its state every four seconds.
 func crowdList(_ context.Context, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {
 	const every = 4000 / crowdWorkers
-	resp := &rppv1.ListResponse{NextPage: "1"}
+	newest := time.Now().UnixMilli() / every
+	first, _ := strconv.ParseInt(cmp.Or(req.Page, fmt.Sprint(newest)), 10, 64)
+	resp := &rppv1.ListResponse{Page: fmt.Sprint(first), NextPage: fmt.Sprint(first - int64(req.Limit))}
 	for i := range int64(min(req.Limit, crowdJobs)) {
-		n := time.Now().UnixMilli()/every - i
+		n := first - i
 		resp.Jobs = append(resp.Jobs, &rppv1.Job{
-			Id: jobID(n), State: rppv1.JobState_JOB_STATE_ACCEPTED, AcceptedMs: n * every,
+			Id: jobID(n), State: rppv1.JobState(1 + (newest-n)/crowdWorkers%4), AcceptedMs: n * every,
 			Spec:          &rppv1.Spec{Family: "state", Variant: "block-512", Publics: []*rppv1.Values{{Elements: slices.Repeat([]uint32{1 << 30}, 41)}}},
 			Subscriptions: []*rppv1.Subscription{{Tenant: fmt.Sprint("tenant-", n%7), IdempotencyKey: fmt.Sprint("block-", n%crowdJobs)}},
 		})

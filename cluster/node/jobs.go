@@ -143,6 +143,9 @@ func (j jobs) List(ctx context.Context, _ api.Caller, req *rppv1.ListRequest) (*
 			resp.Jobs = append(resp.Jobs, m)
 		}
 	}
+	if len(list) > 0 {
+		resp.Page = strconv.FormatUint(list[0].AcceptIndex+1, 10)
+	}
 	if page != 0 {
 		resp.NextPage = strconv.FormatUint(page, 10)
 	}

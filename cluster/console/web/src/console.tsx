@@ -26,7 +26,7 @@ function Console() {
   const [path, id = ""] = hash.slice(1).split("/");
   const open = views.filter((v) => live && may(live, v.needs));
   const view = open.find((v) => v.path === path) ?? views[0]!;
-  const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "frozen" : (live?.status.health ?? "connecting");
+  const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "partly frozen" : (live?.status.health ?? "connecting");
   useEffect(() => {
     addEventListener("hashchange", () => {
       setHash(location.hash);

@@ -1238,9 +1238,11 @@ func (x *ListRequest) GetSearch() string {
 }
 
 type ListResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Jobs          []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
-	NextPage      string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Jobs     []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	NextPage string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
+	// Asks for this page again, without what is accepted meanwhile.
+	Page          string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1285,6 +1287,13 @@ func (x *ListResponse) GetJobs() []*Job {
 func (x *ListResponse) GetNextPage() string {
 	if x != nil {
 		return x.NextPage
+	}
+	return ""
+}
+
+func (x *ListResponse) GetPage() string {
+	if x != nil {
+		return x.Page
 	}
 	return ""
 }
@@ -1908,10 +1917,11 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x06family\x18\x03 \x01(\tR\x06family\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
 	"\x04page\x18\x05 \x01(\tR\x04page\x12\x16\n" +
-	"\x06search\x18\x06 \x01(\tR\x06search\"L\n" +
+	"\x06search\x18\x06 \x01(\tR\x06search\"`\n" +
 	"\fListResponse\x12\x1f\n" +
 	"\x04jobs\x18\x01 \x03(\v2\v.rpp.v1.JobR\x04jobs\x12\x1b\n" +
-	"\tnext_page\x18\x02 \x01(\tR\bnextPage\"`\n" +
+	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12\x12\n" +
+	"\x04page\x18\x03 \x01(\tR\x04page\"`\n" +
 	"\rCancelRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +

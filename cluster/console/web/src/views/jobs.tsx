@@ -1,4 +1,4 @@
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
 import type { JobState } from "../contracts";
 import { brief, moment, stateName } from "../format";
@@ -8,6 +8,8 @@ import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
 const limit = 20;
+// A list that gets so many rows at once can be neither read nor clicked: it is held, and only its states go on.
+const rushing = 5;
 
 export function Jobs({ live }: { live: Live }) {
   const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "" });
@@ -23,6 +25,12 @@ export function Jobs({ live }: { live: Live }) {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
     state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
   }, jobStamp(live));
+  const before = useRef(answer);
+  useEffect(() => {
+    const known = before.current?.jobs.map((j) => j.id);
+    if (known && answer?.page && !pages.length && answer.jobs.filter((j) => !known.includes(j.id)).length >= rushing) setPages([answer.page]);
+    before.current = answer;
+  }, [answer]);
   const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
   const filters = useMemo(() => (
     <search class="row">
@@ -42,7 +50,7 @@ export function Jobs({ live }: { live: Live }) {
   return (
     <>
       {submit}
-      <Card title="Newest first" wide>
+      <Card title={pages.length ? "Newest first; there are newer ones" : "Newest first"} wide>
         {filters}
         <Trouble problem={problem} />
         {table}
