@@ -20,7 +20,7 @@ func attributes() *syscall.SysProcAttr {
 // limit bounds a process's memory.
 func limit(pid int, o Options) (*cgroup, error) {
 	if o.MemoryBytes > 0 && o.GPUBytes == 0 {
-		bytes := uint64(o.MemoryBytes+o.MemoryBytes/reservedPart) + reservedBytes
+		bytes := uint64(o.MemoryBytes+o.MemoryBytes/reservedPart) + reservedBytes + uint64(max(o.Threads-1, 0))*stackBytes
 		if err := unix.Prlimit(pid, unix.RLIMIT_DATA, &unix.Rlimit{Cur: bytes, Max: bytes}, nil); err != nil {
 			return nil, fmt.Errorf("child: limiting memory: %w", err)
 		}

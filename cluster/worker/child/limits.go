@@ -23,4 +23,6 @@ const (
 	// against RLIMIT_DATA all the same.
 	reservedBytes = 128 << 20
 	reservedPart  = 8
+	// stackBytes more are mapped for each further thread, in a program that is linked with glibc.
+	stackBytes = 8 << 20
 )
