@@ -11,8 +11,8 @@ type Info struct {
 	Model       string `json:"model"`
 	MemoryBytes int64  `json:"memory_bytes"`
 	ECC         bool   `json:"ecc"`
-	Emulated    bool   `json:"emulated"` // on the processor
-	BufferBytes int64  `json:"-"`        // of the largest, if the driver has a limit
+	Emulated    bool   `json:"emulated"`               // on the processor
+	BufferBytes int64  `json:"buffer_bytes,omitempty"` // of the largest, if the driver has a limit
 	NVIDIA      bool   `json:"-"`
 }
 
