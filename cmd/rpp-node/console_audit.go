@@ -1,21 +1,17 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
+	"rpp-node/store/audit"
 )
 
 // Of each voter's log so many records are searched; of all that are found so many are shown.
@@ -29,7 +25,7 @@ func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1
 	}
 	log := new(consolev1.AuditLog)
 	for _, m := range s.Members {
-		if m.Role == identity.Voter.String() && v.readAudit(ctx, m, strings.ToLower(q.Search), log) != nil {
+		if m.Role == identity.Voter.String() && v.searchAudit(ctx, m, strings.ToLower(q.Search), log) != nil {
 			log.Missing = append(log.Missing, m.Name)
 		}
 	}
@@ -40,7 +36,7 @@ func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1
 	return log, nil
 }
 
-func (v *viewer) readAudit(ctx context.Context, voter *rppv1.Member, search string, into *consolev1.AuditLog) error {
+func (v *viewer) searchAudit(ctx context.Context, voter *rppv1.Member, search string, into *consolev1.AuditLog) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	flags, req := v.flags, &rppv1.ReadAuditRequest{Last: auditShown}
@@ -52,30 +48,12 @@ func (v *viewer) readAudit(ctx context.Context, voter *rppv1.Member, search stri
 		return err
 	}
 	defer to.Close()
-	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
-	if err != nil {
-		return err
-	}
-	defer stream.Close()
-	for stream.Receive() {
-		for line := range bytes.Lines(stream.Msg().Lines) {
-			var l struct {
-				Sequence               uint64
-				AtMS                   int64 `json:"at_ms"`
-				Actor, Action, Subject string
-				Detail                 map[string]string
-			}
-			if err := json.Unmarshal(line, &l); err != nil {
-				return err
-			}
-			r := &consolev1.AuditRecord{Node: voter.Name, Sequence: l.Sequence, AtMs: l.AtMS, Actor: l.Actor, Action: l.Action, Subject: l.Subject}
-			for _, name := range slices.Sorted(maps.Keys(l.Detail)) {
-				r.Detail += name + "=" + l.Detail[name] + " "
-			}
-			if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail)), search) {
-				into.Records = append(into.Records, r)
-			}
+	keep := func(l audit.Record) error {
+		r := &consolev1.AuditRecord{Node: voter.Name, Sequence: l.Sequence, AtMs: l.AtMS, Actor: l.Actor, Action: l.Action, Subject: l.Subject, Detail: detail(l)}
+		if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail)), search) {
+			into.Records = append(into.Records, r)
 		}
+		return nil
 	}
-	return stream.Err()
+	return readAudit(ctx, to, req, func(lines []byte) error { return eachRecord(lines, keep) })
 }
