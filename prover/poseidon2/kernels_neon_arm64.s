@@ -1481,213 +1481,213 @@ loop4_2:
 	FMOVQ 0(R1), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 1600(R0), F27
-	FMOVQ 128(R0), F26
-	FMOVQ 1664(R0), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 1728(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 384(R0), F30
-	FMOVQ 1664(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
+	WORD $0x6ea087fe // sub v30, v31, v0
 	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 32(R2), F27
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	WORD $0x6ea0879e // sub v30, v28, v0
 	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ea08755 // sub v21, v26, v0
-	WORD $0x4ea19ffd // mul v29, v31, v1
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4ea19ffe // mul v30, v31, v1
 	FMOVQ F28, 64(R0)
-	WORD $0x6eb56f5a // umin v26, v26, v21
-	WORD $0x4ebfb7f5 // sqdmulh v21, v31, v31
-	FMOVQ F26, 128(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
+	WORD $0x4ebfb7fd // sqdmulh v29, v31, v31
+	FMOVQ 128(R0), F27
+	FMOVQ 1664(R0), F26
+	WORD $0x4ebe9ff9 // mul v25, v31, v30
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x6eba6f7b // umin v27, v27, v26
+	FMOVQ F27, 128(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 1728(R0), F26
+	FMOVQ 384(R0), F24
+	FMOVQ 1664(R0), F23
+	FMOVQ 32(R2), F22
+	WORD $0x4eb927bd // shsub v29, v29, v25
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x4ebe9fbe // mul v30, v29, v30
+	WORD $0x6ea0877a // sub v26, v27, v0
 	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eba6f9c // umin v28, v28, v26
+	WORD $0x4ebfb7bf // sqdmulh v31, v29, v31
+	WORD $0x6eba6f7b // umin v27, v27, v26
 	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x6ea087d6 // sub v22, v30, v0
-	WORD $0x4ebd9ff7 // mul v23, v31, v29
+	WORD $0x4ea19fb7 // mul v23, v29, v1
 	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6eb66fde // umin v30, v30, v22
-	WORD $0x6ebe8716 // sub v22, v24, v30
-	WORD $0x4ea19f7a // mul v26, v27, v1
-	WORD $0x4ebe8718 // add v24, v24, v30
-	WORD $0x4ebbb6db // sqdmulh v27, v22, v27
-	WORD $0x6ea0871e // sub v30, v24, v0
-	FMOVQ 256(R0), F25
-	WORD $0x6ebe6f18 // umin v24, v24, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 448(R0), F20
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ F24, 192(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x4eba9ed6 // mul v22, v22, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 1728(R0), F24
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 48(R2), F30
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 320(R0), F19
-	FMOVQ 1600(R0), F18
-	WORD $0x4eb726b5 // shsub v21, v21, v23
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4eb88694 // add v20, v20, v24
-	WORD $0x4ebd9ebd // mul v29, v21, v29
-	WORD $0x6ea08698 // sub v24, v20, v0
-	FMOVQ 512(R0), F26
-	WORD $0x4ebfb6bf // sqdmulh v31, v21, v31
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb28673 // add v19, v19, v18
-	WORD $0x4ea19eb2 // mul v18, v21, v1
-	WORD $0x6eb48738 // sub v24, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4eb5b6b4 // sqdmulh v20, v21, v21
-	WORD $0x6ea08737 // sub v23, v25, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
+	WORD $0x4ebdb7ba // sqdmulh v26, v29, v29
+	WORD $0x6eb88779 // sub v25, v27, v24
+	WORD $0x4eb8877b // add v27, v27, v24
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 256(R0), F21
+	WORD $0x4ea19ed4 // mul v20, v22, v1
+	WORD $0x6eb86f7b // umin v27, v27, v24
+	FMOVQ 1536(R0), F24
+	WORD $0x4eb79fbd // mul v29, v29, v23
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4eb6b736 // sqdmulh v22, v25, v22
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 448(R0), F23
+	WORD $0x4ebe27ff // shsub v31, v31, v30
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb886b5 // add v21, v21, v24
+	WORD $0x4ea19ff8 // mul v24, v31, v1
+	WORD $0x6ea086bb // sub v27, v21, v0
+	FMOVQ 1728(R0), F30
 	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	FMOVQ F25, 256(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4eb29eb5 // mul v21, v21, v18
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 1536(R0), F25
-	WORD $0x4ea19fd1 // mul v17, v30, v1
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	FMOVQ 64(R2), F18
-	WORD $0x4ebd27ff // shsub v31, v31, v29
-	WORD $0x4ebeb71e // sqdmulh v30, v24, v30
-	FMOVQ 576(R0), F29
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	WORD $0x4eb6277b // shsub v27, v27, v22
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6ea08756 // sub v22, v26, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	WORD $0x4eb19f18 // mul v24, v24, v17
-	WORD $0x6eb66f5a // umin v26, v26, v22
-	FMOVQ F27, 384(R0)
-	WORD $0x6eba867b // sub v27, v19, v26
-	WORD $0x4ea19e56 // mul v22, v18, v1
-	WORD $0x4eb2b772 // sqdmulh v18, v27, v18
-	WORD $0x4eba8673 // add v19, v19, v26
-	FMOVQ 1600(R0), F26
-	WORD $0x4eb52694 // shsub v20, v20, v21
-	WORD $0x6ea08675 // sub v21, v19, v0
-	FMOVQ 832(R0), F17
-	WORD $0x4eb79e97 // mul v23, v20, v23
-	WORD $0x6eb56e73 // umin v19, v19, v21
-	FMOVQ 1600(R0), F21
-	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
-	FMOVQ F19, 320(R0)
-	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x6ebb6eb5 // umin v21, v21, v27
+	FMOVQ 48(R2), F27
+	WORD $0x4eb49f39 // mul v25, v25, v20
+	WORD $0x4ebe86f7 // add v23, v23, v30
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F20
+	WORD $0x6ea086f3 // sub v19, v23, v0
+	WORD $0x4ea19f72 // mul v18, v27, v1
+	FMOVQ 512(R0), F17
+	WORD $0x4ebd275a // shsub v26, v26, v29
+	WORD $0x6eb36ef7 // umin v23, v23, v19
+	FMOVQ 1536(R0), F19
+	WORD $0x4eb89f58 // mul v24, v26, v24
+	WORD $0x6eb786bd // sub v29, v21, v23
+	WORD $0x4eb786b5 // add v21, v21, v23
+	WORD $0x4ebfb75a // sqdmulh v26, v26, v31
+	WORD $0x6ea086bf // sub v31, v21, v0
+	WORD $0x4eb487de // add v30, v30, v20
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x6ebf6eb5 // umin v21, v21, v31
+	WORD $0x6ea087df // sub v31, v30, v0
+	WORD $0x4eb29fb2 // mul v18, v29, v18
+	FMOVQ F21, 256(R0)
+	WORD $0x4eb5879c // add v28, v28, v21
 	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x6ea08793 // sub v19, v28, v0
-	WORD $0x4eba87bd // add v29, v29, v26
-	WORD $0x4eb69f7b // mul v27, v27, v22
-	WORD $0x6eb36f9c // umin v28, v28, v19
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	WORD $0x4eb58631 // add v17, v17, v21
-	WORD $0x6ea08635 // sub v21, v17, v0
-	FMOVQ 80(R2), F19
-	FMOVQ 640(R0), F22
-	WORD $0x4eb827de // shsub v30, v30, v24
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	FMOVQ 1664(R0), F21
-	WORD $0x4ea087d8 // add v24, v30, v0
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x6eb187ba // sub v26, v29, v17
-	WORD $0x4eb72694 // shsub v20, v20, v23
-	WORD $0x6eb86fde // umin v30, v30, v24
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x4ea08697 // add v23, v20, v0
-	FMOVQ F30, 448(R0)
-	WORD $0x4eb3b753 // sqdmulh v19, v26, v19
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb187bd // add v29, v29, v17
-	WORD $0x4eb586d6 // add v22, v22, v21
-	WORD $0x4ebb2652 // shsub v18, v18, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb89f5a // mul v26, v26, v24
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	FMOVQ F29, 576(R0)
-	WORD $0x4ebd879c // add v28, v28, v29
-	FMOVQ F18, 512(R0)
-	WORD $0x6ea08792 // sub v18, v28, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	FMOVQ F22, 640(R0)
-	FMOVQ 704(R0), F18
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	WORD $0x4eb6879c // add v28, v28, v22
-	FMOVQ 1728(R0), F22
 	WORD $0x6ea08795 // sub v21, v28, v0
-	FMOVQ 768(R0), F29
-	FMOVQ 1536(R0), F17
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	WORD $0x4ebbb7bd // sqdmulh v29, v29, v27
 	WORD $0x6eb56f9c // umin v28, v28, v21
-	FMOVQ 960(R0), F21
-	FMOVQ 1728(R0), F27
-	WORD $0x4eb68652 // add v18, v18, v22
-	FMOVQ 96(R2), F22
-	FMOVQ 896(R0), F24
-	WORD $0x4eba2673 // shsub v19, v19, v26
-	WORD $0x6ea0865a // sub v26, v18, v0
-	WORD $0x4eb187bd // add v29, v29, v17
-	WORD $0x4ea08671 // add v17, v19, v0
-	WORD $0x6eba6e52 // umin v18, v18, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x6eb16e73 // umin v19, v19, v17
+	WORD $0x4eb38631 // add v17, v17, v19
+	WORD $0x4eb926d6 // shsub v22, v22, v25
+	WORD $0x6ea08639 // sub v25, v17, v0
+	FMOVQ 64(R2), F19
+	WORD $0x4ea086d5 // add v21, v22, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6eb96e31 // umin v17, v17, v25
+	WORD $0x4eb8275a // shsub v26, v26, v24
+	WORD $0x6eb56ed6 // umin v22, v22, v21
+	WORD $0x6eb187d5 // sub v21, v30, v17
+	WORD $0x4ea08758 // add v24, v26, v0
+	FMOVQ F22, 384(R0)
+	WORD $0x4ea19e76 // mul v22, v19, v1
+	WORD $0x6eb86f5a // umin v26, v26, v24
+	WORD $0x4eb3b6b3 // sqdmulh v19, v21, v19
+	WORD $0x4eb187de // add v30, v30, v17
+	WORD $0x4eb227bd // shsub v29, v29, v18
+	WORD $0x6ea087d2 // sub v18, v30, v0
+	FMOVQ 576(R0), F17
+	WORD $0x4ea087b8 // add v24, v29, v0
+	WORD $0x6eb26fde // umin v30, v30, v18
+	FMOVQ 1600(R0), F18
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x4eb69eb5 // mul v21, v21, v22
+	FMOVQ F30, 320(R0)
+	FMOVQ F29, 448(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
+	FMOVQ 832(R0), F30
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x4eb28631 // add v17, v17, v18
+	FMOVQ 1600(R0), F18
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6ea0863d // sub v29, v17, v0
+	FMOVQ 80(R2), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ebd6e31 // umin v17, v17, v29
+	FMOVQ 640(R0), F29
+	WORD $0x4eb287de // add v30, v30, v18
+	FMOVQ 1664(R0), F18
+	WORD $0x6ea087d8 // sub v24, v30, v0
+	WORD $0x4ea19ed9 // mul v25, v22, v1
+	WORD $0x6eb86fde // umin v30, v30, v24
+	WORD $0x4eb52673 // shsub v19, v19, v21
+	WORD $0x6ebe8635 // sub v21, v17, v30
+	WORD $0x4ebe8631 // add v17, v17, v30
+	WORD $0x4ea0867e // add v30, v19, v0
+	WORD $0x4eb6b6b6 // sqdmulh v22, v21, v22
+	WORD $0x6ea08638 // sub v24, v17, v0
+	WORD $0x6ebe6e73 // umin v19, v19, v30
+	WORD $0x4eb99eb5 // mul v21, v21, v25
+	WORD $0x6eb86e31 // umin v17, v17, v24
+	FMOVQ F19, 512(R0)
+	FMOVQ F17, 576(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4eb287bd // add v29, v29, v18
+	FMOVQ 704(R0), F18
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6ea087b1 // sub v17, v29, v0
+	FMOVQ 1728(R0), F19
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6eb16fbd // umin v29, v29, v17
+	FMOVQ F29, 640(R0)
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x4eb38652 // add v18, v18, v19
+	FMOVQ 768(R0), F19
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6ea0865d // sub v29, v18, v0
+	FMOVQ 1536(R0), F17
+	WORD $0x4eb526d6 // shsub v22, v22, v21
+	WORD $0x6ebd6e52 // umin v18, v18, v29
+	FMOVQ 960(R0), F29
+	WORD $0x4ea086d5 // add v21, v22, v0
 	FMOVQ F18, 704(R0)
 	WORD $0x4eb2879c // add v28, v28, v18
-	FMOVQ F19, 832(R0)
-	WORD $0x6ea08793 // sub v19, v28, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6eb36f9c // umin v28, v28, v19
-	WORD $0x4ebb86b5 // add v21, v21, v27
-	WORD $0x4ea19edb // mul v27, v22, v1
-	WORD $0x6ea086b3 // sub v19, v21, v0
-	FMOVQ 1664(R0), F26
-	WORD $0x6eb36eb5 // umin v21, v21, v19
-	WORD $0x6eb587b3 // sub v19, v29, v21
+	WORD $0x6eb56ed6 // umin v22, v22, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18673 // add v19, v19, v17
+	FMOVQ F22, 832(R0)
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea08675 // sub v21, v19, v0
+	WORD $0x6eb56e73 // umin v19, v19, v21
+	FMOVQ 1728(R0), F21
+	FMOVQ 96(R2), F22
+	FMOVQ 896(R0), F17
+	FMOVQ 1664(R0), F18
 	WORD $0x4eb587bd // add v29, v29, v21
-	WORD $0x4ebb9e7b // mul v27, v19, v27
-	WORD $0x6ea087b5 // sub v21, v29, v0
-	WORD $0x4eba8718 // add v24, v24, v26
-	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
-	WORD $0x6eb56fbd // umin v29, v29, v21
-	WORD $0x6ea08715 // sub v21, v24, v0
-	FMOVQ F29, 768(R0)
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x6eb56f18 // umin v24, v24, v21
-	WORD $0x6ea08795 // sub v21, v28, v0
-	FMOVQ F24, 896(R0)
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4ebb2673 // shsub v19, v19, v27
-	WORD $0x6eb4879b // sub v27, v28, v20
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4ea08674 // add v20, v19, v0
-	WORD $0x4ea08778 // add v24, v27, v0
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x6eb46e73 // umin v19, v19, v20
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	FMOVQ F19, 960(R0)
-	FMOVQ F27, 0(R0)
+	WORD $0x4ea19ed5 // mul v21, v22, v1
+	WORD $0x6ea087b8 // sub v24, v29, v0
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x4eb28631 // add v17, v17, v18
+	WORD $0x6ebd8672 // sub v18, v19, v29
+	WORD $0x4ebd8673 // add v19, v19, v29
+	WORD $0x6ea0863d // sub v29, v17, v0
+	WORD $0x4eb59e55 // mul v21, v18, v21
+	WORD $0x6ea08678 // sub v24, v19, v0
+	WORD $0x6ebd6e31 // umin v17, v17, v29
+	WORD $0x4eb6b652 // sqdmulh v18, v18, v22
+	WORD $0x6eb86e73 // umin v19, v19, v24
+	FMOVQ F17, 896(R0)
+	FMOVQ F19, 768(R0)
+	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4eb52652 // shsub v18, v18, v21
+	WORD $0x6eba8795 // sub v21, v28, v26
+	WORD $0x4eba879c // add v28, v28, v26
+	WORD $0x4ea0865a // add v26, v18, v0
+	WORD $0x4ea086b1 // add v17, v21, v0
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x6eba6e52 // umin v18, v18, v26
+	WORD $0x6eb16eb5 // umin v21, v21, v17
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	FMOVQ F18, 960(R0)
+	FMOVQ F21, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
@@ -1703,164 +1703,164 @@ loop6_2:
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 384(R0), F26
-	FMOVQ 112(R2), F25
-	FMOVQ 128(R2), F24
-	FMOVQ 448(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 512(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 384(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 112(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 128(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 448(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 512(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 832(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 384(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb67f // sqdmulh v31, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4eb3b67a // sqdmulh v26, v19, v19
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 832(R0), F16
-	WORD $0x4eb89e73 // mul v19, v19, v24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d8 // sub v24, v22, v0
-	WORD $0x6ea08697 // sub v23, v20, v0
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	FMOVQ 144(R2), F24
-	WORD $0x4eb527ff // shsub v31, v31, v21
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	FMOVQ F20, 448(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb71f // sqdmulh v31, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4ea19f11 // mul v17, v24, v1
+	FMOVQ F20, 384(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x4e701f18 // bic v24, v24, v16
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 160(R2), F21
-	VUSHR $16, V16.S4, V16.S4
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	FMOVQ 640(R0), F17
-	FMOVQ 112(R2), F27
-	WORD $0x4eb3275a // shsub v26, v26, v19
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	FMOVQ 128(R2), F20
-	WORD $0x4eb79f57 // mul v23, v26, v23
-	FMOVQ F22, 512(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebfb75a // sqdmulh v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4e711f7b // bic v27, v27, v17
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb59f18 // mul v24, v24, v21
-	VUSHR $2, V17.S4, V17.S4
-	WORD $0x4eb49f7b // mul v27, v27, v20
-	FMOVQ 704(R0), F20
-	FMOVQ 176(R2), F21
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ 192(R2), F31
-	FMOVQ 960(R0), F22
-	FMOVQ 208(R2), F19
-	FMOVQ 896(R0), F25
+	WORD $0x4eb8b714 // sqdmulh v20, v24, v24
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ 144(R2), F21
+	WORD $0x4eb19f18 // mul v24, v24, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 160(R2), F19
+	WORD $0x4eba27ff // shsub v31, v31, v26
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea19ff1 // mul v17, v31, v1
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	FMOVQ F18, 448(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb19e91 // mul v17, v20, v17
+	WORD $0x6ea0873b // sub v27, v25, v0
+	VUSHR $16, V23.S4, V23.S4
+	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	FMOVQ 640(R0), F27
+	FMOVQ F25, 512(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x4eb586f7 // add v23, v23, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	FMOVQ 112(R2), F25
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	FMOVQ 128(R2), F21
+	VUSHR $2, V27.S4, V31.S4
+	FMOVQ F23, 832(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4e7b1f39 // bic v25, v25, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 704(R0), F23
+	FMOVQ 176(R2), F24
+	WORD $0x4eb12694 // shsub v20, v20, v17
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb59f39 // mul v25, v25, v21
+	WORD $0x4ea08695 // add v21, v20, v0
+	FMOVQ 192(R2), F27
+	FMOVQ 960(R0), F17
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x4e771f18 // bic v24, v24, v23
+	VUSHR $3, V23.S4, V23.S4
+	FMOVQ 208(R2), F21
+	FMOVQ 896(R0), F19
 	FMOVQ 224(R2), F18
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4e741eb5 // bic v21, v21, v20
-	VUSHR $3, V20.S4, V20.S4
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4ebb8631 // add v17, v17, v27
-	WORD $0x4ebf9eb5 // mul v21, v21, v31
-	WORD $0x4eb7275a // shsub v26, v26, v23
-	WORD $0x6ea08617 // sub v23, v16, v0
-	WORD $0x4eb187b1 // add v17, v29, v17
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x6eb76e10 // umin v16, v16, v23
-	WORD $0x6ea08637 // sub v23, v17, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ F16, 832(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb76e31 // umin v17, v17, v23
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F17, 640(R0)
-	WORD $0x4eb487b4 // add v20, v29, v20
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4eb3b6d3 // sqdmulh v19, v22, v19
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	FMOVQ F20, 704(R0)
-	WORD $0x4e791e52 // bic v18, v18, v25
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ 240(R2), F20
-	VUSHR $4, V25.S4, V25.S4
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb09ed6 // mul v22, v22, v16
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x4eb49e52 // mul v18, v18, v20
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	WORD $0x4eb28739 // add v25, v25, v18
-	WORD $0x6eb987bd // sub v29, v29, v25
-	WORD $0x4eb62673 // shsub v19, v19, v22
-	WORD $0x4ea087b6 // add v22, v29, v0
-	WORD $0x4ea08679 // add v25, v19, v0
-	WORD $0x6eb66fbd // umin v29, v29, v22
-	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eb987ff // add v31, v31, v25
+	WORD $0x4ebb9f18 // mul v24, v24, v27
+	FMOVQ 240(R2), F27
+	WORD $0x4ebf87bf // add v31, v29, v31
+	WORD $0x6ea087f9 // sub v25, v31, v0
+	WORD $0x4ea19eba // mul v26, v21, v1
+	WORD $0x4e731e52 // bic v18, v18, v19
+	WORD $0x6eb96fff // umin v31, v31, v25
+	WORD $0x4eb5b635 // sqdmulh v21, v17, v21
+	VUSHR $4, V19.S4, V19.S4
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb787b7 // add v23, v29, v23
+	WORD $0x4ebb9e52 // mul v18, v18, v27
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x4eba9e31 // mul v17, v17, v26
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	FMOVQ F23, 704(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb28673 // add v19, v19, v18
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x6eb36fbd // umin v29, v29, v19
 	FMOVQ F29, 896(R0)
-	WORD $0x4eb387de // add v30, v30, v19
-	WORD $0x6ea087d3 // sub v19, v30, v0
-	WORD $0x6eb36fde // umin v30, v30, v19
+	WORD $0x4eb126b5 // shsub v21, v21, v17
+	WORD $0x4ea086b1 // add v17, v21, v0
+	WORD $0x6eb16eb5 // umin v21, v21, v17
+	WORD $0x4eb587de // add v30, v30, v21
+	WORD $0x6ea087d5 // sub v21, v30, v0
+	WORD $0x6eb56fde // umin v30, v30, v21
 	FMOVQ F30, 960(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
@@ -1868,11 +1868,11 @@ loop6_2:
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eba879d // sub v29, v28, v26
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eb4879d // sub v29, v28, v20
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ea087b4 // add v20, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x6eb46fbd // umin v29, v29, v20
 	WORD $0x6ebe6f9c // umin v28, v28, v30
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
@@ -1888,164 +1888,164 @@ loop7_2:
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 192(R0), F26
-	FMOVQ 112(R2), F25
-	FMOVQ 128(R2), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 320(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 192(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 112(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 128(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 256(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 320(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 576(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 192(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb67f // sqdmulh v31, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4eb3b67a // sqdmulh v26, v19, v19
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 576(R0), F16
-	WORD $0x4eb89e73 // mul v19, v19, v24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d8 // sub v24, v22, v0
-	WORD $0x6ea08697 // sub v23, v20, v0
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	FMOVQ 144(R2), F24
-	WORD $0x4eb527ff // shsub v31, v31, v21
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	FMOVQ F20, 256(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb71f // sqdmulh v31, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4ea19f11 // mul v17, v24, v1
+	FMOVQ F20, 192(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x4e701f18 // bic v24, v24, v16
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 160(R2), F21
-	VUSHR $16, V16.S4, V16.S4
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	FMOVQ 640(R0), F17
-	FMOVQ 112(R2), F27
-	WORD $0x4eb3275a // shsub v26, v26, v19
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	FMOVQ 128(R2), F20
-	WORD $0x4eb79f57 // mul v23, v26, v23
-	FMOVQ F22, 320(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebfb75a // sqdmulh v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4e711f7b // bic v27, v27, v17
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb59f18 // mul v24, v24, v21
-	VUSHR $2, V17.S4, V17.S4
-	WORD $0x4eb49f7b // mul v27, v27, v20
-	FMOVQ 704(R0), F20
-	FMOVQ 176(R2), F21
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ 192(R2), F31
-	FMOVQ 768(R0), F22
-	FMOVQ 208(R2), F19
-	FMOVQ 896(R0), F25
+	WORD $0x4eb8b714 // sqdmulh v20, v24, v24
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ 144(R2), F21
+	WORD $0x4eb19f18 // mul v24, v24, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 160(R2), F19
+	WORD $0x4eba27ff // shsub v31, v31, v26
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea19ff1 // mul v17, v31, v1
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	FMOVQ F18, 256(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb19e91 // mul v17, v20, v17
+	WORD $0x6ea0873b // sub v27, v25, v0
+	VUSHR $16, V23.S4, V23.S4
+	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	FMOVQ 640(R0), F27
+	FMOVQ F25, 320(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x4eb586f7 // add v23, v23, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	FMOVQ 112(R2), F25
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	FMOVQ 128(R2), F21
+	VUSHR $2, V27.S4, V31.S4
+	FMOVQ F23, 576(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4e7b1f39 // bic v25, v25, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 704(R0), F23
+	FMOVQ 176(R2), F24
+	WORD $0x4eb12694 // shsub v20, v20, v17
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb59f39 // mul v25, v25, v21
+	WORD $0x4ea08695 // add v21, v20, v0
+	FMOVQ 192(R2), F27
+	FMOVQ 768(R0), F17
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x4e771f18 // bic v24, v24, v23
+	VUSHR $3, V23.S4, V23.S4
+	FMOVQ 208(R2), F21
+	FMOVQ 896(R0), F19
 	FMOVQ 224(R2), F18
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4e741eb5 // bic v21, v21, v20
-	VUSHR $3, V20.S4, V20.S4
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4ebb8631 // add v17, v17, v27
-	WORD $0x4ebf9eb5 // mul v21, v21, v31
-	WORD $0x4eb7275a // shsub v26, v26, v23
-	WORD $0x6ea08617 // sub v23, v16, v0
-	WORD $0x4eb187b1 // add v17, v29, v17
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x6eb76e10 // umin v16, v16, v23
-	WORD $0x6ea08637 // sub v23, v17, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ F16, 576(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb76e31 // umin v17, v17, v23
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F17, 640(R0)
-	WORD $0x4eb487b4 // add v20, v29, v20
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4eb3b6d3 // sqdmulh v19, v22, v19
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	FMOVQ F20, 704(R0)
-	WORD $0x4e791e52 // bic v18, v18, v25
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ 240(R2), F20
-	VUSHR $4, V25.S4, V25.S4
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb09ed6 // mul v22, v22, v16
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x4eb49e52 // mul v18, v18, v20
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	WORD $0x4eb28739 // add v25, v25, v18
-	WORD $0x6eb987bd // sub v29, v29, v25
-	WORD $0x4eb62673 // shsub v19, v19, v22
-	WORD $0x4ea087b6 // add v22, v29, v0
-	WORD $0x4ea08679 // add v25, v19, v0
-	WORD $0x6eb66fbd // umin v29, v29, v22
-	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eb987ff // add v31, v31, v25
+	WORD $0x4ebb9f18 // mul v24, v24, v27
+	FMOVQ 240(R2), F27
+	WORD $0x4ebf87bf // add v31, v29, v31
+	WORD $0x6ea087f9 // sub v25, v31, v0
+	WORD $0x4ea19eba // mul v26, v21, v1
+	WORD $0x4e731e52 // bic v18, v18, v19
+	WORD $0x6eb96fff // umin v31, v31, v25
+	WORD $0x4eb5b635 // sqdmulh v21, v17, v21
+	VUSHR $4, V19.S4, V19.S4
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb787b7 // add v23, v29, v23
+	WORD $0x4ebb9e52 // mul v18, v18, v27
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x4eba9e31 // mul v17, v17, v26
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	FMOVQ F23, 704(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb28673 // add v19, v19, v18
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x6eb36fbd // umin v29, v29, v19
 	FMOVQ F29, 896(R0)
-	WORD $0x4eb387de // add v30, v30, v19
-	WORD $0x6ea087d3 // sub v19, v30, v0
-	WORD $0x6eb36fde // umin v30, v30, v19
+	WORD $0x4eb126b5 // shsub v21, v21, v17
+	WORD $0x4ea086b1 // add v17, v21, v0
+	WORD $0x6eb16eb5 // umin v21, v21, v17
+	WORD $0x4eb587de // add v30, v30, v21
+	WORD $0x6ea087d5 // sub v21, v30, v0
+	WORD $0x6eb56fde // umin v30, v30, v21
 	FMOVQ F30, 768(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
@@ -2053,11 +2053,11 @@ loop7_2:
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eba879d // sub v29, v28, v26
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eb4879d // sub v29, v28, v20
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ea087b4 // add v20, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x6eb46fbd // umin v29, v29, v20
 	WORD $0x6ebe6f9c // umin v28, v28, v30
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
@@ -2072,361 +2072,387 @@ loop7_2:
 loop8_2:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
-	FMOVQ 128(R0), F29
-	FMOVQ 384(R0), F28
-	FMOVQ 112(R2), F27
-	FMOVQ 128(R2), F26
-	FMOVQ 256(R2), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 64(R2), F23
-	WORD $0x4ebf87f6 // add v22, v31, v31
+	WORD $0x4ebf87fd // add v29, v31, v31
 	WORD $0x4ebe87fe // add v30, v31, v30
-	WORD $0x4ebd87bd // add v29, v29, v29
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
 	FMOVQ F30, 64(R0)
-	WORD $0x4ebd87fd // add v29, v31, v29
-	WORD $0x4e7c1f7b // bic v27, v27, v28
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x4eba9f7b // mul v27, v27, v26
-	VUSHR $2, V28.S4, V28.S4
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4ea19f3e // mul v30, v25, v1
-	FMOVQ 448(R0), F26
-	FMOVQ F29, 128(R0)
-	WORD $0x4ea19efd // mul v29, v23, v1
-	FMOVQ 256(R2), F19
-	WORD $0x4eb7b717 // sqdmulh v23, v24, v23
-	FMOVQ 256(R0), F20
-	FMOVQ 272(R2), F21
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x4eba875b // add v27, v26, v26
-	FMOVQ 512(R0), F18
-	WORD $0x4ebc86dc // add v28, v22, v28
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea0878f // sub v15, v28, v0
-	WORD $0x4ebd9f18 // mul v24, v24, v29
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x6eaf6f9c // umin v28, v28, v15
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4ea19eaf // mul v15, v21, v1
-	FMOVQ F28, 384(R0)
-	WORD $0x4ebe9f9e // mul v30, v28, v30
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4eb9b79c // sqdmulh v28, v28, v25
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x6ea08779 // sub v25, v27, v0
-	WORD $0x4eaf9e8f // mul v15, v20, v15
-	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 384(R0), F27
+	FMOVQ 112(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 128(R2), F30
+	FMOVQ 256(R2), F26
+	FMOVQ 192(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 448(R0), F28
+	FMOVQ 256(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 256(R0), F21
+	FMOVQ 272(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 384(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
 	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 512(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 256(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 320(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
 	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x4eb5b694 // sqdmulh v20, v20, v21
-	WORD $0x6ea08655 // sub v21, v18, v0
-	WORD $0x4eb826f7 // shsub v23, v23, v24
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eb56e52 // umin v18, v18, v21
-	WORD $0x4ea086f5 // add v21, v23, v0
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4ebe279c // shsub v28, v28, v30
-	WORD $0x6eb56ef7 // umin v23, v23, v21
-	WORD $0x4ebb86db // add v27, v22, v27
-	WORD $0x4ea08795 // add v21, v28, v0
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ebe6f7b // umin v27, v27, v30
-	WORD $0x6ea0865e // sub v30, v18, v0
-	WORD $0x4eb78795 // add v21, v28, v23
-	WORD $0x6eb7879c // sub v28, v28, v23
-	FMOVQ F27, 448(R0)
-	WORD $0x6ea086b7 // sub v23, v21, v0
-	WORD $0x4ea08798 // add v24, v28, v0
-	WORD $0x4eb09f70 // mul v16, v27, v16
-	WORD $0x6eb76eb5 // umin v21, v21, v23
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb3b77b // sqdmulh v27, v27, v19
-	FMOVQ F21, 192(R0)
-	FMOVQ F28, 384(R0)
-	WORD $0x4eaf2694 // shsub v20, v20, v15
-	WORD $0x4ea0868f // add v15, v20, v0
-	WORD $0x6ebe6e52 // umin v18, v18, v30
-	FMOVQ 256(R2), F30
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6eaf6e94 // umin v20, v20, v15
-	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
 	WORD $0x6ea0864f // sub v15, v18, v0
-	FMOVQ 320(R0), F28
-	FMOVQ 32(R2), F21
-	WORD $0x6eaf6e52 // umin v18, v18, v15
-	WORD $0x4ea19fcf // mul v15, v30, v1
-	FMOVQ 832(R0), F19
-	WORD $0x4eb286d2 // add v18, v22, v18
-	FMOVQ 144(R2), F24
-	FMOVQ 160(R2), F23
-	WORD $0x4eb0277b // shsub v27, v27, v16
-	WORD $0x6ea08650 // sub v16, v18, v0
-	WORD $0x4ea19eba // mul v26, v21, v1
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6eb06e52 // umin v18, v18, v16
-	WORD $0x4eb5b795 // sqdmulh v21, v28, v21
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	FMOVQ F18, 512(R0)
-	WORD $0x4eaf9e4f // mul v15, v18, v15
-	WORD $0x4eb48779 // add v25, v27, v20
-	WORD $0x6eb4877b // sub v27, v27, v20
-	WORD $0x4ebeb652 // sqdmulh v18, v18, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	WORD $0x4ea08774 // add v20, v27, v0
-	WORD $0x4eba9f9c // mul v28, v28, v26
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	WORD $0x4e731f18 // bic v24, v24, v19
-	FMOVQ F25, 256(R0)
-	FMOVQ F27, 448(R0)
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4eb79f18 // mul v24, v24, v23
-	VUSHR $16, V19.S4, V19.S4
-	FMOVQ 256(R2), F23
-	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
-	FMOVQ 576(R0), F27
-	FMOVQ 288(R2), F25
-	FMOVQ 640(R0), F20
-	FMOVQ 112(R2), F30
-	FMOVQ 128(R2), F26
-	WORD $0x4eaf2652 // shsub v18, v18, v15
-	WORD $0x4ea19eef // mul v15, v23, v1
-	FMOVQ 704(R0), F16
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb88673 // add v19, v19, v24
-	WORD $0x4ea19f38 // mul v24, v25, v1
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ebc26b5 // shsub v21, v21, v28
-	WORD $0x4eb386d3 // add v19, v22, v19
-	WORD $0x4ea086bc // add v28, v21, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
-	WORD $0x4eb9b779 // sqdmulh v25, v27, v25
-	WORD $0x6ebc6eb5 // umin v21, v21, v28
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4e741fde // bic v30, v30, v20
-	WORD $0x4eb58651 // add v17, v18, v21
-	WORD $0x6eb58652 // sub v18, v18, v21
-	FMOVQ F19, 832(R0)
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x4ea0865c // add v28, v18, v0
-	WORD $0x4eaf9e6f // mul v15, v19, v15
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6ebc6e52 // umin v18, v18, v28
-	WORD $0x4eb7b673 // sqdmulh v19, v19, v23
-	FMOVQ F17, 320(R0)
-	FMOVQ F18, 512(R0)
-	WORD $0x4eb89f7b // mul v27, v27, v24
-	WORD $0x4eba9fde // mul v30, v30, v26
-	VUSHR $2, V20.S4, V20.S4
-	FMOVQ 176(R2), F26
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	FMOVQ 192(R2), F24
-	VUSHR $3, V16.S4, V18.S4
-	FMOVQ 960(R0), F17
-	FMOVQ 208(R2), F23
-	FMOVQ 256(R2), F28
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x4e701f5a // bic v26, v26, v16
-	FMOVQ 768(R0), F16
-	WORD $0x4ebe8694 // add v20, v20, v30
-	WORD $0x4eb89f5a // mul v26, v26, v24
-	FMOVQ 304(R2), F24
-	WORD $0x4eaf2673 // shsub v19, v19, v15
-	WORD $0x4eb487f4 // add v20, v31, v20
-	WORD $0x4ea19eef // mul v15, v23, v1
-	WORD $0x4ea0867e // add v30, v19, v0
-	WORD $0x6ea08695 // sub v21, v20, v0
-	WORD $0x4eb7b637 // sqdmulh v23, v17, v23
-	WORD $0x6ebe6e73 // umin v19, v19, v30
-	WORD $0x4ebb2739 // shsub v25, v25, v27
-	WORD $0x6eb56e94 // umin v20, v20, v21
-	WORD $0x4ea08735 // add v21, v25, v0
-	FMOVQ F20, 640(R0)
-	WORD $0x4eba8652 // add v18, v18, v26
-	WORD $0x6eb56f39 // umin v25, v25, v21
-	WORD $0x4eb287f2 // add v18, v31, v18
-	WORD $0x4eaf9e31 // mul v17, v17, v15
-	WORD $0x4eb9866f // add v15, v19, v25
-	WORD $0x6eb98673 // sub v19, v19, v25
-	WORD $0x6ea08659 // sub v25, v18, v0
-	WORD $0x6ea085f5 // sub v21, v15, v0
-	WORD $0x4ea0867a // add v26, v19, v0
-	WORD $0x6eb96e52 // umin v18, v18, v25
-	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
 	WORD $0x6eba6e73 // umin v19, v19, v26
-	FMOVQ F18, 704(R0)
-	FMOVQ F15, 576(R0)
-	FMOVQ F19, 832(R0)
-	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
-	WORD $0x4ea19f93 // mul v19, v28, v1
-	FMOVQ 896(R0), F15
-	FMOVQ 224(R2), F18
-	WORD $0x4ea19f1a // mul v26, v24, v1
-	FMOVQ 240(R2), F21
-	FMOVQ 320(R2), F25
-	WORD $0x4eb8b618 // sqdmulh v24, v16, v24
-	WORD $0x4eb126f7 // shsub v23, v23, v17
-	WORD $0x4e6f1e52 // bic v18, v18, v15
-	VUSHR $4, V15.S4, V15.S4
-	WORD $0x4ea086f1 // add v17, v23, v0
-	WORD $0x4eb59e52 // mul v18, v18, v21
-	FMOVQ F25, 1536(R0)
-	WORD $0x6eb16ef7 // umin v23, v23, v17
-	WORD $0x4eba9e10 // mul v16, v16, v26
-	FMOVQ F25, 1600(R0)
-	WORD $0x4eb786d6 // add v22, v22, v23
-	FMOVQ F25, 1664(R0)
-	FMOVQ F25, 1728(R0)
-	WORD $0x6ea086d9 // sub v25, v22, v0
-	WORD $0x6eb96ed6 // umin v22, v22, v25
-	WORD $0x4eb285ef // add v15, v15, v18
-	FMOVQ F22, 960(R0)
-	WORD $0x4eb39ed3 // mul v19, v22, v19
-	WORD $0x6eaf87ff // sub v31, v31, v15
-	WORD $0x4ebcb6d6 // sqdmulh v22, v22, v28
-	WORD $0x4ea087fc // add v28, v31, v0
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 832(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 144(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 160(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 256(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 512(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 576(R0), F28
 	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 288(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 112(R2), F19
+	FMOVQ F30, 832(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 128(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $2, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 704(R0), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 176(R2), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	FMOVQ 192(R2), F26
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487f4 // add v20, v31, v20
+	WORD $0x4e781e10 // bic v16, v16, v24
+	WORD $0x4ea086fe // add v30, v23, v0
+	WORD $0x6ea08692 // sub v18, v20, v0
+	WORD $0x4eba9e10 // mul v16, v16, v26
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	VUSHR $3, V24.S4, V24.S4
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	FMOVQ 960(R0), F20
+	WORD $0x4ea0863c // add v28, v17, v0
+	FMOVQ 208(R2), F18
+	FMOVQ 256(R2), F30
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4eb08718 // add v24, v24, v16
+	FMOVQ 768(R0), F16
+	WORD $0x4eb186fc // add v28, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4eb887f8 // add v24, v31, v24
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4ea086fa // add v26, v23, v0
+	WORD $0x6ea08715 // sub v21, v24, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6eba6ef7 // umin v23, v23, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	FMOVQ F28, 576(R0)
+	FMOVQ F23, 832(R0)
+	FMOVQ F24, 704(R0)
+	WORD $0x4ea19e58 // mul v24, v18, v1
+	FMOVQ 304(R2), F23
+	FMOVQ 896(R0), F28
+	WORD $0x4eb2b692 // sqdmulh v18, v20, v18
+	FMOVQ 224(R2), F21
+	FMOVQ 240(R2), F26
+	WORD $0x4ea19fd1 // mul v17, v30, v1
+	FMOVQ 320(R2), F19
+	WORD $0x4ea19efb // mul v27, v23, v1
+	VUSHR $4, V28.S4, V15.S4
+	WORD $0x4eb89e94 // mul v20, v20, v24
+	WORD $0x4e7c1eb5 // bic v21, v21, v28
+	WORD $0x4eb7b617 // sqdmulh v23, v16, v23
+	FMOVQ F19, 1536(R0)
+	FMOVQ F19, 1600(R0)
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	FMOVQ F19, 1664(R0)
+	FMOVQ F19, 1728(R0)
+	WORD $0x4ebb9e10 // mul v16, v16, v27
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
+	WORD $0x4eb585ef // add v15, v15, v21
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x6eaf87ff // sub v31, v31, v15
+	WORD $0x4eb42652 // shsub v18, v18, v20
+	WORD $0x4ea087f4 // add v20, v31, v0
+	WORD $0x4ea0864f // add v15, v18, v0
+	WORD $0x6eb46fff // umin v31, v31, v20
+	WORD $0x6eaf6e52 // umin v18, v18, v15
 	FMOVQ F31, 896(R0)
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x4eb02718 // shsub v24, v24, v16
-	WORD $0x4ea08710 // add v16, v24, v0
-	WORD $0x4eb326d6 // shsub v22, v22, v19
-	WORD $0x6eb06f18 // umin v24, v24, v16
-	WORD $0x4ea086d0 // add v16, v22, v0
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb886d0 // add v16, v22, v24
-	WORD $0x6eb886d6 // sub v22, v22, v24
-	WORD $0x6ea08618 // sub v24, v16, v0
-	WORD $0x4ea086d3 // add v19, v22, v0
-	WORD $0x6eb86e10 // umin v16, v16, v24
-	WORD $0x6eb36ed6 // umin v22, v22, v19
-	FMOVQ F16, 768(R0)
-	FMOVQ F22, 960(R0)
+	WORD $0x4eb287bd // add v29, v29, v18
+	WORD $0x4eb026f7 // shsub v23, v23, v16
+	WORD $0x6ea087b0 // sub v16, v29, v0
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6eb06fbd // umin v29, v29, v16
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	FMOVQ F29, 960(R0)
+	WORD $0x4eb19fb1 // mul v17, v29, v17
+	WORD $0x4ebeb7bd // sqdmulh v29, v29, v30
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x4eb127bd // shsub v29, v29, v17
+	WORD $0x4ea087b1 // add v17, v29, v0
+	WORD $0x6eb16fbd // umin v29, v29, v17
+	WORD $0x4eb787b1 // add v17, v29, v23
+	WORD $0x6eb787bd // sub v29, v29, v23
+	WORD $0x6ea08637 // sub v23, v17, v0
+	WORD $0x4ea087be // add v30, v29, v0
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ F17, 768(R0)
+	FMOVQ F29, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
 	BGT loop8_2
 	MOVD $1, R5
 	JMP half_2
 end_2:
+	MOVD want+24(FP), R4
+	CMP $1, R4
+	BEQ capacity_2
+	CMP $2, R4
+	BEQ sampled_2
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
 loop9_2:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
-	FMOVQ 64(R0), F29
-	FMOVQ 1600(R0), F28
-	FMOVQ 128(R0), F27
-	FMOVQ 1664(R0), F26
-	FMOVQ 192(R0), F25
-	FMOVQ 1728(R0), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 320(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea087b5 // sub v21, v29, v0
-	WORD $0x6ea0877a // sub v26, v27, v0
+	FMOVQ 64(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
 	FMOVQ F31, 0(R0)
-	WORD $0x6eb56fbd // umin v29, v29, v21
-	WORD $0x6eba6f7b // umin v27, v27, v26
-	FMOVQ F29, 64(R0)
-	FMOVQ F27, 128(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ 1600(R0), F30
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	FMOVQ 384(R0), F27
-	FMOVQ F25, 192(R0)
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	FMOVQ 1664(R0), F24
-	FMOVQ F23, 256(R0)
-	WORD $0x4ebe86d6 // add v22, v22, v30
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 128(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 64(R0)
+	FMOVQ 192(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 256(R0), F31
+	FMOVQ F29, 128(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 192(R0)
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 384(R0), F29
+	FMOVQ F31, 256(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 320(R0)
 	FMOVQ 448(R0), F30
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 1728(R0), F25
-	FMOVQ 512(R0), F29
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x4eb8877b // add v27, v27, v24
-	FMOVQ 1536(R0), F24
-	FMOVQ F22, 320(R0)
-	WORD $0x6ea08776 // sub v22, v27, v0
-	FMOVQ 576(R0), F23
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	WORD $0x4eb987de // add v30, v30, v25
-	FMOVQ 1600(R0), F25
-	FMOVQ F27, 384(R0)
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	FMOVQ 640(R0), F24
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 384(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
 	FMOVQ F30, 448(R0)
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x4eb986f7 // add v23, v23, v25
-	FMOVQ F29, 512(R0)
-	WORD $0x6ea086fd // sub v29, v23, v0
-	FMOVQ 1664(R0), F25
-	WORD $0x6ebd6ef7 // umin v23, v23, v29
-	FMOVQ 704(R0), F29
-	FMOVQ 1728(R0), F27
-	FMOVQ F23, 576(R0)
-	FMOVQ 768(R0), F23
-	FMOVQ 1536(R0), F30
-	WORD $0x4eb98718 // add v24, v24, v25
-	FMOVQ 832(R0), F25
-	FMOVQ 1600(R0), F22
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ 896(R0), F27
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F24, 640(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6ea086fa // sub v26, v23, v0
-	FMOVQ F29, 704(R0)
-	WORD $0x6eba6ef7 // umin v23, v23, v26
-	WORD $0x4eb68739 // add v25, v25, v22
-	FMOVQ F23, 768(R0)
-	WORD $0x6ea08737 // sub v23, v25, v0
-	FMOVQ 1664(R0), F22
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	FMOVQ 960(R0), F23
-	FMOVQ 1728(R0), F26
-	FMOVQ F25, 832(R0)
-	WORD $0x4eb6877b // add v27, v27, v22
-	WORD $0x6ea08776 // sub v22, v27, v0
-	WORD $0x4eba86f7 // add v23, v23, v26
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	WORD $0x6ea086f6 // sub v22, v23, v0
-	FMOVQ F27, 896(R0)
-	WORD $0x6eb66ef7 // umin v23, v23, v22
-	FMOVQ F23, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
 	BGT loop9_2
+capacity_2:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop10_2:
+	FMOVQ 512(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 576(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 512(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 640(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 576(R0)
+	FMOVQ 704(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 768(R0), F31
+	FMOVQ F29, 640(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 704(R0)
+	FMOVQ 832(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 896(R0), F29
+	FMOVQ F31, 768(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 832(R0)
+	FMOVQ 960(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 896(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop10_2
+	RET
+sampled_2:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop11_2:
+	FMOVQ 448(R0), F31
+	FMOVQ 1728(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x6ea087fe // sub v30, v31, v0
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	FMOVQ F31, 448(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop11_2
 	RET
 
 // func permuteBB24NEON
@@ -2438,7 +2464,7 @@ TEXT ·permuteBB24NEON(SB), NOSPLIT, $0-32
 	MOVD $0, R5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop10_3:
+loop12_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 64(R0), F30
 	FMOVQ 128(R0), F29
@@ -2791,14 +2817,14 @@ loop10_3:
 	FMOVQ F20, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop10_3
+	BGT loop12_3
 half_3:
 	MOVD $4, R4
 full_3:
-loop11_3:
+loop13_3:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop12_3:
+loop14_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
@@ -3799,1378 +3825,1404 @@ loop12_3:
 	FMOVQ F15, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop12_3
+	BGT loop14_3
 	ADD $768, R1
 	SUBS $1, R4
-	BGT loop11_3
+	BGT loop13_3
 	CMP $1, R5
 	BEQ end_3
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop13_3:
+loop15_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 1600(R0), F27
-	FMOVQ 128(R0), F26
-	FMOVQ 1664(R0), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 1728(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 384(R0), F30
-	FMOVQ 1664(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
+	WORD $0x6ea087fe // sub v30, v31, v0
 	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 32(R2), F27
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	WORD $0x6ea0879e // sub v30, v28, v0
 	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ea08755 // sub v21, v26, v0
-	WORD $0x4ea19ffd // mul v29, v31, v1
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4ea19ffe // mul v30, v31, v1
 	FMOVQ F28, 64(R0)
-	WORD $0x6eb56f5a // umin v26, v26, v21
-	WORD $0x4ebfb7f5 // sqdmulh v21, v31, v31
-	FMOVQ F26, 128(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x6ea087d6 // sub v22, v30, v0
-	WORD $0x4ebd9ff7 // mul v23, v31, v29
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6eb66fde // umin v30, v30, v22
-	WORD $0x6ebe8716 // sub v22, v24, v30
-	WORD $0x4ea19f7a // mul v26, v27, v1
-	WORD $0x4ebe8718 // add v24, v24, v30
-	WORD $0x4ebbb6db // sqdmulh v27, v22, v27
-	WORD $0x6ea0871e // sub v30, v24, v0
-	FMOVQ 256(R0), F25
-	WORD $0x6ebe6f18 // umin v24, v24, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 448(R0), F20
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ F24, 192(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x4eba9ed6 // mul v22, v22, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 1728(R0), F24
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 48(R2), F30
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 320(R0), F19
-	FMOVQ 1600(R0), F18
-	WORD $0x4eb726b5 // shsub v21, v21, v23
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4eb88694 // add v20, v20, v24
-	WORD $0x4ebd9ebd // mul v29, v21, v29
-	WORD $0x6ea08698 // sub v24, v20, v0
-	FMOVQ 512(R0), F26
-	WORD $0x4ebfb6bf // sqdmulh v31, v21, v31
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb28673 // add v19, v19, v18
-	WORD $0x4ea19eb2 // mul v18, v21, v1
-	WORD $0x6eb48738 // sub v24, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4eb5b6b4 // sqdmulh v20, v21, v21
-	WORD $0x6ea08737 // sub v23, v25, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
-	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	FMOVQ F25, 256(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4eb29eb5 // mul v21, v21, v18
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 1536(R0), F25
-	WORD $0x4ea19fd1 // mul v17, v30, v1
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	FMOVQ 64(R2), F18
-	WORD $0x4ebd27ff // shsub v31, v31, v29
-	WORD $0x4ebeb71e // sqdmulh v30, v24, v30
-	FMOVQ 576(R0), F29
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	WORD $0x4eb6277b // shsub v27, v27, v22
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6ea08756 // sub v22, v26, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	WORD $0x4eb19f18 // mul v24, v24, v17
-	WORD $0x6eb66f5a // umin v26, v26, v22
-	FMOVQ F27, 384(R0)
-	WORD $0x6eba867b // sub v27, v19, v26
-	WORD $0x4ea19e56 // mul v22, v18, v1
-	WORD $0x4eb2b772 // sqdmulh v18, v27, v18
-	WORD $0x4eba8673 // add v19, v19, v26
-	FMOVQ 1600(R0), F26
-	WORD $0x4eb52694 // shsub v20, v20, v21
-	WORD $0x6ea08675 // sub v21, v19, v0
-	FMOVQ 1024(R0), F17
-	WORD $0x4eb79e97 // mul v23, v20, v23
-	WORD $0x6eb56e73 // umin v19, v19, v21
-	FMOVQ 1536(R0), F21
-	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
-	FMOVQ F19, 320(R0)
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x6ea08793 // sub v19, v28, v0
-	WORD $0x4eba87bd // add v29, v29, v26
-	WORD $0x4eb69f7b // mul v27, v27, v22
-	WORD $0x6eb36f9c // umin v28, v28, v19
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	WORD $0x4eb58631 // add v17, v17, v21
-	WORD $0x6ea08635 // sub v21, v17, v0
-	FMOVQ 80(R2), F19
-	FMOVQ 640(R0), F22
-	WORD $0x4eb827de // shsub v30, v30, v24
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	FMOVQ 1664(R0), F21
-	WORD $0x4ea087d8 // add v24, v30, v0
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x6eb187ba // sub v26, v29, v17
-	WORD $0x4eb72694 // shsub v20, v20, v23
-	WORD $0x6eb86fde // umin v30, v30, v24
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x4ea08697 // add v23, v20, v0
-	FMOVQ F30, 448(R0)
-	WORD $0x4eb3b753 // sqdmulh v19, v26, v19
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb187bd // add v29, v29, v17
-	WORD $0x4eb586d6 // add v22, v22, v21
-	WORD $0x4ebb2652 // shsub v18, v18, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb89f5a // mul v26, v26, v24
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	FMOVQ F29, 576(R0)
-	WORD $0x4ebd879c // add v28, v28, v29
-	FMOVQ F18, 512(R0)
-	WORD $0x6ea08792 // sub v18, v28, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	FMOVQ 1088(R0), F18
-	FMOVQ 1600(R0), F21
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	FMOVQ 96(R2), F29
-	FMOVQ 704(R0), F17
-	FMOVQ 1728(R0), F27
-	FMOVQ 1152(R0), F24
-	FMOVQ 1664(R0), F23
-	WORD $0x4eb58652 // add v18, v18, v21
-	FMOVQ 112(R2), F21
-	FMOVQ 768(R0), F30
-	WORD $0x6ea0865f // sub v31, v18, v0
-	WORD $0x4ea19fb9 // mul v25, v29, v1
-	FMOVQ 1536(R0), F16
-	WORD $0x4eba2673 // shsub v19, v19, v26
-	WORD $0x6ebf6e52 // umin v18, v18, v31
-	WORD $0x4ebb8631 // add v17, v17, v27
-	WORD $0x4ea0867b // add v27, v19, v0
-	WORD $0x6eb286df // sub v31, v22, v18
-	WORD $0x4eb286d6 // add v22, v22, v18
-	WORD $0x6ebb6e73 // umin v19, v19, v27
-	WORD $0x4ebdb7fd // sqdmulh v29, v31, v29
-	WORD $0x6ea086db // sub v27, v22, v0
-	FMOVQ F19, 1024(R0)
-	WORD $0x4eb99fff // mul v31, v31, v25
-	WORD $0x6ebb6ed6 // umin v22, v22, v27
-	FMOVQ F22, 640(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x6ea08636 // sub v22, v17, v0
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x6eb66e31 // umin v17, v17, v22
-	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0871b // sub v27, v24, v0
-	WORD $0x4ea19eb7 // mul v23, v21, v1
-	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
-	WORD $0x6ebb6f18 // umin v24, v24, v27
-	WORD $0x4eb087de // add v30, v30, v16
-	WORD $0x6eb88630 // sub v16, v17, v24
-	WORD $0x4eb88631 // add v17, v17, v24
-	WORD $0x6ea087d8 // sub v24, v30, v0
-	WORD $0x4eb5b615 // sqdmulh v21, v16, v21
-	WORD $0x6ea0863b // sub v27, v17, v0
-	WORD $0x6eb86fde // umin v30, v30, v24
-	WORD $0x4eb79e10 // mul v16, v16, v23
-	WORD $0x6ebb6e31 // umin v17, v17, v27
-	FMOVQ 1216(R0), F27
-	WORD $0x4ebf27bd // shsub v29, v29, v31
-	FMOVQ F17, 704(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x4ea087b1 // add v17, v29, v0
-	WORD $0x6ea0879f // sub v31, v28, v0
-	FMOVQ 1728(R0), F23
-	WORD $0x6eb16fbd // umin v29, v29, v17
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	FMOVQ 128(R2), F31
-	FMOVQ F29, 1088(R0)
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	FMOVQ 832(R0), F29
-	WORD $0x4eb7877b // add v27, v27, v23
-	FMOVQ 1600(R0), F23
-	FMOVQ 1408(R0), F17
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x4ea19ff6 // mul v22, v31, v1
-	FMOVQ 1664(R0), F25
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	FMOVQ 144(R2), F24
-	FMOVQ 896(R0), F19
-	WORD $0x4eb026b5 // shsub v21, v21, v16
-	WORD $0x6ebb87d0 // sub v16, v30, v27
-	WORD $0x4ebb87de // add v30, v30, v27
-	WORD $0x4ea086bb // add v27, v21, v0
-	WORD $0x4ebfb61f // sqdmulh v31, v16, v31
-	WORD $0x6ea087d2 // sub v18, v30, v0
-	WORD $0x6ebb6eb5 // umin v21, v21, v27
-	WORD $0x4eb69e10 // mul v16, v16, v22
-	WORD $0x6eb26fde // umin v30, v30, v18
-	FMOVQ F21, 1152(R0)
-	FMOVQ F30, 768(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x4eb787bd // add v29, v29, v23
-	WORD $0x4eb98631 // add v17, v17, v25
-	WORD $0x6ebe6f9c // umin v28, v28, v30
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x6ea08639 // sub v25, v17, v0
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x6eb96e31 // umin v17, v17, v25
-	WORD $0x6eb187b9 // sub v25, v29, v17
-	WORD $0x4ea19f1e // mul v30, v24, v1
-	WORD $0x4eb187bd // add v29, v29, v17
-	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
-	WORD $0x6ea087b1 // sub v17, v29, v0
-	FMOVQ 1664(R0), F23
-	WORD $0x6eb16fbd // umin v29, v29, v17
-	FMOVQ 960(R0), F17
-	FMOVQ 1728(R0), F21
-	WORD $0x4eb027ff // shsub v31, v31, v16
-	FMOVQ F29, 832(R0)
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x4ea087fd // add v29, v31, v0
-	WORD $0x4ebe9f39 // mul v25, v25, v30
-	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6ebd6fff // umin v31, v31, v29
-	WORD $0x6ebe6f9c // umin v28, v28, v30
-	WORD $0x4eb78673 // add v19, v19, v23
-	FMOVQ F31, 1216(R0)
-	WORD $0x6ea0867f // sub v31, v19, v0
-	WORD $0x4eb58631 // add v17, v17, v21
-	WORD $0x6ebf6e73 // umin v19, v19, v31
-	WORD $0x6ea0863f // sub v31, v17, v0
-	FMOVQ 1472(R0), F21
-	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
-	FMOVQ F19, 896(R0)
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x6ea08793 // sub v19, v28, v0
-	WORD $0x6ebf6e31 // umin v17, v17, v31
-	FMOVQ 1728(R0), F31
-	WORD $0x6eb36f9c // umin v28, v28, v19
-	FMOVQ 160(R2), F19
-	FMOVQ 1280(R0), F23
-	FMOVQ 1536(R0), F30
-	FMOVQ 1344(R0), F29
-	FMOVQ 1600(R0), F16
-	WORD $0x4eb92718 // shsub v24, v24, v25
-	WORD $0x4ebf86b5 // add v21, v21, v31
-	WORD $0x4ea0871f // add v31, v24, v0
-	WORD $0x6ea086b9 // sub v25, v21, v0
-	WORD $0x4ea19e72 // mul v18, v19, v1
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x6eb96eb5 // umin v21, v21, v25
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F24, 1408(R0)
-	WORD $0x6eb58638 // sub v24, v17, v21
-	WORD $0x4eb58631 // add v17, v17, v21
-	WORD $0x4eb3b713 // sqdmulh v19, v24, v19
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x6ea086fe // sub v30, v23, v0
-	WORD $0x4eb29f18 // mul v24, v24, v18
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6ebe6ef7 // umin v23, v23, v30
-	FMOVQ F17, 960(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	FMOVQ F23, 1280(R0)
-	WORD $0x6ea08791 // sub v17, v28, v0
-	WORD $0x4eb087bd // add v29, v29, v16
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x6ea087b1 // sub v17, v29, v0
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x4eb7879c // add v28, v28, v23
-	WORD $0x6eb16fbd // umin v29, v29, v17
-	WORD $0x6ea08791 // sub v17, v28, v0
-	FMOVQ F29, 1344(R0)
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ea0867d // add v29, v19, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x6ebd6e73 // umin v19, v19, v29
-	WORD $0x6eb4879d // sub v29, v28, v20
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ F19, 1472(R0)
-	WORD $0x4ea087b3 // add v19, v29, v0
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	FMOVQ F29, 0(R0)
-	FMOVQ F28, 2048(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop13_3
-	ADD $32, R1
-	MOVD $10, R4
-loop14_3:
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop15_3:
-	FMOVQ 0(R0), F31
-	FMOVQ 0(R1), F30
-	FMOVQ 2048(R0), F29
-	FMOVQ 64(R0), F28
+	WORD $0x4ebfb7fd // sqdmulh v29, v31, v31
 	FMOVQ 128(R0), F27
-	FMOVQ 384(R0), F26
-	FMOVQ 176(R2), F25
-	FMOVQ 192(R2), F24
-	FMOVQ 448(R0), F23
-	WORD $0x4ebe87ff // add v31, v31, v30
-	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 512(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
-	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
-	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	FMOVQ 1664(R0), F26
+	WORD $0x4ebe9ff9 // mul v25, v31, v30
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x6eba6f7b // umin v27, v27, v26
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 384(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb67f // sqdmulh v31, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4eb3b67a // sqdmulh v26, v19, v19
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 1024(R0), F16
-	WORD $0x4eb89e73 // mul v19, v19, v24
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d8 // sub v24, v22, v0
-	WORD $0x6ea08697 // sub v23, v20, v0
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	FMOVQ 208(R2), F24
-	WORD $0x4eb527ff // shsub v31, v31, v21
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	FMOVQ F20, 448(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x4e701f18 // bic v24, v24, v16
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 224(R2), F21
-	VUSHR $16, V16.S4, V16.S4
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	FMOVQ 1088(R0), F17
-	FMOVQ 240(R2), F27
-	WORD $0x4eb3275a // shsub v26, v26, v19
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	FMOVQ 256(R2), F20
-	WORD $0x4eb79f57 // mul v23, v26, v23
-	FMOVQ F22, 512(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
+	FMOVQ 192(R0), F27
+	FMOVQ 1728(R0), F26
+	FMOVQ 384(R0), F24
+	FMOVQ 1664(R0), F23
+	FMOVQ 32(R2), F22
+	WORD $0x4eb927bd // shsub v29, v29, v25
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x4ebe9fbe // mul v30, v29, v30
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x4ebfb7bf // sqdmulh v31, v29, v31
+	WORD $0x6eba6f7b // umin v27, v27, v26
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x4ea19fb7 // mul v23, v29, v1
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x4ebdb7ba // sqdmulh v26, v29, v29
+	WORD $0x6eb88779 // sub v25, v27, v24
+	WORD $0x4eb8877b // add v27, v27, v24
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 256(R0), F21
+	WORD $0x4ea19ed4 // mul v20, v22, v1
+	WORD $0x6eb86f7b // umin v27, v27, v24
+	FMOVQ 1536(R0), F24
+	WORD $0x4eb79fbd // mul v29, v29, v23
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4eb6b736 // sqdmulh v22, v25, v22
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 448(R0), F23
+	WORD $0x4ebe27ff // shsub v31, v31, v30
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb886b5 // add v21, v21, v24
+	WORD $0x4ea19ff8 // mul v24, v31, v1
+	WORD $0x6ea086bb // sub v27, v21, v0
+	FMOVQ 1728(R0), F30
+	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
+	WORD $0x6ebb6eb5 // umin v21, v21, v27
+	FMOVQ 48(R2), F27
+	WORD $0x4eb49f39 // mul v25, v25, v20
+	WORD $0x4ebe86f7 // add v23, v23, v30
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F20
+	WORD $0x6ea086f3 // sub v19, v23, v0
+	WORD $0x4ea19f72 // mul v18, v27, v1
+	FMOVQ 512(R0), F17
+	WORD $0x4ebd275a // shsub v26, v26, v29
+	WORD $0x6eb36ef7 // umin v23, v23, v19
+	FMOVQ 1536(R0), F19
+	WORD $0x4eb89f58 // mul v24, v26, v24
+	WORD $0x6eb786bd // sub v29, v21, v23
+	WORD $0x4eb786b5 // add v21, v21, v23
 	WORD $0x4ebfb75a // sqdmulh v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4e711f7b // bic v27, v27, v17
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb59f18 // mul v24, v24, v21
-	VUSHR $4, V17.S4, V17.S4
-	WORD $0x4eb49f7b // mul v27, v27, v20
-	FMOVQ 1152(R0), F20
-	FMOVQ 272(R2), F21
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ 288(R2), F31
-	FMOVQ 1216(R0), F22
-	FMOVQ 304(R2), F19
-	FMOVQ 320(R2), F25
-	FMOVQ 1408(R0), F18
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4e741eb5 // bic v21, v21, v20
-	VUSHR $6, V20.S4, V20.S4
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4ebb8631 // add v17, v17, v27
-	WORD $0x4ebf9eb5 // mul v21, v21, v31
-	WORD $0x4eb7275a // shsub v26, v26, v23
-	WORD $0x6ea08617 // sub v23, v16, v0
-	WORD $0x4eb187d1 // add v17, v30, v17
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x6eb76e10 // umin v16, v16, v23
-	WORD $0x6ea08637 // sub v23, v17, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ F16, 1024(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb76e31 // umin v17, v17, v23
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F17, 1088(R0)
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x4e761e73 // bic v19, v19, v22
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4eb99e73 // mul v19, v19, v25
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F20, 1152(R0)
-	VUSHR $8, V22.S4, V22.S4
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ 336(R2), F20
-	FMOVQ 352(R2), F16
-	WORD $0x6ea08799 // sub v25, v28, v0
-	VUSHR $14, V18.S4, V17.S4
-	FMOVQ 896(R0), F21
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x4eb386d6 // add v22, v22, v19
-	FMOVQ 368(R2), F19
-	WORD $0x4eb687d6 // add v22, v30, v22
-	WORD $0x4e721e94 // bic v20, v20, v18
-	FMOVQ 384(R2), F18
-	WORD $0x6ea086d9 // sub v25, v22, v0
-	WORD $0x4eb09e94 // mul v20, v20, v16
-	VUSHR $9, V21.S4, V16.S4
-	WORD $0x6eb96ed6 // umin v22, v22, v25
-	WORD $0x4e751e73 // bic v19, v19, v21
-	FMOVQ 1472(R0), F21
-	FMOVQ F22, 1216(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4eb29e73 // mul v19, v19, v18
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 400(R2), F22
-	FMOVQ 1280(R0), F25
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	WORD $0x4eb48631 // add v17, v17, v20
-	FMOVQ 416(R2), F20
-	WORD $0x4eb187d1 // add v17, v30, v17
-	FMOVQ 432(R2), F18
-	FMOVQ 1344(R0), F23
-	WORD $0x6ea0863f // sub v31, v17, v0
-	WORD $0x4eb38610 // add v16, v16, v19
-	WORD $0x4ea19ed3 // mul v19, v22, v1
-	WORD $0x6ebf6e31 // umin v17, v17, v31
-	WORD $0x4eb087b0 // add v16, v29, v16
-	WORD $0x4eb6b6b6 // sqdmulh v22, v21, v22
-	FMOVQ F17, 1408(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08611 // sub v17, v16, v0
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x6eb16e10 // umin v16, v16, v17
-	WORD $0x4e791e94 // bic v20, v20, v25
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	FMOVQ F16, 896(R0)
-	WORD $0x4eb39eb5 // mul v21, v21, v19
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x4eb29e94 // mul v20, v20, v18
-	VUSHR $5, V25.S4, V25.S4
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 272(R2), F16
-	FMOVQ 288(R2), F19
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	VUSHR $6, V23.S4, V18.S4
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4e771e10 // bic v16, v16, v23
-	WORD $0x6eb987b9 // sub v25, v29, v25
-	WORD $0x4eb39e10 // mul v16, v16, v19
-	WORD $0x4ea08733 // add v19, v25, v0
-	WORD $0x4eb526d6 // shsub v22, v22, v21
-	WORD $0x6eb36f39 // umin v25, v25, v19
-	WORD $0x4ea086d3 // add v19, v22, v0
-	FMOVQ F25, 1280(R0)
-	WORD $0x6eb36ed6 // umin v22, v22, v19
-	WORD $0x4eb08652 // add v18, v18, v16
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eb287bd // sub v29, v29, v18
+	WORD $0x6ea086bf // sub v31, v21, v0
+	WORD $0x4eb487de // add v30, v30, v20
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x6ebf6eb5 // umin v21, v21, v31
+	WORD $0x6ea087df // sub v31, v30, v0
+	WORD $0x4eb29fb2 // mul v18, v29, v18
+	FMOVQ F21, 256(R0)
+	WORD $0x4eb5879c // add v28, v28, v21
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	WORD $0x4ebbb7bd // sqdmulh v29, v29, v27
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb38631 // add v17, v17, v19
+	WORD $0x4eb926d6 // shsub v22, v22, v25
+	WORD $0x6ea08639 // sub v25, v17, v0
+	FMOVQ 64(R2), F19
+	WORD $0x4ea086d5 // add v21, v22, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6eb96e31 // umin v17, v17, v25
+	WORD $0x4eb8275a // shsub v26, v26, v24
+	WORD $0x6eb56ed6 // umin v22, v22, v21
+	WORD $0x6eb187d5 // sub v21, v30, v17
+	WORD $0x4ea08758 // add v24, v26, v0
+	FMOVQ F22, 384(R0)
+	WORD $0x4ea19e76 // mul v22, v19, v1
+	WORD $0x6eb86f5a // umin v26, v26, v24
+	WORD $0x4eb3b6b3 // sqdmulh v19, v21, v19
+	WORD $0x4eb187de // add v30, v30, v17
+	WORD $0x4eb227bd // shsub v29, v29, v18
 	WORD $0x6ea087d2 // sub v18, v30, v0
-	WORD $0x4ea087b6 // add v22, v29, v0
+	FMOVQ 576(R0), F17
+	WORD $0x4ea087b8 // add v24, v29, v0
 	WORD $0x6eb26fde // umin v30, v30, v18
-	WORD $0x6eb66fbd // umin v29, v29, v22
-	FMOVQ F30, 1472(R0)
+	FMOVQ 1600(R0), F18
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x4eb69eb5 // mul v21, v21, v22
+	FMOVQ F30, 320(R0)
+	FMOVQ F29, 448(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
-	FMOVQ F29, 1344(R0)
-	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6ebe6f9c // umin v28, v28, v30
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x4ebd879c // add v28, v28, v29
+	FMOVQ 1024(R0), F30
 	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x4eb28631 // add v17, v17, v18
+	FMOVQ 1536(R0), F18
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eba879d // sub v29, v28, v26
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6ea0863d // sub v29, v17, v0
+	FMOVQ 80(R2), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ebd6e31 // umin v17, v17, v29
+	FMOVQ 640(R0), F29
+	WORD $0x4eb287de // add v30, v30, v18
+	FMOVQ 1664(R0), F18
+	FMOVQ 1088(R0), F24
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x4ea19edb // mul v27, v22, v1
+	FMOVQ 1600(R0), F31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	FMOVQ 96(R2), F25
+	WORD $0x4eb52673 // shsub v19, v19, v21
+	WORD $0x6ebe8635 // sub v21, v17, v30
+	WORD $0x4ebe8631 // add v17, v17, v30
+	WORD $0x4ea0867e // add v30, v19, v0
+	WORD $0x4eb6b6b6 // sqdmulh v22, v21, v22
+	WORD $0x6ea08634 // sub v20, v17, v0
+	WORD $0x6ebe6e73 // umin v19, v19, v30
+	WORD $0x4ebb9eb5 // mul v21, v21, v27
+	WORD $0x6eb46e31 // umin v17, v17, v20
+	FMOVQ F19, 512(R0)
+	FMOVQ F17, 576(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4eb287bd // add v29, v29, v18
+	WORD $0x4ebf8718 // add v24, v24, v31
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6ea087b1 // sub v17, v29, v0
+	WORD $0x6ea0871f // sub v31, v24, v0
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6eb16fbd // umin v29, v29, v17
+	WORD $0x6ebf6f18 // umin v24, v24, v31
+	WORD $0x6eb887bf // sub v31, v29, v24
+	WORD $0x4ea19f31 // mul v17, v25, v1
+	WORD $0x4eb887bd // add v29, v29, v24
+	WORD $0x4eb9b7f9 // sqdmulh v25, v31, v25
+	WORD $0x6ea087b8 // sub v24, v29, v0
+	FMOVQ 704(R0), F18
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	FMOVQ 1728(R0), F24
+	FMOVQ 1152(R0), F19
+	WORD $0x4eb526d6 // shsub v22, v22, v21
+	FMOVQ F29, 640(R0)
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x4ea086dd // add v29, v22, v0
+	WORD $0x4eb19fff // mul v31, v31, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6ebd6ed6 // umin v22, v22, v29
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4eb88652 // add v18, v18, v24
+	FMOVQ F22, 1024(R0)
+	WORD $0x6ea08656 // sub v22, v18, v0
+	FMOVQ 1664(R0), F24
+	WORD $0x6eb66e52 // umin v18, v18, v22
+	FMOVQ 112(R2), F22
+	FMOVQ 768(R0), F17
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	FMOVQ 1536(R0), F29
+	FMOVQ 1216(R0), F21
+	WORD $0x4eb88673 // add v19, v19, v24
+	FMOVQ 1728(R0), F24
+	FMOVQ 128(R2), F20
+	WORD $0x6ea0867b // sub v27, v19, v0
+	WORD $0x4ea19ede // mul v30, v22, v1
+	FMOVQ 832(R0), F23
+	WORD $0x6ebb6e73 // umin v19, v19, v27
+	WORD $0x4ebd8631 // add v17, v17, v29
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebf2739 // shsub v25, v25, v31
+	WORD $0x6eb3865f // sub v31, v18, v19
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x4ea08733 // add v19, v25, v0
+	WORD $0x4eb6b7f6 // sqdmulh v22, v31, v22
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	WORD $0x4ebe9fff // mul v31, v31, v30
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	FMOVQ F25, 1088(R0)
+	FMOVQ F18, 704(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08792 // sub v18, v28, v0
+	WORD $0x6ea08639 // sub v25, v17, v0
+	WORD $0x4eb886b5 // add v21, v21, v24
+	WORD $0x6eb26f9c // umin v28, v28, v18
+	WORD $0x6eb96e31 // umin v17, v17, v25
+	WORD $0x6ea086b9 // sub v25, v21, v0
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6eb96eb5 // umin v21, v21, v25
+	WORD $0x4ebd86f7 // add v23, v23, v29
+	WORD $0x6eb5863d // sub v29, v17, v21
+	WORD $0x4ea19e99 // mul v25, v20, v1
+	WORD $0x4eb58631 // add v17, v17, v21
+	WORD $0x4eb4b7b4 // sqdmulh v20, v29, v20
+	WORD $0x6ea08635 // sub v21, v17, v0
+	WORD $0x6ea086f2 // sub v18, v23, v0
+	WORD $0x6eb56e31 // umin v17, v17, v21
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	FMOVQ 1408(R0), F18
+	WORD $0x4ebf26d6 // shsub v22, v22, v31
+	FMOVQ F17, 768(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x4ea086d1 // add v17, v22, v0
+	WORD $0x4eb99fbd // mul v29, v29, v25
 	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x6eb16ed6 // umin v22, v22, v17
 	WORD $0x6eb96f9c // umin v28, v28, v25
-	FMOVQ F29, 0(R0)
+	FMOVQ 1664(R0), F25
+	FMOVQ F22, 1152(R0)
+	FMOVQ 144(R2), F22
+	FMOVQ 896(R0), F17
+	FMOVQ 1664(R0), F31
+	FMOVQ 960(R0), F21
+	FMOVQ 1728(R0), F24
+	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
+	WORD $0x4eb98652 // add v18, v18, v25
+	FMOVQ 1472(R0), F25
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x4ea19ede // mul v30, v22, v1
+	FMOVQ 1728(R0), F19
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ebf8631 // add v17, v17, v31
+	WORD $0x4eb886b5 // add v21, v21, v24
+	WORD $0x6eb286f8 // sub v24, v23, v18
+	WORD $0x4eb286f7 // add v23, v23, v18
+	WORD $0x6ea08632 // sub v18, v17, v0
+	WORD $0x4ebd2694 // shsub v20, v20, v29
+	WORD $0x4eb6b716 // sqdmulh v22, v24, v22
+	WORD $0x6ea086fd // sub v29, v23, v0
+	WORD $0x4ea0869f // add v31, v20, v0
+	WORD $0x4ebe9f18 // mul v24, v24, v30
+	WORD $0x6ebd6ef7 // umin v23, v23, v29
+	WORD $0x6ebf6e94 // umin v20, v20, v31
+	FMOVQ F23, 832(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	FMOVQ F20, 1216(R0)
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6eb26e31 // umin v17, v17, v18
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	FMOVQ F17, 896(R0)
+	WORD $0x6ea086b4 // sub v20, v21, v0
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6eb46eb5 // umin v21, v21, v20
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb38739 // add v25, v25, v19
+	FMOVQ 160(R2), F19
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6ea08734 // sub v20, v25, v0
+	FMOVQ 1280(R0), F17
+	WORD $0x6eb46f39 // umin v25, v25, v20
+	FMOVQ 1536(R0), F20
+	WORD $0x4eb826d6 // shsub v22, v22, v24
+	WORD $0x6eb986b8 // sub v24, v21, v25
+	WORD $0x4ea19e72 // mul v18, v19, v1
+	WORD $0x4ea086d7 // add v23, v22, v0
+	WORD $0x4eb3b713 // sqdmulh v19, v24, v19
+	WORD $0x4eb986b5 // add v21, v21, v25
+	WORD $0x6eb76ed6 // umin v22, v22, v23
+	WORD $0x6ea086b7 // sub v23, v21, v0
+	WORD $0x4eb48631 // add v17, v17, v20
+	FMOVQ F22, 1408(R0)
+	WORD $0x6eb76eb5 // umin v21, v21, v23
+	WORD $0x6ea08637 // sub v23, v17, v0
+	WORD $0x4eb29f18 // mul v24, v24, v18
+	FMOVQ F21, 960(R0)
+	WORD $0x4eb5879c // add v28, v28, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	FMOVQ 1344(R0), F23
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	FMOVQ F17, 1280(R0)
+	FMOVQ 1600(R0), F21
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4eb586f7 // add v23, v23, v21
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	WORD $0x4eb82673 // shsub v19, v19, v24
+	FMOVQ F23, 1344(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	FMOVQ F19, 1472(R0)
+	WORD $0x6eba8793 // sub v19, v28, v26
+	WORD $0x4eba879c // add v28, v28, v26
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	FMOVQ F19, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
 	BGT loop15_3
 	ADD $32, R1
+	MOVD $10, R4
+loop16_3:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop16_3:
+loop17_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 192(R0), F26
-	FMOVQ 176(R2), F25
-	FMOVQ 192(R2), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 320(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 384(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 176(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 192(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 448(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 512(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 1024(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 192(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb67f // sqdmulh v31, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x4ea19e78 // mul v24, v19, v1
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4eb3b67a // sqdmulh v26, v19, v19
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 576(R0), F16
-	WORD $0x4eb89e73 // mul v19, v19, v24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d8 // sub v24, v22, v0
-	WORD $0x6ea08697 // sub v23, v20, v0
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	FMOVQ 208(R2), F24
-	WORD $0x4eb527ff // shsub v31, v31, v21
-	WORD $0x6eb76e94 // umin v20, v20, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea19ff7 // mul v23, v31, v1
-	FMOVQ F20, 256(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb71f // sqdmulh v31, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4ea19f11 // mul v17, v24, v1
+	FMOVQ F20, 384(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x4e701f18 // bic v24, v24, v16
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 224(R2), F21
-	VUSHR $16, V16.S4, V16.S4
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	FMOVQ 640(R0), F17
-	FMOVQ 240(R2), F27
-	WORD $0x4eb3275a // shsub v26, v26, v19
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	FMOVQ 256(R2), F20
-	WORD $0x4eb79f57 // mul v23, v26, v23
-	FMOVQ F22, 320(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebfb75a // sqdmulh v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4e711f7b // bic v27, v27, v17
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb59f18 // mul v24, v24, v21
-	VUSHR $4, V17.S4, V17.S4
-	WORD $0x4eb49f7b // mul v27, v27, v20
-	FMOVQ 704(R0), F20
-	FMOVQ 272(R2), F21
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ 288(R2), F31
-	FMOVQ 768(R0), F22
-	FMOVQ 304(R2), F19
-	FMOVQ 320(R2), F25
-	FMOVQ 832(R0), F18
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4e741eb5 // bic v21, v21, v20
-	VUSHR $6, V20.S4, V20.S4
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4ebb8631 // add v17, v17, v27
-	WORD $0x4ebf9eb5 // mul v21, v21, v31
-	WORD $0x4eb7275a // shsub v26, v26, v23
-	WORD $0x6ea08617 // sub v23, v16, v0
-	WORD $0x4eb187d1 // add v17, v30, v17
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x6eb76e10 // umin v16, v16, v23
-	WORD $0x6ea08637 // sub v23, v17, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ F16, 576(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb76e31 // umin v17, v17, v23
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F17, 640(R0)
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x4e761e73 // bic v19, v19, v22
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4eb99e73 // mul v19, v19, v25
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F20, 704(R0)
-	VUSHR $8, V22.S4, V22.S4
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ 336(R2), F20
-	FMOVQ 352(R2), F16
-	WORD $0x6ea08799 // sub v25, v28, v0
-	VUSHR $14, V18.S4, V17.S4
-	FMOVQ 896(R0), F21
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x4eb386d6 // add v22, v22, v19
-	FMOVQ 368(R2), F19
-	WORD $0x4eb687d6 // add v22, v30, v22
-	WORD $0x4e721e94 // bic v20, v20, v18
-	FMOVQ 384(R2), F18
-	WORD $0x6ea086d9 // sub v25, v22, v0
-	WORD $0x4eb09e94 // mul v20, v20, v16
-	VUSHR $9, V21.S4, V16.S4
-	WORD $0x6eb96ed6 // umin v22, v22, v25
-	WORD $0x4e751e73 // bic v19, v19, v21
-	FMOVQ 960(R0), F21
-	FMOVQ F22, 768(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4eb29e73 // mul v19, v19, v18
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 400(R2), F22
-	FMOVQ 1280(R0), F25
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	WORD $0x4eb48631 // add v17, v17, v20
-	FMOVQ 416(R2), F20
-	WORD $0x4eb187d1 // add v17, v30, v17
-	FMOVQ 432(R2), F18
-	FMOVQ 1344(R0), F23
-	WORD $0x6ea0863f // sub v31, v17, v0
-	WORD $0x4eb38610 // add v16, v16, v19
-	WORD $0x4ea19ed3 // mul v19, v22, v1
-	WORD $0x6ebf6e31 // umin v17, v17, v31
-	WORD $0x4eb087b0 // add v16, v29, v16
-	WORD $0x4eb6b6b6 // sqdmulh v22, v21, v22
-	FMOVQ F17, 832(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x6ea08611 // sub v17, v16, v0
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x6eb16e10 // umin v16, v16, v17
-	WORD $0x4e791e94 // bic v20, v20, v25
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	FMOVQ F16, 896(R0)
-	WORD $0x4eb39eb5 // mul v21, v21, v19
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x4eb29e94 // mul v20, v20, v18
-	VUSHR $5, V25.S4, V25.S4
-	WORD $0x6ea08792 // sub v18, v28, v0
-	FMOVQ 272(R2), F16
-	FMOVQ 288(R2), F19
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	VUSHR $6, V23.S4, V18.S4
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4e771e10 // bic v16, v16, v23
-	WORD $0x6eb987b9 // sub v25, v29, v25
-	WORD $0x4eb39e10 // mul v16, v16, v19
-	WORD $0x4ea08733 // add v19, v25, v0
-	WORD $0x4eb526d6 // shsub v22, v22, v21
+	WORD $0x4eb8b714 // sqdmulh v20, v24, v24
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ 208(R2), F21
+	WORD $0x4eb19f18 // mul v24, v24, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
 	WORD $0x6eb36f39 // umin v25, v25, v19
-	WORD $0x4ea086d3 // add v19, v22, v0
-	FMOVQ F25, 1280(R0)
-	WORD $0x6eb36ed6 // umin v22, v22, v19
-	WORD $0x4eb08652 // add v18, v18, v16
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eb287bd // sub v29, v29, v18
-	WORD $0x6ea087d2 // sub v18, v30, v0
-	WORD $0x4ea087b6 // add v22, v29, v0
-	WORD $0x6eb26fde // umin v30, v30, v18
-	WORD $0x6eb66fbd // umin v29, v29, v22
-	FMOVQ F30, 960(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
+	FMOVQ 224(R2), F19
+	WORD $0x4eba27ff // shsub v31, v31, v26
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea19ff1 // mul v17, v31, v1
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	FMOVQ F18, 448(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb19e91 // mul v17, v20, v17
+	WORD $0x6ea0873b // sub v27, v25, v0
+	VUSHR $16, V23.S4, V23.S4
+	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	FMOVQ 1088(R0), F27
+	FMOVQ F25, 512(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x4eb586f7 // add v23, v23, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	FMOVQ 240(R2), F25
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	FMOVQ 256(R2), F21
+	VUSHR $4, V27.S4, V31.S4
+	FMOVQ F23, 1024(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4e7b1f39 // bic v25, v25, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 1152(R0), F23
+	FMOVQ 272(R2), F24
+	WORD $0x4eb12694 // shsub v20, v20, v17
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb59f39 // mul v25, v25, v21
+	WORD $0x4ea08695 // add v21, v20, v0
+	FMOVQ 288(R2), F27
+	FMOVQ 1216(R0), F17
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x4e771f18 // bic v24, v24, v23
+	VUSHR $6, V23.S4, V23.S4
+	FMOVQ 304(R2), F21
+	FMOVQ 320(R2), F19
+	FMOVQ 1408(R0), F18
+	WORD $0x4eb987ff // add v31, v31, v25
+	WORD $0x4ebb9f18 // mul v24, v24, v27
+	VUSHR $8, V17.S4, V27.S4
+	WORD $0x4ebf87df // add v31, v30, v31
+	FMOVQ 336(R2), F25
+	FMOVQ 352(R2), F26
+	WORD $0x6ea087f6 // sub v22, v31, v0
+	WORD $0x4e711eb5 // bic v21, v21, v17
+	VUSHR $14, V18.S4, V17.S4
+	WORD $0x6eb66fff // umin v31, v31, v22
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	FMOVQ 896(R0), F19
+	FMOVQ F31, 1088(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	WORD $0x4e721f39 // bic v25, v25, v18
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x4eba9f39 // mul v25, v25, v26
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	WORD $0x4eb5877b // add v27, v27, v21
+	FMOVQ 368(R2), F21
+	FMOVQ F23, 1152(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4ebb87db // add v27, v30, v27
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 384(R2), F26
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6eb86f7b // umin v27, v27, v24
+	WORD $0x4eb98631 // add v17, v17, v25
+	FMOVQ F27, 1216(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4eb187d1 // add v17, v30, v17
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ea08639 // sub v25, v17, v0
+	WORD $0x4e731eb5 // bic v21, v21, v19
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6eb96e31 // umin v17, v17, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	FMOVQ F17, 1408(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	VUSHR $9, V19.S4, V19.S4
+	WORD $0x6ea08791 // sub v17, v28, v0
+	FMOVQ 1472(R0), F26
+	FMOVQ 400(R2), F25
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	FMOVQ 1280(R0), F17
+	FMOVQ 416(R2), F27
+	WORD $0x4eb58673 // add v19, v19, v21
+	FMOVQ 432(R2), F21
+	FMOVQ 1344(R0), F24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x4ea19f37 // mul v23, v25, v1
+	FMOVQ 272(R2), F18
+	WORD $0x6ea0867f // sub v31, v19, v0
+	WORD $0x4eb9b759 // sqdmulh v25, v26, v25
+	WORD $0x4e711f7b // bic v27, v27, v17
+	WORD $0x6ebf6e73 // umin v19, v19, v31
+	WORD $0x4eb59f7b // mul v27, v27, v21
+	VUSHR $5, V17.S4, V17.S4
+	FMOVQ F19, 896(R0)
+	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x4e781e52 // bic v18, v18, v24
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4eb79f5a // mul v26, v26, v23
+	FMOVQ 288(R2), F23
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	VUSHR $6, V24.S4, V24.S4
+	WORD $0x4ebb8631 // add v17, v17, v27
+	WORD $0x6eb187b1 // sub v17, v29, v17
+	WORD $0x4eb79e52 // mul v18, v18, v23
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x4ea08637 // add v23, v17, v0
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	FMOVQ F17, 1280(R0)
+	WORD $0x4eb28718 // add v24, v24, v18
+	WORD $0x4eba2739 // shsub v25, v25, v26
+	WORD $0x6eb887bd // sub v29, v29, v24
+	WORD $0x4ea08738 // add v24, v25, v0
+	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x4eb987de // add v30, v30, v25
 	FMOVQ F29, 1344(R0)
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x6eb96fde // umin v30, v30, v25
+	FMOVQ F30, 1472(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
 	WORD $0x6ebe6f9c // umin v28, v28, v30
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eba879d // sub v29, v28, v26
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ea087ba // add v26, v29, v0
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x6eb4879d // sub v29, v28, v20
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ea087b4 // add v20, v29, v0
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb46fbd // umin v29, v29, v20
+	WORD $0x6eb16f9c // umin v28, v28, v17
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop16_3
-	ADD $32, R1
-	SUBS $1, R4
-	BGT loop14_3
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop17_3:
-	FMOVQ 2048(R0), F31
-	FMOVQ 64(R0), F30
-	FMOVQ 128(R0), F29
-	FMOVQ 384(R0), F28
-	FMOVQ 176(R2), F27
-	FMOVQ 192(R2), F26
-	FMOVQ 448(R2), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 64(R2), F23
-	WORD $0x4ebf87f6 // add v22, v31, v31
-	WORD $0x4ebe87fe // add v30, v31, v30
-	WORD $0x4ebd87bd // add v29, v29, v29
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	FMOVQ F30, 64(R0)
-	WORD $0x4ebd87fd // add v29, v31, v29
-	WORD $0x4e7c1f7b // bic v27, v27, v28
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x4eba9f7b // mul v27, v27, v26
-	VUSHR $2, V28.S4, V28.S4
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4ea19f3e // mul v30, v25, v1
-	FMOVQ 448(R0), F26
-	FMOVQ F29, 128(R0)
-	WORD $0x4ea19efd // mul v29, v23, v1
-	FMOVQ 448(R2), F19
-	WORD $0x4eb7b717 // sqdmulh v23, v24, v23
-	FMOVQ 256(R0), F20
-	FMOVQ 464(R2), F21
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x4eba875b // add v27, v26, v26
-	FMOVQ 512(R0), F18
-	WORD $0x4ebc86dc // add v28, v22, v28
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea0878f // sub v15, v28, v0
-	WORD $0x4ebd9f18 // mul v24, v24, v29
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x6eaf6f9c // umin v28, v28, v15
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4ea19eaf // mul v15, v21, v1
-	FMOVQ F28, 384(R0)
-	WORD $0x4ebe9f9e // mul v30, v28, v30
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4eb9b79c // sqdmulh v28, v28, v25
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x6ea08779 // sub v25, v27, v0
-	WORD $0x4eaf9e8f // mul v15, v20, v15
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x4eb5b694 // sqdmulh v20, v20, v21
-	WORD $0x6ea08655 // sub v21, v18, v0
-	WORD $0x4eb826f7 // shsub v23, v23, v24
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eb56e52 // umin v18, v18, v21
-	WORD $0x4ea086f5 // add v21, v23, v0
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4ebe279c // shsub v28, v28, v30
-	WORD $0x6eb56ef7 // umin v23, v23, v21
-	WORD $0x4ebb86db // add v27, v22, v27
-	WORD $0x4ea08795 // add v21, v28, v0
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ebe6f7b // umin v27, v27, v30
-	WORD $0x6ea0865e // sub v30, v18, v0
-	WORD $0x4eb78795 // add v21, v28, v23
-	WORD $0x6eb7879c // sub v28, v28, v23
-	FMOVQ F27, 448(R0)
-	WORD $0x6ea086b7 // sub v23, v21, v0
-	WORD $0x4ea08798 // add v24, v28, v0
-	WORD $0x4eb09f70 // mul v16, v27, v16
-	WORD $0x6eb76eb5 // umin v21, v21, v23
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb3b77b // sqdmulh v27, v27, v19
-	FMOVQ F21, 192(R0)
-	FMOVQ F28, 384(R0)
-	WORD $0x4eaf2694 // shsub v20, v20, v15
-	WORD $0x4ea0868f // add v15, v20, v0
-	WORD $0x6ebe6e52 // umin v18, v18, v30
-	FMOVQ 448(R2), F30
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6eaf6e94 // umin v20, v20, v15
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6ea0864f // sub v15, v18, v0
-	FMOVQ 320(R0), F28
-	FMOVQ 32(R2), F21
-	WORD $0x6eaf6e52 // umin v18, v18, v15
-	WORD $0x4ea19fcf // mul v15, v30, v1
-	FMOVQ 1024(R0), F19
-	WORD $0x4eb286d2 // add v18, v22, v18
-	FMOVQ 208(R2), F24
-	FMOVQ 224(R2), F23
-	WORD $0x4eb0277b // shsub v27, v27, v16
-	WORD $0x6ea08650 // sub v16, v18, v0
-	WORD $0x4ea19eba // mul v26, v21, v1
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6eb06e52 // umin v18, v18, v16
-	WORD $0x4eb5b795 // sqdmulh v21, v28, v21
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	FMOVQ F18, 512(R0)
-	WORD $0x4eaf9e4f // mul v15, v18, v15
-	WORD $0x4eb48779 // add v25, v27, v20
-	WORD $0x6eb4877b // sub v27, v27, v20
-	WORD $0x4ebeb652 // sqdmulh v18, v18, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	WORD $0x4ea08774 // add v20, v27, v0
-	WORD $0x4eba9f9c // mul v28, v28, v26
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	WORD $0x4e731f18 // bic v24, v24, v19
-	FMOVQ F25, 256(R0)
-	FMOVQ F27, 448(R0)
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4eb79f18 // mul v24, v24, v23
-	VUSHR $16, V19.S4, V19.S4
-	FMOVQ 448(R2), F23
-	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
-	FMOVQ 576(R0), F27
-	FMOVQ 480(R2), F25
-	FMOVQ 1088(R0), F20
-	FMOVQ 240(R2), F30
-	FMOVQ 256(R2), F26
-	WORD $0x4eaf2652 // shsub v18, v18, v15
-	WORD $0x4ea19eef // mul v15, v23, v1
-	FMOVQ 448(R2), F16
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb88673 // add v19, v19, v24
-	WORD $0x4ea19f38 // mul v24, v25, v1
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ebc26b5 // shsub v21, v21, v28
-	WORD $0x4eb386d3 // add v19, v22, v19
-	WORD $0x4ea086bc // add v28, v21, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
-	WORD $0x4eb9b779 // sqdmulh v25, v27, v25
-	WORD $0x6ebc6eb5 // umin v21, v21, v28
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4e741fde // bic v30, v30, v20
-	WORD $0x4eb58651 // add v17, v18, v21
-	WORD $0x6eb58652 // sub v18, v18, v21
-	FMOVQ F19, 1024(R0)
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x4ea0865c // add v28, v18, v0
-	WORD $0x4eaf9e6f // mul v15, v19, v15
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6ebc6e52 // umin v18, v18, v28
-	WORD $0x4eb7b673 // sqdmulh v19, v19, v23
-	FMOVQ F17, 320(R0)
-	FMOVQ F18, 512(R0)
-	WORD $0x4eb89f7b // mul v27, v27, v24
-	WORD $0x4eba9fde // mul v30, v30, v26
-	VUSHR $4, V20.S4, V20.S4
-	FMOVQ 640(R0), F26
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	FMOVQ 496(R2), F24
-	FMOVQ 1152(R0), F18
-	WORD $0x4ea19e11 // mul v17, v16, v1
-	FMOVQ 272(R2), F23
-	FMOVQ 288(R2), F28
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	FMOVQ 448(R2), F21
-	FMOVQ 704(R0), F29
-	WORD $0x4ebe8694 // add v20, v20, v30
-	WORD $0x4ea19f1e // mul v30, v24, v1
-	VUSHR $6, V18.S4, V14.S4
-	WORD $0x4eaf2673 // shsub v19, v19, v15
-	WORD $0x4eb486d4 // add v20, v22, v20
-	WORD $0x4eb8b758 // sqdmulh v24, v26, v24
-	WORD $0x4ea0866f // add v15, v19, v0
-	WORD $0x6ea0868d // sub v13, v20, v0
-	WORD $0x4e721ef7 // bic v23, v23, v18
-	WORD $0x6eaf6e73 // umin v19, v19, v15
-	WORD $0x4ebb2739 // shsub v25, v25, v27
-	WORD $0x6ead6e94 // umin v20, v20, v13
-	WORD $0x4ea0872d // add v13, v25, v0
-	FMOVQ F20, 1088(R0)
-	WORD $0x4eb19e91 // mul v17, v20, v17
-	WORD $0x6ead6f39 // umin v25, v25, v13
-	WORD $0x4eb0b694 // sqdmulh v20, v20, v16
-	FMOVQ 512(R2), F16
-	WORD $0x4eb9866d // add v13, v19, v25
-	WORD $0x6eb98673 // sub v19, v19, v25
-	WORD $0x4ebe9f5a // mul v26, v26, v30
-	WORD $0x6ea085be // sub v30, v13, v0
-	WORD $0x4ea08679 // add v25, v19, v0
-	WORD $0x4ebc9ef7 // mul v23, v23, v28
-	WORD $0x6ebe6dad // umin v13, v13, v30
-	WORD $0x6eb96e73 // umin v19, v19, v25
-	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
-	FMOVQ F13, 576(R0)
-	FMOVQ F19, 1024(R0)
-	WORD $0x4ea19eb3 // mul v19, v21, v1
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	FMOVQ 1216(R0), F13
-	FMOVQ 304(R2), F25
-	WORD $0x4eb785ce // add v14, v14, v23
-	WORD $0x4ea19e17 // mul v23, v16, v1
-	FMOVQ 320(R2), F30
-	WORD $0x4eb12694 // shsub v20, v20, v17
-	WORD $0x4eae86ce // add v14, v22, v14
-	WORD $0x4eb0b7b0 // sqdmulh v16, v29, v16
-	WORD $0x4ea08691 // add v17, v20, v0
-	WORD $0x6ea085dc // sub v28, v14, v0
-	WORD $0x4e6d1f39 // bic v25, v25, v13
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4eba2718 // shsub v24, v24, v26
-	WORD $0x6ebc6dce // umin v14, v14, v28
-	WORD $0x4ea0871c // add v28, v24, v0
-	FMOVQ F14, 1152(R0)
-	WORD $0x4eb39dd3 // mul v19, v14, v19
-	WORD $0x6ebc6f18 // umin v24, v24, v28
-	WORD $0x4eb5b5ce // sqdmulh v14, v14, v21
-	VUSHR $8, V13.S4, V13.S4
-	WORD $0x4eb88695 // add v21, v20, v24
-	WORD $0x6eb88694 // sub v20, v20, v24
-	WORD $0x4eb79fbd // mul v29, v29, v23
-	WORD $0x6ea086b7 // sub v23, v21, v0
-	WORD $0x4ea08698 // add v24, v20, v0
-	WORD $0x4ebe9f39 // mul v25, v25, v30
-	WORD $0x6eb76eb5 // umin v21, v21, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	FMOVQ F21, 640(R0)
-	FMOVQ F20, 1088(R0)
-	FMOVQ 448(R2), F20
-	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	FMOVQ 768(R0), F21
-	FMOVQ 528(R2), F24
-	WORD $0x4eb985ad // add v13, v13, v25
-	FMOVQ 1408(R0), F25
-	FMOVQ 336(R2), F23
-	WORD $0x4eb325ce // shsub v14, v14, v19
-	WORD $0x4ead86cd // add v13, v22, v13
-	WORD $0x4ea19e93 // mul v19, v20, v1
-	WORD $0x4ea085de // add v30, v14, v0
-	WORD $0x6ea085bc // sub v28, v13, v0
-	WORD $0x4ea19f1a // mul v26, v24, v1
-	WORD $0x6ebe6dce // umin v14, v14, v30
-	WORD $0x4ebd2610 // shsub v16, v16, v29
-	WORD $0x6ebc6dad // umin v13, v13, v28
-	WORD $0x4ea0861c // add v28, v16, v0
-	FMOVQ F13, 1216(R0)
-	WORD $0x4eb4b5b4 // sqdmulh v20, v13, v20
-	WORD $0x6ebc6e10 // umin v16, v16, v28
-	WORD $0x4eb39dad // mul v13, v13, v19
-	WORD $0x4e791ef7 // bic v23, v23, v25
-	WORD $0x4eb085d3 // add v19, v14, v16
-	WORD $0x6eb085ce // sub v14, v14, v16
-	WORD $0x4eba9eba // mul v26, v21, v26
-	WORD $0x6ea08670 // sub v16, v19, v0
-	WORD $0x4ea085dc // add v28, v14, v0
-	WORD $0x4eb8b6b5 // sqdmulh v21, v21, v24
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ebc6dce // umin v14, v14, v28
-	FMOVQ 352(R2), F28
-	FMOVQ F19, 704(R0)
-	FMOVQ F14, 1152(R0)
-	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	VUSHR $14, V25.S4, V25.S4
-	FMOVQ 448(R2), F14
-	WORD $0x4ebc9ef7 // mul v23, v23, v28
-	FMOVQ 832(R0), F28
-	FMOVQ 544(R2), F19
-	FMOVQ 896(R0), F16
-	FMOVQ 368(R2), F24
-	FMOVQ 384(R2), F29
-	WORD $0x4ead2694 // shsub v20, v20, v13
-	WORD $0x4ea19dcd // mul v13, v14, v1
-	FMOVQ 1472(R0), F30
-	WORD $0x4ea08691 // add v17, v20, v0
-	WORD $0x4eba26b5 // shsub v21, v21, v26
-	WORD $0x4ea19e7a // mul v26, v19, v1
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea086b1 // add v17, v21, v0
-	WORD $0x4eb78739 // add v25, v25, v23
-	WORD $0x6eb16eb5 // umin v21, v21, v17
-	WORD $0x4eb986d9 // add v25, v22, v25
-	WORD $0x4eb3b793 // sqdmulh v19, v28, v19
-	WORD $0x4eb58691 // add v17, v20, v21
-	WORD $0x6eb58694 // sub v20, v20, v21
-	WORD $0x6ea08735 // sub v21, v25, v0
-	WORD $0x6ea08637 // sub v23, v17, v0
-	WORD $0x4ea0869b // add v27, v20, v0
-	WORD $0x6eb56f39 // umin v25, v25, v21
-	WORD $0x6eb76e31 // umin v17, v17, v23
-	WORD $0x6ebb6e94 // umin v20, v20, v27
-	FMOVQ F25, 1408(R0)
-	FMOVQ F17, 768(R0)
-	FMOVQ F20, 1216(R0)
-	WORD $0x4ead9f2d // mul v13, v25, v13
-	WORD $0x4eaeb739 // sqdmulh v25, v25, v14
-	WORD $0x4e701f18 // bic v24, v24, v16
-	VUSHR $9, V16.S4, V16.S4
-	WORD $0x4eba9f9c // mul v28, v28, v26
-	FMOVQ 400(R2), F26
-	FMOVQ 448(R2), F14
-	WORD $0x4ebd9f18 // mul v24, v24, v29
-	FMOVQ 960(R0), F29
-	FMOVQ 560(R2), F20
-	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
-	FMOVQ 1280(R0), F17
-	FMOVQ 416(R2), F27
-	WORD $0x4ea19f57 // mul v23, v26, v1
-	FMOVQ 432(R2), F21
-	FMOVQ 1344(R0), F15
-	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
-	FMOVQ 272(R2), F18
-	FMOVQ 288(R2), F12
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4ebab7da // sqdmulh v26, v30, v26
-	WORD $0x4e711f7b // bic v27, v27, v17
-	WORD $0x4ead2739 // shsub v25, v25, v13
-	WORD $0x4eb087f0 // add v16, v31, v16
-	WORD $0x4ea19dcd // mul v13, v14, v1
-	WORD $0x4ea08738 // add v24, v25, v0
-	WORD $0x6ea0860b // sub v11, v16, v0
-	WORD $0x4eb79fde // mul v30, v30, v23
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x4ebc2673 // shsub v19, v19, v28
-	WORD $0x6eab6e10 // umin v16, v16, v11
-	WORD $0x4ea0866b // add v11, v19, v0
-	FMOVQ F16, 896(R0)
-	WORD $0x4ea19e90 // mul v16, v20, v1
-	WORD $0x6eab6e73 // umin v19, v19, v11
-	WORD $0x4eb4b7b4 // sqdmulh v20, v29, v20
-	VUSHR $5, V17.S4, V17.S4
-	WORD $0x4eb3872b // add v11, v25, v19
-	WORD $0x6eb38739 // sub v25, v25, v19
-	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
-	WORD $0x6ea08573 // sub v19, v11, v0
-	WORD $0x4ea0873c // add v28, v25, v0
-	WORD $0x4eb59f7b // mul v27, v27, v21
-	WORD $0x6eb36d6b // umin v11, v11, v19
-	WORD $0x6ebc6f39 // umin v25, v25, v28
-	WORD $0x4eb09fbd // mul v29, v29, v16
-	FMOVQ F11, 832(R0)
-	FMOVQ F25, 1408(R0)
-	WORD $0x4e6f1e52 // bic v18, v18, v15
-	WORD $0x4ebe275a // shsub v26, v26, v30
-	WORD $0x4eac9e52 // mul v18, v18, v12
-	VUSHR $6, V15.S4, V15.S4
-	WORD $0x4ea0874c // add v12, v26, v0
-	WORD $0x4ebb8631 // add v17, v17, v27
-	FMOVQ 576(R2), F27
-	WORD $0x6eac6f5a // umin v26, v26, v12
-	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	WORD $0x6eb187f1 // sub v17, v31, v17
-	WORD $0x4eba86d6 // add v22, v22, v26
-	WORD $0x4ea0863a // add v26, v17, v0
-	WORD $0x6ea086cc // sub v12, v22, v0
-	WORD $0x6eba6e31 // umin v17, v17, v26
-	WORD $0x4eb285ef // add v15, v15, v18
-	WORD $0x6eac6ed6 // umin v22, v22, v12
-	FMOVQ F17, 1280(R0)
-	WORD $0x6eaf87ff // sub v31, v31, v15
-	FMOVQ F22, 1472(R0)
-	WORD $0x4ead9ecd // mul v13, v22, v13
-	WORD $0x4ebd2694 // shsub v20, v20, v29
-	WORD $0x4eaeb6d6 // sqdmulh v22, v22, v14
-	WORD $0x4ea0868e // add v14, v20, v0
-	WORD $0x4ea087fd // add v29, v31, v0
-	WORD $0x6eae6e94 // umin v20, v20, v14
-	WORD $0x6ebd6fff // umin v31, v31, v29
-	FMOVQ F27, 1536(R0)
-	FMOVQ F31, 1344(R0)
-	FMOVQ F27, 1600(R0)
-	FMOVQ F27, 1664(R0)
-	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
-	FMOVQ F27, 1728(R0)
-	WORD $0x4ead26d6 // shsub v22, v22, v13
-	WORD $0x4ea086cd // add v13, v22, v0
-	WORD $0x6ead6ed6 // umin v22, v22, v13
-	WORD $0x4eb486cd // add v13, v22, v20
-	WORD $0x6eb486d6 // sub v22, v22, v20
-	WORD $0x6ea085b4 // sub v20, v13, v0
-	WORD $0x4ea086db // add v27, v22, v0
-	WORD $0x6eb46dad // umin v13, v13, v20
-	WORD $0x6ebb6ed6 // umin v22, v22, v27
-	FMOVQ F13, 960(R0)
-	FMOVQ F22, 1472(R0)
-	ADD $16, R0
-	SUBS $4, R3
 	BGT loop17_3
-	MOVD $1, R5
-	JMP half_3
-end_3:
+	ADD $32, R1
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
 loop18_3:
 	FMOVQ 0(R0), F31
-	FMOVQ 1536(R0), F30
-	FMOVQ 64(R0), F29
-	FMOVQ 1600(R0), F28
+	FMOVQ 0(R1), F30
+	FMOVQ 2048(R0), F29
+	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 1664(R0), F26
-	FMOVQ 192(R0), F25
-	FMOVQ 1728(R0), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 320(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea087b5 // sub v21, v29, v0
-	WORD $0x6ea0877a // sub v26, v27, v0
-	FMOVQ F31, 0(R0)
-	WORD $0x6eb56fbd // umin v29, v29, v21
-	WORD $0x6eba6f7b // umin v27, v27, v26
-	FMOVQ F29, 64(R0)
-	FMOVQ F27, 128(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ 1600(R0), F30
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	FMOVQ 384(R0), F27
-	FMOVQ F25, 192(R0)
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	FMOVQ 1664(R0), F24
-	FMOVQ F23, 256(R0)
-	WORD $0x4ebe86d6 // add v22, v22, v30
-	FMOVQ 448(R0), F30
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 1728(R0), F25
-	FMOVQ 512(R0), F29
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x4eb8877b // add v27, v27, v24
-	FMOVQ 1536(R0), F24
-	FMOVQ F22, 320(R0)
-	WORD $0x6ea08776 // sub v22, v27, v0
+	WORD $0x4ebd87be // add v30, v29, v29
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x4ebc87bc // add v28, v29, v28
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x4ebb877b // add v27, v27, v27
+	FMOVQ 192(R0), F25
+	FMOVQ F28, 64(R0)
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 176(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 192(R2), F23
+	WORD $0x4ebb87bb // add v27, v29, v27
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 256(R0), F19
+	WORD $0x6ea08772 // sub v18, v27, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 320(R0), F25
+	WORD $0x6eb26f7b // umin v27, v27, v18
+	WORD $0x4eb79ed6 // mul v22, v22, v23
 	FMOVQ 576(R0), F23
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	WORD $0x4eb987de // add v30, v30, v25
-	FMOVQ 1600(R0), F25
-	FMOVQ F27, 384(R0)
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	FMOVQ 640(R0), F24
-	FMOVQ F30, 448(R0)
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x4eb986f7 // add v23, v23, v25
-	FMOVQ F29, 512(R0)
-	WORD $0x6ea086fd // sub v29, v23, v0
-	FMOVQ 1664(R0), F25
-	WORD $0x6ebd6ef7 // umin v23, v23, v29
-	FMOVQ 704(R0), F29
-	FMOVQ 1728(R0), F27
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	FMOVQ F27, 128(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb71f // sqdmulh v31, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4ea19f11 // mul v17, v24, v1
+	FMOVQ F20, 192(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4eb8b714 // sqdmulh v20, v24, v24
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ 208(R2), F21
+	WORD $0x4eb19f18 // mul v24, v24, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 224(R2), F19
+	WORD $0x4eba27ff // shsub v31, v31, v26
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea19ff1 // mul v17, v31, v1
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	FMOVQ F18, 256(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb19e91 // mul v17, v20, v17
+	WORD $0x6ea0873b // sub v27, v25, v0
+	VUSHR $16, V23.S4, V23.S4
+	WORD $0x4ebfb694 // sqdmulh v20, v20, v31
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	FMOVQ 640(R0), F27
+	FMOVQ F25, 320(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x4eb586f7 // add v23, v23, v21
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	FMOVQ 240(R2), F25
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	FMOVQ 256(R2), F21
+	VUSHR $4, V27.S4, V31.S4
 	FMOVQ F23, 576(R0)
-	FMOVQ 768(R0), F23
-	FMOVQ 1536(R0), F30
-	WORD $0x4eb98718 // add v24, v24, v25
-	FMOVQ 832(R0), F25
-	FMOVQ 1600(R0), F22
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ 896(R0), F27
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F24, 640(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6ea086fa // sub v26, v23, v0
-	FMOVQ F29, 704(R0)
-	WORD $0x6eba6ef7 // umin v23, v23, v26
-	WORD $0x4eb68739 // add v25, v25, v22
-	FMOVQ F23, 768(R0)
-	WORD $0x6ea08737 // sub v23, v25, v0
-	FMOVQ 1664(R0), F22
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	FMOVQ 960(R0), F23
-	FMOVQ 1728(R0), F26
-	FMOVQ F25, 832(R0)
-	FMOVQ 1024(R0), F25
-	FMOVQ 1536(R0), F29
-	WORD $0x4eb6877b // add v27, v27, v22
-	FMOVQ 1088(R0), F22
-	FMOVQ 1600(R0), F24
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eba86f7 // add v23, v23, v26
-	FMOVQ 1152(R0), F26
-	WORD $0x6ebe6f7b // umin v27, v27, v30
-	WORD $0x6ea086fe // sub v30, v23, v0
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ F27, 896(R0)
-	WORD $0x6ebe6ef7 // umin v23, v23, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	FMOVQ F23, 960(R0)
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x4eb886d6 // add v22, v22, v24
-	FMOVQ F25, 1024(R0)
-	WORD $0x6ea086d9 // sub v25, v22, v0
-	FMOVQ 1664(R0), F24
-	WORD $0x6eb96ed6 // umin v22, v22, v25
-	FMOVQ 1216(R0), F25
-	FMOVQ 1728(R0), F30
-	FMOVQ F22, 1088(R0)
-	FMOVQ 1280(R0), F22
-	FMOVQ 1536(R0), F23
-	WORD $0x4eb8875a // add v26, v26, v24
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4e7b1f39 // bic v25, v25, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 704(R0), F23
+	FMOVQ 272(R2), F24
+	WORD $0x4eb12694 // shsub v20, v20, v17
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb59f39 // mul v25, v25, v21
+	WORD $0x4ea08695 // add v21, v20, v0
+	FMOVQ 288(R2), F27
+	FMOVQ 768(R0), F17
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x4e771f18 // bic v24, v24, v23
+	VUSHR $6, V23.S4, V23.S4
+	FMOVQ 304(R2), F21
+	FMOVQ 320(R2), F19
+	FMOVQ 832(R0), F18
+	WORD $0x4eb987ff // add v31, v31, v25
+	WORD $0x4ebb9f18 // mul v24, v24, v27
+	VUSHR $8, V17.S4, V27.S4
+	WORD $0x4ebf87df // add v31, v30, v31
+	FMOVQ 336(R2), F25
+	FMOVQ 352(R2), F26
+	WORD $0x6ea087f6 // sub v22, v31, v0
+	WORD $0x4e711eb5 // bic v21, v21, v17
+	VUSHR $14, V18.S4, V17.S4
+	WORD $0x6eb66fff // umin v31, v31, v22
+	WORD $0x4eb39eb5 // mul v21, v21, v19
+	FMOVQ 896(R0), F19
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb787d7 // add v23, v30, v23
+	WORD $0x4e721f39 // bic v25, v25, v18
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x4eba9f39 // mul v25, v25, v26
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	WORD $0x4eb5877b // add v27, v27, v21
+	FMOVQ 368(R2), F21
+	FMOVQ F23, 704(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4ebb87db // add v27, v30, v27
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 384(R2), F26
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6eb86f7b // umin v27, v27, v24
+	WORD $0x4eb98631 // add v17, v17, v25
+	FMOVQ F27, 768(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4eb187d1 // add v17, v30, v17
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ea08639 // sub v25, v17, v0
+	WORD $0x4e731eb5 // bic v21, v21, v19
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6eb96e31 // umin v17, v17, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	FMOVQ F17, 832(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	VUSHR $9, V19.S4, V19.S4
+	WORD $0x6ea08791 // sub v17, v28, v0
+	FMOVQ 960(R0), F26
+	FMOVQ 400(R2), F25
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	FMOVQ 1280(R0), F17
+	FMOVQ 416(R2), F27
+	WORD $0x4eb58673 // add v19, v19, v21
+	FMOVQ 432(R2), F21
 	FMOVQ 1344(R0), F24
-	FMOVQ 1600(R0), F27
-	WORD $0x6ea0875d // sub v29, v26, v0
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 1408(R0), F30
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	WORD $0x6ea0873d // sub v29, v25, v0
-	WORD $0x4eb786d6 // add v22, v22, v23
-	FMOVQ F26, 1152(R0)
-	WORD $0x6ebd6f39 // umin v25, v25, v29
-	WORD $0x6ea086dd // sub v29, v22, v0
-	FMOVQ F25, 1216(R0)
-	WORD $0x6ebd6ed6 // umin v22, v22, v29
-	WORD $0x4ebb8718 // add v24, v24, v27
-	FMOVQ F22, 1280(R0)
-	WORD $0x6ea08716 // sub v22, v24, v0
-	FMOVQ 1664(R0), F27
-	WORD $0x6eb66f18 // umin v24, v24, v22
-	FMOVQ 1472(R0), F22
-	FMOVQ 1728(R0), F29
-	FMOVQ F24, 1344(R0)
-	WORD $0x4ebb87de // add v30, v30, v27
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4ebd86d6 // add v22, v22, v29
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea086db // sub v27, v22, v0
-	FMOVQ F30, 1408(R0)
-	WORD $0x6ebb6ed6 // umin v22, v22, v27
-	FMOVQ F22, 1472(R0)
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x4ea19f37 // mul v23, v25, v1
+	FMOVQ 272(R2), F18
+	WORD $0x6ea0867f // sub v31, v19, v0
+	WORD $0x4eb9b759 // sqdmulh v25, v26, v25
+	WORD $0x4e711f7b // bic v27, v27, v17
+	WORD $0x6ebf6e73 // umin v19, v19, v31
+	WORD $0x4eb59f7b // mul v27, v27, v21
+	VUSHR $5, V17.S4, V17.S4
+	FMOVQ F19, 896(R0)
+	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x4e781e52 // bic v18, v18, v24
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4eb79f5a // mul v26, v26, v23
+	FMOVQ 288(R2), F23
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	VUSHR $6, V24.S4, V24.S4
+	WORD $0x4ebb8631 // add v17, v17, v27
+	WORD $0x6eb187b1 // sub v17, v29, v17
+	WORD $0x4eb79e52 // mul v18, v18, v23
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x4ea08637 // add v23, v17, v0
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	FMOVQ F17, 1280(R0)
+	WORD $0x4eb28718 // add v24, v24, v18
+	WORD $0x4eba2739 // shsub v25, v25, v26
+	WORD $0x6eb887bd // sub v29, v29, v24
+	WORD $0x4ea08738 // add v24, v25, v0
+	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x4eb987de // add v30, v30, v25
+	FMOVQ F29, 1344(R0)
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x6eb96fde // umin v30, v30, v25
+	FMOVQ F30, 960(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
+	WORD $0x6ea0879e // sub v30, v28, v0
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4eb1879c // add v28, v28, v17
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6eb4879d // sub v29, v28, v20
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ea087b4 // add v20, v29, v0
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x6eb46fbd // umin v29, v29, v20
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	FMOVQ F29, 0(R0)
+	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
 	BGT loop18_3
+	ADD $32, R1
+	SUBS $1, R4
+	BGT loop16_3
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop19_3:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 384(R0), F27
+	FMOVQ 176(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 192(R2), F30
+	FMOVQ 448(R2), F26
+	FMOVQ 192(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 448(R0), F28
+	FMOVQ 448(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 256(R0), F21
+	FMOVQ 464(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 384(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 512(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 448(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 320(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 1024(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 208(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 224(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 448(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 512(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 576(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 480(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 1088(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 240(R2), F19
+	FMOVQ F30, 1024(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 256(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $4, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 448(R2), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 640(R0), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487b4 // add v20, v29, v20
+	FMOVQ 496(R2), F30
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6ea08695 // sub v21, v20, v0
+	FMOVQ 1152(R0), F19
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	FMOVQ 272(R2), F21
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 1088(R0)
+	WORD $0x4eba9e9a // mul v26, v20, v26
+	WORD $0x4ea0863c // add v28, v17, v0
+	WORD $0x4eb8b694 // sqdmulh v20, v20, v24
+	FMOVQ 288(R2), F24
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4ea19fdc // mul v28, v30, v1
+	WORD $0x4e731eb5 // bic v21, v21, v19
+	WORD $0x4eb186f2 // add v18, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4ebeb61e // sqdmulh v30, v16, v30
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ea086fb // add v27, v23, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x6ebb6ef7 // umin v23, v23, v27
+	WORD $0x4eb89eb5 // mul v21, v21, v24
+	FMOVQ F18, 576(R0)
+	FMOVQ F23, 1024(R0)
+	WORD $0x4ebc9e10 // mul v16, v16, v28
+	VUSHR $6, V19.S4, V19.S4
+	FMOVQ 448(R2), F28
+	FMOVQ 704(R0), F23
+	WORD $0x4eba2694 // shsub v20, v20, v26
+	FMOVQ 512(R2), F26
+	FMOVQ 1216(R0), F18
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb58673 // add v19, v19, v21
+	FMOVQ 304(R2), F21
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08678 // sub v24, v19, v0
+	WORD $0x4ea19f9b // mul v27, v28, v1
+	FMOVQ 320(R2), F17
+	WORD $0x6eb86e73 // umin v19, v19, v24
+	WORD $0x4ea19f58 // mul v24, v26, v1
+	WORD $0x4e721eb5 // bic v21, v21, v18
+	FMOVQ F19, 1152(R0)
+	WORD $0x4ebcb67c // sqdmulh v28, v19, v28
+	VUSHR $8, V18.S4, V18.S4
+	WORD $0x4eb027de // shsub v30, v30, v16
+	WORD $0x4ebab6fa // sqdmulh v26, v23, v26
+	FMOVQ 448(R2), F16
+	WORD $0x4ea087cf // add v15, v30, v0
+	WORD $0x4ebb9e73 // mul v19, v19, v27
+	FMOVQ 768(R0), F27
+	WORD $0x6eaf6fde // umin v30, v30, v15
+	WORD $0x4eb89ef7 // mul v23, v23, v24
+	FMOVQ 528(R2), F24
+	WORD $0x4ebe868f // add v15, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4eb19eb5 // mul v21, v21, v17
+	WORD $0x6ea085f1 // sub v17, v15, v0
+	WORD $0x4ea0869e // add v30, v20, v0
+	WORD $0x4ea19e19 // mul v25, v16, v1
+	WORD $0x6eb16def // umin v15, v15, v17
+	WORD $0x6ebe6e94 // umin v20, v20, v30
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ F15, 640(R0)
+	FMOVQ F20, 1088(R0)
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb58652 // add v18, v18, v21
+	WORD $0x4ea19f15 // mul v21, v24, v1
+	FMOVQ 1408(R0), F20
+	WORD $0x4eb287b2 // add v18, v29, v18
+	WORD $0x4eb8b778 // sqdmulh v24, v27, v24
+	FMOVQ 336(R2), F15
+	WORD $0x4eb3279c // shsub v28, v28, v19
+	WORD $0x6ea08653 // sub v19, v18, v0
+	FMOVQ 352(R2), F30
+	WORD $0x4ea08791 // add v17, v28, v0
+	WORD $0x4eb7275a // shsub v26, v26, v23
+	WORD $0x6eb36e52 // umin v18, v18, v19
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ea08751 // add v17, v26, v0
+	FMOVQ F18, 1216(R0)
+	WORD $0x6eb16f5a // umin v26, v26, v17
+	WORD $0x4eb99e59 // mul v25, v18, v25
+	WORD $0x4e741def // bic v15, v15, v20
+	WORD $0x4eba8791 // add v17, v28, v26
+	WORD $0x6eba879c // sub v28, v28, v26
+	WORD $0x4eb0b652 // sqdmulh v18, v18, v16
+	WORD $0x6ea08630 // sub v16, v17, v0
+	WORD $0x4ea0879a // add v26, v28, v0
+	WORD $0x4eb59f7b // mul v27, v27, v21
+	WORD $0x6eb06e31 // umin v17, v17, v16
+	WORD $0x6eba6f9c // umin v28, v28, v26
+	WORD $0x4ebe9def // mul v15, v15, v30
+	FMOVQ F17, 704(R0)
+	FMOVQ F28, 1152(R0)
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	VUSHR $14, V20.S4, V20.S4
+	FMOVQ 448(R2), F28
+	FMOVQ 832(R0), F17
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	FMOVQ 544(R2), F30
+	FMOVQ 896(R0), F26
+	WORD $0x4eaf8694 // add v20, v20, v15
+	FMOVQ 368(R2), F15
+	FMOVQ 384(R2), F16
+	WORD $0x4eb92652 // shsub v18, v18, v25
+	WORD $0x4eb487b4 // add v20, v29, v20
+	WORD $0x4ea19f99 // mul v25, v28, v1
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x6ea08693 // sub v19, v20, v0
+	WORD $0x4ea19fd7 // mul v23, v30, v1
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4ebb2718 // shsub v24, v24, v27
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x4ea08713 // add v19, v24, v0
+	FMOVQ F20, 1408(R0)
+	WORD $0x4ebcb69c // sqdmulh v28, v20, v28
+	WORD $0x6eb36f18 // umin v24, v24, v19
+	WORD $0x4eb99e94 // mul v20, v20, v25
+	WORD $0x4e7a1def // bic v15, v15, v26
+	WORD $0x4eb88659 // add v25, v18, v24
+	WORD $0x6eb88652 // sub v18, v18, v24
+	WORD $0x4eb79e37 // mul v23, v17, v23
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea08653 // add v19, v18, v0
+	WORD $0x4ebeb631 // sqdmulh v17, v17, v30
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eb36e52 // umin v18, v18, v19
+	WORD $0x4eb09def // mul v15, v15, v16
+	FMOVQ F25, 768(R0)
+	FMOVQ F18, 1216(R0)
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	VUSHR $9, V26.S4, V26.S4
+	FMOVQ 1472(R0), F18
+	FMOVQ 400(R2), F25
+	FMOVQ 448(R2), F16
+	FMOVQ 960(R0), F19
+	WORD $0x4eaf875a // add v26, v26, v15
+	FMOVQ 560(R2), F15
+	FMOVQ 1280(R0), F24
+	WORD $0x4eb4279c // shsub v28, v28, v20
+	WORD $0x4eba87fa // add v26, v31, v26
+	FMOVQ 416(R2), F20
+	WORD $0x4ea0879e // add v30, v28, v0
+	WORD $0x4eb72631 // shsub v17, v17, v23
+	WORD $0x6ea08757 // sub v23, v26, v0
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4ea0863e // add v30, v17, v0
+	WORD $0x6eb76f5a // umin v26, v26, v23
+	WORD $0x6ebe6e31 // umin v17, v17, v30
+	FMOVQ F26, 896(R0)
+	WORD $0x4ea19f3a // mul v26, v25, v1
+	WORD $0x4eb1879e // add v30, v28, v17
+	WORD $0x6eb1879c // sub v28, v28, v17
+	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
+	WORD $0x6ea087d1 // sub v17, v30, v0
+	WORD $0x4ea08797 // add v23, v28, v0
+	WORD $0x4ea19e1b // mul v27, v16, v1
+	WORD $0x6eb16fde // umin v30, v30, v17
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x4ea19df7 // mul v23, v15, v1
+	FMOVQ F30, 832(R0)
+	FMOVQ F28, 1408(R0)
+	WORD $0x4eba9e52 // mul v18, v18, v26
+	WORD $0x4eafb66f // sqdmulh v15, v19, v15
+	WORD $0x4e781e94 // bic v20, v20, v24
+	FMOVQ 432(R2), F26
+	VUSHR $5, V24.S4, V24.S4
+	FMOVQ 1344(R0), F28
+	FMOVQ 272(R2), F30
+	WORD $0x4eb79e73 // mul v19, v19, v23
+	FMOVQ 288(R2), F23
+	FMOVQ 576(R2), F17
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4eba9e94 // mul v20, v20, v26
+	WORD $0x4e7c1fde // bic v30, v30, v28
+	VUSHR $6, V28.S4, V28.S4
+	WORD $0x4eb79fde // mul v30, v30, v23
+	FMOVQ F17, 1536(R0)
+	FMOVQ F17, 1600(R0)
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ F17, 1664(R0)
+	FMOVQ F17, 1728(R0)
+	WORD $0x4eb22739 // shsub v25, v25, v18
+	WORD $0x4ea08732 // add v18, v25, v0
+	WORD $0x4eb48718 // add v24, v24, v20
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x6eb887f8 // sub v24, v31, v24
+	WORD $0x4ebe879c // add v28, v28, v30
+	WORD $0x4eb987bd // add v29, v29, v25
+	WORD $0x4eb325ef // shsub v15, v15, v19
+	WORD $0x4ea08713 // add v19, v24, v0
+	WORD $0x6ea087b9 // sub v25, v29, v0
+	WORD $0x4ea085fe // add v30, v15, v0
+	WORD $0x6eb36f18 // umin v24, v24, v19
+	WORD $0x6eb96fbd // umin v29, v29, v25
+	WORD $0x6ebe6def // umin v15, v15, v30
+	FMOVQ F24, 1280(R0)
+	FMOVQ F29, 1472(R0)
+	WORD $0x4ebb9fbb // mul v27, v29, v27
+	WORD $0x6ebc87ff // sub v31, v31, v28
+	WORD $0x4eb0b7bd // sqdmulh v29, v29, v16
+	WORD $0x4ea087f0 // add v16, v31, v0
+	WORD $0x6eb06fff // umin v31, v31, v16
+	FMOVQ F31, 1344(R0)
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x4ebb27bd // shsub v29, v29, v27
+	WORD $0x4ea087bb // add v27, v29, v0
+	WORD $0x6ebb6fbd // umin v29, v29, v27
+	WORD $0x4eaf87bb // add v27, v29, v15
+	WORD $0x6eaf87bd // sub v29, v29, v15
+	WORD $0x6ea0876f // sub v15, v27, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6eaf6f7b // umin v27, v27, v15
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F27, 960(R0)
+	FMOVQ F29, 1472(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop19_3
+	MOVD $1, R5
+	JMP half_3
+end_3:
+	MOVD want+24(FP), R4
+	CMP $1, R4
+	BEQ capacity_3
+	CMP $2, R4
+	BEQ sampled_3
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop20_3:
+	FMOVQ 0(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 64(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 0(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 128(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 64(R0)
+	FMOVQ 192(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 256(R0), F31
+	FMOVQ F29, 128(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 192(R0)
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 384(R0), F29
+	FMOVQ F31, 256(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 320(R0)
+	FMOVQ 448(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 512(R0), F31
+	FMOVQ F29, 384(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 448(R0)
+	FMOVQ 576(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 640(R0), F29
+	FMOVQ F31, 512(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 576(R0)
+	FMOVQ 704(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 768(R0), F31
+	FMOVQ F29, 640(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 704(R0)
+	FMOVQ 832(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 896(R0), F29
+	FMOVQ F31, 768(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 832(R0)
+	FMOVQ 960(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 896(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop20_3
+capacity_3:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop21_3:
+	FMOVQ 1024(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 1088(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 1024(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 1152(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 1088(R0)
+	FMOVQ 1216(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 1280(R0), F31
+	FMOVQ F29, 1152(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 1216(R0)
+	FMOVQ 1344(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 1408(R0), F29
+	FMOVQ F31, 1280(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 1344(R0)
+	FMOVQ 1472(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 1408(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 1472(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop21_3
+	RET
+sampled_3:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop22_3:
+	FMOVQ 960(R0), F31
+	FMOVQ 1728(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x6ea087fe // sub v30, v31, v0
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	FMOVQ F31, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop22_3
 	RET
 
 // func permuteKB16NEON
@@ -5185,7 +5237,7 @@ TEXT ·permuteKB16NEON(SB), NOSPLIT, $0-32
 	BEQ search_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop19_4:
+loop23_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 64(R0), F30
 	FMOVQ 128(R0), F29
@@ -5416,14 +5468,14 @@ loop19_4:
 	FMOVQ F20, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop19_4
+	BGT loop23_4
 half_4:
 	MOVD $4, R4
 full_4:
-loop20_4:
+loop24_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop21_4:
+loop25_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
@@ -5926,375 +5978,375 @@ loop21_4:
 	FMOVQ F8, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop21_4
+	BGT loop25_4
 	ADD $512, R1
 	SUBS $1, R4
-	BGT loop20_4
+	BGT loop24_4
 	CMP $1, R5
 	BEQ end_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop22_4:
+loop26_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 1600(R0), F27
-	FMOVQ 128(R0), F26
-	FMOVQ 1664(R0), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 1728(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 384(R0), F30
-	FMOVQ 1664(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 32(R2), F27
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ea08755 // sub v21, v26, v0
-	WORD $0x4ea19ffd // mul v29, v31, v1
-	FMOVQ F28, 64(R0)
-	WORD $0x6eb56f5a // umin v26, v26, v21
-	WORD $0x4ebfb7f5 // sqdmulh v21, v31, v31
-	FMOVQ F26, 128(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x6ea087d6 // sub v22, v30, v0
-	WORD $0x4ebd9ff7 // mul v23, v31, v29
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6eb66fde // umin v30, v30, v22
-	WORD $0x6ebe8716 // sub v22, v24, v30
-	WORD $0x4ea19f7a // mul v26, v27, v1
-	WORD $0x4ebe8718 // add v24, v24, v30
-	WORD $0x4ebbb6db // sqdmulh v27, v22, v27
-	WORD $0x6ea0871e // sub v30, v24, v0
-	FMOVQ 256(R0), F25
-	WORD $0x6ebe6f18 // umin v24, v24, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 448(R0), F20
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ F24, 192(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x4eba9ed6 // mul v22, v22, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 1728(R0), F24
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 48(R2), F30
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 320(R0), F19
-	FMOVQ 1600(R0), F18
-	WORD $0x4eb726b5 // shsub v21, v21, v23
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4eb88694 // add v20, v20, v24
-	WORD $0x4ebd9ebd // mul v29, v21, v29
-	WORD $0x6ea08698 // sub v24, v20, v0
-	FMOVQ 512(R0), F26
-	WORD $0x4ebfb6b5 // sqdmulh v21, v21, v31
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb28673 // add v19, v19, v18
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	WORD $0x6eb48732 // sub v18, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4ea19fd4 // mul v20, v30, v1
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x6ea0867f // sub v31, v19, v0
-	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ebf6e73 // umin v19, v19, v31
-	WORD $0x4ebeb65e // sqdmulh v30, v18, v30
-	FMOVQ F25, 256(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4eb6277b // shsub v27, v27, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	FMOVQ 1536(R0), F25
-	WORD $0x4ea0877f // add v31, v27, v0
-	WORD $0x4eb49e52 // mul v18, v18, v20
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x4ebd26b5 // shsub v21, v21, v29
-	WORD $0x6ebf6f7b // umin v27, v27, v31
-	FMOVQ 64(R2), F31
-	WORD $0x4ea086bd // add v29, v21, v0
-	FMOVQ F27, 384(R0)
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ebd6eb5 // umin v21, v21, v29
-	WORD $0x6ea0875d // sub v29, v26, v0
-	FMOVQ 576(R0), F25
-	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	FMOVQ 1600(R0), F29
-	WORD $0x6eba867b // sub v27, v19, v26
-	WORD $0x4ea19ff6 // mul v22, v31, v1
-	WORD $0x4eba8673 // add v19, v19, v26
-	WORD $0x4ebfb77f // sqdmulh v31, v27, v31
-	WORD $0x6ea0867a // sub v26, v19, v0
-	FMOVQ 768(R0), F20
-	WORD $0x6eba6e73 // umin v19, v19, v26
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ 1536(R0), F29
-	WORD $0x4eb227de // shsub v30, v30, v18
-	FMOVQ F19, 320(R0)
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087d3 // add v19, v30, v0
-	WORD $0x4eb69f7b // mul v27, v27, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	WORD $0x6eb36fde // umin v30, v30, v19
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x6ea08736 // sub v22, v25, v0
-	FMOVQ F30, 448(R0)
-	WORD $0x6eb66f39 // umin v25, v25, v22
-	WORD $0x4ebd8694 // add v20, v20, v29
-	WORD $0x6ea0869d // sub v29, v20, v0
-	FMOVQ 80(R2), F22
-	FMOVQ 640(R0), F30
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x6ebd6e94 // umin v20, v20, v29
-	FMOVQ 1664(R0), F29
-	WORD $0x6eb48733 // sub v19, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	FMOVQ 832(R0), F20
-	WORD $0x4ea19ed2 // mul v18, v22, v1
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 1600(R0), F24
-	WORD $0x4eb6b676 // sqdmulh v22, v19, v22
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4ebd87de // add v30, v30, v29
-	WORD $0x4ebb27ff // shsub v31, v31, v27
-	FMOVQ F25, 576(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4ea087f9 // add v25, v31, v0
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x6ea087dd // sub v29, v30, v0
-	WORD $0x6eb96fff // umin v31, v31, v25
-	WORD $0x4eb29e73 // mul v19, v19, v18
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	FMOVQ F31, 512(R0)
-	WORD $0x6ebd6fde // umin v30, v30, v29
-	WORD $0x4eb88694 // add v20, v20, v24
-	WORD $0x6ea08698 // sub v24, v20, v0
-	FMOVQ 96(R2), F29
-	FMOVQ 704(R0), F31
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	FMOVQ 1728(R0), F24
-	FMOVQ 960(R0), F27
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6eb487d2 // sub v18, v30, v20
-	WORD $0x4eb487de // add v30, v30, v20
-	WORD $0x4ea19fb4 // mul v20, v29, v1
-	WORD $0x6ea087d9 // sub v25, v30, v0
-	FMOVQ 1728(R0), F26
-	WORD $0x4ebdb65d // sqdmulh v29, v18, v29
-	WORD $0x6eb96fde // umin v30, v30, v25
-	WORD $0x4eb887ff // add v31, v31, v24
-	FMOVQ F30, 640(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea087fe // sub v30, v31, v0
-	WORD $0x4eb326d6 // shsub v22, v22, v19
-	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ebe6fff // umin v31, v31, v30
-	WORD $0x4ea086de // add v30, v22, v0
-	WORD $0x4eb49e52 // mul v18, v18, v20
-	WORD $0x6eb36f9c // umin v28, v28, v19
-	WORD $0x6ebe6ed6 // umin v22, v22, v30
-	WORD $0x4eba877b // add v27, v27, v26
-	FMOVQ 112(R2), F26
-	FMOVQ F22, 768(R0)
-	WORD $0x6ea08776 // sub v22, v27, v0
-	FMOVQ 896(R0), F30
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	FMOVQ 1664(R0), F22
-	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
-	WORD $0x6ebb87f3 // sub v19, v31, v27
-	WORD $0x4ebb87ff // add v31, v31, v27
-	WORD $0x4ea19f5b // mul v27, v26, v1
-	WORD $0x6ea087f4 // sub v20, v31, v0
-	WORD $0x4ebab67a // sqdmulh v26, v19, v26
-	WORD $0x6eb46fff // umin v31, v31, v20
-	WORD $0x4eb687de // add v30, v30, v22
-	FMOVQ F31, 704(R0)
-	WORD $0x4ebf879c // add v28, v28, v31
-	WORD $0x6ea087df // sub v31, v30, v0
-	WORD $0x4eb227bd // shsub v29, v29, v18
-	WORD $0x6ea08792 // sub v18, v28, v0
-	WORD $0x6ebf6fde // umin v30, v30, v31
-	WORD $0x4ea087bf // add v31, v29, v0
-	WORD $0x4ebb9e73 // mul v19, v19, v27
-	WORD $0x6eb26f9c // umin v28, v28, v18
-	WORD $0x6ebf6fbd // umin v29, v29, v31
-	FMOVQ F30, 896(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	FMOVQ F29, 832(R0)
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6eb5879d // sub v29, v28, v21
-	WORD $0x4eb5879c // add v28, v28, v21
-	WORD $0x4ea087b5 // add v21, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eb56fbd // umin v29, v29, v21
+	WORD $0x4ebd87ff // add v31, v31, v29
 	WORD $0x6ebe6f9c // umin v28, v28, v30
-	FMOVQ F29, 0(R0)
+	WORD $0x4ea19ffe // mul v30, v31, v1
+	FMOVQ F28, 64(R0)
+	WORD $0x4ebfb7fd // sqdmulh v29, v31, v31
+	FMOVQ 128(R0), F27
+	FMOVQ 1664(R0), F26
+	WORD $0x4ebe9ff9 // mul v25, v31, v30
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x6eba6f7b // umin v27, v27, v26
+	FMOVQ F27, 128(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 1728(R0), F26
+	FMOVQ 384(R0), F24
+	FMOVQ 1664(R0), F23
+	FMOVQ 32(R2), F22
+	WORD $0x4eb927bd // shsub v29, v29, v25
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x4ebe9fbe // mul v30, v29, v30
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x4ebfb7bd // sqdmulh v29, v29, v31
+	WORD $0x6eba6f7b // umin v27, v27, v26
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x4ea19eda // mul v26, v22, v1
+	WORD $0x6eb8877f // sub v31, v27, v24
+	WORD $0x4eb8877b // add v27, v27, v24
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 256(R0), F23
+	WORD $0x4eb6b7f6 // sqdmulh v22, v31, v22
+	WORD $0x6eb86f7b // umin v27, v27, v24
+	FMOVQ 1536(R0), F24
+	WORD $0x4eba9fff // mul v31, v31, v26
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 448(R0), F26
+	FMOVQ 1728(R0), F25
+	WORD $0x4ebe27bd // shsub v29, v29, v30
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
+	WORD $0x6ea086fb // sub v27, v23, v0
+	FMOVQ 48(R2), F30
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6ebb6ef7 // umin v23, v23, v27
+	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ea08759 // sub v25, v26, v0
+	WORD $0x4ea19fdb // mul v27, v30, v1
+	FMOVQ 320(R0), F24
+	WORD $0x6eb96f5a // umin v26, v26, v25
+	FMOVQ 1600(R0), F25
+	FMOVQ 512(R0), F21
+	WORD $0x4ebf26d6 // shsub v22, v22, v31
+	WORD $0x6eba86ff // sub v31, v23, v26
+	WORD $0x4eba86f7 // add v23, v23, v26
+	WORD $0x4ea086da // add v26, v22, v0
+	WORD $0x4ebeb7fe // sqdmulh v30, v31, v30
+	WORD $0x6ea086f4 // sub v20, v23, v0
+	WORD $0x6eba6ed6 // umin v22, v22, v26
+	WORD $0x4ebb9fff // mul v31, v31, v27
+	WORD $0x6eb46ef7 // umin v23, v23, v20
+	FMOVQ F22, 384(R0)
+	FMOVQ F23, 256(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb98718 // add v24, v24, v25
+	FMOVQ 1536(R0), F25
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6ea08717 // sub v23, v24, v0
+	FMOVQ 64(R2), F22
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6eb76f18 // umin v24, v24, v23
+	FMOVQ 576(R0), F23
+	WORD $0x4eb986b5 // add v21, v21, v25
+	FMOVQ 1600(R0), F25
+	FMOVQ 768(R0), F20
+	WORD $0x6ea086bb // sub v27, v21, v0
+	WORD $0x4ea19eda // mul v26, v22, v1
+	FMOVQ 1536(R0), F19
+	WORD $0x6ebb6eb5 // umin v21, v21, v27
+	FMOVQ 80(R2), F27
+	WORD $0x4ebf27de // shsub v30, v30, v31
+	WORD $0x6eb5871f // sub v31, v24, v21
+	WORD $0x4eb58718 // add v24, v24, v21
+	WORD $0x4ea087d5 // add v21, v30, v0
+	WORD $0x4eb6b7f6 // sqdmulh v22, v31, v22
+	WORD $0x6ea08712 // sub v18, v24, v0
+	WORD $0x6eb56fde // umin v30, v30, v21
+	WORD $0x4eba9fff // mul v31, v31, v26
+	WORD $0x6eb26f18 // umin v24, v24, v18
+	FMOVQ F30, 448(R0)
+	FMOVQ F24, 320(R0)
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb986f7 // add v23, v23, v25
+	WORD $0x4eb38694 // add v20, v20, v19
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x6ea08693 // sub v19, v20, v0
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x6eb486f3 // sub v19, v23, v20
+	WORD $0x4ea19f78 // mul v24, v27, v1
+	WORD $0x4eb486f7 // add v23, v23, v20
+	WORD $0x4ebbb67b // sqdmulh v27, v19, v27
+	WORD $0x6ea086f4 // sub v20, v23, v0
+	FMOVQ 640(R0), F25
+	WORD $0x6eb46ef7 // umin v23, v23, v20
+	FMOVQ 1664(R0), F20
+	FMOVQ 832(R0), F30
+	WORD $0x4ebf26d6 // shsub v22, v22, v31
+	FMOVQ F23, 576(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4ea086d7 // add v23, v22, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x6eb76ed6 // umin v22, v22, v23
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x4eb48739 // add v25, v25, v20
+	FMOVQ F22, 512(R0)
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 1600(R0), F20
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	FMOVQ 96(R2), F22
+	FMOVQ 704(R0), F24
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ 1728(R0), F23
+	FMOVQ 960(R0), F31
+	WORD $0x4eb487de // add v30, v30, v20
+	FMOVQ 1728(R0), F20
+	FMOVQ 112(R2), F18
+	WORD $0x6ea087da // sub v26, v30, v0
+	WORD $0x4ea19ed5 // mul v21, v22, v1
+	WORD $0x6eba6fde // umin v30, v30, v26
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x4eb3277b // shsub v27, v27, v19
+	WORD $0x6ebe8733 // sub v19, v25, v30
+	WORD $0x4ebe8739 // add v25, v25, v30
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x4eb6b676 // sqdmulh v22, v19, v22
+	WORD $0x6ea08737 // sub v23, v25, v0
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x4eb59e73 // mul v19, v19, v21
+	WORD $0x6eb76f39 // umin v25, v25, v23
+	FMOVQ F27, 768(R0)
+	FMOVQ F25, 640(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6ea0871b // sub v27, v24, v0
+	WORD $0x4eb487ff // add v31, v31, v20
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x6ebb6f18 // umin v24, v24, v27
+	WORD $0x6ea087fb // sub v27, v31, v0
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	WORD $0x6ebb6fff // umin v31, v31, v27
+	FMOVQ 896(R0), F27
+	WORD $0x6ebf8719 // sub v25, v24, v31
+	WORD $0x4ea19e54 // mul v20, v18, v1
+	WORD $0x4ebf8718 // add v24, v24, v31
+	WORD $0x4eb2b732 // sqdmulh v18, v25, v18
+	WORD $0x6ea0871f // sub v31, v24, v0
+	FMOVQ 1664(R0), F23
+	WORD $0x6ebf6f18 // umin v24, v24, v31
+	WORD $0x4eb326d6 // shsub v22, v22, v19
+	FMOVQ F24, 704(R0)
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea086d8 // add v24, v22, v0
+	WORD $0x4eb49f39 // mul v25, v25, v20
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6eb86ed6 // umin v22, v22, v24
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4eb7877b // add v27, v27, v23
+	FMOVQ F22, 832(R0)
+	WORD $0x6ea08776 // sub v22, v27, v0
+	WORD $0x6eb66f7b // umin v27, v27, v22
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	FMOVQ F27, 896(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6ebd879b // sub v27, v28, v29
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x4eb92652 // shsub v18, v18, v25
+	WORD $0x4ea08779 // add v25, v27, v0
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x4ea08656 // add v22, v18, v0
+	WORD $0x6eb96f7b // umin v27, v27, v25
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6eb66e52 // umin v18, v18, v22
+	FMOVQ F27, 0(R0)
 	FMOVQ F28, 2048(R0)
-	WORD $0x4eb3275a // shsub v26, v26, v19
-	WORD $0x4ea08753 // add v19, v26, v0
-	WORD $0x6eb36f5a // umin v26, v26, v19
-	FMOVQ F26, 960(R0)
+	FMOVQ F18, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop22_4
+	BGT loop26_4
 	ADD $32, R1
 	MOVD $9, R4
-loop23_4:
+loop27_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop24_4:
+loop28_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 384(R0), F26
-	FMOVQ 128(R2), F25
-	FMOVQ 144(R2), F24
-	FMOVQ 448(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 512(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 384(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 128(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 144(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 448(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 512(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 768(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 384(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb673 // sqdmulh v19, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 768(R0), F26
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 160(R2), F31
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08698 // sub v24, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 176(R2), F24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4e7a1fff // bic v31, v31, v26
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	VUSHR $16, V26.S4, V26.S4
-	WORD $0x4eb52673 // shsub v19, v19, v21
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea08670 // add v16, v19, v0
-	FMOVQ F20, 448(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ F20, 384(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	WORD $0x4eb89fff // mul v31, v31, v24
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 832(R0), F24
-	FMOVQ 192(R2), F20
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	FMOVQ 208(R2), F21
-	FMOVQ 960(R0), F23
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	FMOVQ 224(R2), F16
-	FMOVQ 896(R0), F17
-	FMOVQ F22, 512(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebf875a // add v26, v26, v31
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 160(R2), F17
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 176(R2), F19
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x4eb98739 // add v25, v25, v25
+	VUSHR $16, V23.S4, V20.S4
+	WORD $0x4eba2718 // shsub v24, v24, v26
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea08715 // add v21, v24, v0
+	WORD $0x6ea0865f // sub v31, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ebf6e52 // umin v18, v18, v31
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ F18, 448(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
 	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4e781e94 // bic v20, v20, v24
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4e771e31 // bic v17, v17, v23
 	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6ea0875f // sub v31, v26, v0
-	WORD $0x4eb59e94 // mul v20, v20, v21
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	VUSHR $6, V24.S4, V24.S4
-	WORD $0x4ea19e1f // mul v31, v16, v1
-	FMOVQ F26, 768(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb0b6f0 // sqdmulh v16, v23, v16
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 240(R2), F21
-	FMOVQ 256(R2), F22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4eb48718 // add v24, v24, v20
-	VUSHR $4, V17.S4, V20.S4
-	WORD $0x4eb887d8 // add v24, v30, v24
-	WORD $0x4ebf9ef7 // mul v23, v23, v31
-	WORD $0x6ea0871f // sub v31, v24, v0
-	WORD $0x4e711eb5 // bic v21, v21, v17
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb69eb5 // mul v21, v21, v22
-	FMOVQ F24, 832(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb487bd // sub v29, v29, v20
-	WORD $0x4eb72610 // shsub v16, v16, v23
-	WORD $0x4ea087b7 // add v23, v29, v0
-	WORD $0x4ea08614 // add v20, v16, v0
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	WORD $0x6eb46e10 // umin v16, v16, v20
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb39e31 // mul v17, v17, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 832(R0), F31
+	FMOVQ 192(R2), F23
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 208(R2), F19
+	FMOVQ 960(R0), F18
+	FMOVQ F25, 512(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	FMOVQ 224(R2), F25
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18694 // add v20, v20, v17
+	WORD $0x4e7f1ef7 // bic v23, v23, v31
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb39ef7 // mul v23, v23, v19
+	WORD $0x6ea08693 // sub v19, v20, v0
+	VUSHR $6, V31.S4, V31.S4
+	WORD $0x4ea19f35 // mul v21, v25, v1
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
+	FMOVQ 896(R0), F19
+	FMOVQ F20, 768(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 240(R2), F20
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4eb787ff // add v31, v31, v23
+	FMOVQ 256(R2), F23
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ebf87df // add v31, v30, v31
+	WORD $0x4eb59e52 // mul v18, v18, v21
+	WORD $0x6ea087f5 // sub v21, v31, v0
+	WORD $0x4e731e94 // bic v20, v20, v19
+	VUSHR $4, V19.S4, V19.S4
+	WORD $0x6eb56fff // umin v31, v31, v21
+	WORD $0x4eb79e94 // mul v20, v20, v23
+	FMOVQ F31, 832(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eb48673 // add v19, v19, v20
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x4eb22739 // shsub v25, v25, v18
+	WORD $0x4ea087b2 // add v18, v29, v0
+	WORD $0x4ea08733 // add v19, v25, v0
+	WORD $0x6eb26fbd // umin v29, v29, v18
+	WORD $0x6eb36f39 // umin v25, v25, v19
 	FMOVQ F29, 896(R0)
-	WORD $0x4eb087de // add v30, v30, v16
-	WORD $0x6ea087d0 // sub v16, v30, v0
-	WORD $0x6eb06fde // umin v30, v30, v16
+	WORD $0x4eb987de // add v30, v30, v25
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x6eb96fde // umin v30, v30, v25
 	FMOVQ F30, 960(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
@@ -6302,160 +6354,160 @@ loop24_4:
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb3879d // sub v29, v28, v19
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x6eb8879d // sub v29, v28, v24
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6eb86fbd // umin v29, v29, v24
 	WORD $0x6ebe6f9c // umin v28, v28, v30
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop24_4
+	BGT loop28_4
 	ADD $32, R1
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop25_4:
+loop29_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 192(R0), F26
-	FMOVQ 128(R2), F25
-	FMOVQ 144(R2), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 320(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 192(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 128(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 144(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 256(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 320(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 576(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 192(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb673 // sqdmulh v19, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 576(R0), F26
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 160(R2), F31
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08698 // sub v24, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 176(R2), F24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4e7a1fff // bic v31, v31, v26
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	VUSHR $16, V26.S4, V26.S4
-	WORD $0x4eb52673 // shsub v19, v19, v21
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea08670 // add v16, v19, v0
-	FMOVQ F20, 256(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ F20, 192(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	WORD $0x4eb89fff // mul v31, v31, v24
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 640(R0), F24
-	FMOVQ 192(R2), F20
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	FMOVQ 208(R2), F21
-	FMOVQ 704(R0), F23
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	FMOVQ 224(R2), F16
-	FMOVQ 896(R0), F17
-	FMOVQ F22, 320(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebf875a // add v26, v26, v31
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 160(R2), F17
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 176(R2), F19
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x4eb98739 // add v25, v25, v25
+	VUSHR $16, V23.S4, V20.S4
+	WORD $0x4eba2718 // shsub v24, v24, v26
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea08715 // add v21, v24, v0
+	WORD $0x6ea0865f // sub v31, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ebf6e52 // umin v18, v18, v31
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ F18, 256(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
 	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4e781e94 // bic v20, v20, v24
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4e771e31 // bic v17, v17, v23
 	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6ea0875f // sub v31, v26, v0
-	WORD $0x4eb59e94 // mul v20, v20, v21
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	VUSHR $6, V24.S4, V24.S4
-	WORD $0x4ea19e1f // mul v31, v16, v1
-	FMOVQ F26, 576(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb0b6f0 // sqdmulh v16, v23, v16
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 240(R2), F21
-	FMOVQ 256(R2), F22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4eb48718 // add v24, v24, v20
-	VUSHR $4, V17.S4, V20.S4
-	WORD $0x4eb887d8 // add v24, v30, v24
-	WORD $0x4ebf9ef7 // mul v23, v23, v31
-	WORD $0x6ea0871f // sub v31, v24, v0
-	WORD $0x4e711eb5 // bic v21, v21, v17
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb69eb5 // mul v21, v21, v22
-	FMOVQ F24, 640(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb487bd // sub v29, v29, v20
-	WORD $0x4eb72610 // shsub v16, v16, v23
-	WORD $0x4ea087b7 // add v23, v29, v0
-	WORD $0x4ea08614 // add v20, v16, v0
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	WORD $0x6eb46e10 // umin v16, v16, v20
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb39e31 // mul v17, v17, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 640(R0), F31
+	FMOVQ 192(R2), F23
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 208(R2), F19
+	FMOVQ 704(R0), F18
+	FMOVQ F25, 320(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	FMOVQ 224(R2), F25
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18694 // add v20, v20, v17
+	WORD $0x4e7f1ef7 // bic v23, v23, v31
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb39ef7 // mul v23, v23, v19
+	WORD $0x6ea08693 // sub v19, v20, v0
+	VUSHR $6, V31.S4, V31.S4
+	WORD $0x4ea19f35 // mul v21, v25, v1
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
+	FMOVQ 896(R0), F19
+	FMOVQ F20, 576(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 240(R2), F20
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4eb787ff // add v31, v31, v23
+	FMOVQ 256(R2), F23
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ebf87df // add v31, v30, v31
+	WORD $0x4eb59e52 // mul v18, v18, v21
+	WORD $0x6ea087f5 // sub v21, v31, v0
+	WORD $0x4e731e94 // bic v20, v20, v19
+	VUSHR $4, V19.S4, V19.S4
+	WORD $0x6eb56fff // umin v31, v31, v21
+	WORD $0x4eb79e94 // mul v20, v20, v23
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eb48673 // add v19, v19, v20
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x4eb22739 // shsub v25, v25, v18
+	WORD $0x4ea087b2 // add v18, v29, v0
+	WORD $0x4ea08733 // add v19, v25, v0
+	WORD $0x6eb26fbd // umin v29, v29, v18
+	WORD $0x6eb36f39 // umin v25, v25, v19
 	FMOVQ F29, 896(R0)
-	WORD $0x4eb087de // add v30, v30, v16
-	WORD $0x6ea087d0 // sub v16, v30, v0
-	WORD $0x6eb06fde // umin v30, v30, v16
+	WORD $0x4eb987de // add v30, v30, v25
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x6eb96fde // umin v30, v30, v25
 	FMOVQ F30, 704(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
@@ -6463,162 +6515,162 @@ loop25_4:
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb3879d // sub v29, v28, v19
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x6eb8879d // sub v29, v28, v24
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6eb86fbd // umin v29, v29, v24
 	WORD $0x6ebe6f9c // umin v28, v28, v30
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop25_4
+	BGT loop29_4
 	ADD $32, R1
 	SUBS $1, R4
-	BGT loop23_4
+	BGT loop27_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop26_4:
+loop30_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
 	FMOVQ 64(R0), F28
 	FMOVQ 128(R0), F27
-	FMOVQ 384(R0), F26
-	FMOVQ 128(R2), F25
-	FMOVQ 144(R2), F24
-	FMOVQ 448(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 512(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
 	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
 	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
+	FMOVQ 384(R0), F25
 	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 128(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 144(R2), F23
 	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 448(R0), F19
 	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 512(R0), F25
 	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 768(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
 	FMOVQ F27, 128(R0)
 	WORD $0x4ebb879c // add v28, v28, v27
 	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
 	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 384(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb673 // sqdmulh v19, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 768(R0), F26
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 160(R2), F31
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08698 // sub v24, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 176(R2), F24
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
 	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4e7a1fff // bic v31, v31, v26
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	VUSHR $16, V26.S4, V26.S4
-	WORD $0x4eb52673 // shsub v19, v19, v21
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea08670 // add v16, v19, v0
-	FMOVQ F20, 448(R0)
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ F20, 384(R0)
 	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	WORD $0x4eb89fff // mul v31, v31, v24
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 832(R0), F24
-	FMOVQ 192(R2), F20
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	FMOVQ 208(R2), F21
-	FMOVQ 960(R0), F23
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	FMOVQ 224(R2), F16
-	FMOVQ 896(R0), F17
-	FMOVQ F22, 512(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebf875a // add v26, v26, v31
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 160(R2), F17
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 176(R2), F19
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x4eb98739 // add v25, v25, v25
+	VUSHR $16, V23.S4, V20.S4
+	WORD $0x4eba2718 // shsub v24, v24, v26
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea08715 // add v21, v24, v0
+	WORD $0x6ea0865f // sub v31, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ebf6e52 // umin v18, v18, v31
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ F18, 448(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
 	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4e781e94 // bic v20, v20, v24
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4e771e31 // bic v17, v17, v23
 	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6ea0875f // sub v31, v26, v0
-	WORD $0x4eb59e94 // mul v20, v20, v21
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	VUSHR $6, V24.S4, V24.S4
-	WORD $0x4ea19e1f // mul v31, v16, v1
-	FMOVQ F26, 768(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb0b6f0 // sqdmulh v16, v23, v16
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 240(R2), F21
-	FMOVQ 256(R2), F22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4eb48718 // add v24, v24, v20
-	VUSHR $4, V17.S4, V20.S4
-	WORD $0x4eb887d8 // add v24, v30, v24
-	WORD $0x4ebf9ef7 // mul v23, v23, v31
-	WORD $0x6ea0871f // sub v31, v24, v0
-	WORD $0x4e711eb5 // bic v21, v21, v17
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb69eb5 // mul v21, v21, v22
-	FMOVQ F24, 832(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb58694 // add v20, v20, v21
-	WORD $0x6eb487bd // sub v29, v29, v20
-	WORD $0x4eb72610 // shsub v16, v16, v23
-	WORD $0x4ea087b7 // add v23, v29, v0
-	WORD $0x4ea08614 // add v20, v16, v0
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	WORD $0x6eb46e10 // umin v16, v16, v20
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb39e31 // mul v17, v17, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 832(R0), F31
+	FMOVQ 192(R2), F23
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 208(R2), F19
+	FMOVQ 960(R0), F18
+	FMOVQ F25, 512(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	FMOVQ 224(R2), F25
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18694 // add v20, v20, v17
+	WORD $0x4e7f1ef7 // bic v23, v23, v31
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb39ef7 // mul v23, v23, v19
+	WORD $0x6ea08693 // sub v19, v20, v0
+	VUSHR $6, V31.S4, V31.S4
+	WORD $0x4ea19f35 // mul v21, v25, v1
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
+	FMOVQ 896(R0), F19
+	FMOVQ F20, 768(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 240(R2), F20
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4eb787ff // add v31, v31, v23
+	FMOVQ 256(R2), F23
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ebf87df // add v31, v30, v31
+	WORD $0x4eb59e52 // mul v18, v18, v21
+	WORD $0x6ea087f5 // sub v21, v31, v0
+	WORD $0x4e731e94 // bic v20, v20, v19
+	VUSHR $4, V19.S4, V19.S4
+	WORD $0x6eb56fff // umin v31, v31, v21
+	WORD $0x4eb79e94 // mul v20, v20, v23
+	FMOVQ F31, 832(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eb48673 // add v19, v19, v20
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x4eb22739 // shsub v25, v25, v18
+	WORD $0x4ea087b2 // add v18, v29, v0
+	WORD $0x4ea08733 // add v19, v25, v0
+	WORD $0x6eb26fbd // umin v29, v29, v18
+	WORD $0x6eb36f39 // umin v25, v25, v19
 	FMOVQ F29, 896(R0)
-	WORD $0x4eb087de // add v30, v30, v16
-	WORD $0x6ea087d0 // sub v16, v30, v0
-	WORD $0x6eb06fde // umin v30, v30, v16
+	WORD $0x4eb987de // add v30, v30, v25
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x6eb96fde // umin v30, v30, v25
 	FMOVQ F30, 960(R0)
 	WORD $0x4ebe879c // add v28, v28, v30
 	WORD $0x6ea0879e // sub v30, v28, v0
@@ -6626,696 +6678,738 @@ loop26_4:
 	WORD $0x4ebd879c // add v28, v28, v29
 	WORD $0x6ea0879d // sub v29, v28, v0
 	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb3879d // sub v29, v28, v19
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x6eb8879d // sub v29, v28, v24
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
 	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6eb86fbd // umin v29, v29, v24
 	WORD $0x6ebe6f9c // umin v28, v28, v30
 	FMOVQ F29, 0(R0)
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop26_4
+	BGT loop30_4
 	ADD $32, R1
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop27_4:
+loop31_4:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
-	FMOVQ 128(R0), F29
-	FMOVQ 192(R0), F28
-	FMOVQ 128(R2), F27
-	FMOVQ 144(R2), F26
-	FMOVQ 272(R2), F25
-	FMOVQ 384(R0), F24
-	FMOVQ 64(R2), F23
-	WORD $0x4ebf87f6 // add v22, v31, v31
+	WORD $0x4ebf87fd // add v29, v31, v31
 	WORD $0x4ebe87fe // add v30, v31, v30
-	WORD $0x4ebd87bd // add v29, v29, v29
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
 	FMOVQ F30, 64(R0)
-	WORD $0x4ebd87fd // add v29, v31, v29
-	WORD $0x4e7c1f7b // bic v27, v27, v28
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x4eba9f7b // mul v27, v27, v26
-	VUSHR $2, V28.S4, V28.S4
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4ea19f3e // mul v30, v25, v1
-	FMOVQ 256(R0), F26
-	FMOVQ F29, 128(R0)
-	WORD $0x4ea19efd // mul v29, v23, v1
-	FMOVQ 272(R2), F19
-	WORD $0x4eb7b717 // sqdmulh v23, v24, v23
-	FMOVQ 448(R0), F20
-	FMOVQ 288(R2), F21
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x4eba875b // add v27, v26, v26
-	FMOVQ 320(R0), F18
-	WORD $0x4ebc86dc // add v28, v22, v28
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea0878f // sub v15, v28, v0
-	WORD $0x4ebd9f18 // mul v24, v24, v29
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x6eaf6f9c // umin v28, v28, v15
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4ea19eaf // mul v15, v21, v1
-	FMOVQ F28, 192(R0)
-	WORD $0x4ebe9f9e // mul v30, v28, v30
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4eb9b79c // sqdmulh v28, v28, v25
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x6ea08779 // sub v25, v27, v0
-	WORD $0x4eaf9e8f // mul v15, v20, v15
-	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 128(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 144(R2), F30
+	FMOVQ 272(R2), F26
+	FMOVQ 384(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 256(R0), F28
+	FMOVQ 272(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 448(R0), F21
+	FMOVQ 288(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
 	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x4eb5b694 // sqdmulh v20, v20, v21
-	WORD $0x6ea08655 // sub v21, v18, v0
-	WORD $0x4eb826f7 // shsub v23, v23, v24
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eb56e52 // umin v18, v18, v21
-	WORD $0x4ea086f5 // add v21, v23, v0
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4ebe279c // shsub v28, v28, v30
-	WORD $0x6eb56ef7 // umin v23, v23, v21
-	WORD $0x4ebb86db // add v27, v22, v27
-	WORD $0x4ea08795 // add v21, v28, v0
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ebe6f7b // umin v27, v27, v30
-	WORD $0x6ea0865e // sub v30, v18, v0
-	WORD $0x4eb78795 // add v21, v28, v23
-	WORD $0x6eb7879c // sub v28, v28, v23
-	FMOVQ F27, 256(R0)
-	WORD $0x6ea086b7 // sub v23, v21, v0
-	WORD $0x4ea08798 // add v24, v28, v0
-	WORD $0x4eb09f70 // mul v16, v27, v16
-	WORD $0x6eb76eb5 // umin v21, v21, v23
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb3b77b // sqdmulh v27, v27, v19
-	FMOVQ F21, 192(R0)
-	FMOVQ F28, 384(R0)
-	WORD $0x4eaf2694 // shsub v20, v20, v15
-	WORD $0x4ea0868f // add v15, v20, v0
-	WORD $0x6ebe6e52 // umin v18, v18, v30
-	FMOVQ 272(R2), F30
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6eaf6e94 // umin v20, v20, v15
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6ea0864f // sub v15, v18, v0
-	FMOVQ 512(R0), F28
-	FMOVQ 32(R2), F21
-	WORD $0x6eaf6e52 // umin v18, v18, v15
-	WORD $0x4ea19fcf // mul v15, v30, v1
-	FMOVQ 576(R0), F19
-	WORD $0x4eb286d2 // add v18, v22, v18
-	FMOVQ 160(R2), F24
-	FMOVQ 176(R2), F23
-	WORD $0x4eb0277b // shsub v27, v27, v16
-	WORD $0x6ea08650 // sub v16, v18, v0
-	WORD $0x4ea19eba // mul v26, v21, v1
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6eb06e52 // umin v18, v18, v16
-	WORD $0x4eb5b795 // sqdmulh v21, v28, v21
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	FMOVQ F18, 320(R0)
-	WORD $0x4eaf9e4f // mul v15, v18, v15
-	WORD $0x4eb48779 // add v25, v27, v20
-	WORD $0x6eb4877b // sub v27, v27, v20
-	WORD $0x4ebeb652 // sqdmulh v18, v18, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	WORD $0x4ea08774 // add v20, v27, v0
-	WORD $0x4eba9f9c // mul v28, v28, v26
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	WORD $0x4e731f18 // bic v24, v24, v19
-	FMOVQ F25, 256(R0)
-	FMOVQ F27, 448(R0)
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4eb79f18 // mul v24, v24, v23
-	VUSHR $16, V19.S4, V19.S4
-	FMOVQ 272(R2), F23
-	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
-	FMOVQ 768(R0), F27
-	FMOVQ 304(R2), F25
-	FMOVQ 640(R0), F20
-	FMOVQ 192(R2), F30
-	FMOVQ 208(R2), F26
-	WORD $0x4eaf2652 // shsub v18, v18, v15
-	WORD $0x4ea19eef // mul v15, v23, v1
-	FMOVQ 272(R2), F16
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb88673 // add v19, v19, v24
-	WORD $0x4ea19f38 // mul v24, v25, v1
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ebc26b5 // shsub v21, v21, v28
-	WORD $0x4eb386d3 // add v19, v22, v19
-	WORD $0x4ea086bc // add v28, v21, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
-	WORD $0x4eb9b779 // sqdmulh v25, v27, v25
-	WORD $0x6ebc6eb5 // umin v21, v21, v28
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4e741fde // bic v30, v30, v20
-	WORD $0x4eb58651 // add v17, v18, v21
-	WORD $0x6eb58652 // sub v18, v18, v21
-	FMOVQ F19, 576(R0)
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x4ea0865c // add v28, v18, v0
-	WORD $0x4eaf9e6f // mul v15, v19, v15
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6ebc6e52 // umin v18, v18, v28
-	WORD $0x4eb7b673 // sqdmulh v19, v19, v23
-	FMOVQ F17, 320(R0)
-	FMOVQ F18, 512(R0)
-	WORD $0x4eb89f7b // mul v27, v27, v24
-	WORD $0x4eba9fde // mul v30, v30, v26
-	VUSHR $6, V20.S4, V20.S4
-	FMOVQ 832(R0), F26
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	FMOVQ 320(R2), F24
-	FMOVQ 704(R0), F18
-	WORD $0x4ea19e11 // mul v17, v16, v1
-	FMOVQ 224(R2), F23
-	FMOVQ 272(R2), F28
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	FMOVQ 960(R0), F21
-	FMOVQ 336(R2), F29
-	WORD $0x4ebe8694 // add v20, v20, v30
-	WORD $0x4ea19f1e // mul v30, v24, v1
-	FMOVQ 896(R0), F14
-	WORD $0x4eaf2673 // shsub v19, v19, v15
-	WORD $0x4eb486d4 // add v20, v22, v20
-	WORD $0x4eb8b758 // sqdmulh v24, v26, v24
-	WORD $0x4ea0866f // add v15, v19, v0
-	WORD $0x6ea0868d // sub v13, v20, v0
-	WORD $0x4ea19eec // mul v12, v23, v1
-	WORD $0x6eaf6e73 // umin v19, v19, v15
-	WORD $0x4ebb2739 // shsub v25, v25, v27
-	WORD $0x6ead6e94 // umin v20, v20, v13
-	WORD $0x4ea0872d // add v13, v25, v0
-	FMOVQ F20, 640(R0)
-	WORD $0x4eb19e91 // mul v17, v20, v17
-	WORD $0x6ead6f39 // umin v25, v25, v13
-	WORD $0x4eb0b694 // sqdmulh v20, v20, v16
-	FMOVQ 240(R2), F16
-	WORD $0x4eb9866d // add v13, v19, v25
-	WORD $0x6eb98673 // sub v19, v19, v25
-	WORD $0x4ebe9f5a // mul v26, v26, v30
-	WORD $0x6ea085be // sub v30, v13, v0
-	WORD $0x4ea08679 // add v25, v19, v0
-	WORD $0x4eac9e4c // mul v12, v18, v12
-	WORD $0x6ebe6dad // umin v13, v13, v30
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 320(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 272(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 512(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
 	WORD $0x6eb96e73 // umin v19, v19, v25
-	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
-	FMOVQ F13, 576(R0)
-	FMOVQ F19, 768(R0)
-	WORD $0x4eb7b652 // sqdmulh v18, v18, v23
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	WORD $0x4e6e1e10 // bic v16, v16, v14
-	FMOVQ 256(R2), F23
-	WORD $0x4ea0b58c // sqdmulh v12, v12, v0
-	VUSHR $4, V14.S4, V14.S4
-	FMOVQ 352(R2), F19
-	WORD $0x4eb12694 // shsub v20, v20, v17
-	WORD $0x4ea19f91 // mul v17, v28, v1
-	WORD $0x4ea0868d // add v13, v20, v0
-	WORD $0x4ea19fb9 // mul v25, v29, v1
-	WORD $0x6ead6e94 // umin v20, v20, v13
-	WORD $0x4eba2718 // shsub v24, v24, v26
-	WORD $0x4ebdb6bd // sqdmulh v29, v21, v29
-	WORD $0x4ea0871a // add v26, v24, v0
-	WORD $0x4eac2652 // shsub v18, v18, v12
-	WORD $0x4eb79e10 // mul v16, v16, v23
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x4ea0865a // add v26, v18, v0
-	FMOVQ F19, 1536(R0)
-	WORD $0x4eb88697 // add v23, v20, v24
-	WORD $0x6eb88694 // sub v20, v20, v24
-	WORD $0x6eba6e52 // umin v18, v18, v26
-	WORD $0x6ea086fa // sub v26, v23, v0
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 256(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 576(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 160(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 176(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
 	WORD $0x4ea08698 // add v24, v20, v0
-	WORD $0x4eb286d6 // add v22, v22, v18
-	WORD $0x6eba6ef7 // umin v23, v23, v26
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
 	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x6ea086d8 // sub v24, v22, v0
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 272(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 320(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 768(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 304(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 192(R2), F19
+	FMOVQ F30, 576(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 208(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $6, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 272(R2), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 832(R0), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487b4 // add v20, v29, v20
+	FMOVQ 320(R2), F30
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6ea08695 // sub v21, v20, v0
+	FMOVQ 704(R0), F19
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	FMOVQ 224(R2), F21
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	WORD $0x4eba9e9a // mul v26, v20, v26
+	WORD $0x4ea0863c // add v28, v17, v0
+	WORD $0x4eb8b694 // sqdmulh v20, v20, v24
+	FMOVQ 272(R2), F24
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4ea19fdc // mul v28, v30, v1
+	FMOVQ 960(R0), F18
+	WORD $0x4eb186fb // add v27, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4ebeb61e // sqdmulh v30, v16, v30
+	WORD $0x6ea08771 // sub v17, v27, v0
+	WORD $0x4ea086ef // add v15, v23, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb16f7b // umin v27, v27, v17
+	WORD $0x6eaf6ef7 // umin v23, v23, v15
+	WORD $0x4ea19eaf // mul v15, v21, v1
+	FMOVQ F27, 576(R0)
+	FMOVQ F23, 768(R0)
+	WORD $0x4ebc9e10 // mul v16, v16, v28
+	WORD $0x4eb5b675 // sqdmulh v21, v19, v21
+	FMOVQ 336(R2), F28
+	FMOVQ 896(R0), F23
+	WORD $0x4eba2694 // shsub v20, v20, v26
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	FMOVQ 240(R2), F27
+	WORD $0x4ea08691 // add v17, v20, v0
+	WORD $0x4eaf9e73 // mul v19, v19, v15
+	FMOVQ 256(R2), F15
+	WORD $0x6eb16e94 // umin v20, v20, v17
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	VUSHR $4, V23.S4, V17.S4
+	WORD $0x4ea19f99 // mul v25, v28, v1
+	WORD $0x4e771f7b // bic v27, v27, v23
+	FMOVQ 352(R2), F23
+	WORD $0x4ebcb65c // sqdmulh v28, v18, v28
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	WORD $0x4eb027de // shsub v30, v30, v16
+	WORD $0x4eaf9f7b // mul v27, v27, v15
+	FMOVQ F23, 1536(R0)
+	WORD $0x4ea087cf // add v15, v30, v0
+	WORD $0x4eb99e52 // mul v18, v18, v25
+	FMOVQ F23, 1600(R0)
+	WORD $0x6eaf6fde // umin v30, v30, v15
+	FMOVQ F23, 1664(R0)
+	FMOVQ F23, 1728(R0)
+	WORD $0x4ebe8697 // add v23, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4eb326b5 // shsub v21, v21, v19
+	WORD $0x6ea086f3 // sub v19, v23, v0
+	WORD $0x4ea0869e // add v30, v20, v0
+	WORD $0x4ea086af // add v15, v21, v0
+	WORD $0x6eb36ef7 // umin v23, v23, v19
+	WORD $0x6ebe6e94 // umin v20, v20, v30
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
 	FMOVQ F23, 640(R0)
 	FMOVQ F20, 832(R0)
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	FMOVQ F22, 704(R0)
-	WORD $0x4eb19ed1 // mul v17, v22, v17
-	WORD $0x4eb085ce // add v14, v14, v16
-	WORD $0x4ebcb6d6 // sqdmulh v22, v22, v28
-	WORD $0x6eae87ff // sub v31, v31, v14
-	FMOVQ F19, 1600(R0)
-	WORD $0x4eb99eb5 // mul v21, v21, v25
-	WORD $0x4ea087f9 // add v25, v31, v0
-	FMOVQ F19, 1664(R0)
-	WORD $0x6eb96fff // umin v31, v31, v25
-	FMOVQ F19, 1728(R0)
-	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
-	FMOVQ F31, 896(R0)
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x4eb126d6 // shsub v22, v22, v17
-	WORD $0x4ea086d1 // add v17, v22, v0
-	WORD $0x6eb16ed6 // umin v22, v22, v17
-	WORD $0x4eb527bd // shsub v29, v29, v21
-	WORD $0x4ea087b5 // add v21, v29, v0
+	WORD $0x4eb587bd // add v29, v29, v21
+	WORD $0x6ea087b5 // sub v21, v29, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4ebb8631 // add v17, v17, v27
 	WORD $0x6eb56fbd // umin v29, v29, v21
-	WORD $0x4ebd86d5 // add v21, v22, v29
-	WORD $0x6ebd86d6 // sub v22, v22, v29
-	WORD $0x6ea086bd // sub v29, v21, v0
-	WORD $0x4ea086d1 // add v17, v22, v0
-	WORD $0x6ebd6eb5 // umin v21, v21, v29
-	WORD $0x6eb16ed6 // umin v22, v22, v17
-	FMOVQ F21, 704(R0)
-	FMOVQ F22, 960(R0)
+	WORD $0x6eb187ff // sub v31, v31, v17
+	FMOVQ F29, 704(R0)
+	WORD $0x4eba9fba // mul v26, v29, v26
+	WORD $0x4ea087f1 // add v17, v31, v0
+	WORD $0x4eb8b7bd // sqdmulh v29, v29, v24
+	WORD $0x6eb16fff // umin v31, v31, v17
+	WORD $0x4eb2279c // shsub v28, v28, v18
+	FMOVQ F31, 896(R0)
+	WORD $0x4ea0879f // add v31, v28, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eba27bd // shsub v29, v29, v26
+	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x4ebc87ba // add v26, v29, v28
+	WORD $0x6ebc87bd // sub v29, v29, v28
+	WORD $0x6ea0875c // sub v28, v26, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6ebc6f5a // umin v26, v26, v28
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F26, 704(R0)
+	FMOVQ F29, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop27_4
+	BGT loop31_4
 	MOVD $1, R5
 	JMP half_4
 search_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop28_4:
+loop32_4:
 	MOVD words+0(FP), R6
 	FMOVQ 5120(R0), F31
-	FMOVQ 5184(R0), F30
-	FMOVQ 5248(R0), F29
-	FMOVS 9792(R6), F28
-	FMOVQ 5312(R0), F27
-	FMOVQ 5376(R0), F26
-	FMOVQ 5440(R0), F25
-	FMOVS 9796(R6), F24
-	FMOVQ 5504(R0), F23
+	FMOVQ 5120(R0), F30
+	FMOVQ 5184(R0), F29
+	FMOVQ 5248(R0), F28
+	FMOVS 9792(R6), F27
+	FMOVQ 5312(R0), F26
+	FMOVQ 5312(R0), F25
+	FMOVQ 5376(R0), F24
+	FMOVQ 5440(R0), F23
 	FMOVQ F31, 0(R0)
-	WORD $0x4ebe87ff // add v31, v31, v30
 	WORD $0x4ebd87de // add v30, v30, v29
-	WORD $0x6ea087f6 // sub v22, v31, v0
-	WORD $0x6ea087d5 // sub v21, v30, v0
-	VDUP V28.S[0], V28.S4
-	WORD $0x6eb66fff // umin v31, v31, v22
-	WORD $0x6eb56fde // umin v30, v30, v21
+	FMOVS 9796(R6), F31
+	WORD $0x6ea087d6 // sub v22, v30, v0
 	WORD $0x4ebc87bd // add v29, v29, v28
-	FMOVQ F31, 5120(R0)
-	FMOVQ F30, 5184(R0)
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	FMOVQ F27, 64(R0)
-	WORD $0x4eba877b // add v27, v27, v26
-	FMOVQ F29, 5248(R0)
-	WORD $0x6ea0877d // sub v29, v27, v0
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ebd6f7b // umin v27, v27, v29
-	WORD $0x6ea0875d // sub v29, v26, v0
-	VDUP V24.S[0], V24.S4
-	FMOVQ F27, 5312(R0)
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	WORD $0x4eb88739 // add v25, v25, v24
-	FMOVQ F26, 5376(R0)
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 5568(R0), F24
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	FMOVQ 5632(R0), F26
-	FMOVQ F23, 128(R0)
-	FMOVQ F25, 5440(R0)
-	FMOVS 9800(R6), F25
-	FMOVQ 5696(R0), F29
-	WORD $0x4eb886f7 // add v23, v23, v24
-	FMOVQ 5760(R0), F27
-	FMOVQ 5824(R0), F30
-	WORD $0x6ea086ff // sub v31, v23, v0
-	WORD $0x4eba8718 // add v24, v24, v26
-	FMOVS 9804(R6), F28
-	WORD $0x6ebf6ef7 // umin v23, v23, v31
-	WORD $0x6ea0871f // sub v31, v24, v0
-	VDUP V25.S[0], V25.S4
-	FMOVQ F23, 5504(R0)
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb9875a // add v26, v26, v25
-	FMOVQ F24, 5568(R0)
-	WORD $0x6ea08758 // sub v24, v26, v0
-	FMOVQ F29, 192(R0)
-	WORD $0x6eb86f5a // umin v26, v26, v24
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x4ebe877b // add v27, v27, v30
-	FMOVQ F26, 5632(R0)
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	VDUP V28.S[0], V28.S4
-	FMOVQ F29, 5696(R0)
-	FMOVQ F27, 5760(R0)
-	WORD $0x4ebc87de // add v30, v30, v28
-	WORD $0x6ea087dc // sub v28, v30, v0
-	FMOVQ 5888(R0), F27
-	FMOVQ 5952(R0), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	FMOVQ 6016(R0), F28
-	FMOVS 9808(R6), F24
-	FMOVQ F30, 5824(R0)
-	FMOVQ 6080(R0), F30
-	FMOVQ 6144(R0), F26
-	FMOVQ F27, 256(R0)
-	WORD $0x4ebd877b // add v27, v27, v29
-	FMOVQ 6208(R0), F25
-	WORD $0x6ea0877f // sub v31, v27, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
-	VDUP V24.S[0], V24.S4
-	WORD $0x6ebf6f7b // umin v27, v27, v31
-	WORD $0x6ea087bf // sub v31, v29, v0
-	WORD $0x4eb8879c // add v28, v28, v24
-	FMOVQ F27, 5888(R0)
-	WORD $0x6ebf6fbd // umin v29, v29, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	FMOVQ F29, 5952(R0)
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	FMOVQ F30, 320(R0)
-	FMOVQ F28, 6016(R0)
-	WORD $0x4eba87de // add v30, v30, v26
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ea087dc // sub v28, v30, v0
-	WORD $0x6ea0875f // sub v31, v26, v0
-	FMOVS 9812(R6), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ 6272(R0), F31
-	FMOVQ F30, 6080(R0)
-	FMOVQ F26, 6144(R0)
-	FMOVQ 6336(R0), F26
-	VDUP V29.S[0], V29.S4
-	FMOVQ 6400(R0), F30
-	FMOVS 9816(R6), F28
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ F31, 384(R0)
-	FMOVQ 6464(R0), F29
-	WORD $0x6ea0873b // sub v27, v25, v0
-	WORD $0x4eba87ff // add v31, v31, v26
-	FMOVQ 6528(R0), F24
-	WORD $0x6ebb6f39 // umin v25, v25, v27
-	WORD $0x6ea087fb // sub v27, v31, v0
-	WORD $0x4ebe875a // add v26, v26, v30
-	FMOVQ F25, 6208(R0)
-	WORD $0x6ebb6fff // umin v31, v31, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	FMOVQ F31, 6272(R0)
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	VDUP V28.S[0], V28.S4
-	FMOVQ F26, 6336(R0)
-	WORD $0x4ebc87de // add v30, v30, v28
-	FMOVQ 6592(R0), F28
-	WORD $0x6ea087da // sub v26, v30, v0
-	FMOVQ F29, 448(R0)
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6eba6fde // umin v30, v30, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	FMOVS 9820(R6), F27
-	FMOVQ F30, 6400(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x4ebc8718 // add v24, v24, v28
-	FMOVQ F29, 6464(R0)
-	WORD $0x6ea0871d // sub v29, v24, v0
-	FMOVQ 6656(R0), F26
-	WORD $0x6ebd6f18 // umin v24, v24, v29
 	VDUP V27.S[0], V27.S4
-	FMOVQ 6720(R0), F29
-	FMOVQ F24, 6528(R0)
+	WORD $0x6eb66fde // umin v30, v30, v22
+	WORD $0x6ea087b6 // sub v22, v29, v0
 	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 6784(R0), F27
-	WORD $0x6ea08798 // sub v24, v28, v0
-	FMOVQ F26, 512(R0)
-	FMOVS 9824(R6), F30
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4ebd875a // add v26, v26, v29
-	FMOVQ 6848(R0), F24
-	FMOVQ F28, 6592(R0)
-	WORD $0x6ea0875c // sub v28, v26, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x6ebc6f5a // umin v26, v26, v28
-	WORD $0x6ea087bc // sub v28, v29, v0
-	VDUP V30.S[0], V30.S4
-	FMOVQ F26, 6656(R0)
-	WORD $0x6ebc6fbd // umin v29, v29, v28
-	WORD $0x4ebe877b // add v27, v27, v30
-	FMOVQ F29, 6720(R0)
-	WORD $0x6ea0877d // sub v29, v27, v0
-	FMOVQ 6912(R0), F30
-	WORD $0x6ebd6f7b // umin v27, v27, v29
-	FMOVQ 6976(R0), F29
-	FMOVQ F24, 576(R0)
-	FMOVQ F27, 6784(R0)
-	FMOVS 9828(R6), F27
-	FMOVQ 7040(R0), F28
-	WORD $0x4ebe8718 // add v24, v24, v30
-	FMOVQ 7104(R0), F26
-	FMOVQ 7168(R0), F31
-	WORD $0x6ea08719 // sub v25, v24, v0
-	WORD $0x4ebd87de // add v30, v30, v29
-	FMOVS 9832(R6), F23
-	WORD $0x6eb96f18 // umin v24, v24, v25
-	WORD $0x6ea087d9 // sub v25, v30, v0
-	VDUP V27.S[0], V27.S4
-	FMOVQ F24, 6848(R0)
-	WORD $0x6eb96fde // umin v30, v30, v25
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ F30, 6912(R0)
-	WORD $0x6ea087be // sub v30, v29, v0
-	FMOVQ F28, 640(R0)
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ebf875a // add v26, v26, v31
-	FMOVQ F29, 6976(R0)
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ea0875e // sub v30, v26, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6ebe6f5a // umin v26, v26, v30
-	VDUP V23.S[0], V23.S4
-	FMOVQ F28, 7040(R0)
-	FMOVQ F26, 7104(R0)
-	WORD $0x4eb787ff // add v31, v31, v23
-	WORD $0x6ea087f7 // sub v23, v31, v0
-	FMOVQ 7232(R0), F26
-	FMOVQ 7296(R0), F28
-	WORD $0x6eb76fff // umin v31, v31, v23
-	FMOVQ 7360(R0), F23
-	FMOVS 9836(R6), F30
-	FMOVQ F31, 7168(R0)
-	FMOVQ 7424(R0), F31
-	FMOVQ 7488(R0), F29
-	FMOVQ F26, 704(R0)
-	WORD $0x4ebc875a // add v26, v26, v28
-	FMOVQ 7552(R0), F27
-	WORD $0x6ea08759 // sub v25, v26, v0
-	WORD $0x4eb7879c // add v28, v28, v23
-	VDUP V30.S[0], V30.S4
-	WORD $0x6eb96f5a // umin v26, v26, v25
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F26, 7232(R0)
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x6ea086f9 // sub v25, v23, v0
-	FMOVQ F28, 7296(R0)
-	WORD $0x6eb96ef7 // umin v23, v23, v25
-	FMOVQ F31, 768(R0)
-	FMOVQ F23, 7360(R0)
-	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x6ea087f7 // sub v23, v31, v0
-	WORD $0x6ea087b9 // sub v25, v29, v0
-	FMOVS 9840(R6), F28
-	WORD $0x6eb76fff // umin v31, v31, v23
-	WORD $0x6eb96fbd // umin v29, v29, v25
-	FMOVQ 7616(R0), F25
-	FMOVQ F31, 7424(R0)
-	FMOVQ F29, 7488(R0)
-	FMOVQ 7680(R0), F29
-	VDUP V28.S[0], V28.S4
-	FMOVQ 7744(R0), F31
-	FMOVS 9844(R6), F23
-	WORD $0x4ebc877b // add v27, v27, v28
-	FMOVQ F25, 832(R0)
-	FMOVQ 7808(R0), F28
-	WORD $0x6ea0877a // sub v26, v27, v0
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ 7872(R0), F30
-	WORD $0x6eba6f7b // umin v27, v27, v26
-	WORD $0x6ea0873a // sub v26, v25, v0
-	WORD $0x4ebf87bd // add v29, v29, v31
-	FMOVQ F27, 7552(R0)
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	FMOVQ F25, 7616(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	VDUP V23.S[0], V23.S4
-	FMOVQ F29, 7680(R0)
-	WORD $0x4eb787ff // add v31, v31, v23
-	FMOVQ 7936(R0), F23
-	WORD $0x6ea087fd // sub v29, v31, v0
-	FMOVQ F28, 896(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x6ebd6fff // umin v31, v31, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	FMOVS 9848(R6), F26
-	FMOVQ F31, 7744(R0)
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x4eb787de // add v30, v30, v23
-	FMOVQ F28, 7808(R0)
-	WORD $0x6ea087dc // sub v28, v30, v0
-	FMOVQ 8000(R0), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	VDUP V26.S[0], V26.S4
-	FMOVQ 8064(R0), F28
-	FMOVQ F30, 7872(R0)
-	WORD $0x4eba86f7 // add v23, v23, v26
-	FMOVQ 8128(R0), F26
-	WORD $0x6ea086fe // sub v30, v23, v0
-	FMOVQ F29, 960(R0)
-	FMOVS 9852(R6), F31
-	WORD $0x6ebe6ef7 // umin v23, v23, v30
-	WORD $0x4ebc87bd // add v29, v29, v28
-	FMOVQ 352(R2), F30
-	FMOVQ F23, 7936(R0)
-	WORD $0x6ea087b7 // sub v23, v29, v0
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	WORD $0x6ea08797 // sub v23, v28, v0
+	FMOVQ F30, 5120(R0)
+	WORD $0x6eb66fbd // umin v29, v29, v22
+	WORD $0x6ea08796 // sub v22, v28, v0
+	FMOVQ F29, 5184(R0)
+	WORD $0x6eb66f9c // umin v28, v28, v22
+	FMOVQ F26, 64(R0)
+	FMOVQ F28, 5248(R0)
+	WORD $0x4eb88739 // add v25, v25, v24
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x6ea0873c // sub v28, v25, v0
+	WORD $0x6ea0871a // sub v26, v24, v0
 	VDUP V31.S[0], V31.S4
-	FMOVQ F29, 8000(R0)
-	WORD $0x6eb76f9c // umin v28, v28, v23
-	WORD $0x4ebf875a // add v26, v26, v31
-	FMOVQ F28, 8064(R0)
+	WORD $0x6ebc6f39 // umin v25, v25, v28
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x4ebf86f7 // add v23, v23, v31
+	FMOVQ F25, 5312(R0)
+	FMOVQ F24, 5376(R0)
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	FMOVQ 5504(R0), F24
+	FMOVQ 5504(R0), F25
+	FMOVQ F23, 5440(R0)
+	FMOVQ 5568(R0), F23
+	FMOVQ 5632(R0), F31
+	FMOVS 9800(R6), F26
+	FMOVQ 5696(R0), F28
+	FMOVQ 5696(R0), F22
+	FMOVQ F24, 128(R0)
+	FMOVQ 5760(R0), F24
+	FMOVQ 5824(R0), F29
+	WORD $0x4eb78739 // add v25, v25, v23
+	WORD $0x4ebf86f7 // add v23, v23, v31
+	FMOVS 9804(R6), F30
+	WORD $0x6ea0873b // sub v27, v25, v0
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	VDUP V26.S[0], V26.S4
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	WORD $0x4eba87ff // add v31, v31, v26
+	FMOVQ F25, 5504(R0)
+	FMOVQ F23, 5568(R0)
+	WORD $0x6ea087f7 // sub v23, v31, v0
+	WORD $0x6eb76fff // umin v31, v31, v23
+	FMOVQ F28, 192(R0)
+	WORD $0x4eb886d6 // add v22, v22, v24
+	FMOVQ F31, 5632(R0)
+	WORD $0x6ea086df // sub v31, v22, v0
+	WORD $0x4ebd8718 // add v24, v24, v29
+	WORD $0x6ebf6ed6 // umin v22, v22, v31
+	WORD $0x6ea0871f // sub v31, v24, v0
+	VDUP V30.S[0], V30.S4
+	FMOVQ F22, 5696(R0)
+	WORD $0x6ebf6f18 // umin v24, v24, v31
+	WORD $0x4ebe87bd // add v29, v29, v30
+	FMOVQ F24, 5760(R0)
+	WORD $0x6ea087b8 // sub v24, v29, v0
+	FMOVQ 5888(R0), F30
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	FMOVQ 5888(R0), F24
+	FMOVQ 5952(R0), F31
+	FMOVQ F29, 5824(R0)
+	FMOVQ 6016(R0), F29
+	FMOVS 9808(R6), F22
+	FMOVQ F30, 256(R0)
+	FMOVQ 6080(R0), F30
+	FMOVQ 6080(R0), F28
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 6144(R0), F23
+	FMOVQ 6208(R0), F25
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V22.S[0], V22.S4
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x6ea087fa // sub v26, v31, v0
+	WORD $0x4eb687bd // add v29, v29, v22
+	FMOVQ F24, 5888(R0)
+	WORD $0x6eba6fff // umin v31, v31, v26
+	WORD $0x6ea087ba // sub v26, v29, v0
+	FMOVQ F31, 5952(R0)
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	FMOVQ F30, 320(R0)
+	FMOVQ F29, 6016(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4eb986f7 // add v23, v23, v25
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ea086fe // sub v30, v23, v0
+	FMOVS 9812(R6), F26
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	FMOVQ 6272(R0), F30
+	FMOVQ F28, 6080(R0)
+	FMOVQ F23, 6144(R0)
+	FMOVQ 6272(R0), F23
+	VDUP V26.S[0], V26.S4
+	FMOVQ 6336(R0), F28
+	FMOVQ 6400(R0), F29
+	WORD $0x4eba8739 // add v25, v25, v26
+	FMOVQ F30, 384(R0)
+	FMOVS 9816(R6), F30
+	WORD $0x6ea0873a // sub v26, v25, v0
+	FMOVQ 6464(R0), F31
+	FMOVQ 6464(R0), F24
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x4ebc86f7 // add v23, v23, v28
+	WORD $0x4ebd879c // add v28, v28, v29
+	FMOVQ F25, 6208(R0)
+	WORD $0x6ea086f9 // sub v25, v23, v0
+	WORD $0x6ea0879a // sub v26, v28, v0
+	WORD $0x6eb96ef7 // umin v23, v23, v25
+	WORD $0x6eba6f9c // umin v28, v28, v26
+	VDUP V30.S[0], V30.S4
+	FMOVQ F23, 6272(R0)
+	FMOVQ F28, 6336(R0)
+	WORD $0x4ebe87bd // add v29, v29, v30
+	WORD $0x6ea087be // sub v30, v29, v0
+	FMOVQ F31, 448(R0)
+	FMOVQ 6528(R0), F31
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ 6592(R0), F30
+	FMOVS 9820(R6), F28
+	FMOVQ F29, 6400(R0)
+	FMOVQ 6656(R0), F29
+	FMOVQ 6656(R0), F23
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 6720(R0), F26
+	FMOVQ 6784(R0), F25
+	WORD $0x6ea08716 // sub v22, v24, v0
+	WORD $0x4ebe87ff // add v31, v31, v30
+	VDUP V28.S[0], V28.S4
+	WORD $0x6eb66f18 // umin v24, v24, v22
+	WORD $0x6ea087f6 // sub v22, v31, v0
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ F24, 6464(R0)
+	WORD $0x6eb66fff // umin v31, v31, v22
+	WORD $0x6ea087d6 // sub v22, v30, v0
+	FMOVQ F31, 6528(R0)
+	WORD $0x6eb66fde // umin v30, v30, v22
+	FMOVQ F29, 512(R0)
+	FMOVQ F30, 6592(R0)
+	WORD $0x4eba86f7 // add v23, v23, v26
+	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ea086fe // sub v30, v23, v0
+	WORD $0x6ea0875d // sub v29, v26, v0
+	FMOVS 9824(R6), F22
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	FMOVQ 6848(R0), F29
+	FMOVQ F23, 6656(R0)
+	FMOVQ F26, 6720(R0)
+	FMOVQ 6848(R0), F26
+	VDUP V22.S[0], V22.S4
+	FMOVQ 6912(R0), F23
+	FMOVQ 6976(R0), F30
+	WORD $0x4eb68739 // add v25, v25, v22
+	FMOVQ F29, 576(R0)
+	FMOVS 9828(R6), F29
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 7040(R0), F31
+	FMOVQ 7040(R0), F24
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	WORD $0x4eb7875a // add v26, v26, v23
+	WORD $0x4ebe86f7 // add v23, v23, v30
+	FMOVQ F25, 6784(R0)
+	WORD $0x6ea08759 // sub v25, v26, v0
+	WORD $0x6ea086f6 // sub v22, v23, v0
+	WORD $0x6eb96f5a // umin v26, v26, v25
+	WORD $0x6eb66ef7 // umin v23, v23, v22
+	VDUP V29.S[0], V29.S4
+	FMOVQ F26, 6848(R0)
+	FMOVQ F23, 6912(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ F31, 640(R0)
+	FMOVQ 7104(R0), F31
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ 7168(R0), F29
+	FMOVS 9832(R6), F23
+	FMOVQ F30, 6976(R0)
+	FMOVQ 7232(R0), F30
+	FMOVQ 7232(R0), F26
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 7296(R0), F22
+	FMOVQ 7360(R0), F25
+	WORD $0x6ea0871c // sub v28, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V23.S[0], V23.S4
+	WORD $0x6ebc6f18 // umin v24, v24, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x4eb787bd // add v29, v29, v23
+	FMOVQ F24, 7040(R0)
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	FMOVQ F31, 7104(R0)
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	FMOVQ F30, 704(R0)
+	FMOVQ F29, 7168(R0)
+	WORD $0x4eb6875a // add v26, v26, v22
+	WORD $0x4eb986d6 // add v22, v22, v25
+	WORD $0x6ea0875d // sub v29, v26, v0
+	WORD $0x6ea086de // sub v30, v22, v0
+	FMOVS 9836(R6), F28
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	WORD $0x6ebe6ed6 // umin v22, v22, v30
+	FMOVQ 7424(R0), F30
+	FMOVQ F26, 7232(R0)
+	FMOVQ F22, 7296(R0)
+	FMOVQ 7424(R0), F22
+	VDUP V28.S[0], V28.S4
+	FMOVQ 7488(R0), F26
+	FMOVQ 7552(R0), F29
+	WORD $0x4ebc8739 // add v25, v25, v28
+	FMOVQ F30, 768(R0)
+	FMOVS 9840(R6), F30
+	WORD $0x6ea0873c // sub v28, v25, v0
+	FMOVQ 7616(R0), F31
+	FMOVQ 7616(R0), F24
+	WORD $0x6ebc6f39 // umin v25, v25, v28
+	WORD $0x4eba86d6 // add v22, v22, v26
+	WORD $0x4ebd875a // add v26, v26, v29
+	FMOVQ F25, 7360(R0)
+	WORD $0x6ea086d9 // sub v25, v22, v0
 	WORD $0x6ea0875c // sub v28, v26, v0
-	FMOVQ F30, 1536(R0)
+	WORD $0x6eb96ed6 // umin v22, v22, v25
 	WORD $0x6ebc6f5a // umin v26, v26, v28
-	FMOVQ F30, 1600(R0)
-	FMOVQ F30, 1664(R0)
-	FMOVQ F26, 8128(R0)
-	FMOVQ F30, 1728(R0)
+	VDUP V30.S[0], V30.S4
+	FMOVQ F22, 7424(R0)
+	FMOVQ F26, 7488(R0)
+	WORD $0x4ebe87bd // add v29, v29, v30
+	WORD $0x6ea087be // sub v30, v29, v0
+	FMOVQ F31, 832(R0)
+	FMOVQ 7680(R0), F31
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ 7744(R0), F30
+	FMOVS 9844(R6), F26
+	FMOVQ F29, 7552(R0)
+	FMOVQ 7808(R0), F29
+	FMOVQ 7808(R0), F22
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 7872(R0), F28
+	FMOVQ 7936(R0), F25
+	WORD $0x6ea08717 // sub v23, v24, v0
+	WORD $0x4ebe87ff // add v31, v31, v30
+	VDUP V26.S[0], V26.S4
+	WORD $0x6eb76f18 // umin v24, v24, v23
+	WORD $0x6ea087f7 // sub v23, v31, v0
+	WORD $0x4eba87de // add v30, v30, v26
+	FMOVQ F24, 7616(R0)
+	WORD $0x6eb76fff // umin v31, v31, v23
+	WORD $0x6ea087d7 // sub v23, v30, v0
+	FMOVQ F31, 7680(R0)
+	WORD $0x6eb76fde // umin v30, v30, v23
+	FMOVQ F29, 896(R0)
+	FMOVQ F30, 7744(R0)
+	WORD $0x4ebc86d6 // add v22, v22, v28
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x6ea086de // sub v30, v22, v0
+	WORD $0x6ea0879d // sub v29, v28, v0
+	FMOVS 9848(R6), F23
+	WORD $0x6ebe6ed6 // umin v22, v22, v30
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	FMOVQ 8000(R0), F29
+	FMOVQ F22, 7808(R0)
+	FMOVQ F28, 7872(R0)
+	FMOVQ 8000(R0), F28
+	VDUP V23.S[0], V23.S4
+	FMOVQ 8064(R0), F22
+	FMOVQ 8128(R0), F30
+	WORD $0x4eb78739 // add v25, v25, v23
+	FMOVQ F29, 960(R0)
+	FMOVS 9852(R6), F29
+	WORD $0x6ea08737 // sub v23, v25, v0
+	FMOVQ 352(R2), F31
+	WORD $0x6eb76f39 // umin v25, v25, v23
+	WORD $0x4eb6879c // add v28, v28, v22
+	WORD $0x4ebe86d6 // add v22, v22, v30
+	FMOVQ F25, 7936(R0)
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6ea086d7 // sub v23, v22, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x6eb76ed6 // umin v22, v22, v23
+	VDUP V29.S[0], V29.S4
+	FMOVQ F28, 8000(R0)
+	FMOVQ F22, 8064(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ F31, 1536(R0)
+	FMOVQ F31, 1600(R0)
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F31, 1664(R0)
+	FMOVQ F31, 1728(R0)
+	FMOVQ F30, 8128(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop28_4
+	BGT loop32_4
 	ADD $512, R1
 	MOVD $3, R4
 	JMP full_4
 end_4:
+	MOVD want+24(FP), R4
+	CMP $1, R4
+	BEQ capacity_4
+	CMP $2, R4
+	BEQ sampled_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop29_4:
+loop33_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
-	FMOVQ 64(R0), F29
-	FMOVQ 1600(R0), F28
-	FMOVQ 128(R0), F27
-	FMOVQ 1664(R0), F26
-	FMOVQ 192(R0), F25
-	FMOVQ 1728(R0), F24
-	FMOVQ 256(R0), F23
 	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 320(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea087b5 // sub v21, v29, v0
-	WORD $0x6ea0877a // sub v26, v27, v0
+	FMOVQ 64(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
 	FMOVQ F31, 0(R0)
-	WORD $0x6eb56fbd // umin v29, v29, v21
-	WORD $0x6eba6f7b // umin v27, v27, v26
-	FMOVQ F29, 64(R0)
-	FMOVQ F27, 128(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ 1600(R0), F30
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	FMOVQ 384(R0), F27
-	FMOVQ F25, 192(R0)
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	FMOVQ 1664(R0), F24
-	FMOVQ F23, 256(R0)
-	WORD $0x4ebe86d6 // add v22, v22, v30
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 128(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 64(R0)
+	FMOVQ 192(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 256(R0), F31
+	FMOVQ F29, 128(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 192(R0)
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 384(R0), F29
+	FMOVQ F31, 256(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 320(R0)
 	FMOVQ 448(R0), F30
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 1728(R0), F25
-	FMOVQ 512(R0), F29
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x4eb8877b // add v27, v27, v24
-	FMOVQ 1536(R0), F24
-	FMOVQ F22, 320(R0)
-	WORD $0x6ea08776 // sub v22, v27, v0
-	FMOVQ 576(R0), F23
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	WORD $0x4eb987de // add v30, v30, v25
-	FMOVQ 1600(R0), F25
-	FMOVQ F27, 384(R0)
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	FMOVQ 640(R0), F24
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 384(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
 	FMOVQ F30, 448(R0)
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x4eb986f7 // add v23, v23, v25
-	FMOVQ F29, 512(R0)
-	WORD $0x6ea086fd // sub v29, v23, v0
-	FMOVQ 1664(R0), F25
-	WORD $0x6ebd6ef7 // umin v23, v23, v29
-	FMOVQ 704(R0), F29
-	FMOVQ 1728(R0), F27
-	FMOVQ F23, 576(R0)
-	FMOVQ 768(R0), F23
-	FMOVQ 1536(R0), F30
-	WORD $0x4eb98718 // add v24, v24, v25
-	FMOVQ 832(R0), F25
-	FMOVQ 1600(R0), F22
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ 896(R0), F27
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F24, 640(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6ea086fa // sub v26, v23, v0
-	FMOVQ F29, 704(R0)
-	WORD $0x6eba6ef7 // umin v23, v23, v26
-	WORD $0x4eb68739 // add v25, v25, v22
-	FMOVQ F23, 768(R0)
-	WORD $0x6ea08737 // sub v23, v25, v0
-	FMOVQ 1664(R0), F22
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	FMOVQ 960(R0), F23
-	FMOVQ 1728(R0), F26
-	FMOVQ F25, 832(R0)
-	WORD $0x4eb6877b // add v27, v27, v22
-	WORD $0x6ea08776 // sub v22, v27, v0
-	WORD $0x4eba86f7 // add v23, v23, v26
-	WORD $0x6eb66f7b // umin v27, v27, v22
-	WORD $0x6ea086f6 // sub v22, v23, v0
-	FMOVQ F27, 896(R0)
-	WORD $0x6eb66ef7 // umin v23, v23, v22
-	FMOVQ F23, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop29_4
+	BGT loop33_4
+capacity_4:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop34_4:
+	FMOVQ 512(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 576(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 512(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 640(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 576(R0)
+	FMOVQ 704(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 768(R0), F31
+	FMOVQ F29, 640(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 704(R0)
+	FMOVQ 832(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 896(R0), F29
+	FMOVQ F31, 768(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 832(R0)
+	FMOVQ 960(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 896(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop34_4
+	RET
+sampled_4:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop35_4:
+	FMOVQ 448(R0), F31
+	FMOVQ 1728(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x6ea087fe // sub v30, v31, v0
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	FMOVQ F31, 448(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop35_4
 	RET
 
 // func permuteKB24NEON
@@ -7330,7 +7424,7 @@ TEXT ·permuteKB24NEON(SB), NOSPLIT, $0-32
 	BEQ search_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop30_5:
+loop36_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 64(R0), F30
 	FMOVQ 128(R0), F29
@@ -7683,14 +7777,14 @@ loop30_5:
 	FMOVQ F20, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop30_5
+	BGT loop36_5
 half_5:
 	MOVD $4, R4
 full_5:
-loop31_5:
+loop37_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop32_5:
+loop38_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
@@ -8451,1794 +8545,1844 @@ loop32_5:
 	FMOVQ F28, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop32_5
-	ADD $768, R1
-	SUBS $1, R4
-	BGT loop31_5
-	CMP $1, R5
-	BEQ end_5
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop33_5:
-	FMOVQ 0(R0), F31
-	FMOVQ 1536(R0), F30
-	FMOVQ 0(R1), F29
-	FMOVQ 64(R0), F28
-	FMOVQ 1600(R0), F27
-	FMOVQ 128(R0), F26
-	FMOVQ 1664(R0), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 1728(R0), F23
-	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 384(R0), F30
-	FMOVQ 1664(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 32(R2), F27
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ea08755 // sub v21, v26, v0
-	WORD $0x4ea19ffd // mul v29, v31, v1
-	FMOVQ F28, 64(R0)
-	WORD $0x6eb56f5a // umin v26, v26, v21
-	WORD $0x4ebfb7f5 // sqdmulh v21, v31, v31
-	FMOVQ F26, 128(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x4eb687de // add v30, v30, v22
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x6ea087d6 // sub v22, v30, v0
-	WORD $0x4ebd9ff7 // mul v23, v31, v29
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6eb66fde // umin v30, v30, v22
-	WORD $0x6ebe8716 // sub v22, v24, v30
-	WORD $0x4ea19f7a // mul v26, v27, v1
-	WORD $0x4ebe8718 // add v24, v24, v30
-	WORD $0x4ebbb6db // sqdmulh v27, v22, v27
-	WORD $0x6ea0871e // sub v30, v24, v0
-	FMOVQ 256(R0), F25
-	WORD $0x6ebe6f18 // umin v24, v24, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 448(R0), F20
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	FMOVQ F24, 192(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x4eba9ed6 // mul v22, v22, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	FMOVQ 1728(R0), F24
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 48(R2), F30
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 320(R0), F19
-	FMOVQ 1600(R0), F18
-	WORD $0x4eb726b5 // shsub v21, v21, v23
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4eb88694 // add v20, v20, v24
-	WORD $0x4ebd9ebd // mul v29, v21, v29
-	WORD $0x6ea08698 // sub v24, v20, v0
-	FMOVQ 512(R0), F26
-	WORD $0x4ebfb6b5 // sqdmulh v21, v21, v31
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb28673 // add v19, v19, v18
-	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
-	WORD $0x6eb48732 // sub v18, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	WORD $0x4ea19fd4 // mul v20, v30, v1
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x6ea0867f // sub v31, v19, v0
-	WORD $0x4ea0b7bd // sqdmulh v29, v29, v0
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ebf6e73 // umin v19, v19, v31
-	WORD $0x4ebeb65e // sqdmulh v30, v18, v30
-	FMOVQ F25, 256(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4eb6277b // shsub v27, v27, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	FMOVQ 1536(R0), F25
-	WORD $0x4ea0877f // add v31, v27, v0
-	WORD $0x4eb49e52 // mul v18, v18, v20
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x4ebd26b5 // shsub v21, v21, v29
-	WORD $0x6ebf6f7b // umin v27, v27, v31
-	FMOVQ 64(R2), F31
-	WORD $0x4ea086bd // add v29, v21, v0
-	FMOVQ F27, 384(R0)
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ebd6eb5 // umin v21, v21, v29
-	WORD $0x6ea0875d // sub v29, v26, v0
-	FMOVQ 576(R0), F25
-	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	FMOVQ 1600(R0), F29
-	WORD $0x6eba867b // sub v27, v19, v26
-	WORD $0x4ea19ff6 // mul v22, v31, v1
-	WORD $0x4eba8673 // add v19, v19, v26
-	WORD $0x4ebfb77f // sqdmulh v31, v27, v31
-	WORD $0x6ea0867a // sub v26, v19, v0
-	FMOVQ 1024(R0), F20
-	WORD $0x6eba6e73 // umin v19, v19, v26
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ 1536(R0), F29
-	WORD $0x4eb227de // shsub v30, v30, v18
-	FMOVQ F19, 320(R0)
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087d3 // add v19, v30, v0
-	WORD $0x4eb69f7b // mul v27, v27, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	WORD $0x6eb36fde // umin v30, v30, v19
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x6ea08736 // sub v22, v25, v0
-	FMOVQ F30, 448(R0)
-	WORD $0x6eb66f39 // umin v25, v25, v22
-	WORD $0x4ebd8694 // add v20, v20, v29
-	WORD $0x6ea0869d // sub v29, v20, v0
-	FMOVQ 80(R2), F22
-	FMOVQ 640(R0), F30
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x6ebd6e94 // umin v20, v20, v29
-	FMOVQ 1664(R0), F29
-	WORD $0x6eb48733 // sub v19, v25, v20
-	WORD $0x4eb48739 // add v25, v25, v20
-	FMOVQ 704(R0), F20
-	WORD $0x4ea19ed2 // mul v18, v22, v1
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 1728(R0), F24
-	WORD $0x4eb6b676 // sqdmulh v22, v19, v22
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x4ebd87de // add v30, v30, v29
-	WORD $0x4ebb27ff // shsub v31, v31, v27
-	FMOVQ F25, 576(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x4ea087f9 // add v25, v31, v0
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x6ea087dd // sub v29, v30, v0
-	WORD $0x6eb96fff // umin v31, v31, v25
-	WORD $0x4eb29e73 // mul v19, v19, v18
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	FMOVQ F31, 512(R0)
-	WORD $0x6ebd6fde // umin v30, v30, v29
-	WORD $0x4eb88694 // add v20, v20, v24
-	FMOVQ F30, 640(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x6ea0869e // sub v30, v20, v0
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x6ebe6e94 // umin v20, v20, v30
-	FMOVQ 1088(R0), F30
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	FMOVQ 1600(R0), F24
-	FMOVQ 96(R2), F29
-	FMOVQ 768(R0), F31
-	FMOVQ 1536(R0), F27
-	FMOVQ 1152(R0), F18
-	FMOVQ 1664(R0), F25
-	FMOVQ 112(R2), F26
-	WORD $0x4eb887de // add v30, v30, v24
-	FMOVQ 832(R0), F24
-	FMOVQ 1600(R0), F23
-	WORD $0x4eb326d6 // shsub v22, v22, v19
-	WORD $0x6ea087d3 // sub v19, v30, v0
-	WORD $0x4ea19fb1 // mul v17, v29, v1
-	WORD $0x4ea086d0 // add v16, v22, v0
-	WORD $0x6eb36fde // umin v30, v30, v19
-	WORD $0x4ebb87ff // add v31, v31, v27
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x6ebe8690 // sub v16, v20, v30
-	WORD $0x4ebe8694 // add v20, v20, v30
-	FMOVQ F22, 1024(R0)
-	WORD $0x4ebdb61d // sqdmulh v29, v16, v29
-	WORD $0x6ea08696 // sub v22, v20, v0
-	WORD $0x4eb19e10 // mul v16, v16, v17
-	WORD $0x6eb66e94 // umin v20, v20, v22
-	WORD $0x6ea087f6 // sub v22, v31, v0
-	FMOVQ F20, 704(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb66fff // umin v31, v31, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	WORD $0x4eb98652 // add v18, v18, v25
-	WORD $0x4ea19f59 // mul v25, v26, v1
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x6ea08656 // sub v22, v18, v0
-	WORD $0x4eb78718 // add v24, v24, v23
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6eb66e52 // umin v18, v18, v22
-	WORD $0x6ea08716 // sub v22, v24, v0
-	WORD $0x6eb287f7 // sub v23, v31, v18
-	WORD $0x4eb287ff // add v31, v31, v18
-	WORD $0x6eb66f18 // umin v24, v24, v22
-	WORD $0x4eb99ef9 // mul v25, v23, v25
-	WORD $0x6ea087f6 // sub v22, v31, v0
-	FMOVQ 1216(R0), F18
-	WORD $0x4ebab6f7 // sqdmulh v23, v23, v26
-	WORD $0x6eb66fff // umin v31, v31, v22
-	FMOVQ 1728(R0), F22
-	WORD $0x4eb027bd // shsub v29, v29, v16
-	FMOVQ F31, 768(R0)
-	WORD $0x4ebf879c // add v28, v28, v31
-	WORD $0x4ea087bf // add v31, v29, v0
-	WORD $0x6ea08790 // sub v16, v28, v0
-	FMOVQ 128(R2), F26
-	WORD $0x6ebf6fbd // umin v29, v29, v31
-	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	FMOVQ F29, 1088(R0)
-	WORD $0x4eb68652 // add v18, v18, v22
-	FMOVQ 896(R0), F22
-	WORD $0x6ea0865d // sub v29, v18, v0
-	WORD $0x4ea19f50 // mul v16, v26, v1
-	FMOVQ 1664(R0), F31
-	WORD $0x6ebd6e52 // umin v18, v18, v29
-	FMOVQ 1280(R0), F29
-	FMOVQ 1536(R0), F20
-	WORD $0x4eb926f7 // shsub v23, v23, v25
-	WORD $0x6eb28719 // sub v25, v24, v18
-	WORD $0x4eb28718 // add v24, v24, v18
-	WORD $0x4ea086f2 // add v18, v23, v0
-	WORD $0x4ebab73a // sqdmulh v26, v25, v26
-	WORD $0x6ea08711 // sub v17, v24, v0
-	WORD $0x6eb26ef7 // umin v23, v23, v18
-	WORD $0x4eb09f39 // mul v25, v25, v16
-	WORD $0x6eb16f18 // umin v24, v24, v17
-	FMOVQ F23, 1152(R0)
-	FMOVQ F24, 832(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ebf86d6 // add v22, v22, v31
-	WORD $0x4eb487bd // add v29, v29, v20
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x6ea086d8 // sub v24, v22, v0
-	WORD $0x6ea087b4 // sub v20, v29, v0
-	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
-	WORD $0x6eb86ed6 // umin v22, v22, v24
-	WORD $0x6eb46fbd // umin v29, v29, v20
-	WORD $0x6ebd86d4 // sub v20, v22, v29
-	FMOVQ 144(R2), F24
-	WORD $0x4ebd86d6 // add v22, v22, v29
-	WORD $0x6ea086dd // sub v29, v22, v0
-	FMOVQ 960(R0), F31
-	FMOVQ 1728(R0), F23
-	WORD $0x6ebd6ed6 // umin v22, v22, v29
-	FMOVQ 1472(R0), F29
-	FMOVQ 1728(R0), F17
-	WORD $0x4eb9275a // shsub v26, v26, v25
-	WORD $0x4ea19f19 // mul v25, v24, v1
-	FMOVQ F22, 896(R0)
-	WORD $0x4ea08750 // add v16, v26, v0
-	WORD $0x4eb8b698 // sqdmulh v24, v20, v24
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x6eb06f5a // umin v26, v26, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x4eb787ff // add v31, v31, v23
-	FMOVQ F26, 1216(R0)
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6ea087f0 // sub v16, v31, v0
-	WORD $0x4eb99e94 // mul v20, v20, v25
-	WORD $0x6eb06fff // umin v31, v31, v16
-	WORD $0x4eb187bd // add v29, v29, v17
-	WORD $0x6ea087b1 // sub v17, v29, v0
-	FMOVQ 160(R2), F16
-	FMOVQ 1344(R0), F25
-	WORD $0x6eb16fbd // umin v29, v29, v17
-	FMOVQ 1600(R0), F17
-	FMOVQ 1408(R0), F26
-	WORD $0x6ebd87f7 // sub v23, v31, v29
-	WORD $0x4ebd87ff // add v31, v31, v29
-	FMOVQ 1664(R0), F29
-	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
-	WORD $0x6ea087f6 // sub v22, v31, v0
-	WORD $0x4ea19e12 // mul v18, v16, v1
-	WORD $0x6eb66fff // umin v31, v31, v22
-	WORD $0x4eb18739 // add v25, v25, v17
-	WORD $0x4eb0b6f0 // sqdmulh v16, v23, v16
-	FMOVQ F31, 960(R0)
-	WORD $0x4ebf879c // add v28, v28, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x6ea08731 // sub v17, v25, v0
-	WORD $0x4ebd875a // add v26, v26, v29
-	WORD $0x4eb42718 // shsub v24, v24, v20
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6eb16f39 // umin v25, v25, v17
-	WORD $0x4ea08711 // add v17, v24, v0
-	WORD $0x4eb29ef7 // mul v23, v23, v18
-	FMOVQ F25, 1344(R0)
-	WORD $0x6eb16f18 // umin v24, v24, v17
-	WORD $0x4eb9879c // add v28, v28, v25
-	WORD $0x6ea08759 // sub v25, v26, v0
-	FMOVQ F24, 1280(R0)
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x6eb96f5a // umin v26, v26, v25
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	FMOVQ F26, 1408(R0)
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6eb5879a // sub v26, v28, v21
-	WORD $0x4eb5879c // add v28, v28, v21
-	WORD $0x4eb72610 // shsub v16, v16, v23
-	WORD $0x4ea08757 // add v23, v26, v0
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4ea08618 // add v24, v16, v0
-	WORD $0x6eb76f5a // umin v26, v26, v23
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6eb86e10 // umin v16, v16, v24
-	FMOVQ F26, 0(R0)
-	FMOVQ F28, 2048(R0)
-	FMOVQ F16, 1472(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop33_5
-	ADD $32, R1
-	MOVD $11, R4
-loop34_5:
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop35_5:
-	FMOVQ 0(R0), F31
-	FMOVQ 0(R1), F30
-	FMOVQ 2048(R0), F29
-	FMOVQ 64(R0), F28
-	FMOVQ 128(R0), F27
-	FMOVQ 384(R0), F26
-	FMOVQ 176(R2), F25
-	FMOVQ 192(R2), F24
-	FMOVQ 448(R0), F23
-	WORD $0x4ebe87ff // add v31, v31, v30
-	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 512(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
-	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
-	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	FMOVQ F27, 128(R0)
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 384(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb673 // sqdmulh v19, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 1024(R0), F26
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 208(R2), F31
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08698 // sub v24, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 224(R2), F24
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4e7a1fff // bic v31, v31, v26
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	VUSHR $16, V26.S4, V26.S4
-	WORD $0x4eb52673 // shsub v19, v19, v21
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea08670 // add v16, v19, v0
-	FMOVQ F20, 448(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	WORD $0x4eb89fff // mul v31, v31, v24
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 640(R0), F24
-	FMOVQ 176(R2), F20
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	FMOVQ 192(R2), F21
-	FMOVQ 1088(R0), F23
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	FMOVQ 240(R2), F16
-	FMOVQ 256(R2), F17
-	FMOVQ F22, 512(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebf875a // add v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4e781e94 // bic v20, v20, v24
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6ea0875f // sub v31, v26, v0
-	WORD $0x4eb59e94 // mul v20, v20, v21
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	VUSHR $2, V24.S4, V24.S4
-	WORD $0x4e771e10 // bic v16, v16, v23
-	FMOVQ F26, 1024(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb19e10 // mul v16, v16, v17
-	WORD $0x6ea08791 // sub v17, v28, v0
-	VUSHR $6, V23.S4, V23.S4
-	FMOVQ 1152(R0), F26
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x4eb48718 // add v24, v24, v20
-	FMOVQ 272(R2), F20
-	WORD $0x4eb887b8 // add v24, v29, v24
-	FMOVQ 288(R2), F17
-	FMOVQ 1216(R0), F31
-	WORD $0x6ea08715 // sub v21, v24, v0
-	WORD $0x4eb086f7 // add v23, v23, v16
-	VUSHR $8, V26.S4, V16.S4
-	WORD $0x6eb56f18 // umin v24, v24, v21
-	WORD $0x4eb787d7 // add v23, v30, v23
-	WORD $0x4e7a1e94 // bic v20, v20, v26
-	FMOVQ F24, 640(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	WORD $0x4eb19e94 // mul v20, v20, v17
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	FMOVQ F23, 1088(R0)
-	FMOVQ 304(R2), F26
-	WORD $0x4eb7879c // add v28, v28, v23
-	FMOVQ 320(R2), F23
-	VUSHR $10, V31.S4, V17.S4
-	WORD $0x6ea08798 // sub v24, v28, v0
-	FMOVQ 1280(R0), F21
-	FMOVQ 336(R2), F22
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb48610 // add v16, v16, v20
-	WORD $0x4e7f1f5a // bic v26, v26, v31
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4eb79f5a // mul v26, v26, v23
-	FMOVQ 352(R2), F23
-	WORD $0x6ea0861f // sub v31, v16, v0
-	WORD $0x4e751ed6 // bic v22, v22, v21
-	VUSHR $12, V21.S4, V21.S4
-	WORD $0x6ebf6e10 // umin v16, v16, v31
-	FMOVQ 1472(R0), F31
-	FMOVQ 368(R2), F20
-	FMOVQ F16, 1152(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x4eb79ed6 // mul v22, v22, v23
-	WORD $0x6ea08797 // sub v23, v28, v0
-	WORD $0x4eba8631 // add v17, v17, v26
-	FMOVQ 1344(R0), F26
-	WORD $0x6eb76f9c // umin v28, v28, v23
-	WORD $0x4eb187d1 // add v17, v30, v17
-	WORD $0x4ea19e97 // mul v23, v20, v1
-	WORD $0x6ea08630 // sub v16, v17, v0
-	WORD $0x4eb4b7f4 // sqdmulh v20, v31, v20
-	FMOVQ 384(R2), F24
-	WORD $0x6eb06e31 // umin v17, v17, v16
-	WORD $0x4eb686b5 // add v21, v21, v22
-	FMOVQ 400(R2), F22
-	FMOVQ F17, 1216(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x4eb587d5 // add v21, v30, v21
-	WORD $0x6ea08791 // sub v17, v28, v0
-	WORD $0x6ea086b0 // sub v16, v21, v0
-	WORD $0x4eb79fff // mul v31, v31, v23
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x6eb06eb5 // umin v21, v21, v16
-	WORD $0x4e7a1f18 // bic v24, v24, v26
-	FMOVQ F21, 1280(R0)
-	WORD $0x4eb5879c // add v28, v28, v21
-	WORD $0x4eb69f18 // mul v24, v24, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	VUSHR $7, V26.S4, V26.S4
-	FMOVQ 1408(R0), F21
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
-	FMOVQ 416(R2), F22
-	FMOVQ 432(R2), F16
-	WORD $0x4eb8875a // add v26, v26, v24
-	VUSHR $9, V21.S4, V24.S4
-	WORD $0x6eba87ba // sub v26, v29, v26
-	WORD $0x4e751ed6 // bic v22, v22, v21
-	WORD $0x4ebf2694 // shsub v20, v20, v31
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x4eb09ed6 // mul v22, v22, v16
-	WORD $0x4ea08690 // add v16, v20, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	FMOVQ F26, 1344(R0)
-	WORD $0x4eb487de // add v30, v30, v20
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x4eb68718 // add v24, v24, v22
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb887bd // sub v29, v29, v24
-	FMOVQ F30, 1472(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x4ea087be // add v30, v29, v0
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	FMOVQ F29, 1408(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb3879d // sub v29, v28, v19
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087b3 // add v19, v29, v0
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	FMOVQ F29, 0(R0)
-	FMOVQ F28, 2048(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop35_5
-	ADD $32, R1
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop36_5:
-	FMOVQ 0(R0), F31
-	FMOVQ 0(R1), F30
-	FMOVQ 2048(R0), F29
-	FMOVQ 64(R0), F28
-	FMOVQ 128(R0), F27
-	FMOVQ 192(R0), F26
-	FMOVQ 176(R2), F25
-	FMOVQ 192(R2), F24
-	FMOVQ 256(R0), F23
-	WORD $0x4ebe87ff // add v31, v31, v30
-	WORD $0x4ebd87be // add v30, v29, v29
-	FMOVQ 320(R0), F22
-	WORD $0x4ea19ff5 // mul v21, v31, v1
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f3 // sqdmulh v19, v31, v31
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4e7a1f39 // bic v25, v25, v26
-	FMOVQ F28, 64(R0)
-	WORD $0x6ea08774 // sub v20, v27, v0
-	WORD $0x4eb89f39 // mul v25, v25, v24
-	WORD $0x4eb59ff8 // mul v24, v31, v21
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	VUSHR $2, V26.S4, V26.S4
-	WORD $0x4ebb87bb // add v27, v29, v27
-	WORD $0x4eb786f4 // add v20, v23, v23
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	FMOVQ F27, 128(R0)
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	WORD $0x6ea08691 // sub v17, v20, v0
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	WORD $0x6eb16e94 // umin v20, v20, v17
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	WORD $0x4eb82673 // shsub v19, v19, v24
-	FMOVQ F26, 192(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb59e75 // mul v21, v19, v21
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x4eb48694 // add v20, v20, v20
-	WORD $0x4ebfb673 // sqdmulh v19, v19, v31
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x6ea0869a // sub v26, v20, v0
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 576(R0), F26
-	WORD $0x4eb78694 // add v20, v20, v23
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 208(R2), F31
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	WORD $0x6ea08698 // sub v24, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	WORD $0x6eb86e94 // umin v20, v20, v24
-	WORD $0x4eb686d6 // add v22, v22, v22
-	FMOVQ 224(R2), F24
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	WORD $0x4e7a1fff // bic v31, v31, v26
-	WORD $0x6ea08690 // sub v16, v20, v0
-	WORD $0x6eb76ed6 // umin v22, v22, v23
-	VUSHR $16, V26.S4, V26.S4
-	WORD $0x4eb52673 // shsub v19, v19, v21
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4eb686d6 // add v22, v22, v22
-	WORD $0x4ea08670 // add v16, v19, v0
-	FMOVQ F20, 256(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x6eb06e73 // umin v19, v19, v16
-	WORD $0x6ea08790 // sub v16, v28, v0
-	WORD $0x6ea086d4 // sub v20, v22, v0
-	WORD $0x6eb06f9c // umin v28, v28, v16
-	WORD $0x6eb46ed6 // umin v22, v22, v20
-	WORD $0x4eb89fff // mul v31, v31, v24
-	WORD $0x4eb687d6 // add v22, v30, v22
-	FMOVQ 640(R0), F24
-	FMOVQ 176(R2), F20
-	WORD $0x6ea086d0 // sub v16, v22, v0
-	FMOVQ 192(R2), F21
-	FMOVQ 704(R0), F23
-	WORD $0x6eb06ed6 // umin v22, v22, v16
-	FMOVQ 240(R2), F16
-	FMOVQ 256(R2), F17
-	FMOVQ F22, 320(R0)
-	WORD $0x4eb6879c // add v28, v28, v22
-	WORD $0x4ebf875a // add v26, v26, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4eba87da // add v26, v30, v26
-	WORD $0x4e781e94 // bic v20, v20, v24
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x6ea0875f // sub v31, v26, v0
-	WORD $0x4eb59e94 // mul v20, v20, v21
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	VUSHR $2, V24.S4, V24.S4
-	WORD $0x4e771e10 // bic v16, v16, v23
-	FMOVQ F26, 576(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4eb19e10 // mul v16, v16, v17
-	WORD $0x6ea08791 // sub v17, v28, v0
-	VUSHR $6, V23.S4, V23.S4
-	FMOVQ 768(R0), F26
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x4eb48718 // add v24, v24, v20
-	FMOVQ 272(R2), F20
-	WORD $0x4eb887b8 // add v24, v29, v24
-	FMOVQ 288(R2), F17
-	FMOVQ 832(R0), F31
-	WORD $0x6ea08715 // sub v21, v24, v0
-	WORD $0x4eb086f7 // add v23, v23, v16
-	VUSHR $8, V26.S4, V16.S4
-	WORD $0x6eb56f18 // umin v24, v24, v21
-	WORD $0x4eb787d7 // add v23, v30, v23
-	WORD $0x4e7a1e94 // bic v20, v20, v26
-	FMOVQ F24, 640(R0)
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	WORD $0x4eb19e94 // mul v20, v20, v17
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	FMOVQ F23, 704(R0)
-	FMOVQ 304(R2), F26
-	WORD $0x4eb7879c // add v28, v28, v23
-	FMOVQ 320(R2), F23
-	VUSHR $10, V31.S4, V17.S4
-	WORD $0x6ea08798 // sub v24, v28, v0
-	FMOVQ 896(R0), F21
-	FMOVQ 336(R2), F22
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb48610 // add v16, v16, v20
-	WORD $0x4e7f1f5a // bic v26, v26, v31
-	WORD $0x4eb087d0 // add v16, v30, v16
-	WORD $0x4eb79f5a // mul v26, v26, v23
-	FMOVQ 352(R2), F23
-	WORD $0x6ea0861f // sub v31, v16, v0
-	WORD $0x4e751ed6 // bic v22, v22, v21
-	VUSHR $12, V21.S4, V21.S4
-	WORD $0x6ebf6e10 // umin v16, v16, v31
-	FMOVQ 960(R0), F31
-	FMOVQ 368(R2), F20
-	FMOVQ F16, 768(R0)
-	WORD $0x4eb0879c // add v28, v28, v16
-	WORD $0x4eb79ed6 // mul v22, v22, v23
-	WORD $0x6ea08797 // sub v23, v28, v0
-	WORD $0x4eba8631 // add v17, v17, v26
-	FMOVQ 1344(R0), F26
-	WORD $0x6eb76f9c // umin v28, v28, v23
-	WORD $0x4eb187d1 // add v17, v30, v17
-	WORD $0x4ea19e97 // mul v23, v20, v1
-	WORD $0x6ea08630 // sub v16, v17, v0
-	WORD $0x4eb4b7f4 // sqdmulh v20, v31, v20
-	FMOVQ 384(R2), F24
-	WORD $0x6eb06e31 // umin v17, v17, v16
-	WORD $0x4eb686b5 // add v21, v21, v22
-	FMOVQ 400(R2), F22
-	FMOVQ F17, 832(R0)
-	WORD $0x4eb1879c // add v28, v28, v17
-	WORD $0x4eb587d5 // add v21, v30, v21
-	WORD $0x6ea08791 // sub v17, v28, v0
-	WORD $0x6ea086b0 // sub v16, v21, v0
-	WORD $0x4eb79fff // mul v31, v31, v23
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x6eb06eb5 // umin v21, v21, v16
-	WORD $0x4e7a1f18 // bic v24, v24, v26
-	FMOVQ F21, 896(R0)
-	WORD $0x4eb5879c // add v28, v28, v21
-	WORD $0x4eb69f18 // mul v24, v24, v22
-	WORD $0x6ea08796 // sub v22, v28, v0
-	VUSHR $7, V26.S4, V26.S4
-	FMOVQ 1408(R0), F21
-	WORD $0x6eb66f9c // umin v28, v28, v22
-	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
-	FMOVQ 416(R2), F22
-	FMOVQ 432(R2), F16
-	WORD $0x4eb8875a // add v26, v26, v24
-	VUSHR $9, V21.S4, V24.S4
-	WORD $0x6eba87ba // sub v26, v29, v26
-	WORD $0x4e751ed6 // bic v22, v22, v21
-	WORD $0x4ebf2694 // shsub v20, v20, v31
-	WORD $0x4ea0875f // add v31, v26, v0
-	WORD $0x4eb09ed6 // mul v22, v22, v16
-	WORD $0x4ea08690 // add v16, v20, v0
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	FMOVQ F26, 1344(R0)
-	WORD $0x4eb487de // add v30, v30, v20
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x4eb68718 // add v24, v24, v22
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb887bd // sub v29, v29, v24
-	FMOVQ F30, 960(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x4ea087be // add v30, v29, v0
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	FMOVQ F29, 1408(R0)
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb3879d // sub v29, v28, v19
-	WORD $0x4eb3879c // add v28, v28, v19
-	WORD $0x4ea087b3 // add v19, v29, v0
-	WORD $0x6ea0879a // sub v26, v28, v0
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	WORD $0x6eba6f9c // umin v28, v28, v26
-	FMOVQ F29, 0(R0)
-	FMOVQ F28, 2048(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop36_5
-	ADD $32, R1
-	SUBS $1, R4
-	BGT loop34_5
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop37_5:
-	FMOVQ 2048(R0), F31
-	FMOVQ 64(R0), F30
-	FMOVQ 128(R0), F29
-	FMOVQ 384(R0), F28
-	FMOVQ 176(R2), F27
-	FMOVQ 192(R2), F26
-	FMOVQ 448(R2), F25
-	FMOVQ 192(R0), F24
-	FMOVQ 64(R2), F23
-	WORD $0x4ebf87f6 // add v22, v31, v31
-	WORD $0x4ebe87fe // add v30, v31, v30
-	WORD $0x4ebd87bd // add v29, v29, v29
-	WORD $0x6ea086d5 // sub v21, v22, v0
-	WORD $0x6ea087d4 // sub v20, v30, v0
-	WORD $0x6ea087b3 // sub v19, v29, v0
-	WORD $0x6eb56ed6 // umin v22, v22, v21
-	WORD $0x6eb46fde // umin v30, v30, v20
-	WORD $0x6eb36fbd // umin v29, v29, v19
-	FMOVQ F30, 64(R0)
-	WORD $0x4ebd87fd // add v29, v31, v29
-	WORD $0x4e7c1f7b // bic v27, v27, v28
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x4eba9f7b // mul v27, v27, v26
-	VUSHR $2, V28.S4, V28.S4
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4ea19f3e // mul v30, v25, v1
-	FMOVQ 448(R0), F26
-	FMOVQ F29, 128(R0)
-	WORD $0x4ea19efd // mul v29, v23, v1
-	FMOVQ 448(R2), F19
-	WORD $0x4eb7b717 // sqdmulh v23, v24, v23
-	FMOVQ 256(R0), F20
-	FMOVQ 464(R2), F21
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x4eba875b // add v27, v26, v26
-	FMOVQ 512(R0), F18
-	WORD $0x4ebc86dc // add v28, v22, v28
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4ea19e70 // mul v16, v19, v1
-	WORD $0x6ea0878f // sub v15, v28, v0
-	WORD $0x4ebd9f18 // mul v24, v24, v29
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x6eaf6f9c // umin v28, v28, v15
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x4ea19eaf // mul v15, v21, v1
-	FMOVQ F28, 384(R0)
-	WORD $0x4ebe9f9e // mul v30, v28, v30
-	WORD $0x6ea08771 // sub v17, v27, v0
-	WORD $0x4eb9b79c // sqdmulh v28, v28, v25
-	WORD $0x6eb16f7b // umin v27, v27, v17
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
-	WORD $0x4ebb877b // add v27, v27, v27
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x6ea08779 // sub v25, v27, v0
-	WORD $0x4eaf9e8f // mul v15, v20, v15
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x4eb5b694 // sqdmulh v20, v20, v21
-	WORD $0x6ea08655 // sub v21, v18, v0
-	WORD $0x4eb826f7 // shsub v23, v23, v24
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eb56e52 // umin v18, v18, v21
-	WORD $0x4ea086f5 // add v21, v23, v0
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4ebe279c // shsub v28, v28, v30
-	WORD $0x6eb56ef7 // umin v23, v23, v21
-	WORD $0x4ebb86db // add v27, v22, v27
-	WORD $0x4ea08795 // add v21, v28, v0
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x6ebe6f7b // umin v27, v27, v30
-	WORD $0x6ea0865e // sub v30, v18, v0
-	WORD $0x4eb78795 // add v21, v28, v23
-	WORD $0x6eb7879c // sub v28, v28, v23
-	FMOVQ F27, 448(R0)
-	WORD $0x6ea086b7 // sub v23, v21, v0
-	WORD $0x4ea08798 // add v24, v28, v0
-	WORD $0x4eb09f70 // mul v16, v27, v16
-	WORD $0x6eb76eb5 // umin v21, v21, v23
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4eb3b77b // sqdmulh v27, v27, v19
-	FMOVQ F21, 192(R0)
-	FMOVQ F28, 384(R0)
-	WORD $0x4eaf2694 // shsub v20, v20, v15
-	WORD $0x4ea0868f // add v15, v20, v0
-	WORD $0x6ebe6e52 // umin v18, v18, v30
-	FMOVQ 448(R2), F30
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x6eaf6e94 // umin v20, v20, v15
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6ea0864f // sub v15, v18, v0
-	FMOVQ 320(R0), F28
-	FMOVQ 32(R2), F21
-	WORD $0x6eaf6e52 // umin v18, v18, v15
-	WORD $0x4ea19fcf // mul v15, v30, v1
-	FMOVQ 1024(R0), F19
-	WORD $0x4eb286d2 // add v18, v22, v18
-	FMOVQ 208(R2), F24
-	FMOVQ 224(R2), F23
-	WORD $0x4eb0277b // shsub v27, v27, v16
-	WORD $0x6ea08650 // sub v16, v18, v0
-	WORD $0x4ea19eba // mul v26, v21, v1
-	WORD $0x4ea08779 // add v25, v27, v0
-	WORD $0x6eb06e52 // umin v18, v18, v16
-	WORD $0x4eb5b795 // sqdmulh v21, v28, v21
-	WORD $0x6eb96f7b // umin v27, v27, v25
-	FMOVQ F18, 512(R0)
-	WORD $0x4eaf9e4f // mul v15, v18, v15
-	WORD $0x4eb48779 // add v25, v27, v20
-	WORD $0x6eb4877b // sub v27, v27, v20
-	WORD $0x4ebeb652 // sqdmulh v18, v18, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	WORD $0x4ea08774 // add v20, v27, v0
-	WORD $0x4eba9f9c // mul v28, v28, v26
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x6eb46f7b // umin v27, v27, v20
-	WORD $0x4e731f18 // bic v24, v24, v19
-	FMOVQ F25, 256(R0)
-	FMOVQ F27, 448(R0)
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	WORD $0x4eb79f18 // mul v24, v24, v23
-	VUSHR $16, V19.S4, V19.S4
-	FMOVQ 448(R2), F23
-	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
-	FMOVQ 576(R0), F27
-	FMOVQ 480(R2), F25
-	FMOVQ 640(R0), F20
-	FMOVQ 176(R2), F30
-	FMOVQ 192(R2), F26
-	WORD $0x4eaf2652 // shsub v18, v18, v15
-	WORD $0x4ea19eef // mul v15, v23, v1
-	FMOVQ 1088(R0), F16
-	WORD $0x4ea08651 // add v17, v18, v0
-	WORD $0x4eb88673 // add v19, v19, v24
-	WORD $0x4ea19f38 // mul v24, v25, v1
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4ebc26b5 // shsub v21, v21, v28
-	WORD $0x4eb386d3 // add v19, v22, v19
-	WORD $0x4ea086bc // add v28, v21, v0
-	WORD $0x6ea08671 // sub v17, v19, v0
-	WORD $0x4eb9b779 // sqdmulh v25, v27, v25
-	WORD $0x6ebc6eb5 // umin v21, v21, v28
-	WORD $0x6eb16e73 // umin v19, v19, v17
-	WORD $0x4e741fde // bic v30, v30, v20
-	WORD $0x4eb58651 // add v17, v18, v21
-	WORD $0x6eb58652 // sub v18, v18, v21
-	FMOVQ F19, 1024(R0)
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x4ea0865c // add v28, v18, v0
-	WORD $0x4eaf9e6f // mul v15, v19, v15
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6ebc6e52 // umin v18, v18, v28
-	WORD $0x4eb7b673 // sqdmulh v19, v19, v23
-	FMOVQ F17, 320(R0)
-	FMOVQ F18, 512(R0)
-	WORD $0x4eb89f7b // mul v27, v27, v24
-	WORD $0x4eba9fde // mul v30, v30, v26
-	VUSHR $2, V20.S4, V20.S4
-	FMOVQ 240(R2), F26
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	FMOVQ 256(R2), F24
-	VUSHR $6, V16.S4, V18.S4
-	FMOVQ 448(R2), F17
-	FMOVQ 704(R0), F23
-	FMOVQ 496(R2), F28
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	WORD $0x4e701f5a // bic v26, v26, v16
-	FMOVQ 1152(R0), F16
-	WORD $0x4ebe8694 // add v20, v20, v30
-	WORD $0x4eb89f5a // mul v26, v26, v24
-	FMOVQ 272(R2), F24
-	WORD $0x4eaf2673 // shsub v19, v19, v15
-	WORD $0x4eb487f4 // add v20, v31, v20
-	WORD $0x4ea19e2f // mul v15, v17, v1
-	WORD $0x4ea0867e // add v30, v19, v0
-	WORD $0x6ea08695 // sub v21, v20, v0
-	WORD $0x4ea19f9d // mul v29, v28, v1
-	WORD $0x6ebe6e73 // umin v19, v19, v30
-	WORD $0x4ebb2739 // shsub v25, v25, v27
-	WORD $0x6eb56e94 // umin v20, v20, v21
-	WORD $0x4ea08735 // add v21, v25, v0
-	FMOVQ F20, 640(R0)
-	WORD $0x4eba8652 // add v18, v18, v26
-	WORD $0x6eb56f39 // umin v25, v25, v21
-	WORD $0x4eb286d2 // add v18, v22, v18
-	WORD $0x4ebcb6fc // sqdmulh v28, v23, v28
-	WORD $0x4eb98675 // add v21, v19, v25
-	WORD $0x6eb98673 // sub v19, v19, v25
-	WORD $0x6ea08659 // sub v25, v18, v0
-	WORD $0x6ea086ba // sub v26, v21, v0
-	WORD $0x4ea08674 // add v20, v19, v0
-	WORD $0x6eb96e52 // umin v18, v18, v25
-	WORD $0x6eba6eb5 // umin v21, v21, v26
-	WORD $0x6eb46e73 // umin v19, v19, v20
-	FMOVQ F18, 1088(R0)
-	FMOVQ F21, 576(R0)
-	FMOVQ F19, 1024(R0)
-	WORD $0x4eaf9e4f // mul v15, v18, v15
-	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
-	WORD $0x4e701f18 // bic v24, v24, v16
-	FMOVQ 288(R2), F17
-	WORD $0x4ebd9ef7 // mul v23, v23, v29
-	VUSHR $8, V16.S4, V16.S4
-	FMOVQ 448(R2), F29
-	FMOVQ 768(R0), F19
-	FMOVQ 512(R2), F21
-	FMOVQ 1216(R0), F20
-	WORD $0x4ea0b5ef // sqdmulh v15, v15, v0
-	FMOVQ 304(R2), F26
-	FMOVQ 320(R2), F25
-	WORD $0x4eb19f18 // mul v24, v24, v17
-	FMOVQ 448(R2), F17
-	FMOVQ 832(R0), F27
-	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
-	VUSHR $10, V20.S4, V30.S4
-	FMOVQ 528(R2), F14
-	WORD $0x4ea19fad // mul v13, v29, v1
-	WORD $0x4e741f5a // bic v26, v26, v20
-	FMOVQ 1280(R0), F20
-	WORD $0x4eaf2652 // shsub v18, v18, v15
-	WORD $0x4ea19eaf // mul v15, v21, v1
-	FMOVQ 336(R2), F12
-	WORD $0x4ea0864b // add v11, v18, v0
-	WORD $0x4eb88610 // add v16, v16, v24
-	WORD $0x4eb5b675 // sqdmulh v21, v19, v21
-	WORD $0x6eab6e52 // umin v18, v18, v11
-	WORD $0x4eb7279c // shsub v28, v28, v23
-	WORD $0x4eb086d0 // add v16, v22, v16
-	WORD $0x4ea08797 // add v23, v28, v0
-	WORD $0x6ea0860b // sub v11, v16, v0
-	WORD $0x4eb99f5a // mul v26, v26, v25
-	WORD $0x6eb76f9c // umin v28, v28, v23
-	WORD $0x6eab6e10 // umin v16, v16, v11
-	WORD $0x4eaf9e73 // mul v19, v19, v15
-	WORD $0x4ebc864f // add v15, v18, v28
-	WORD $0x6ebc8652 // sub v18, v18, v28
-	FMOVQ F16, 1152(R0)
-	WORD $0x6ea085fc // sub v28, v15, v0
-	WORD $0x4ea0864b // add v11, v18, v0
-	WORD $0x4ead9e0d // mul v13, v16, v13
-	WORD $0x6ebc6def // umin v15, v15, v28
-	WORD $0x6eab6e52 // umin v18, v18, v11
-	WORD $0x4ebdb610 // sqdmulh v16, v16, v29
-	FMOVQ F15, 704(R0)
-	FMOVQ F18, 1088(R0)
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x4eba87de // add v30, v30, v26
-	WORD $0x4ea19e3a // mul v26, v17, v1
-	WORD $0x4e741d8c // bic v12, v12, v20
-	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
-	WORD $0x4ebe86de // add v30, v22, v30
-	FMOVQ 352(R2), F18
-	WORD $0x6ea087cf // sub v15, v30, v0
-	WORD $0x4ea19ddd // mul v29, v14, v1
-	VUSHR $12, V20.S4, V20.S4
-	WORD $0x4eb326b5 // shsub v21, v21, v19
-	WORD $0x6eaf6fde // umin v30, v30, v15
-	WORD $0x4eaeb76e // sqdmulh v14, v27, v14
-	WORD $0x4ea086af // add v15, v21, v0
-	FMOVQ F30, 1216(R0)
-	WORD $0x4eba9fda // mul v26, v30, v26
-	WORD $0x4ead2610 // shsub v16, v16, v13
-	WORD $0x6eaf6eb5 // umin v21, v21, v15
-	WORD $0x4eb1b7de // sqdmulh v30, v30, v17
-	WORD $0x4ea08611 // add v17, v16, v0
-	WORD $0x4ebd9f7b // mul v27, v27, v29
-	FMOVQ 448(R2), F29
-	WORD $0x6eb16e10 // umin v16, v16, v17
-	WORD $0x4eb29d8c // mul v12, v12, v18
-	FMOVQ 896(R0), F18
-	WORD $0x4eb58611 // add v17, v16, v21
-	WORD $0x6eb58610 // sub v16, v16, v21
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	WORD $0x6ea08635 // sub v21, v17, v0
-	WORD $0x4ea0860f // add v15, v16, v0
-	WORD $0x4ea19fad // mul v13, v29, v1
-	WORD $0x6eb56e31 // umin v17, v17, v21
-	WORD $0x6eaf6e10 // umin v16, v16, v15
-	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
-	FMOVQ F17, 768(R0)
-	FMOVQ F16, 1152(R0)
-	WORD $0x4eac8694 // add v20, v20, v12
-	WORD $0x4eba27de // shsub v30, v30, v26
-	WORD $0x4eb486d4 // add v20, v22, v20
-	FMOVQ 544(R2), F26
-	WORD $0x4ea087cc // add v12, v30, v0
-	WORD $0x6ea08690 // sub v16, v20, v0
-	FMOVQ 1472(R0), F17
-	WORD $0x6eac6fde // umin v30, v30, v12
-	WORD $0x4ebb25ce // shsub v14, v14, v27
-	WORD $0x6eb06e94 // umin v20, v20, v16
-	WORD $0x4ea085d0 // add v16, v14, v0
-	FMOVQ F20, 1280(R0)
-	WORD $0x4ead9e8d // mul v13, v20, v13
-	WORD $0x6eb06dce // umin v14, v14, v16
-	WORD $0x4ebdb694 // sqdmulh v20, v20, v29
-	FMOVQ 368(R2), F29
-	WORD $0x4eae87d0 // add v16, v30, v14
-	WORD $0x6eae87de // sub v30, v30, v14
-	WORD $0x4ea19f4e // mul v14, v26, v1
-	WORD $0x6ea0861b // sub v27, v16, v0
-	WORD $0x4ea087cc // add v12, v30, v0
-	WORD $0x4ebab65a // sqdmulh v26, v18, v26
-	WORD $0x6ebb6e10 // umin v16, v16, v27
-	WORD $0x6eac6fde // umin v30, v30, v12
-	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
-	FMOVQ F16, 832(R0)
-	FMOVQ F30, 1216(R0)
-	WORD $0x4ea19fbe // mul v30, v29, v1
-	WORD $0x4eae9e52 // mul v18, v18, v14
-	FMOVQ 448(R2), F14
-	FMOVQ 960(R0), F16
-	WORD $0x4ebdb63d // sqdmulh v29, v17, v29
-	FMOVQ 560(R2), F12
-	FMOVQ 1344(R0), F27
-	WORD $0x4ead2694 // shsub v20, v20, v13
-	FMOVQ 384(R2), F13
-	FMOVQ 400(R2), F15
-	WORD $0x4ea08695 // add v21, v20, v0
-	WORD $0x4ebe9e31 // mul v17, v17, v30
-	FMOVQ 1408(R0), F30
-	WORD $0x6eb56e94 // umin v20, v20, v21
-	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
-	VUSHR $7, V27.S4, V21.S4
-	WORD $0x4ea19dd3 // mul v19, v14, v1
-	WORD $0x4e7b1dad // bic v13, v13, v27
-	FMOVQ 416(R2), F27
-	WORD $0x4ea19d8b // mul v11, v12, v1
-	FMOVQ 432(R2), F28
-	VUSHR $9, V30.S4, V23.S4
-	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
-	FMOVQ 576(R2), F25
-	WORD $0x4eb2275a // shsub v26, v26, v18
-	WORD $0x4eacb60c // sqdmulh v12, v16, v12
-	WORD $0x4e7e1f7b // bic v27, v27, v30
-	WORD $0x4ea0875e // add v30, v26, v0
-	WORD $0x4eaf9dad // mul v13, v13, v15
-	WORD $0x6ebe6f5a // umin v26, v26, v30
-	WORD $0x4eab9e10 // mul v16, v16, v11
-	FMOVQ F25, 1536(R0)
-	WORD $0x4eba868b // add v11, v20, v26
-	WORD $0x6eba8694 // sub v20, v20, v26
-	WORD $0x4eb127bd // shsub v29, v29, v17
-	WORD $0x6ea08571 // sub v17, v11, v0
-	WORD $0x4ea0869a // add v26, v20, v0
-	WORD $0x4ea087be // add v30, v29, v0
-	WORD $0x6eb16d6b // umin v11, v11, v17
-	WORD $0x6eba6e94 // umin v20, v20, v26
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	FMOVQ F11, 896(R0)
-	FMOVQ F20, 1280(R0)
-	WORD $0x4ebd86d6 // add v22, v22, v29
-	WORD $0x6ea086dd // sub v29, v22, v0
-	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
-	WORD $0x4ead86b5 // add v21, v21, v13
-	WORD $0x6ebd6ed6 // umin v22, v22, v29
-	WORD $0x6eb587f5 // sub v21, v31, v21
-	WORD $0x4ebc9f7b // mul v27, v27, v28
-	FMOVQ F22, 1472(R0)
-	WORD $0x4eb39ed3 // mul v19, v22, v19
-	WORD $0x4ea086bc // add v28, v21, v0
-	WORD $0x4eaeb6d6 // sqdmulh v22, v22, v14
-	WORD $0x6ebc6eb5 // umin v21, v21, v28
-	FMOVQ F25, 1600(R0)
-	WORD $0x4eb0258c // shsub v12, v12, v16
-	FMOVQ F21, 1344(R0)
-	FMOVQ F25, 1664(R0)
-	WORD $0x4ea08595 // add v21, v12, v0
-	WORD $0x4ebb86f7 // add v23, v23, v27
-	FMOVQ F25, 1728(R0)
-	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
-	WORD $0x6eb56d8c // umin v12, v12, v21
-	WORD $0x6eb787ff // sub v31, v31, v23
-	WORD $0x4ea087f7 // add v23, v31, v0
-	WORD $0x6eb76fff // umin v31, v31, v23
-	FMOVQ F31, 1408(R0)
-	WORD $0x4eb326d6 // shsub v22, v22, v19
-	WORD $0x4ea086d3 // add v19, v22, v0
-	WORD $0x6eb36ed6 // umin v22, v22, v19
-	WORD $0x4eac86d3 // add v19, v22, v12
-	WORD $0x6eac86d6 // sub v22, v22, v12
-	WORD $0x6ea0866c // sub v12, v19, v0
-	WORD $0x4ea086df // add v31, v22, v0
-	WORD $0x6eac6e73 // umin v19, v19, v12
-	WORD $0x6ebf6ed6 // umin v22, v22, v31
-	FMOVQ F19, 960(R0)
-	FMOVQ F22, 1472(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop37_5
-	MOVD $1, R5
-	JMP half_5
-search_5:
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop38_5:
-	MOVD words+0(FP), R6
-	FMOVQ 5120(R0), F31
-	FMOVQ 5184(R0), F30
-	FMOVQ 5248(R0), F29
-	FMOVS 9792(R6), F28
-	FMOVQ 5312(R0), F27
-	FMOVQ 5376(R0), F26
-	FMOVQ 5440(R0), F25
-	FMOVS 9796(R6), F24
-	FMOVQ 5504(R0), F23
-	FMOVQ F31, 0(R0)
-	WORD $0x4ebe87ff // add v31, v31, v30
-	WORD $0x4ebd87de // add v30, v30, v29
-	WORD $0x6ea087f6 // sub v22, v31, v0
-	WORD $0x6ea087d5 // sub v21, v30, v0
-	VDUP V28.S[0], V28.S4
-	WORD $0x6eb66fff // umin v31, v31, v22
-	WORD $0x6eb56fde // umin v30, v30, v21
-	WORD $0x4ebc87bd // add v29, v29, v28
-	FMOVQ F31, 5120(R0)
-	FMOVQ F30, 5184(R0)
-	WORD $0x6ea087be // sub v30, v29, v0
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	FMOVQ F27, 64(R0)
-	WORD $0x4eba877b // add v27, v27, v26
-	FMOVQ F29, 5248(R0)
-	WORD $0x6ea0877d // sub v29, v27, v0
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ebd6f7b // umin v27, v27, v29
-	WORD $0x6ea0875d // sub v29, v26, v0
-	VDUP V24.S[0], V24.S4
-	FMOVQ F27, 5312(R0)
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	WORD $0x4eb88739 // add v25, v25, v24
-	FMOVQ F26, 5376(R0)
-	WORD $0x6ea0873a // sub v26, v25, v0
-	FMOVQ 5568(R0), F24
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	FMOVQ 5632(R0), F26
-	FMOVQ F23, 128(R0)
-	FMOVQ F25, 5440(R0)
-	FMOVS 9800(R6), F25
-	FMOVQ 5696(R0), F29
-	WORD $0x4eb886f7 // add v23, v23, v24
-	FMOVQ 5760(R0), F27
-	FMOVQ 5824(R0), F30
-	WORD $0x6ea086ff // sub v31, v23, v0
-	WORD $0x4eba8718 // add v24, v24, v26
-	FMOVS 9804(R6), F28
-	WORD $0x6ebf6ef7 // umin v23, v23, v31
-	WORD $0x6ea0871f // sub v31, v24, v0
-	VDUP V25.S[0], V25.S4
-	FMOVQ F23, 5504(R0)
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb9875a // add v26, v26, v25
-	FMOVQ F24, 5568(R0)
-	WORD $0x6ea08758 // sub v24, v26, v0
-	FMOVQ F29, 192(R0)
-	WORD $0x6eb86f5a // umin v26, v26, v24
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x4ebe877b // add v27, v27, v30
-	FMOVQ F26, 5632(R0)
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x6ea08778 // sub v24, v27, v0
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6eb86f7b // umin v27, v27, v24
-	VDUP V28.S[0], V28.S4
-	FMOVQ F29, 5696(R0)
-	FMOVQ F27, 5760(R0)
-	WORD $0x4ebc87de // add v30, v30, v28
-	WORD $0x6ea087dc // sub v28, v30, v0
-	FMOVQ 5888(R0), F27
-	FMOVQ 5952(R0), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	FMOVQ 6016(R0), F28
-	FMOVS 9808(R6), F24
-	FMOVQ F30, 5824(R0)
-	FMOVQ 6080(R0), F30
-	FMOVQ 6144(R0), F26
-	FMOVQ F27, 256(R0)
-	WORD $0x4ebd877b // add v27, v27, v29
-	FMOVQ 6208(R0), F25
-	WORD $0x6ea0877f // sub v31, v27, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
-	VDUP V24.S[0], V24.S4
-	WORD $0x6ebf6f7b // umin v27, v27, v31
-	WORD $0x6ea087bf // sub v31, v29, v0
-	WORD $0x4eb8879c // add v28, v28, v24
-	FMOVQ F27, 5888(R0)
-	WORD $0x6ebf6fbd // umin v29, v29, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	FMOVQ F29, 5952(R0)
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	FMOVQ F30, 320(R0)
-	FMOVQ F28, 6016(R0)
-	WORD $0x4eba87de // add v30, v30, v26
-	WORD $0x4eb9875a // add v26, v26, v25
-	WORD $0x6ea087dc // sub v28, v30, v0
-	WORD $0x6ea0875f // sub v31, v26, v0
-	FMOVS 9812(R6), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	WORD $0x6ebf6f5a // umin v26, v26, v31
-	FMOVQ 6272(R0), F31
-	FMOVQ F30, 6080(R0)
-	FMOVQ F26, 6144(R0)
-	FMOVQ 6336(R0), F26
-	VDUP V29.S[0], V29.S4
-	FMOVQ 6400(R0), F30
-	FMOVS 9816(R6), F28
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ F31, 384(R0)
-	FMOVQ 6464(R0), F29
-	WORD $0x6ea0873b // sub v27, v25, v0
-	WORD $0x4eba87ff // add v31, v31, v26
-	FMOVQ 6528(R0), F24
-	WORD $0x6ebb6f39 // umin v25, v25, v27
-	WORD $0x6ea087fb // sub v27, v31, v0
-	WORD $0x4ebe875a // add v26, v26, v30
-	FMOVQ F25, 6208(R0)
-	WORD $0x6ebb6fff // umin v31, v31, v27
-	WORD $0x6ea0875b // sub v27, v26, v0
-	FMOVQ F31, 6272(R0)
-	WORD $0x6ebb6f5a // umin v26, v26, v27
-	VDUP V28.S[0], V28.S4
-	FMOVQ F26, 6336(R0)
-	WORD $0x4ebc87de // add v30, v30, v28
-	FMOVQ 6592(R0), F28
-	WORD $0x6ea087da // sub v26, v30, v0
-	FMOVQ F29, 448(R0)
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6eba6fde // umin v30, v30, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	FMOVS 9820(R6), F27
-	FMOVQ F30, 6400(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x4ebc8718 // add v24, v24, v28
-	FMOVQ F29, 6464(R0)
-	WORD $0x6ea0871d // sub v29, v24, v0
-	FMOVQ 6656(R0), F26
-	WORD $0x6ebd6f18 // umin v24, v24, v29
-	VDUP V27.S[0], V27.S4
-	FMOVQ 6720(R0), F29
-	FMOVQ F24, 6528(R0)
-	WORD $0x4ebb879c // add v28, v28, v27
-	FMOVQ 6784(R0), F27
-	WORD $0x6ea08798 // sub v24, v28, v0
-	FMOVQ F26, 512(R0)
-	FMOVS 9824(R6), F30
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x4ebd875a // add v26, v26, v29
-	FMOVQ 6848(R0), F24
-	FMOVQ F28, 6592(R0)
-	WORD $0x6ea0875c // sub v28, v26, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x6ebc6f5a // umin v26, v26, v28
-	WORD $0x6ea087bc // sub v28, v29, v0
-	VDUP V30.S[0], V30.S4
-	FMOVQ F26, 6656(R0)
-	WORD $0x6ebc6fbd // umin v29, v29, v28
-	WORD $0x4ebe877b // add v27, v27, v30
-	FMOVQ F29, 6720(R0)
-	WORD $0x6ea0877d // sub v29, v27, v0
-	FMOVQ 6912(R0), F30
-	WORD $0x6ebd6f7b // umin v27, v27, v29
-	FMOVQ 6976(R0), F29
-	FMOVQ F24, 576(R0)
-	FMOVQ F27, 6784(R0)
-	FMOVS 9828(R6), F27
-	FMOVQ 7040(R0), F28
-	WORD $0x4ebe8718 // add v24, v24, v30
-	FMOVQ 7104(R0), F26
-	FMOVQ 7168(R0), F31
-	WORD $0x6ea08719 // sub v25, v24, v0
-	WORD $0x4ebd87de // add v30, v30, v29
-	FMOVS 9832(R6), F23
-	WORD $0x6eb96f18 // umin v24, v24, v25
-	WORD $0x6ea087d9 // sub v25, v30, v0
-	VDUP V27.S[0], V27.S4
-	FMOVQ F24, 6848(R0)
-	WORD $0x6eb96fde // umin v30, v30, v25
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ F30, 6912(R0)
-	WORD $0x6ea087be // sub v30, v29, v0
-	FMOVQ F28, 640(R0)
-	WORD $0x6ebe6fbd // umin v29, v29, v30
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x4ebf875a // add v26, v26, v31
-	FMOVQ F29, 6976(R0)
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ea0875e // sub v30, v26, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6ebe6f5a // umin v26, v26, v30
-	VDUP V23.S[0], V23.S4
-	FMOVQ F28, 7040(R0)
-	FMOVQ F26, 7104(R0)
-	WORD $0x4eb787ff // add v31, v31, v23
-	WORD $0x6ea087f7 // sub v23, v31, v0
-	FMOVQ 7232(R0), F26
-	FMOVQ 7296(R0), F28
-	WORD $0x6eb76fff // umin v31, v31, v23
-	FMOVQ 7360(R0), F23
-	FMOVS 9836(R6), F30
-	FMOVQ F31, 7168(R0)
-	FMOVQ 7424(R0), F31
-	FMOVQ 7488(R0), F29
-	FMOVQ F26, 704(R0)
-	WORD $0x4ebc875a // add v26, v26, v28
-	FMOVQ 7552(R0), F27
-	WORD $0x6ea08759 // sub v25, v26, v0
-	WORD $0x4eb7879c // add v28, v28, v23
-	VDUP V30.S[0], V30.S4
-	WORD $0x6eb96f5a // umin v26, v26, v25
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F26, 7232(R0)
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x6ea086f9 // sub v25, v23, v0
-	FMOVQ F28, 7296(R0)
-	WORD $0x6eb96ef7 // umin v23, v23, v25
-	FMOVQ F31, 768(R0)
-	FMOVQ F23, 7360(R0)
-	WORD $0x4ebd87ff // add v31, v31, v29
-	WORD $0x4ebb87bd // add v29, v29, v27
-	WORD $0x6ea087f7 // sub v23, v31, v0
-	WORD $0x6ea087b9 // sub v25, v29, v0
-	FMOVS 9840(R6), F28
-	WORD $0x6eb76fff // umin v31, v31, v23
-	WORD $0x6eb96fbd // umin v29, v29, v25
-	FMOVQ 7616(R0), F25
-	FMOVQ F31, 7424(R0)
-	FMOVQ F29, 7488(R0)
-	FMOVQ 7680(R0), F29
-	VDUP V28.S[0], V28.S4
-	FMOVQ 7744(R0), F31
-	FMOVS 9844(R6), F23
-	WORD $0x4ebc877b // add v27, v27, v28
-	FMOVQ F25, 832(R0)
-	FMOVQ 7808(R0), F28
-	WORD $0x6ea0877a // sub v26, v27, v0
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ 7872(R0), F30
-	WORD $0x6eba6f7b // umin v27, v27, v26
-	WORD $0x6ea0873a // sub v26, v25, v0
-	WORD $0x4ebf87bd // add v29, v29, v31
-	FMOVQ F27, 7552(R0)
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	FMOVQ F25, 7616(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	VDUP V23.S[0], V23.S4
-	FMOVQ F29, 7680(R0)
-	WORD $0x4eb787ff // add v31, v31, v23
-	FMOVQ 7936(R0), F23
-	WORD $0x6ea087fd // sub v29, v31, v0
-	FMOVQ F28, 896(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x6ebd6fff // umin v31, v31, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	FMOVS 9848(R6), F26
-	FMOVQ F31, 7744(R0)
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x4eb787de // add v30, v30, v23
-	FMOVQ F28, 7808(R0)
-	WORD $0x6ea087dc // sub v28, v30, v0
-	FMOVQ 8000(R0), F29
-	WORD $0x6ebc6fde // umin v30, v30, v28
-	VDUP V26.S[0], V26.S4
-	FMOVQ 8064(R0), F28
-	FMOVQ F30, 7872(R0)
-	WORD $0x4eba86f7 // add v23, v23, v26
-	FMOVQ 8128(R0), F26
-	WORD $0x6ea086fe // sub v30, v23, v0
-	FMOVQ F29, 960(R0)
-	FMOVS 9852(R6), F31
-	WORD $0x6ebe6ef7 // umin v23, v23, v30
-	WORD $0x4ebc87bd // add v29, v29, v28
-	FMOVQ 8192(R0), F30
-	FMOVQ F23, 7936(R0)
-	WORD $0x6ea087b7 // sub v23, v29, v0
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	WORD $0x6ea08797 // sub v23, v28, v0
-	VDUP V31.S[0], V31.S4
-	FMOVQ F29, 8000(R0)
-	WORD $0x6eb76f9c // umin v28, v28, v23
-	WORD $0x4ebf875a // add v26, v26, v31
-	FMOVQ F28, 8064(R0)
-	WORD $0x6ea0875c // sub v28, v26, v0
-	FMOVQ 8256(R0), F31
-	WORD $0x6ebc6f5a // umin v26, v26, v28
-	FMOVQ 8320(R0), F28
-	FMOVQ F30, 1024(R0)
-	FMOVQ F26, 8128(R0)
-	FMOVS 9856(R6), F26
-	FMOVQ 8384(R0), F23
-	WORD $0x4ebf87de // add v30, v30, v31
-	FMOVQ 8448(R0), F29
-	FMOVQ 8512(R0), F25
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4ebc87ff // add v31, v31, v28
-	FMOVS 9860(R6), F24
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea087fb // sub v27, v31, v0
-	VDUP V26.S[0], V26.S4
-	FMOVQ F30, 8192(R0)
-	WORD $0x6ebb6fff // umin v31, v31, v27
-	WORD $0x4eba879c // add v28, v28, v26
-	FMOVQ F31, 8256(R0)
-	WORD $0x6ea0879f // sub v31, v28, v0
-	FMOVQ F23, 1088(R0)
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4ebd86f7 // add v23, v23, v29
-	WORD $0x4eb987bd // add v29, v29, v25
-	FMOVQ F28, 8320(R0)
-	WORD $0x6ea086fc // sub v28, v23, v0
-	WORD $0x6ea087bf // sub v31, v29, v0
-	WORD $0x6ebc6ef7 // umin v23, v23, v28
-	WORD $0x6ebf6fbd // umin v29, v29, v31
-	VDUP V24.S[0], V24.S4
-	FMOVQ F23, 8384(R0)
-	FMOVQ F29, 8448(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	WORD $0x6ea08738 // sub v24, v25, v0
-	FMOVQ 8576(R0), F29
-	FMOVQ 8640(R0), F23
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	FMOVQ 8704(R0), F24
-	FMOVS 9864(R6), F31
-	FMOVQ F25, 8512(R0)
-	FMOVQ 8768(R0), F25
-	FMOVQ 8832(R0), F28
-	FMOVQ F29, 1152(R0)
-	WORD $0x4eb787bd // add v29, v29, v23
-	FMOVQ 8896(R0), F26
-	WORD $0x6ea087bb // sub v27, v29, v0
-	WORD $0x4eb886f7 // add v23, v23, v24
-	VDUP V31.S[0], V31.S4
-	WORD $0x6ebb6fbd // umin v29, v29, v27
-	WORD $0x6ea086fb // sub v27, v23, v0
-	WORD $0x4ebf8718 // add v24, v24, v31
-	FMOVQ F29, 8576(R0)
-	WORD $0x6ebb6ef7 // umin v23, v23, v27
-	WORD $0x6ea0871b // sub v27, v24, v0
-	FMOVQ F23, 8640(R0)
-	WORD $0x6ebb6f18 // umin v24, v24, v27
-	FMOVQ F25, 1216(R0)
-	FMOVQ F24, 8704(R0)
-	WORD $0x4ebc8739 // add v25, v25, v28
-	WORD $0x4eba879c // add v28, v28, v26
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x6ea0879b // sub v27, v28, v0
-	FMOVS 9868(R6), F23
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	FMOVQ 8960(R0), F27
-	FMOVQ F25, 8768(R0)
-	FMOVQ F28, 8832(R0)
-	FMOVQ 9024(R0), F28
-	VDUP V23.S[0], V23.S4
-	FMOVQ 9088(R0), F25
-	FMOVS 9872(R6), F24
-	WORD $0x4eb7875a // add v26, v26, v23
-	FMOVQ F27, 1280(R0)
-	FMOVQ 9152(R0), F23
-	WORD $0x6ea0875d // sub v29, v26, v0
-	WORD $0x4ebc877b // add v27, v27, v28
-	FMOVQ 9216(R0), F31
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	WORD $0x6ea0877d // sub v29, v27, v0
-	WORD $0x4eb9879c // add v28, v28, v25
-	FMOVQ F26, 8896(R0)
-	WORD $0x6ebd6f7b // umin v27, v27, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	FMOVQ F27, 8960(R0)
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	VDUP V24.S[0], V24.S4
-	FMOVQ F28, 9024(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	FMOVQ 9280(R0), F24
-	WORD $0x6ea0873c // sub v28, v25, v0
-	FMOVQ F23, 1344(R0)
-	WORD $0x4ebf86f7 // add v23, v23, v31
-	WORD $0x6ebc6f39 // umin v25, v25, v28
-	WORD $0x6ea086fc // sub v28, v23, v0
-	FMOVS 9876(R6), F29
-	FMOVQ F25, 9088(R0)
-	WORD $0x6ebc6ef7 // umin v23, v23, v28
-	WORD $0x4eb887ff // add v31, v31, v24
-	FMOVQ F23, 9152(R0)
-	WORD $0x6ea087f7 // sub v23, v31, v0
-	FMOVQ 9344(R0), F28
-	WORD $0x6eb76fff // umin v31, v31, v23
-	VDUP V29.S[0], V29.S4
-	FMOVQ 9408(R0), F23
-	FMOVQ F31, 9216(R0)
-	WORD $0x4ebd8718 // add v24, v24, v29
-	FMOVQ 9472(R0), F29
-	WORD $0x6ea0871f // sub v31, v24, v0
-	FMOVQ F28, 1408(R0)
-	FMOVS 9880(R6), F25
-	WORD $0x6ebf6f18 // umin v24, v24, v31
-	WORD $0x4eb7879c // add v28, v28, v23
-	FMOVQ 9536(R0), F31
-	FMOVQ F24, 9280(R0)
-	WORD $0x6ea08798 // sub v24, v28, v0
-	WORD $0x4ebd86f7 // add v23, v23, v29
-	WORD $0x6eb86f9c // umin v28, v28, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	VDUP V25.S[0], V25.S4
-	FMOVQ F28, 9344(R0)
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	WORD $0x4eb987bd // add v29, v29, v25
-	FMOVQ F23, 9408(R0)
-	WORD $0x6ea087b7 // sub v23, v29, v0
-	FMOVQ 9600(R0), F25
-	WORD $0x6eb76fbd // umin v29, v29, v23
-	FMOVQ 9664(R0), F23
-	FMOVQ F31, 1472(R0)
-	FMOVQ F29, 9472(R0)
-	FMOVS 9884(R6), F29
-	FMOVQ 576(R2), F24
-	WORD $0x4eb987ff // add v31, v31, v25
-	WORD $0x6ea087fc // sub v28, v31, v0
-	WORD $0x4eb78739 // add v25, v25, v23
-	WORD $0x6ebc6fff // umin v31, v31, v28
-	WORD $0x6ea0873c // sub v28, v25, v0
-	VDUP V29.S[0], V29.S4
-	FMOVQ F31, 9536(R0)
-	WORD $0x6ebc6f39 // umin v25, v25, v28
-	WORD $0x4ebd86f7 // add v23, v23, v29
-	FMOVQ F25, 9600(R0)
-	WORD $0x6ea086f9 // sub v25, v23, v0
-	FMOVQ F24, 1536(R0)
-	WORD $0x6eb96ef7 // umin v23, v23, v25
-	FMOVQ F24, 1600(R0)
-	FMOVQ F24, 1664(R0)
-	FMOVQ F23, 9664(R0)
-	FMOVQ F24, 1728(R0)
-	ADD $16, R0
-	SUBS $4, R3
 	BGT loop38_5
 	ADD $768, R1
-	MOVD $3, R4
-	JMP full_5
-end_5:
+	SUBS $1, R4
+	BGT loop37_5
+	CMP $1, R5
+	BEQ end_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
 loop39_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
-	FMOVQ 64(R0), F29
-	FMOVQ 1600(R0), F28
+	FMOVQ 0(R1), F29
+	FMOVQ 64(R0), F28
+	FMOVQ 1600(R0), F27
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x6ea087fe // sub v30, v31, v0
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	WORD $0x6ea0879e // sub v30, v28, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4ea19ffe // mul v30, v31, v1
+	FMOVQ F28, 64(R0)
+	WORD $0x4ebfb7fd // sqdmulh v29, v31, v31
 	FMOVQ 128(R0), F27
 	FMOVQ 1664(R0), F26
-	FMOVQ 192(R0), F25
-	FMOVQ 1728(R0), F24
-	FMOVQ 256(R0), F23
-	WORD $0x4ebe87ff // add v31, v31, v30
-	FMOVQ 1536(R0), F30
-	FMOVQ 320(R0), F22
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x4ebe9ff9 // mul v25, v31, v30
 	WORD $0x4eba877b // add v27, v27, v26
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x6ea087b5 // sub v21, v29, v0
 	WORD $0x6ea0877a // sub v26, v27, v0
-	FMOVQ F31, 0(R0)
-	WORD $0x6eb56fbd // umin v29, v29, v21
 	WORD $0x6eba6f7b // umin v27, v27, v26
-	FMOVQ F29, 64(R0)
 	FMOVQ F27, 128(R0)
-	WORD $0x4eb88739 // add v25, v25, v24
-	WORD $0x6ea08738 // sub v24, v25, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ 1600(R0), F30
-	WORD $0x6eb86f39 // umin v25, v25, v24
-	WORD $0x6ea086f8 // sub v24, v23, v0
-	FMOVQ 384(R0), F27
-	FMOVQ F25, 192(R0)
-	WORD $0x6eb86ef7 // umin v23, v23, v24
-	FMOVQ 1664(R0), F24
-	FMOVQ F23, 256(R0)
-	WORD $0x4ebe86d6 // add v22, v22, v30
-	FMOVQ 448(R0), F30
-	WORD $0x6ea086d7 // sub v23, v22, v0
-	FMOVQ 1728(R0), F25
-	FMOVQ 512(R0), F29
-	WORD $0x6eb76ed6 // umin v22, v22, v23
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 1728(R0), F26
+	FMOVQ 384(R0), F24
+	FMOVQ 1664(R0), F23
+	FMOVQ 32(R2), F22
+	WORD $0x4eb927bd // shsub v29, v29, v25
+	WORD $0x4eba877b // add v27, v27, v26
+	WORD $0x4ebe9fbe // mul v30, v29, v30
+	WORD $0x6ea0877a // sub v26, v27, v0
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x4ebfb7bd // sqdmulh v29, v29, v31
+	WORD $0x6eba6f7b // umin v27, v27, v26
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x4ea19eda // mul v26, v22, v1
+	WORD $0x6eb8877f // sub v31, v27, v24
 	WORD $0x4eb8877b // add v27, v27, v24
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea08778 // sub v24, v27, v0
+	FMOVQ 256(R0), F23
+	WORD $0x4eb6b7f6 // sqdmulh v22, v31, v22
+	WORD $0x6eb86f7b // umin v27, v27, v24
 	FMOVQ 1536(R0), F24
-	FMOVQ F22, 320(R0)
-	WORD $0x6ea08776 // sub v22, v27, v0
+	WORD $0x4eba9fff // mul v31, v31, v26
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 448(R0), F26
+	FMOVQ 1728(R0), F25
+	WORD $0x4ebe27bd // shsub v29, v29, v30
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb886f7 // add v23, v23, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
+	WORD $0x6ea086fb // sub v27, v23, v0
+	FMOVQ 48(R2), F30
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6ebb6ef7 // umin v23, v23, v27
+	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ea08759 // sub v25, v26, v0
+	WORD $0x4ea19fdb // mul v27, v30, v1
+	FMOVQ 320(R0), F24
+	WORD $0x6eb96f5a // umin v26, v26, v25
+	FMOVQ 1600(R0), F25
+	FMOVQ 512(R0), F21
+	WORD $0x4ebf26d6 // shsub v22, v22, v31
+	WORD $0x6eba86ff // sub v31, v23, v26
+	WORD $0x4eba86f7 // add v23, v23, v26
+	WORD $0x4ea086da // add v26, v22, v0
+	WORD $0x4ebeb7fe // sqdmulh v30, v31, v30
+	WORD $0x6ea086f4 // sub v20, v23, v0
+	WORD $0x6eba6ed6 // umin v22, v22, v26
+	WORD $0x4ebb9fff // mul v31, v31, v27
+	WORD $0x6eb46ef7 // umin v23, v23, v20
+	FMOVQ F22, 384(R0)
+	FMOVQ F23, 256(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb98718 // add v24, v24, v25
+	FMOVQ 1536(R0), F25
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6ea08717 // sub v23, v24, v0
+	FMOVQ 64(R2), F22
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6eb76f18 // umin v24, v24, v23
 	FMOVQ 576(R0), F23
-	WORD $0x6eb66f7b // umin v27, v27, v22
+	WORD $0x4eb986b5 // add v21, v21, v25
+	FMOVQ 1600(R0), F25
+	FMOVQ 1024(R0), F20
+	WORD $0x6ea086bb // sub v27, v21, v0
+	WORD $0x4ea19eda // mul v26, v22, v1
+	FMOVQ 1536(R0), F19
+	WORD $0x6ebb6eb5 // umin v21, v21, v27
+	FMOVQ 80(R2), F27
+	WORD $0x4ebf27de // shsub v30, v30, v31
+	WORD $0x6eb5871f // sub v31, v24, v21
+	WORD $0x4eb58718 // add v24, v24, v21
+	WORD $0x4ea087d5 // add v21, v30, v0
+	WORD $0x4eb6b7f6 // sqdmulh v22, v31, v22
+	WORD $0x6ea08712 // sub v18, v24, v0
+	WORD $0x6eb56fde // umin v30, v30, v21
+	WORD $0x4eba9fff // mul v31, v31, v26
+	WORD $0x6eb26f18 // umin v24, v24, v18
+	FMOVQ F30, 448(R0)
+	FMOVQ F24, 320(R0)
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4eb986f7 // add v23, v23, v25
+	WORD $0x4eb38694 // add v20, v20, v19
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x6ea08693 // sub v19, v20, v0
+	WORD $0x4ea0b7ff // sqdmulh v31, v31, v0
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x6eb486f3 // sub v19, v23, v20
+	WORD $0x4ea19f78 // mul v24, v27, v1
+	WORD $0x4eb486f7 // add v23, v23, v20
+	WORD $0x4ebbb67b // sqdmulh v27, v19, v27
+	WORD $0x6ea086f4 // sub v20, v23, v0
+	FMOVQ 640(R0), F25
+	WORD $0x6eb46ef7 // umin v23, v23, v20
+	FMOVQ 1664(R0), F20
+	WORD $0x4ebf26d6 // shsub v22, v22, v31
+	FMOVQ F23, 576(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4ea086d7 // add v23, v22, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x6eb76ed6 // umin v22, v22, v23
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x4eb48739 // add v25, v25, v20
+	FMOVQ F22, 512(R0)
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 704(R0), F20
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	FMOVQ 1728(R0), F22
+	FMOVQ 1088(R0), F24
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ F25, 640(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	FMOVQ 1600(R0), F23
+	FMOVQ 96(R2), F31
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ea08696 // sub v22, v20, v0
+	WORD $0x4eb3277b // shsub v27, v27, v19
+	WORD $0x6eb66e94 // umin v20, v20, v22
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x4ea08777 // add v23, v27, v0
+	WORD $0x6ea08716 // sub v22, v24, v0
+	WORD $0x4ea19ff3 // mul v19, v31, v1
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	WORD $0x6eb66f18 // umin v24, v24, v22
+	FMOVQ 768(R0), F22
+	FMOVQ F27, 1024(R0)
+	WORD $0x6eb8869b // sub v27, v20, v24
+	WORD $0x4eb88694 // add v20, v20, v24
+	WORD $0x4ebfb77f // sqdmulh v31, v27, v31
+	WORD $0x6ea08698 // sub v24, v20, v0
+	FMOVQ 1536(R0), F23
+	WORD $0x4eb39f7b // mul v27, v27, v19
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	FMOVQ 1152(R0), F24
+	FMOVQ F20, 704(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 1664(R0), F20
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4eb786d6 // add v22, v22, v23
+	FMOVQ 112(R2), F23
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x6ea086d3 // sub v19, v22, v0
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36ed6 // umin v22, v22, v19
+	WORD $0x4eb48718 // add v24, v24, v20
+	WORD $0x6ea08714 // sub v20, v24, v0
+	WORD $0x4ea19ef3 // mul v19, v23, v1
+	FMOVQ 832(R0), F25
+	WORD $0x6eb46f18 // umin v24, v24, v20
+	FMOVQ 1600(R0), F20
+	FMOVQ 1216(R0), F30
+	WORD $0x6eb886d2 // sub v18, v22, v24
+	WORD $0x4eb886d6 // add v22, v22, v24
+	FMOVQ 1728(R0), F24
+	WORD $0x4ebb27ff // shsub v31, v31, v27
+	WORD $0x4eb7b657 // sqdmulh v23, v18, v23
+	WORD $0x6ea086db // sub v27, v22, v0
+	WORD $0x4ea087fa // add v26, v31, v0
+	WORD $0x4eb39e52 // mul v18, v18, v19
+	WORD $0x6ebb6ed6 // umin v22, v22, v27
+	WORD $0x6eba6fff // umin v31, v31, v26
+	FMOVQ F22, 768(R0)
+	WORD $0x4eb6879c // add v28, v28, v22
+	FMOVQ F31, 1088(R0)
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x4eb48739 // add v25, v25, v20
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x6ea0873f // sub v31, v25, v0
+	WORD $0x4eb887de // add v30, v30, v24
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x6ebf6f39 // umin v25, v25, v31
+	WORD $0x6ea087df // sub v31, v30, v0
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ 128(R2), F31
+	FMOVQ 896(R0), F24
+	WORD $0x6ebe8734 // sub v20, v25, v30
+	WORD $0x4ebe8739 // add v25, v25, v30
+	FMOVQ 1664(R0), F30
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 1280(R0), F26
+	FMOVQ 1536(R0), F27
+	WORD $0x4eb226f7 // shsub v23, v23, v18
+	WORD $0x4ea19ff2 // mul v18, v31, v1
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	WORD $0x4ea086f6 // add v22, v23, v0
+	WORD $0x4ebfb69f // sqdmulh v31, v20, v31
+	FMOVQ F25, 832(R0)
+	WORD $0x6eb66ef7 // umin v23, v23, v22
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x4ebe8718 // add v24, v24, v30
+	FMOVQ F23, 1152(R0)
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x6ea0871e // sub v30, v24, v0
+	WORD $0x4eb29e94 // mul v20, v20, v18
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6ebe6f18 // umin v24, v24, v30
+	WORD $0x4ebb875a // add v26, v26, v27
+	FMOVQ 144(R2), F27
+	FMOVQ 960(R0), F30
+	WORD $0x6ea08757 // sub v23, v26, v0
+	FMOVQ 1728(R0), F18
+	FMOVQ 1472(R0), F25
+	WORD $0x6eb76f5a // umin v26, v26, v23
+	FMOVQ 1728(R0), F23
+	FMOVQ 160(R2), F22
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
+	WORD $0x6eba8713 // sub v19, v24, v26
+	WORD $0x4eba8718 // add v24, v24, v26
+	WORD $0x4ea19f7a // mul v26, v27, v1
+	WORD $0x6ea08715 // sub v21, v24, v0
+	WORD $0x4eb287de // add v30, v30, v18
+	WORD $0x4ebbb67b // sqdmulh v27, v19, v27
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ea087d5 // sub v21, v30, v0
+	FMOVQ F24, 896(R0)
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x6eb56fde // umin v30, v30, v21
+	WORD $0x4eb427ff // shsub v31, v31, v20
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb78739 // add v25, v25, v23
+	WORD $0x4ea087f7 // add v23, v31, v0
+	WORD $0x4eba9e73 // mul v19, v19, v26
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb76fff // umin v31, v31, v23
+	WORD $0x6ea08737 // sub v23, v25, v0
+	WORD $0x4ea19ed4 // mul v20, v22, v1
+	FMOVQ F31, 1216(R0)
+	WORD $0x6eb76f39 // umin v25, v25, v23
+	FMOVQ 1344(R0), F23
+	WORD $0x6eb987df // sub v31, v30, v25
 	WORD $0x4eb987de // add v30, v30, v25
 	FMOVQ 1600(R0), F25
-	FMOVQ F27, 384(R0)
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4eb887bd // add v29, v29, v24
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea087bb // sub v27, v29, v0
-	FMOVQ 640(R0), F24
-	FMOVQ F30, 448(R0)
-	WORD $0x6ebb6fbd // umin v29, v29, v27
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	WORD $0x6ea087da // sub v26, v30, v0
+	WORD $0x4eb49ff4 // mul v20, v31, v20
+	WORD $0x6eba6fde // umin v30, v30, v26
+	WORD $0x4eb6b7ff // sqdmulh v31, v31, v22
+	FMOVQ F30, 960(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
+	WORD $0x6ea0879e // sub v30, v28, v0
 	WORD $0x4eb986f7 // add v23, v23, v25
-	FMOVQ F29, 512(R0)
-	WORD $0x6ea086fd // sub v29, v23, v0
-	FMOVQ 1664(R0), F25
-	WORD $0x6ebd6ef7 // umin v23, v23, v29
-	FMOVQ 704(R0), F29
-	FMOVQ 1728(R0), F27
-	FMOVQ F23, 576(R0)
-	FMOVQ 768(R0), F23
-	FMOVQ 1536(R0), F30
-	WORD $0x4eb98718 // add v24, v24, v25
-	FMOVQ 832(R0), F25
-	FMOVQ 1600(R0), F22
-	WORD $0x6ea0871a // sub v26, v24, v0
-	WORD $0x4ebb87bd // add v29, v29, v27
-	FMOVQ 896(R0), F27
-	WORD $0x6eba6f18 // umin v24, v24, v26
-	WORD $0x6ea087ba // sub v26, v29, v0
-	WORD $0x4ebe86f7 // add v23, v23, v30
-	FMOVQ F24, 640(R0)
-	WORD $0x6eba6fbd // umin v29, v29, v26
-	WORD $0x6ea086fa // sub v26, v23, v0
-	FMOVQ F29, 704(R0)
-	WORD $0x6eba6ef7 // umin v23, v23, v26
-	WORD $0x4eb68739 // add v25, v25, v22
-	FMOVQ F23, 768(R0)
-	WORD $0x6ea08737 // sub v23, v25, v0
-	FMOVQ 1664(R0), F22
-	WORD $0x6eb76f39 // umin v25, v25, v23
-	FMOVQ 960(R0), F23
-	FMOVQ 1728(R0), F26
-	FMOVQ F25, 832(R0)
-	FMOVQ 1024(R0), F25
-	FMOVQ 1536(R0), F29
-	WORD $0x4eb6877b // add v27, v27, v22
-	FMOVQ 1088(R0), F22
-	FMOVQ 1600(R0), F24
-	WORD $0x6ea0877e // sub v30, v27, v0
-	WORD $0x4eba86f7 // add v23, v23, v26
-	FMOVQ 1152(R0), F26
-	WORD $0x6ebe6f7b // umin v27, v27, v30
+	FMOVQ 1408(R0), F25
+	WORD $0x4eb3277b // shsub v27, v27, v19
+	WORD $0x6ebe6f9c // umin v28, v28, v30
 	WORD $0x6ea086fe // sub v30, v23, v0
-	WORD $0x4ebd8739 // add v25, v25, v29
-	FMOVQ F27, 896(R0)
+	WORD $0x4ea08773 // add v19, v27, v0
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
 	WORD $0x6ebe6ef7 // umin v23, v23, v30
-	WORD $0x6ea0873e // sub v30, v25, v0
-	FMOVQ F23, 960(R0)
-	WORD $0x6ebe6f39 // umin v25, v25, v30
-	WORD $0x4eb886d6 // add v22, v22, v24
-	FMOVQ F25, 1024(R0)
-	WORD $0x6ea086d9 // sub v25, v22, v0
-	FMOVQ 1664(R0), F24
-	WORD $0x6eb96ed6 // umin v22, v22, v25
-	FMOVQ 1216(R0), F25
-	FMOVQ 1728(R0), F30
-	FMOVQ F22, 1088(R0)
-	FMOVQ 1280(R0), F22
-	FMOVQ 1536(R0), F23
-	WORD $0x4eb8875a // add v26, v26, v24
-	FMOVQ 1344(R0), F24
-	FMOVQ 1600(R0), F27
-	WORD $0x6ea0875d // sub v29, v26, v0
-	WORD $0x4ebe8739 // add v25, v25, v30
-	FMOVQ 1408(R0), F30
-	WORD $0x6ebd6f5a // umin v26, v26, v29
-	WORD $0x6ea0873d // sub v29, v25, v0
-	WORD $0x4eb786d6 // add v22, v22, v23
-	FMOVQ F26, 1152(R0)
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	FMOVQ F23, 1344(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	FMOVQ F27, 1280(R0)
+	WORD $0x6ea0879b // sub v27, v28, v0
+	FMOVQ 1664(R0), F23
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x4eb427ff // shsub v31, v31, v20
+	WORD $0x4ea087f4 // add v20, v31, v0
+	WORD $0x4eb78739 // add v25, v25, v23
+	WORD $0x6eb46fff // umin v31, v31, v20
+	WORD $0x6ea08734 // sub v20, v25, v0
+	FMOVQ F31, 1472(R0)
+	WORD $0x6eb46f39 // umin v25, v25, v20
+	FMOVQ F25, 1408(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x6ebd8799 // sub v25, v28, v29
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x4ea0873d // add v29, v25, v0
+	WORD $0x6ea08794 // sub v20, v28, v0
 	WORD $0x6ebd6f39 // umin v25, v25, v29
-	WORD $0x6ea086dd // sub v29, v22, v0
-	FMOVQ F25, 1216(R0)
-	WORD $0x6ebd6ed6 // umin v22, v22, v29
-	WORD $0x4ebb8718 // add v24, v24, v27
-	FMOVQ F22, 1280(R0)
-	WORD $0x6ea08716 // sub v22, v24, v0
-	FMOVQ 1664(R0), F27
-	WORD $0x6eb66f18 // umin v24, v24, v22
-	FMOVQ 1472(R0), F22
-	FMOVQ 1728(R0), F29
-	FMOVQ F24, 1344(R0)
-	WORD $0x4ebb87de // add v30, v30, v27
-	WORD $0x6ea087db // sub v27, v30, v0
-	WORD $0x4ebd86d6 // add v22, v22, v29
-	WORD $0x6ebb6fde // umin v30, v30, v27
-	WORD $0x6ea086db // sub v27, v22, v0
-	FMOVQ F30, 1408(R0)
-	WORD $0x6ebb6ed6 // umin v22, v22, v27
-	FMOVQ F22, 1472(R0)
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	FMOVQ F25, 0(R0)
+	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
 	BGT loop39_5
+	ADD $32, R1
+	MOVD $11, R4
+loop40_5:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop41_5:
+	FMOVQ 0(R0), F31
+	FMOVQ 0(R1), F30
+	FMOVQ 2048(R0), F29
+	FMOVQ 64(R0), F28
+	FMOVQ 128(R0), F27
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x4ebd87be // add v30, v29, v29
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x4ebc87bc // add v28, v29, v28
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x4ebb877b // add v27, v27, v27
+	FMOVQ 384(R0), F25
+	FMOVQ F28, 64(R0)
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 176(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 192(R2), F23
+	WORD $0x4ebb87bb // add v27, v29, v27
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 448(R0), F19
+	WORD $0x6ea08772 // sub v18, v27, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 512(R0), F25
+	WORD $0x6eb26f7b // umin v27, v27, v18
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 1024(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	FMOVQ F27, 128(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ F20, 384(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 208(R2), F17
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 224(R2), F19
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x4eb98739 // add v25, v25, v25
+	VUSHR $16, V23.S4, V20.S4
+	WORD $0x4eba2718 // shsub v24, v24, v26
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea08715 // add v21, v24, v0
+	WORD $0x6ea0865f // sub v31, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ebf6e52 // umin v18, v18, v31
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ F18, 448(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4e771e31 // bic v17, v17, v23
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb39e31 // mul v17, v17, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 640(R0), F31
+	FMOVQ 176(R2), F23
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 192(R2), F19
+	FMOVQ 1088(R0), F18
+	FMOVQ F25, 512(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	FMOVQ 240(R2), F25
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18694 // add v20, v20, v17
+	WORD $0x4e7f1ef7 // bic v23, v23, v31
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb39ef7 // mul v23, v23, v19
+	WORD $0x6ea08693 // sub v19, v20, v0
+	VUSHR $2, V31.S4, V31.S4
+	WORD $0x4e721f39 // bic v25, v25, v18
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	FMOVQ 256(R2), F19
+	VUSHR $6, V18.S4, V18.S4
+	FMOVQ F20, 1024(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 1152(R0), F20
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787ff // add v31, v31, v23
+	FMOVQ 272(R2), F23
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4ebf87bf // add v31, v29, v31
+	WORD $0x4eb39f39 // mul v25, v25, v19
+	WORD $0x6ea087f3 // sub v19, v31, v0
+	FMOVQ 288(R2), F21
+	VUSHR $8, V20.S4, V17.S4
+	WORD $0x6eb36fff // umin v31, v31, v19
+	WORD $0x4e741ef7 // bic v23, v23, v20
+	FMOVQ 1216(R0), F20
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	FMOVQ 304(R2), F31
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4eb98652 // add v18, v18, v25
+	WORD $0x4eb59ef7 // mul v23, v23, v21
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4eb287d2 // add v18, v30, v18
+	FMOVQ 320(R2), F19
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x4e741fff // bic v31, v31, v20
+	VUSHR $10, V20.S4, V20.S4
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	FMOVQ 1280(R0), F21
+	FMOVQ 336(R2), F25
+	FMOVQ F18, 1088(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x4eb78631 // add v17, v17, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb187d1 // add v17, v30, v17
+	WORD $0x4eb39fff // mul v31, v31, v19
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6ea08637 // sub v23, v17, v0
+	WORD $0x4e751f39 // bic v25, v25, v21
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	FMOVQ 352(R2), F23
+	VUSHR $12, V21.S4, V21.S4
+	FMOVQ F17, 1152(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	FMOVQ 1472(R0), F17
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4ebf8694 // add v20, v20, v31
+	FMOVQ 368(R2), F31
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6ea08697 // sub v23, v20, v0
+	FMOVQ 1344(R0), F19
+	FMOVQ 384(R2), F18
+	WORD $0x6eb76e94 // umin v20, v20, v23
+	WORD $0x4ea19ff7 // mul v23, v31, v1
+	FMOVQ 400(R2), F26
+	FMOVQ F20, 1216(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ebfb63f // sqdmulh v31, v17, v31
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb986b5 // add v21, v21, v25
+	WORD $0x4e731e52 // bic v18, v18, v19
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4eb587d5 // add v21, v30, v21
+	WORD $0x4eba9e52 // mul v18, v18, v26
+	WORD $0x6ea086ba // sub v26, v21, v0
+	WORD $0x4eb79e31 // mul v17, v17, v23
+	VUSHR $7, V19.S4, V19.S4
+	WORD $0x6eba6eb5 // umin v21, v21, v26
+	FMOVQ 1408(R0), F26
+	FMOVQ 416(R2), F23
+	FMOVQ F21, 1280(R0)
+	WORD $0x4eb5879c // add v28, v28, v21
+	FMOVQ 432(R2), F21
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb28673 // add v19, v19, v18
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb387b3 // sub v19, v29, v19
+	WORD $0x4ea08674 // add v20, v19, v0
+	WORD $0x4e7a1ef7 // bic v23, v23, v26
+	VUSHR $9, V26.S4, V26.S4
+	WORD $0x6eb46e73 // umin v19, v19, v20
+	WORD $0x4eb59ef7 // mul v23, v23, v21
+	FMOVQ F19, 1344(R0)
+	WORD $0x4eb127ff // shsub v31, v31, v17
+	WORD $0x4ea087f1 // add v17, v31, v0
+	WORD $0x6eb16fff // umin v31, v31, v17
+	WORD $0x4eb7875a // add v26, v26, v23
+	WORD $0x4ebf87de // add v30, v30, v31
+	WORD $0x6eba87bd // sub v29, v29, v26
+	WORD $0x6ea087da // sub v26, v30, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6eba6fde // umin v30, v30, v26
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F30, 1472(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
+	FMOVQ F29, 1408(R0)
+	WORD $0x6ea0879e // sub v30, v28, v0
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6eb8879d // sub v29, v28, v24
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	FMOVQ F29, 0(R0)
+	FMOVQ F28, 2048(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop41_5
+	ADD $32, R1
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop42_5:
+	FMOVQ 0(R0), F31
+	FMOVQ 0(R1), F30
+	FMOVQ 2048(R0), F29
+	FMOVQ 64(R0), F28
+	FMOVQ 128(R0), F27
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x4ebd87be // add v30, v29, v29
+	WORD $0x4ea19ffa // mul v26, v31, v1
+	WORD $0x6ea087d9 // sub v25, v30, v0
+	WORD $0x4ebc87bc // add v28, v29, v28
+	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
+	WORD $0x6eb96fde // umin v30, v30, v25
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x4ebb877b // add v27, v27, v27
+	FMOVQ 192(R0), F25
+	FMOVQ F28, 64(R0)
+	WORD $0x6ea08777 // sub v23, v27, v0
+	FMOVQ 176(R2), F22
+	WORD $0x4eba9ff5 // mul v21, v31, v26
+	WORD $0x6eb76f7b // umin v27, v27, v23
+	FMOVQ 192(R2), F23
+	WORD $0x4ebb87bb // add v27, v29, v27
+	VUSHR $2, V25.S4, V20.S4
+	FMOVQ 256(R0), F19
+	WORD $0x6ea08772 // sub v18, v27, v0
+	WORD $0x4e791ed6 // bic v22, v22, v25
+	FMOVQ 320(R0), F25
+	WORD $0x6eb26f7b // umin v27, v27, v18
+	WORD $0x4eb79ed6 // mul v22, v22, v23
+	FMOVQ 576(R0), F23
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	FMOVQ F27, 128(R0)
+	WORD $0x4ebb879c // add v28, v28, v27
+	WORD $0x6ea0879b // sub v27, v28, v0
+	WORD $0x4eb38672 // add v18, v19, v19
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x6ebb6f9c // umin v28, v28, v27
+	WORD $0x6ea0865b // sub v27, v18, v0
+	WORD $0x6ea08731 // sub v17, v25, v0
+	WORD $0x4eb68694 // add v20, v20, v22
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x6eb16f39 // umin v25, v25, v17
+	WORD $0x4eb52718 // shsub v24, v24, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f1a // mul v26, v24, v26
+	WORD $0x6ea08695 // sub v21, v20, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	FMOVQ F20, 192(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4eb98739 // add v25, v25, v25
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x4eb38652 // add v18, v18, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 208(R2), F17
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 224(R2), F19
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x4eb98739 // add v25, v25, v25
+	VUSHR $16, V23.S4, V20.S4
+	WORD $0x4eba2718 // shsub v24, v24, v26
+	WORD $0x4eb287d2 // add v18, v30, v18
+	WORD $0x6ea0873a // sub v26, v25, v0
+	WORD $0x4ea08715 // add v21, v24, v0
+	WORD $0x6ea0865f // sub v31, v18, v0
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	WORD $0x6ebf6e52 // umin v18, v18, v31
+	WORD $0x4eb98739 // add v25, v25, v25
+	FMOVQ F18, 256(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x6ea08732 // sub v18, v25, v0
+	WORD $0x6ea0879f // sub v31, v28, v0
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x4e771e31 // bic v17, v17, v23
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eb987d9 // add v25, v30, v25
+	WORD $0x4eb39e31 // mul v17, v17, v19
+	WORD $0x6ea08733 // sub v19, v25, v0
+	FMOVQ 640(R0), F31
+	FMOVQ 176(R2), F23
+	WORD $0x6eb36f39 // umin v25, v25, v19
+	FMOVQ 192(R2), F19
+	FMOVQ 704(R0), F18
+	FMOVQ F25, 320(R0)
+	WORD $0x4eb9879c // add v28, v28, v25
+	FMOVQ 240(R2), F25
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb18694 // add v20, v20, v17
+	WORD $0x4e7f1ef7 // bic v23, v23, v31
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb39ef7 // mul v23, v23, v19
+	WORD $0x6ea08693 // sub v19, v20, v0
+	VUSHR $2, V31.S4, V31.S4
+	WORD $0x4e721f39 // bic v25, v25, v18
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	FMOVQ 256(R2), F19
+	VUSHR $6, V18.S4, V18.S4
+	FMOVQ F20, 576(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	FMOVQ 768(R0), F20
+	WORD $0x6ea08795 // sub v21, v28, v0
+	WORD $0x4eb787ff // add v31, v31, v23
+	FMOVQ 272(R2), F23
+	WORD $0x6eb56f9c // umin v28, v28, v21
+	WORD $0x4ebf87bf // add v31, v29, v31
+	WORD $0x4eb39f39 // mul v25, v25, v19
+	WORD $0x6ea087f3 // sub v19, v31, v0
+	FMOVQ 288(R2), F21
+	VUSHR $8, V20.S4, V17.S4
+	WORD $0x6eb36fff // umin v31, v31, v19
+	WORD $0x4e741ef7 // bic v23, v23, v20
+	FMOVQ 832(R0), F20
+	FMOVQ F31, 640(R0)
+	WORD $0x4ebf879c // add v28, v28, v31
+	FMOVQ 304(R2), F31
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4eb98652 // add v18, v18, v25
+	WORD $0x4eb59ef7 // mul v23, v23, v21
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4eb287d2 // add v18, v30, v18
+	FMOVQ 320(R2), F19
+	WORD $0x6ea08655 // sub v21, v18, v0
+	WORD $0x4e741fff // bic v31, v31, v20
+	VUSHR $10, V20.S4, V20.S4
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	FMOVQ 896(R0), F21
+	FMOVQ 336(R2), F25
+	FMOVQ F18, 704(R0)
+	WORD $0x4eb2879c // add v28, v28, v18
+	WORD $0x4eb78631 // add v17, v17, v23
+	WORD $0x6ea08797 // sub v23, v28, v0
+	WORD $0x4eb187d1 // add v17, v30, v17
+	WORD $0x4eb39fff // mul v31, v31, v19
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x6ea08637 // sub v23, v17, v0
+	WORD $0x4e751f39 // bic v25, v25, v21
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	FMOVQ 352(R2), F23
+	VUSHR $12, V21.S4, V21.S4
+	FMOVQ F17, 768(R0)
+	WORD $0x4eb1879c // add v28, v28, v17
+	FMOVQ 960(R0), F17
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x4ebf8694 // add v20, v20, v31
+	FMOVQ 368(R2), F31
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4eb487d4 // add v20, v30, v20
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6ea08697 // sub v23, v20, v0
+	FMOVQ 1344(R0), F19
+	FMOVQ 384(R2), F18
+	WORD $0x6eb76e94 // umin v20, v20, v23
+	WORD $0x4ea19ff7 // mul v23, v31, v1
+	FMOVQ 400(R2), F26
+	FMOVQ F20, 832(R0)
+	WORD $0x4eb4879c // add v28, v28, v20
+	WORD $0x4ebfb63f // sqdmulh v31, v17, v31
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb986b5 // add v21, v21, v25
+	WORD $0x4e731e52 // bic v18, v18, v19
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4eb587d5 // add v21, v30, v21
+	WORD $0x4eba9e52 // mul v18, v18, v26
+	WORD $0x6ea086ba // sub v26, v21, v0
+	WORD $0x4eb79e31 // mul v17, v17, v23
+	VUSHR $7, V19.S4, V19.S4
+	WORD $0x6eba6eb5 // umin v21, v21, v26
+	FMOVQ 1408(R0), F26
+	FMOVQ 416(R2), F23
+	FMOVQ F21, 896(R0)
+	WORD $0x4eb5879c // add v28, v28, v21
+	FMOVQ 432(R2), F21
+	WORD $0x6ea08794 // sub v20, v28, v0
+	WORD $0x4eb28673 // add v19, v19, v18
+	WORD $0x6eb46f9c // umin v28, v28, v20
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x6eb387b3 // sub v19, v29, v19
+	WORD $0x4ea08674 // add v20, v19, v0
+	WORD $0x4e7a1ef7 // bic v23, v23, v26
+	VUSHR $9, V26.S4, V26.S4
+	WORD $0x6eb46e73 // umin v19, v19, v20
+	WORD $0x4eb59ef7 // mul v23, v23, v21
+	FMOVQ F19, 1344(R0)
+	WORD $0x4eb127ff // shsub v31, v31, v17
+	WORD $0x4ea087f1 // add v17, v31, v0
+	WORD $0x6eb16fff // umin v31, v31, v17
+	WORD $0x4eb7875a // add v26, v26, v23
+	WORD $0x4ebf87de // add v30, v30, v31
+	WORD $0x6eba87bd // sub v29, v29, v26
+	WORD $0x6ea087da // sub v26, v30, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6eba6fde // umin v30, v30, v26
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F30, 960(R0)
+	WORD $0x4ebe879c // add v28, v28, v30
+	FMOVQ F29, 1408(R0)
+	WORD $0x6ea0879e // sub v30, v28, v0
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4eb3879c // add v28, v28, v19
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	WORD $0x4ebd879c // add v28, v28, v29
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6eb8879d // sub v29, v28, v24
+	WORD $0x4eb8879c // add v28, v28, v24
+	WORD $0x4ea087b8 // add v24, v29, v0
+	WORD $0x6ea08793 // sub v19, v28, v0
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	WORD $0x6eb36f9c // umin v28, v28, v19
+	FMOVQ F29, 0(R0)
+	FMOVQ F28, 2048(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop42_5
+	ADD $32, R1
+	SUBS $1, R4
+	BGT loop40_5
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop43_5:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 384(R0), F27
+	FMOVQ 176(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 192(R2), F30
+	FMOVQ 448(R2), F26
+	FMOVQ 192(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 448(R0), F28
+	FMOVQ 448(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 256(R0), F21
+	FMOVQ 464(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 384(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 512(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 448(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 320(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 1024(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 208(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 224(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 448(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 512(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 576(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 480(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 176(R2), F19
+	FMOVQ F30, 1024(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 192(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $2, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 1088(R0), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 240(R2), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	FMOVQ 256(R2), F26
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487f4 // add v20, v31, v20
+	WORD $0x4e781e10 // bic v16, v16, v24
+	WORD $0x4ea086fe // add v30, v23, v0
+	WORD $0x6ea08692 // sub v18, v20, v0
+	WORD $0x4eba9e10 // mul v16, v16, v26
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	VUSHR $6, V24.S4, V24.S4
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	FMOVQ 448(R2), F20
+	WORD $0x4ea0863c // add v28, v17, v0
+	FMOVQ 704(R0), F18
+	FMOVQ 496(R2), F30
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4eb08718 // add v24, v24, v16
+	FMOVQ 1152(R0), F16
+	WORD $0x4eb186fc // add v28, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4eb887b8 // add v24, v29, v24
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4ea086fa // add v26, v23, v0
+	WORD $0x6ea08715 // sub v21, v24, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6eba6ef7 // umin v23, v23, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	FMOVQ F28, 576(R0)
+	FMOVQ F23, 1024(R0)
+	FMOVQ F24, 1088(R0)
+	WORD $0x4ea19e97 // mul v23, v20, v1
+	FMOVQ 272(R2), F28
+	FMOVQ 288(R2), F21
+	WORD $0x4eb4b714 // sqdmulh v20, v24, v20
+	VUSHR $8, V16.S4, V26.S4
+	FMOVQ 448(R2), F17
+	WORD $0x4ea19fd3 // mul v19, v30, v1
+	FMOVQ 768(R0), F27
+	FMOVQ 512(R2), F15
+	WORD $0x4ebeb65e // sqdmulh v30, v18, v30
+	WORD $0x4e701f9c // bic v28, v28, v16
+	FMOVQ 1216(R0), F16
+	WORD $0x4eb79f18 // mul v24, v24, v23
+	FMOVQ 304(R2), F23
+	FMOVQ 320(R2), F25
+	WORD $0x4eb59f9c // mul v28, v28, v21
+	FMOVQ 448(R2), F21
+	FMOVQ 832(R0), F22
+	WORD $0x4eb39e52 // mul v18, v18, v19
+	VUSHR $10, V16.S4, V19.S4
+	FMOVQ 528(R2), F14
+	WORD $0x4ea19e2d // mul v13, v17, v1
+	WORD $0x4e701ef7 // bic v23, v23, v16
+	FMOVQ 1280(R0), F16
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	FMOVQ 336(R2), F12
+	FMOVQ 352(R2), F11
+	WORD $0x4ebc875a // add v26, v26, v28
+	WORD $0x4ea19dfc // mul v28, v15, v1
+	FMOVQ 448(R2), F10
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4eba87ba // add v26, v29, v26
+	VUSHR $12, V16.S4, V9.S4
+	WORD $0x6ea08748 // sub v8, v26, v0
+	WORD $0x4eafb76f // sqdmulh v15, v27, v15
+	WORD $0x4e701d8c // bic v12, v12, v16
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ea86f5a // umin v26, v26, v8
+	WORD $0x4eb99ef7 // mul v23, v23, v25
+	WORD $0x4ea08699 // add v25, v20, v0
+	FMOVQ F26, 1152(R0)
+	WORD $0x4ead9f4d // mul v13, v26, v13
+	WORD $0x6eb96e94 // umin v20, v20, v25
+	WORD $0x4eb227de // shsub v30, v30, v18
+	WORD $0x4eb1b75a // sqdmulh v26, v26, v17
+	WORD $0x4ea087d1 // add v17, v30, v0
+	WORD $0x4ebc9f7b // mul v27, v27, v28
+	FMOVQ 896(R0), F28
+	WORD $0x6eb16fde // umin v30, v30, v17
+	WORD $0x4eb78673 // add v19, v19, v23
+	WORD $0x4ea19eb7 // mul v23, v21, v1
+	WORD $0x4ebe8691 // add v17, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
+	WORD $0x6ea0863e // sub v30, v17, v0
+	WORD $0x4ea08692 // add v18, v20, v0
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ebe6e31 // umin v17, v17, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	FMOVQ F17, 704(R0)
+	FMOVQ F20, 1088(R0)
+	WORD $0x6ea08674 // sub v20, v19, v0
+	WORD $0x4ead275a // shsub v26, v26, v13
+	WORD $0x6eb46e73 // umin v19, v19, v20
+	WORD $0x4ea19dd4 // mul v20, v14, v1
+	WORD $0x4ea0874d // add v13, v26, v0
+	FMOVQ F19, 1216(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6ead6f5a // umin v26, v26, v13
+	WORD $0x4ebb25ef // shsub v15, v15, v27
+	WORD $0x4eb5b673 // sqdmulh v19, v19, v21
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eaeb6ce // sqdmulh v14, v22, v14
+	FMOVQ 544(R2), F27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb49ed6 // mul v22, v22, v20
+	FMOVQ 1472(R0), F20
+	WORD $0x4eaf8755 // add v21, v26, v15
+	WORD $0x6eaf875a // sub v26, v26, v15
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0874d // add v13, v26, v0
+	WORD $0x4eab9d8c // mul v12, v12, v11
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ead6f5a // umin v26, v26, v13
+	WORD $0x4ea19d4d // mul v13, v10, v1
+	FMOVQ F21, 768(R0)
+	FMOVQ F26, 1152(R0)
+	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x4ea19f77 // mul v23, v27, v1
+	FMOVQ 368(R2), F26
+	WORD $0x4ea08675 // add v21, v19, v0
+	WORD $0x4eac8529 // add v9, v9, v12
+	WORD $0x4ebbb79b // sqdmulh v27, v28, v27
+	WORD $0x6eb56e73 // umin v19, v19, v21
+	WORD $0x4ea987a9 // add v9, v29, v9
+	FMOVQ 448(R2), F21
+	WORD $0x4eb625ce // shsub v14, v14, v22
+	WORD $0x6ea08536 // sub v22, v9, v0
+	WORD $0x4ea19f4c // mul v12, v26, v1
+	WORD $0x4ea085cf // add v15, v14, v0
+	WORD $0x6eb66d29 // umin v9, v9, v22
+	WORD $0x4eb79f9c // mul v28, v28, v23
+	WORD $0x6eaf6dce // umin v14, v14, v15
+	FMOVQ F9, 1280(R0)
+	WORD $0x4ead9d2d // mul v13, v9, v13
+	WORD $0x4eae866f // add v15, v19, v14
+	WORD $0x6eae8673 // sub v19, v19, v14
+	WORD $0x4eaab529 // sqdmulh v9, v9, v10
+	WORD $0x6ea085ea // sub v10, v15, v0
+	WORD $0x4ea0866e // add v14, v19, v0
+	WORD $0x4eac9e8c // mul v12, v20, v12
+	WORD $0x6eaa6def // umin v15, v15, v10
+	WORD $0x6eae6e73 // umin v19, v19, v14
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	FMOVQ F15, 832(R0)
+	FMOVQ F19, 1216(R0)
+	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
+	WORD $0x4ebab694 // sqdmulh v20, v20, v26
+	FMOVQ 960(R0), F26
+	FMOVQ 560(R2), F19
+	WORD $0x4ea0b58c // sqdmulh v12, v12, v0
+	FMOVQ 1344(R0), F15
+	FMOVQ 384(R2), F14
+	WORD $0x4ebc277b // shsub v27, v27, v28
+	WORD $0x4ea19ebc // mul v28, v21, v1
+	FMOVQ 400(R2), F10
+	WORD $0x4ead2529 // shsub v9, v9, v13
+	WORD $0x4ea0876d // add v13, v27, v0
+	WORD $0x4ea19e77 // mul v23, v19, v1
+	WORD $0x4ea08536 // add v22, v9, v0
+	WORD $0x6ead6f7b // umin v27, v27, v13
+	WORD $0x4eb3b753 // sqdmulh v19, v26, v19
+	WORD $0x6eb66d29 // umin v9, v9, v22
+	WORD $0x4eac2694 // shsub v20, v20, v12
+	WORD $0x4e6f1dce // bic v14, v14, v15
+	WORD $0x4ebb852c // add v12, v9, v27
+	WORD $0x6ebb8529 // sub v9, v9, v27
+	WORD $0x4ea0869b // add v27, v20, v0
+	WORD $0x6ea08596 // sub v22, v12, v0
+	WORD $0x4ea0852d // add v13, v9, v0
+	WORD $0x6ebb6e94 // umin v20, v20, v27
+	WORD $0x6eb66d8c // umin v12, v12, v22
+	WORD $0x6ead6d29 // umin v9, v9, v13
+	WORD $0x4eb487bd // add v29, v29, v20
+	FMOVQ F12, 896(R0)
+	FMOVQ F9, 1280(R0)
+	WORD $0x6ea087a9 // sub v9, v29, v0
+	WORD $0x6ea96fbd // umin v29, v29, v9
+	WORD $0x4eb79f5a // mul v26, v26, v23
+	VUSHR $7, V15.S4, V15.S4
+	FMOVQ F29, 1472(R0)
+	WORD $0x4ebc9fbc // mul v28, v29, v28
+	FMOVQ 1408(R0), F23
+	WORD $0x4eb5b7bd // sqdmulh v29, v29, v21
+	FMOVQ 416(R2), F21
+	FMOVQ 432(R2), F9
+	WORD $0x4eaa9dce // mul v14, v14, v10
+	FMOVQ 576(R2), F10
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	VUSHR $9, V23.S4, V12.S4
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	WORD $0x4ea99eb5 // mul v21, v21, v9
+	FMOVQ F10, 1536(R0)
+	FMOVQ F10, 1600(R0)
+	WORD $0x4eae85ef // add v15, v15, v14
+	FMOVQ F10, 1664(R0)
+	FMOVQ F10, 1728(R0)
+	WORD $0x4eba2673 // shsub v19, v19, v26
+	WORD $0x6eaf87ef // sub v15, v31, v15
+	WORD $0x4ebc27bd // shsub v29, v29, v28
+	WORD $0x4ea0867c // add v28, v19, v0
+	WORD $0x4ea085fa // add v26, v15, v0
+	WORD $0x4ea087aa // add v10, v29, v0
+	WORD $0x6ebc6e73 // umin v19, v19, v28
+	WORD $0x6eba6def // umin v15, v15, v26
+	WORD $0x6eaa6fbd // umin v29, v29, v10
+	FMOVQ F15, 1344(R0)
+	WORD $0x4eb5858c // add v12, v12, v21
+	WORD $0x4eb387b5 // add v21, v29, v19
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x6eac87ff // sub v31, v31, v12
+	WORD $0x6ea086ac // sub v12, v21, v0
+	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x4ea087ef // add v15, v31, v0
+	WORD $0x6eac6eb5 // umin v21, v21, v12
+	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6eaf6fff // umin v31, v31, v15
+	FMOVQ F21, 960(R0)
+	FMOVQ F29, 1472(R0)
+	FMOVQ F31, 1408(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop43_5
+	MOVD $1, R5
+	JMP half_5
+search_5:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop44_5:
+	MOVD words+0(FP), R6
+	FMOVQ 5120(R0), F31
+	FMOVQ 5120(R0), F30
+	FMOVQ 5184(R0), F29
+	FMOVQ 5248(R0), F28
+	FMOVS 9792(R6), F27
+	FMOVQ 5312(R0), F26
+	FMOVQ 5312(R0), F25
+	FMOVQ 5376(R0), F24
+	FMOVQ 5440(R0), F23
+	FMOVQ F31, 0(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVS 9796(R6), F31
+	WORD $0x6ea087d6 // sub v22, v30, v0
+	WORD $0x4ebc87bd // add v29, v29, v28
+	VDUP V27.S[0], V27.S4
+	WORD $0x6eb66fde // umin v30, v30, v22
+	WORD $0x6ea087b6 // sub v22, v29, v0
+	WORD $0x4ebb879c // add v28, v28, v27
+	FMOVQ F30, 5120(R0)
+	WORD $0x6eb66fbd // umin v29, v29, v22
+	WORD $0x6ea08796 // sub v22, v28, v0
+	FMOVQ F29, 5184(R0)
+	WORD $0x6eb66f9c // umin v28, v28, v22
+	FMOVQ F26, 64(R0)
+	FMOVQ F28, 5248(R0)
+	WORD $0x4eb88739 // add v25, v25, v24
+	WORD $0x4eb78718 // add v24, v24, v23
+	WORD $0x6ea0873c // sub v28, v25, v0
+	WORD $0x6ea0871a // sub v26, v24, v0
+	VDUP V31.S[0], V31.S4
+	WORD $0x6ebc6f39 // umin v25, v25, v28
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x4ebf86f7 // add v23, v23, v31
+	FMOVQ F25, 5312(R0)
+	FMOVQ F24, 5376(R0)
+	WORD $0x6ea086f8 // sub v24, v23, v0
+	WORD $0x6eb86ef7 // umin v23, v23, v24
+	FMOVQ 5504(R0), F24
+	FMOVQ 5504(R0), F25
+	FMOVQ F23, 5440(R0)
+	FMOVQ 5568(R0), F23
+	FMOVQ 5632(R0), F31
+	FMOVS 9800(R6), F26
+	FMOVQ 5696(R0), F28
+	FMOVQ 5696(R0), F22
+	FMOVQ F24, 128(R0)
+	FMOVQ 5760(R0), F24
+	FMOVQ 5824(R0), F29
+	WORD $0x4eb78739 // add v25, v25, v23
+	WORD $0x4ebf86f7 // add v23, v23, v31
+	FMOVS 9804(R6), F30
+	WORD $0x6ea0873b // sub v27, v25, v0
+	WORD $0x6ea086f5 // sub v21, v23, v0
+	VDUP V26.S[0], V26.S4
+	WORD $0x6ebb6f39 // umin v25, v25, v27
+	WORD $0x6eb56ef7 // umin v23, v23, v21
+	WORD $0x4eba87ff // add v31, v31, v26
+	FMOVQ F25, 5504(R0)
+	FMOVQ F23, 5568(R0)
+	WORD $0x6ea087f7 // sub v23, v31, v0
+	WORD $0x6eb76fff // umin v31, v31, v23
+	FMOVQ F28, 192(R0)
+	WORD $0x4eb886d6 // add v22, v22, v24
+	FMOVQ F31, 5632(R0)
+	WORD $0x6ea086df // sub v31, v22, v0
+	WORD $0x4ebd8718 // add v24, v24, v29
+	WORD $0x6ebf6ed6 // umin v22, v22, v31
+	WORD $0x6ea0871f // sub v31, v24, v0
+	VDUP V30.S[0], V30.S4
+	FMOVQ F22, 5696(R0)
+	WORD $0x6ebf6f18 // umin v24, v24, v31
+	WORD $0x4ebe87bd // add v29, v29, v30
+	FMOVQ F24, 5760(R0)
+	WORD $0x6ea087b8 // sub v24, v29, v0
+	FMOVQ 5888(R0), F30
+	WORD $0x6eb86fbd // umin v29, v29, v24
+	FMOVQ 5888(R0), F24
+	FMOVQ 5952(R0), F31
+	FMOVQ F29, 5824(R0)
+	FMOVQ 6016(R0), F29
+	FMOVS 9808(R6), F22
+	FMOVQ F30, 256(R0)
+	FMOVQ 6080(R0), F30
+	FMOVQ 6080(R0), F28
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 6144(R0), F23
+	FMOVQ 6208(R0), F25
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V22.S[0], V22.S4
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x6ea087fa // sub v26, v31, v0
+	WORD $0x4eb687bd // add v29, v29, v22
+	FMOVQ F24, 5888(R0)
+	WORD $0x6eba6fff // umin v31, v31, v26
+	WORD $0x6ea087ba // sub v26, v29, v0
+	FMOVQ F31, 5952(R0)
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	FMOVQ F30, 320(R0)
+	FMOVQ F29, 6016(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4eb986f7 // add v23, v23, v25
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ea086fe // sub v30, v23, v0
+	FMOVS 9812(R6), F26
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	FMOVQ 6272(R0), F30
+	FMOVQ F28, 6080(R0)
+	FMOVQ F23, 6144(R0)
+	FMOVQ 6272(R0), F23
+	VDUP V26.S[0], V26.S4
+	FMOVQ 6336(R0), F28
+	FMOVQ 6400(R0), F29
+	WORD $0x4eba8739 // add v25, v25, v26
+	FMOVQ F30, 384(R0)
+	FMOVS 9816(R6), F30
+	WORD $0x6ea0873a // sub v26, v25, v0
+	FMOVQ 6464(R0), F31
+	FMOVQ 6464(R0), F24
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x4ebc86f7 // add v23, v23, v28
+	WORD $0x4ebd879c // add v28, v28, v29
+	FMOVQ F25, 6208(R0)
+	WORD $0x6ea086f9 // sub v25, v23, v0
+	WORD $0x6ea0879a // sub v26, v28, v0
+	WORD $0x6eb96ef7 // umin v23, v23, v25
+	WORD $0x6eba6f9c // umin v28, v28, v26
+	VDUP V30.S[0], V30.S4
+	FMOVQ F23, 6272(R0)
+	FMOVQ F28, 6336(R0)
+	WORD $0x4ebe87bd // add v29, v29, v30
+	WORD $0x6ea087be // sub v30, v29, v0
+	FMOVQ F31, 448(R0)
+	FMOVQ 6528(R0), F31
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ 6592(R0), F30
+	FMOVS 9820(R6), F28
+	FMOVQ F29, 6400(R0)
+	FMOVQ 6656(R0), F29
+	FMOVQ 6656(R0), F23
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 6720(R0), F26
+	FMOVQ 6784(R0), F25
+	WORD $0x6ea08716 // sub v22, v24, v0
+	WORD $0x4ebe87ff // add v31, v31, v30
+	VDUP V28.S[0], V28.S4
+	WORD $0x6eb66f18 // umin v24, v24, v22
+	WORD $0x6ea087f6 // sub v22, v31, v0
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ F24, 6464(R0)
+	WORD $0x6eb66fff // umin v31, v31, v22
+	WORD $0x6ea087d6 // sub v22, v30, v0
+	FMOVQ F31, 6528(R0)
+	WORD $0x6eb66fde // umin v30, v30, v22
+	FMOVQ F29, 512(R0)
+	FMOVQ F30, 6592(R0)
+	WORD $0x4eba86f7 // add v23, v23, v26
+	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ea086fe // sub v30, v23, v0
+	WORD $0x6ea0875d // sub v29, v26, v0
+	FMOVS 9824(R6), F22
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	FMOVQ 6848(R0), F29
+	FMOVQ F23, 6656(R0)
+	FMOVQ F26, 6720(R0)
+	FMOVQ 6848(R0), F26
+	VDUP V22.S[0], V22.S4
+	FMOVQ 6912(R0), F23
+	FMOVQ 6976(R0), F30
+	WORD $0x4eb68739 // add v25, v25, v22
+	FMOVQ F29, 576(R0)
+	FMOVS 9828(R6), F29
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 7040(R0), F31
+	FMOVQ 7040(R0), F24
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	WORD $0x4eb7875a // add v26, v26, v23
+	WORD $0x4ebe86f7 // add v23, v23, v30
+	FMOVQ F25, 6784(R0)
+	WORD $0x6ea08759 // sub v25, v26, v0
+	WORD $0x6ea086f6 // sub v22, v23, v0
+	WORD $0x6eb96f5a // umin v26, v26, v25
+	WORD $0x6eb66ef7 // umin v23, v23, v22
+	VDUP V29.S[0], V29.S4
+	FMOVQ F26, 6848(R0)
+	FMOVQ F23, 6912(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ F31, 640(R0)
+	FMOVQ 7104(R0), F31
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ 7168(R0), F29
+	FMOVS 9832(R6), F23
+	FMOVQ F30, 6976(R0)
+	FMOVQ 7232(R0), F30
+	FMOVQ 7232(R0), F26
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 7296(R0), F22
+	FMOVQ 7360(R0), F25
+	WORD $0x6ea0871c // sub v28, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V23.S[0], V23.S4
+	WORD $0x6ebc6f18 // umin v24, v24, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x4eb787bd // add v29, v29, v23
+	FMOVQ F24, 7040(R0)
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	FMOVQ F31, 7104(R0)
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	FMOVQ F30, 704(R0)
+	FMOVQ F29, 7168(R0)
+	WORD $0x4eb6875a // add v26, v26, v22
+	WORD $0x4eb986d6 // add v22, v22, v25
+	WORD $0x6ea0875d // sub v29, v26, v0
+	WORD $0x6ea086de // sub v30, v22, v0
+	FMOVS 9836(R6), F28
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	WORD $0x6ebe6ed6 // umin v22, v22, v30
+	FMOVQ 7424(R0), F30
+	FMOVQ F26, 7232(R0)
+	FMOVQ F22, 7296(R0)
+	FMOVQ 7424(R0), F22
+	VDUP V28.S[0], V28.S4
+	FMOVQ 7488(R0), F26
+	FMOVQ 7552(R0), F29
+	WORD $0x4ebc8739 // add v25, v25, v28
+	FMOVQ F30, 768(R0)
+	FMOVS 9840(R6), F30
+	WORD $0x6ea0873c // sub v28, v25, v0
+	FMOVQ 7616(R0), F31
+	FMOVQ 7616(R0), F24
+	WORD $0x6ebc6f39 // umin v25, v25, v28
+	WORD $0x4eba86d6 // add v22, v22, v26
+	WORD $0x4ebd875a // add v26, v26, v29
+	FMOVQ F25, 7360(R0)
+	WORD $0x6ea086d9 // sub v25, v22, v0
+	WORD $0x6ea0875c // sub v28, v26, v0
+	WORD $0x6eb96ed6 // umin v22, v22, v25
+	WORD $0x6ebc6f5a // umin v26, v26, v28
+	VDUP V30.S[0], V30.S4
+	FMOVQ F22, 7424(R0)
+	FMOVQ F26, 7488(R0)
+	WORD $0x4ebe87bd // add v29, v29, v30
+	WORD $0x6ea087be // sub v30, v29, v0
+	FMOVQ F31, 832(R0)
+	FMOVQ 7680(R0), F31
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ 7744(R0), F30
+	FMOVS 9844(R6), F26
+	FMOVQ F29, 7552(R0)
+	FMOVQ 7808(R0), F29
+	FMOVQ 7808(R0), F22
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 7872(R0), F28
+	FMOVQ 7936(R0), F25
+	WORD $0x6ea08717 // sub v23, v24, v0
+	WORD $0x4ebe87ff // add v31, v31, v30
+	VDUP V26.S[0], V26.S4
+	WORD $0x6eb76f18 // umin v24, v24, v23
+	WORD $0x6ea087f7 // sub v23, v31, v0
+	WORD $0x4eba87de // add v30, v30, v26
+	FMOVQ F24, 7616(R0)
+	WORD $0x6eb76fff // umin v31, v31, v23
+	WORD $0x6ea087d7 // sub v23, v30, v0
+	FMOVQ F31, 7680(R0)
+	WORD $0x6eb76fde // umin v30, v30, v23
+	FMOVQ F29, 896(R0)
+	FMOVQ F30, 7744(R0)
+	WORD $0x4ebc86d6 // add v22, v22, v28
+	WORD $0x4eb9879c // add v28, v28, v25
+	WORD $0x6ea086de // sub v30, v22, v0
+	WORD $0x6ea0879d // sub v29, v28, v0
+	FMOVS 9848(R6), F23
+	WORD $0x6ebe6ed6 // umin v22, v22, v30
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	FMOVQ 8000(R0), F29
+	FMOVQ F22, 7808(R0)
+	FMOVQ F28, 7872(R0)
+	FMOVQ 8000(R0), F28
+	VDUP V23.S[0], V23.S4
+	FMOVQ 8064(R0), F22
+	FMOVQ 8128(R0), F30
+	WORD $0x4eb78739 // add v25, v25, v23
+	FMOVQ F29, 960(R0)
+	FMOVS 9852(R6), F29
+	WORD $0x6ea08737 // sub v23, v25, v0
+	FMOVQ 8192(R0), F31
+	FMOVQ 8192(R0), F24
+	WORD $0x6eb76f39 // umin v25, v25, v23
+	WORD $0x4eb6879c // add v28, v28, v22
+	WORD $0x4ebe86d6 // add v22, v22, v30
+	FMOVQ F25, 7936(R0)
+	WORD $0x6ea08799 // sub v25, v28, v0
+	WORD $0x6ea086d7 // sub v23, v22, v0
+	WORD $0x6eb96f9c // umin v28, v28, v25
+	WORD $0x6eb76ed6 // umin v22, v22, v23
+	VDUP V29.S[0], V29.S4
+	FMOVQ F28, 8000(R0)
+	FMOVQ F22, 8064(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ F31, 1024(R0)
+	FMOVQ 8256(R0), F31
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ 8320(R0), F29
+	FMOVS 9856(R6), F22
+	FMOVQ F30, 8128(R0)
+	FMOVQ 8384(R0), F30
+	FMOVQ 8384(R0), F28
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 8448(R0), F23
+	FMOVQ 8512(R0), F25
+	WORD $0x6ea0871a // sub v26, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V22.S[0], V22.S4
+	WORD $0x6eba6f18 // umin v24, v24, v26
+	WORD $0x6ea087fa // sub v26, v31, v0
+	WORD $0x4eb687bd // add v29, v29, v22
+	FMOVQ F24, 8192(R0)
+	WORD $0x6eba6fff // umin v31, v31, v26
+	WORD $0x6ea087ba // sub v26, v29, v0
+	FMOVQ F31, 8256(R0)
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	FMOVQ F30, 1088(R0)
+	FMOVQ F29, 8320(R0)
+	WORD $0x4eb7879c // add v28, v28, v23
+	WORD $0x4eb986f7 // add v23, v23, v25
+	WORD $0x6ea0879d // sub v29, v28, v0
+	WORD $0x6ea086fe // sub v30, v23, v0
+	FMOVS 9860(R6), F26
+	WORD $0x6ebd6f9c // umin v28, v28, v29
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	FMOVQ 8576(R0), F30
+	FMOVQ F28, 8384(R0)
+	FMOVQ F23, 8448(R0)
+	FMOVQ 8576(R0), F23
+	VDUP V26.S[0], V26.S4
+	FMOVQ 8640(R0), F28
+	FMOVQ 8704(R0), F29
+	WORD $0x4eba8739 // add v25, v25, v26
+	FMOVQ F30, 1152(R0)
+	FMOVS 9864(R6), F30
+	WORD $0x6ea0873a // sub v26, v25, v0
+	FMOVQ 8768(R0), F31
+	FMOVQ 8768(R0), F24
+	WORD $0x6eba6f39 // umin v25, v25, v26
+	WORD $0x4ebc86f7 // add v23, v23, v28
+	WORD $0x4ebd879c // add v28, v28, v29
+	FMOVQ F25, 8512(R0)
+	WORD $0x6ea086f9 // sub v25, v23, v0
+	WORD $0x6ea0879a // sub v26, v28, v0
+	WORD $0x6eb96ef7 // umin v23, v23, v25
+	WORD $0x6eba6f9c // umin v28, v28, v26
+	VDUP V30.S[0], V30.S4
+	FMOVQ F23, 8576(R0)
+	FMOVQ F28, 8640(R0)
+	WORD $0x4ebe87bd // add v29, v29, v30
+	WORD $0x6ea087be // sub v30, v29, v0
+	FMOVQ F31, 1216(R0)
+	FMOVQ 8832(R0), F31
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ 8896(R0), F30
+	FMOVS 9868(R6), F28
+	FMOVQ F29, 8704(R0)
+	FMOVQ 8960(R0), F29
+	FMOVQ 8960(R0), F23
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 9024(R0), F26
+	FMOVQ 9088(R0), F25
+	WORD $0x6ea08716 // sub v22, v24, v0
+	WORD $0x4ebe87ff // add v31, v31, v30
+	VDUP V28.S[0], V28.S4
+	WORD $0x6eb66f18 // umin v24, v24, v22
+	WORD $0x6ea087f6 // sub v22, v31, v0
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ F24, 8768(R0)
+	WORD $0x6eb66fff // umin v31, v31, v22
+	WORD $0x6ea087d6 // sub v22, v30, v0
+	FMOVQ F31, 8832(R0)
+	WORD $0x6eb66fde // umin v30, v30, v22
+	FMOVQ F29, 1280(R0)
+	FMOVQ F30, 8896(R0)
+	WORD $0x4eba86f7 // add v23, v23, v26
+	WORD $0x4eb9875a // add v26, v26, v25
+	WORD $0x6ea086fe // sub v30, v23, v0
+	WORD $0x6ea0875d // sub v29, v26, v0
+	FMOVS 9872(R6), F22
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	FMOVQ 9152(R0), F29
+	FMOVQ F23, 8960(R0)
+	FMOVQ F26, 9024(R0)
+	FMOVQ 9152(R0), F26
+	VDUP V22.S[0], V22.S4
+	FMOVQ 9216(R0), F23
+	FMOVQ 9280(R0), F30
+	WORD $0x4eb68739 // add v25, v25, v22
+	FMOVQ F29, 1344(R0)
+	FMOVS 9876(R6), F29
+	WORD $0x6ea08736 // sub v22, v25, v0
+	FMOVQ 9344(R0), F31
+	FMOVQ 9344(R0), F24
+	WORD $0x6eb66f39 // umin v25, v25, v22
+	WORD $0x4eb7875a // add v26, v26, v23
+	WORD $0x4ebe86f7 // add v23, v23, v30
+	FMOVQ F25, 9088(R0)
+	WORD $0x6ea08759 // sub v25, v26, v0
+	WORD $0x6ea086f6 // sub v22, v23, v0
+	WORD $0x6eb96f5a // umin v26, v26, v25
+	WORD $0x6eb66ef7 // umin v23, v23, v22
+	VDUP V29.S[0], V29.S4
+	FMOVQ F26, 9152(R0)
+	FMOVQ F23, 9216(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ F31, 1408(R0)
+	FMOVQ 9408(R0), F31
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ 9472(R0), F29
+	FMOVS 9880(R6), F23
+	FMOVQ F30, 9280(R0)
+	FMOVQ 9536(R0), F30
+	FMOVQ 9536(R0), F26
+	WORD $0x4ebf8718 // add v24, v24, v31
+	FMOVQ 9600(R0), F22
+	FMOVQ 9664(R0), F25
+	WORD $0x6ea0871c // sub v28, v24, v0
+	WORD $0x4ebd87ff // add v31, v31, v29
+	VDUP V23.S[0], V23.S4
+	WORD $0x6ebc6f18 // umin v24, v24, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x4eb787bd // add v29, v29, v23
+	FMOVQ F24, 9344(R0)
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	FMOVQ F31, 9408(R0)
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	FMOVQ F30, 1472(R0)
+	FMOVQ F29, 9472(R0)
+	WORD $0x4eb6875a // add v26, v26, v22
+	WORD $0x4eb986d6 // add v22, v22, v25
+	WORD $0x6ea0875d // sub v29, v26, v0
+	WORD $0x6ea086de // sub v30, v22, v0
+	FMOVS 9884(R6), F28
+	WORD $0x6ebd6f5a // umin v26, v26, v29
+	WORD $0x6ebe6ed6 // umin v22, v22, v30
+	FMOVQ 576(R2), F30
+	FMOVQ F26, 9536(R0)
+	FMOVQ F22, 9600(R0)
+	VDUP V28.S[0], V28.S4
+	WORD $0x4ebc8739 // add v25, v25, v28
+	FMOVQ F30, 1536(R0)
+	FMOVQ F30, 1600(R0)
+	WORD $0x6ea0873c // sub v28, v25, v0
+	FMOVQ F30, 1664(R0)
+	FMOVQ F30, 1728(R0)
+	WORD $0x6ebc6f39 // umin v25, v25, v28
+	FMOVQ F25, 9664(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop44_5
+	ADD $768, R1
+	MOVD $3, R4
+	JMP full_5
+end_5:
+	MOVD want+24(FP), R4
+	CMP $1, R4
+	BEQ capacity_5
+	CMP $2, R4
+	BEQ sampled_5
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop45_5:
+	FMOVQ 0(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 64(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 0(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 128(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 64(R0)
+	FMOVQ 192(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 256(R0), F31
+	FMOVQ F29, 128(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 192(R0)
+	FMOVQ 320(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 384(R0), F29
+	FMOVQ F31, 256(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 320(R0)
+	FMOVQ 448(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 512(R0), F31
+	FMOVQ F29, 384(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 448(R0)
+	FMOVQ 576(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 640(R0), F29
+	FMOVQ F31, 512(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 576(R0)
+	FMOVQ 704(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 768(R0), F31
+	FMOVQ F29, 640(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 704(R0)
+	FMOVQ 832(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 896(R0), F29
+	FMOVQ F31, 768(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 832(R0)
+	FMOVQ 960(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 896(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop45_5
+capacity_5:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop46_5:
+	FMOVQ 1024(R0), F31
+	FMOVQ 1536(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	FMOVQ 1088(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	FMOVQ F31, 1024(R0)
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 1152(R0), F29
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 1088(R0)
+	FMOVQ 1216(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ 1280(R0), F31
+	FMOVQ F29, 1152(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	FMOVQ 1536(R0), F28
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 1216(R0)
+	FMOVQ 1344(R0), F30
+	FMOVQ 1600(R0), F29
+	WORD $0x4ebc87ff // add v31, v31, v28
+	WORD $0x6ea087fc // sub v28, v31, v0
+	WORD $0x6ebc6fff // umin v31, v31, v28
+	WORD $0x4ebd87de // add v30, v30, v29
+	FMOVQ 1408(R0), F29
+	FMOVQ F31, 1280(R0)
+	WORD $0x6ea087df // sub v31, v30, v0
+	FMOVQ 1664(R0), F28
+	WORD $0x6ebf6fde // umin v30, v30, v31
+	FMOVQ F30, 1344(R0)
+	FMOVQ 1472(R0), F30
+	FMOVQ 1728(R0), F31
+	WORD $0x4ebc87bd // add v29, v29, v28
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x4ebf87de // add v30, v30, v31
+	FMOVQ F29, 1408(R0)
+	WORD $0x6ea087dd // sub v29, v30, v0
+	WORD $0x6ebd6fde // umin v30, v30, v29
+	FMOVQ F30, 1472(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop46_5
+	RET
+sampled_5:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop47_5:
+	FMOVQ 960(R0), F31
+	FMOVQ 1728(R0), F30
+	WORD $0x4ebe87ff // add v31, v31, v30
+	WORD $0x6ea087fe // sub v30, v31, v0
+	WORD $0x6ebe6fff // umin v31, v31, v30
+	FMOVQ F31, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop47_5
 	RET

@@ -1,6 +1,7 @@
 package poseidon2
 
 import (
+	"runtime"
 	"slices"
 	"unsafe"
 
@@ -11,16 +12,19 @@ import (
 // A narrowKernel permutes at least the first count states, on words of 32 bits: by AVX2 or NEON.
 type narrowKernel func(words, constants *uint32, count int, want uint64)
 
-// narrowConstants are the round constants of such a kernel, in the order of the rounds: each less
-// p and in all lanes. What its shifts add in the partial rounds (plan.Excess) does not depend on
+// narrowConstants are the round constants of such a kernel, in the order of the rounds: each
+// in all lanes, and less p unless it is of a full round that estimates. What its shifts add in the partial rounds (plan.Excess) does not depend on
 // the state, so it is followed through the rounds here, and taken from the constants.
 func narrowConstants(p *Perm) []uint32 {
 	f, lanes := p.f, p.arranged.Lanes
-	all := slices.Concat(p.external[0][:]...)
+	var words []uint32
+	for _, round := range p.external[0] {
+		words = appendFull(words, p, round)
+	}
 	now, before := make([]field.Elem, len(lanes)), make([]field.Elem, len(lanes))
 	var sum field.Elem // the excess of σ, and of element 0
 	for _, c := range p.internal {
-		all = append(all, f.Sub(c, sum))
+		words = appendRow(words, uint32(f.Sub(c, sum))-f.Modulus())
 		sum = 0
 		for _, e := range now {
 			sum = f.Add(sum, e)
@@ -45,11 +49,37 @@ func narrowConstants(p *Perm) []uint32 {
 	}
 	last := slices.Concat(p.external[1][:]...)
 	f.SubVec(last[:p.width], last[:p.width], excess)
-	var words []uint32
-	for _, c := range append(all, last...) {
-		for range plan.ConstantBytes / 4 {
-			words = append(words, uint32(c)-f.Modulus())
+	for round := range slices.Chunk(last, p.width) {
+		words = appendFull(words, p, round)
+	}
+	return words
+}
+
+// appendRow appends a word in all lanes.
+func appendRow(words []uint32, word uint32) []uint32 {
+	for range plan.ConstantBytes / 4 {
+		words = append(words, word)
+	}
+	return words
+}
+
+// appendFull appends the constants of a full round. AVX2's estimates follow the words: those of
+// elements j and j+2 of a block in one.
+func appendFull(words []uint32, p *Perm, round []field.Elem) []uint32 {
+	if runtime.GOARCH != "amd64" {
+		for _, c := range round {
+			words = appendRow(words, uint32(c)-p.f.Modulus())
 		}
+		return words
+	}
+	packed := make([]uint32, len(round)/2)
+	for i, c := range round {
+		word, estimate := p.arranged.Estimated(uint32(c))
+		words = appendRow(words, word)
+		packed[i/4*2+i%2] |= estimate << (i & 2 * 8)
+	}
+	for _, word := range packed {
+		words = appendRow(words, word)
 	}
 	return words
 }

@@ -30,19 +30,20 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		p.spongeEach(dst, rate, segments, 0, n)
 		return
 	}
-	s := pool.Get().(*states)
+	s, spare := pool.Get().(*states), pool.Get().(*states)
 	for at := 0; at < n; at += Lanes {
 		count := min(Lanes, n-at)
 		if count < Lanes && n > Lanes && p.kernels.loads(rate) {
 			at, count = n-Lanes, Lanes // some rows once more: whole blocks are loaded faster
 		}
-		if count == 1 { // costs less than sixteen states side by side
+		if count == 1 && ifma() { // costs less than sixteen states side by side
 			p.spongeEach(dst, rate, segments, at, n)
 			break
 		}
-		p.spongeLanes(s, rate, segments, at, count)
+		p.spongeLanes(s, spare, rate, segments, at, count)
 		s.digests(dst[at*DigestLen:], count)
 	}
+	pool.Put(spare)
 	pool.Put(s)
 }
 
@@ -70,7 +71,7 @@ func (p *Perm) spongeEach(dst []field.Elem, rate int, segments []Segment, from, 
 }
 
 // spongeLanes leaves in s the states that have absorbed count rows, up to Lanes.
-func (p *Perm) spongeLanes(s *states, rate int, segments []Segment, row, count int) {
+func (p *Perm) spongeLanes(s, spare *states, rate int, segments []Segment, row, count int) {
 	clear(s[:p.width*Lanes])
 	fast := count == Lanes && p.kernels.loads(rate)
 	whole := everything // that is wanted of full blocks
@@ -94,7 +95,13 @@ func (p *Perm) spongeLanes(s *states, rate int, segments []Segment, row, count i
 				continue
 			}
 			n := min(rate-at, seg.Width-used)
-			s.set(at, seg, row, count, used, n)
+			if first := row*seg.Stride + used; fast && first+(Lanes-1)*seg.Stride+rate <= len(seg.Values) {
+				// A whole block is loaded faster than a few elements.
+				p.kernels.load(spare, rate, &seg.Values[first], seg.Stride)
+				copy(s[at*Lanes:], spare[:n*Lanes])
+			} else {
+				s.set(at, seg, row, count, used, n)
+			}
 			used += n
 			if at += n; at == rate {
 				p.permute(s, count, everything)

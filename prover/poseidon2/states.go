@@ -60,7 +60,7 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 	if len(state) != p.width {
 		panic("poseidon2: the state's length is not the permutation's width")
 	}
-	if !p.kernels.hasFew() {
+	if !vectorised() {
 		p.Permute(state)
 		return
 	}
@@ -68,7 +68,11 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 	for i, v := range state {
 		s.elem(i)[0] = uint32(v)
 	}
-	p.kernels.permuteFew(s, p)
+	if p.kernels.hasFew() {
+		p.kernels.permuteFew(s, p)
+	} else {
+		p.permute(s, 1, everything)
+	}
 	for i := range state {
 		state[i] = field.Elem(s.elem(i)[0])
 	}

@@ -57,11 +57,18 @@ func (f *File) Pool(name, base string, build func(*Pool)) {
 }
 
 // At is the address of a constant.
-func (p *Pool) At(v uint32) string {
-	if !slices.Contains(p.words, v) {
-		p.words = append(p.words, slices.Repeat([]uint32{v}, p.f.Lanes())...)
+func (p *Pool) At(v uint32) string { return p.Lanes(v) }
+
+// Lanes is the address of a vector that repeats some words.
+func (p *Pool) Lanes(words ...uint32) string {
+	vector, at := slices.Repeat(words, p.f.Lanes()/len(words)), 0
+	for at < len(p.words) && !slices.Equal(p.words[at:at+len(vector)], vector) {
+		at += len(vector)
 	}
-	return fmt.Sprintf("%d(%s)", 4*slices.Index(p.words, v), p.base)
+	if at == len(p.words) {
+		p.words = append(p.words, vector...)
+	}
+	return fmt.Sprintf("%d(%s)", 4*at, p.base)
 }
 
 // Keep loads a constant into a vector register for good.

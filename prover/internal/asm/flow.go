@@ -8,6 +8,7 @@ import "slices"
 type Flow struct {
 	*File
 	free   []int
+	begin  int // of the steps to come: see Begin
 	steps  []*Value
 	stored map[string]*Value   // by address: the last store
 	loaded map[string][]*Value // and the loads behind it
@@ -26,6 +27,7 @@ type Value struct {
 	tied  bool     // overwrites in[0], which nothing else reads
 
 	uses   int // by steps that are not placed
+	begin  int
 	placed bool
 	ready  int // the cycle from which it may be used
 }
@@ -39,11 +41,18 @@ const (
 	store
 )
 
-// The processor that steps are ordered for is nobody's, and near to all: what it starts in a
-// cycle, of them one product, and how long results take.
-const issueWidth = 3
+// A core is what steps are ordered for: how many it starts in a cycle, how many of them products,
+// and how long results take.
+type core struct {
+	width, products int
+	latency         [store + 1]int
+}
 
-var latency = [...]int{simple: 1, product: 4, load: 3, store: 3}
+// cores are nobody's, and near to all of their set.
+var cores = map[ISA]core{
+	AVX2: {4, 2, [...]int{simple: 1, product: 3, load: 1, store: 3}},
+	NEON: {3, 1, [...]int{simple: 1, product: 4, load: 3, store: 3}},
+}
 
 // lookAhead is how far a step may overtake the first one that waits.
 const lookAhead = 160
@@ -59,18 +68,24 @@ func (f *File) Flow(from int, build func(*Flow)) {
 	}
 	build(w)
 	for cycle := 0; len(w.steps) > 0; cycle++ {
-		multiplied := false
-		for range issueWidth {
-			if i := w.next(cycle, multiplied); i >= 0 {
-				multiplied = multiplied || w.steps[i].kind == product
+		products := cores[f.ISA].products
+		for range cores[f.ISA].width {
+			if i := w.next(cycle, products == 0); i >= 0 {
+				if w.steps[i].kind == product {
+					products--
+				}
 				w.place(i, cycle)
 			}
 		}
 	}
 }
 
+// Begin holds the steps that follow back until a cycle. Chains that all begin at once take the
+// registers that any of them needs to go on.
+func (w *Flow) Begin(cycle int) { w.begin = cycle }
+
 func (w *Flow) step(k kind, text func(d *Value) string, in ...*Value) *Value {
-	v := &Value{kind: k, text: text}
+	v := &Value{kind: k, text: text, begin: w.begin}
 	for _, x := range in {
 		switch {
 		case x.address != "":
@@ -104,7 +119,7 @@ func (w *Flow) writes(v *Value, address string) *Value {
 func (w *Flow) next(cycle int, multiplied bool) int {
 	for i, v := range w.steps[:min(len(w.steps), lookAhead)] {
 		switch {
-		case multiplied && v.kind == product:
+		case multiplied && v.kind == product || v.begin > cycle:
 		case slices.ContainsFunc(v.in, func(x *Value) bool { return !x.placed || x.ready > cycle }):
 		case slices.ContainsFunc(v.after, func(x *Value) bool { return !x.placed }):
 		case w.fits(i):
@@ -149,6 +164,6 @@ func (w *Flow) place(i, cycle int) {
 			panic("asm: a value is never used, or overwritten before its last use: " + v.text(v))
 		}
 	}
-	v.placed, v.ready = true, cycle+latency[v.kind]
+	v.placed, v.ready = true, cycle+cores[w.ISA].latency[v.kind]
 	w.I("%s", v.text(v))
 }

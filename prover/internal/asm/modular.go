@@ -19,11 +19,14 @@ func (m Modular) Plus(x, y *Value) *Value { return m.Reduce(m.Do(Add, x, y)) }
 // Minus is x - y.
 func (m Modular) Minus(x, y *Value) *Value { return m.Canonical(m.Do(Sub, x, y)) }
 
+// A Chain makes a power of x, or a multiple, by the products that it is given.
+type Chain func(x *Value, mul func(a, b *Value) *Value) *Value
+
 // Product is what a chain of Montgomery products makes of x in [-p, p). Other factors must be
 // the same in all lanes. Within the chain words are signed and need no correction: a product of
 // two of them is in (-p, p) again (Seiler, eprint 2018/039, §3; for NEON Becker et al., eprint
 // 2021/986, §3.2).
-func (m Modular) Product(x *Value, chain func(x *Value, mul func(a, b *Value) *Value) *Value) *Value {
+func (m Modular) Product(x *Value, chain Chain) *Value {
 	if m.ISA == NEON {
 		twisted := map[*Value]*Value{}
 		return m.Canonical(chain(x, func(a, b *Value) *Value {
@@ -34,7 +37,20 @@ func (m Modular) Product(x *Value, chain func(x *Value, mul func(a, b *Value) *V
 			return m.Do(subHalved, m.Do(mulHighTwice, a, b), m.Do(mulHighTwice, q, m.P))
 		}))
 	}
-	// AVX2 multiplies even lanes, and leaves results in odd ones.
+	even, odd := m.halves(x, chain)
+	return m.Canonical(m.Do(blendOdd, m.oddToEven(even), odd))
+}
+
+// Crossed is AVX2's Product without two of its steps: the result is in (-p, p), and has the two
+// middle lanes of every four exchanged.
+func (m Modular) Crossed(x *Value, chain Chain) *Value {
+	even, odd := m.halves(x, chain)
+	return m.Do(oddsOfBoth, even, odd)
+}
+
+// halves are the chain's results for the even lanes and for the odd ones. AVX2 multiplies even
+// lanes, and leaves results in odd ones.
+func (m Modular) halves(x *Value, chain Chain) (ofEven, ofOdd *Value) {
 	moved := map[*Value]*Value{}
 	even := func(v *Value) *Value {
 		to, result := moved[v]
@@ -53,7 +69,7 @@ func (m Modular) Product(x *Value, chain func(x *Value, mul func(a, b *Value) *V
 		return r
 	}
 	odd := m.oddToEven(x)
-	return m.Canonical(m.Do(blendOdd, even(chain(x, mul)), chain(odd, mul)))
+	return chain(x, mul), chain(odd, mul)
 }
 
 // Shoup is x·w below 2p, for any x. The first two lanes of twiddle are floor(2^32·w/p) and w.

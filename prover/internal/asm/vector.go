@@ -24,10 +24,22 @@ var (
 	andNot    = Op{"VPANDN", "bic", 0x4e601c00, simple} // AVX2 inverts the first operand, NEON the second
 )
 
+// AVX2's instructions on the unsigned halves of words.
+var (
+	AddHalves       = Op{avx2: "VPADDW"}
+	SubHalvesToZero = Op{avx2: "VPSUBUSW"}
+	MeanHalves      = Op{avx2: "VPAVGW"} // rounded up
+	MulHighHalves   = Op{avx2: "VPMULHUW", kind: product}
+	MulRoundHalves  = Op{avx2: "VPMULHRSW", kind: product} // signed: x·y/2^15, rounded
+	BlendHighHalves = Op{avx2: "VPBLENDW $0xaa,"}
+	ShuffleBytes    = Op{avx2: "VPSHUFB"}
+)
+
 // Instructions of one set.
 var (
 	mulEven    = Op{avx2: "VPMULDQ", kind: product}
 	blendOdd   = Op{avx2: "VPBLENDD $0xaa,"}
+	oddsOfBoth = Op{avx2: "VSHUFPS $0xdd,"}
 	lowHalves  = Op{avx2: "VPERM2I128 $0x20,"}
 	highHalves = Op{avx2: "VPERM2I128 $0x31,"}
 
@@ -117,13 +129,14 @@ func (w *Flow) Store(x *Value, address string) {
 	w.writes(w.step(store, func(*Value) string { return w.move() + " " + w.name(x) + ", " + address }, x), address)
 }
 
-// LoadNext is the vector that a general register points to, which then goes on by another.
+// LoadNext is the vector that a general register points to, which then goes on by another. AVX2
+// asks for what lies two cache lines further.
 func (w *Flow) LoadNext(at, stride string) *Value {
 	return w.writes(w.step(load, func(d *Value) string {
 		if w.ISA == NEON {
 			return fmt.Sprintf("VLD1.P (%s)(%s), [V%d.S4]", at, stride, d.reg)
 		}
-		return fmt.Sprintf("VMOVDQU (%s), %s; ADDQ %s, %[1]s", at, w.name(d), stride)
+		return fmt.Sprintf("VMOVDQU (%s), %s; PREFETCHT0 128(%[1]s); ADDQ %[3]s, %[1]s", at, w.name(d), stride)
 	}), at)
 }
 

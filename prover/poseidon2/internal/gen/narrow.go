@@ -9,15 +9,25 @@ import (
 
 // narrow writes the kernel of AVX2 or NEON, which works on 32-bit words. The states stay in
 // memory. Each round goes over all vectors of a row before the next begins, so that the end of
-// one piece of code never waits for the beginning of the next. Between full rounds a state is as
-// it is before the sums over its blocks are added.
+// one piece of code never waits for the beginning of the next.
 type narrow struct {
 	*plan.Plan
-	f     *asm.File
-	m     asm.Modular // of the flow in the making
-	fixed *asm.Pool
+	f      *asm.File
+	m      asm.Modular // of the flow in the making
+	fixed  *asm.Pool
+	rounds fullRounds
 
 	at, constants, lanes, count, half string // general registers
+}
+
+// fullRounds are those of an instruction set. Each method writes to the flow in the making.
+type fullRounds interface {
+	first()                        // the matrix before the first round
+	full()                         // a round
+	element(i int) *asm.Value      // after a round, below p
+	whole()                        // says that the rows are the state, below p
+	afterRound(row int) *asm.Value // loads states that have had their first round elsewhere
+	constantRows() int             // of a round
 }
 
 // Rows of the scratch.
@@ -41,6 +51,10 @@ func primeOf(p *plan.Plan) asm.Prime {
 //	func permute…(words, constants *uint32, count int, want uint64)
 func permuteNarrow(f *asm.File, name plan.Name) {
 	n := &narrow{Plan: plan.Instances[name], f: f, at: f.R(0), constants: f.R(1), lanes: f.R(3), count: f.R(4), half: f.R(5)}
+	n.rounds = reduced{n}
+	if f.ISA == asm.AVX2 {
+		n.rounds = wrapped{n}
+	}
 	f.Text("permute"+string(name), 0, 32)
 	f.Pool("fixed"+string(name), f.R(2), func(p *asm.Pool) {
 		prime := primeOf(n.Plan)
@@ -57,13 +71,13 @@ func (n *narrow) permute() {
 		f.Set(n.count, "want+24(FP)")
 		f.JumpIf(n.count, plan.Sampled, "search")
 	}
-	n.each(func() { n.external(n.load) })
+	n.each(n.rounds.first)
 	f.Label("half")
 	f.Set(n.count, fmt.Sprint("$", plan.HalfRounds))
 	f.Label("full")
 	f.Loop(n.count, 1, func() {
-		n.each(func() { n.external(func(i int) *asm.Value { return n.sbox(n.element(i), i) }) })
-		f.Advance(n.constants, n.Width*plan.ConstantBytes)
+		n.each(n.rounds.full)
+		f.Advance(n.constants, n.rounds.constantRows()*plan.ConstantBytes)
 	})
 	f.JumpIf(n.half, 1, "end")
 	n.partialRounds()
@@ -72,16 +86,29 @@ func (n *narrow) permute() {
 	if n.Degree == 3 {
 		f.Label("search")
 		n.each(n.enterSearch)
-		f.Advance(n.constants, n.Width*plan.ConstantBytes)
+		f.Advance(n.constants, n.rounds.constantRows()*plan.ConstantBytes)
 		f.Set(n.count, fmt.Sprint("$", plan.HalfRounds-1))
 		f.I("JMP %s", f.L("full"))
 	}
 	f.Label("end")
-	n.each(func() {
-		for i := range n.Width {
-			n.store(n.element(i), i)
-		}
-	})
+	results := func(from, to int) {
+		n.each(func() {
+			for i := from; i < to; i++ {
+				n.m.Begin(3 * (i - from))
+				n.store(n.rounds.element(i), i)
+			}
+		})
+	}
+	rate := n.Width - plan.Capacity
+	f.Set(n.count, "want+24(FP)")
+	f.JumpIf(n.count, plan.CapacityOnly, "capacity")
+	f.JumpIf(n.count, plan.Sampled, "sampled")
+	results(0, rate)
+	f.Label("capacity")
+	results(rate, n.Width)
+	f.Return()
+	f.Label("sampled")
+	results(rate-1, rate)
 	f.Return()
 }
 
@@ -104,56 +131,22 @@ func (n *narrow) load(i int) *asm.Value        { return n.m.Load(n.row(i)) }
 func (n *narrow) store(x *asm.Value, i int)    { n.m.Store(x, n.row(i)) }
 func (n *narrow) constant(v uint64) *asm.Value { return n.m.Operand(n.fixed.At(uint32(v))) }
 
-// element is one of the state after a full round.
-func (n *narrow) element(i int) *asm.Value {
-	return n.m.Plus(n.load(i), n.m.Operand(n.row(sumsRow+i%4)))
-}
-
-// whole says that the rows are the state: there are no sums to add.
-func (n *narrow) whole() {
-	zero := n.m.Load(n.fixed.At(0))
-	for j := range 4 {
-		n.store(zero, sumsRow+j)
-	}
+func (n *narrow) roundConstant(i int) *asm.Value {
+	return n.m.Operand(fmt.Sprintf("%d(%s)", i*plan.ConstantBytes, n.constants))
 }
 
 // sbox adds round constant i, which is stored less p, and takes the power.
 func (n *narrow) sbox(x *asm.Value, i int) *asm.Value {
-	x = n.m.Do(asm.Add, x, n.m.Operand(fmt.Sprintf("%d(%s)", i*plan.ConstantBytes, n.constants)))
-	return n.m.Product(x, func(x *asm.Value, mul func(a, b *asm.Value) *asm.Value) *asm.Value {
-		square := mul(x, x)
-		cube := mul(square, x)
-		if n.Degree == 3 {
-			return cube
-		}
-		return mul(mul(square, square), cube)
-	})
+	return n.m.Product(n.m.Do(asm.Add, x, n.roundConstant(i)), n.power)
 }
 
-// external multiplies each block of four inputs by M4, and adds the blocks up.
-func (n *narrow) external(input func(i int) *asm.Value) {
-	plus := n.m.Plus
-	for i := 0; i < n.Width; i += 4 {
-		x0, x1, x2, x3 := input(i), input(i+1), input(i+2), input(i+3)
-		output := func(j int, y *asm.Value) {
-			n.store(y, i+j)
-			if i > 0 {
-				y = plus(y, n.m.Operand(n.row(growingRow+j)))
-			}
-			if i+4 < n.Width {
-				n.store(y, growingRow+j)
-			} else {
-				n.store(y, sumsRow+j)
-			}
-		}
-		x01, x23 := plus(x0, x1), plus(x2, x3)
-		all := plus(x01, x23)
-		more1, more3 := plus(all, x1), plus(all, x3)
-		output(0, plus(more1, x01))
-		output(1, plus(more1, plus(x2, x2)))
-		output(2, plus(more3, x23))
-		output(3, plus(more3, plus(x0, x0)))
+func (n *narrow) power(x *asm.Value, mul func(a, b *asm.Value) *asm.Value) *asm.Value {
+	square := mul(x, x)
+	cube := mul(square, x)
+	if n.Degree == 3 {
+		return cube
 	}
+	return mul(mul(square, square), cube)
 }
 
 // enterSearch takes the states after the first round from their values, and these to the next
@@ -163,13 +156,13 @@ func (n *narrow) enterSearch() {
 	n.f.Set(words, "words+0(FP)")
 	for i := range n.Width {
 		at := plan.ValuesRow + plan.ValueRows*i
+		n.store(n.rounds.afterRound(at), i)
 		x, first, second := n.load(at), n.load(at+1), n.load(at+2)
-		n.store(x, i)
 		n.store(n.m.Plus(x, first), at)
 		n.store(n.m.Plus(first, second), at+1)
 		n.store(n.m.Plus(second, n.m.Broadcast(fmt.Sprintf("%d(%s)", plan.ThirdRow*plan.RowBytes+4*i, words))), at+2)
 	}
-	n.whole()
+	n.rounds.whole()
 }
 
 // transposeNarrow writes, for a square of eight words and strides in bytes,

@@ -14,8 +14,8 @@ import (
 // 2σ. A round updates the lanes by the σ of the round before while its S-box is at work.
 func (n *narrow) partialRounds() {
 	f := n.f
-	n.round(n.element, n.enter)
-	later := func(parity int) { n.round(n.load, func() laneFunc { return n.update(parity) }) }
+	n.round(n.rounds.element, n.enter, 8)
+	later := func(parity int) { n.round(n.load, func() laneFunc { return n.update(parity) }, 2) }
 	f.Set(n.count, fmt.Sprint("$", (n.Rounds-1)/2))
 	f.Loop(n.count, 1, func() {
 		later(1)
@@ -30,25 +30,37 @@ func (n *narrow) partialRounds() {
 // A laneFunc stores what a lane adds to a round's sum, and returns it.
 type laneFunc func(*plan.Lane) *asm.Value
 
-func (n *narrow) round(element func(int) *asm.Value, lanes func() laneFunc) {
+// round begins its lanes pace cycles apart.
+func (n *narrow) round(element func(int) *asm.Value, lanes func() laneFunc, pace int) {
 	n.each(func() {
 		y, lane := n.sbox(element(0), 0), lanes()
-		rest := lane(&n.Lanes[0])
-		for i := range n.Lanes[1:] {
-			rest = n.m.Plus(rest, lane(&n.Lanes[i+1]))
-		}
+		rest := n.sum(len(n.Lanes), func(i int) *asm.Value {
+			n.m.Begin(i * pace)
+			return lane(&n.Lanes[i])
+		})
 		n.store(n.m.Minus(rest, y), 0) // its entry is -2
 		n.store(n.m.Plus(rest, y), sigmaRow)
 	})
 	n.f.Advance(n.constants, plan.ConstantBytes)
 }
 
+func (n *narrow) sum(count int, term func(i int) *asm.Value) *asm.Value {
+	if n.f.ISA == asm.AVX2 {
+		return n.estimatedSum(count, term)
+	}
+	sum := term(0)
+	for i := 1; i < count; i++ {
+		sum = n.m.Plus(sum, term(i))
+	}
+	return sum
+}
+
 // enter makes a pair's earlier sum what would have led to its difference.
 func (n *narrow) enter() laneFunc {
 	return func(l *plan.Lane) *asm.Value {
-		x := n.element(l.Plus)
+		x := n.rounds.element(l.Plus)
 		if l.Pair() {
-			y := n.element(l.Minus)
+			y := n.rounds.element(l.Minus)
 			n.store(n.times(n.m.Do(asm.Sub, x, y), 1<<l.D.Shift, l.D.Num), l.Minus)
 			x = n.m.Plus(x, y)
 		}
@@ -76,6 +88,9 @@ func (n *narrow) update(parity int) laneFunc {
 		if l.Negative {
 			with = n.m.Minus
 		}
+		if n.unreduced(l) {
+			with = func(x, y *asm.Value) *asm.Value { return n.m.Do(asm.Add, x, y) }
+		}
 		x := with(sigma, n.scale(n.load(rowOf(l, parity)), l))
 		n.store(x, rowOf(l, parity))
 		return x
@@ -87,15 +102,24 @@ func (n *narrow) leave() {
 	parity := n.Rounds % 2
 	lane := n.update(parity)
 	for i := range n.Lanes {
-		if l := &n.Lanes[i]; l.Pair() {
-			a, b := n.times(lane(l), 1, 2), n.times(n.load(rowOf(l, 1-parity)), l.D.Num, 2<<l.D.Shift)
+		l := &n.Lanes[i]
+		n.m.Begin(i * 8)
+		reduce := func(x *asm.Value) *asm.Value {
+			if n.unreduced(l) {
+				return n.m.Reduce(n.m.Reduce(x))
+			}
+			return x
+		}
+		if l.Pair() {
+			a := n.times(reduce(lane(l)), 1, 2)
+			b := n.times(reduce(n.load(rowOf(l, 1-parity))), l.D.Num, 2<<l.D.Shift)
 			n.store(n.m.Plus(a, b), l.Plus)
 			n.store(n.m.Minus(a, b), l.Minus)
-		} else {
-			lane(l)
+		} else if x := lane(l); n.unreduced(l) {
+			n.store(reduce(x), l.Plus)
 		}
 	}
-	n.whole()
+	n.rounds.whole()
 }
 
 // doubledUpTo is the largest factor for which sums are cheaper than a product.
@@ -110,6 +134,8 @@ func (n *narrow) scale(x *asm.Value, l *plan.Lane) *asm.Value {
 	case l.Kind == plan.Shift:
 		low := m.Do(asm.MulLow, m.Missing(x, n.constant(1<<l.Shift-1)), n.constant(n.P()>>l.Shift))
 		return m.Do(asm.Add, m.ShiftRight(x, l.Shift), low)
+	case l.Factor > 2 && n.f.ISA == asm.AVX2:
+		return n.multiple(x, l)
 	case l.Factor > doubledUpTo:
 		return n.times(x, int64(l.Factor), 1)
 	}

@@ -122,3 +122,17 @@ func (p *Plan) Excess(l *Lane) uint64 {
 
 // ConstantBytes is the size of a round constant of those kernels: a vector of AVX2.
 const ConstantBytes = 32
+
+// EstimateBits is the precision of an estimate: x·2^EstimateBits/p, in 16 bits. After the matrix of a
+// full round, whose rows add up to at most 49, it is off by at most p/10.
+const EstimateBits = 9
+
+// estimateBias·p makes every element after that matrix positive.
+const estimateBias = 64
+
+// Estimated is a round constant c < p for a kernel that estimates: what is added to the word, and
+// what to the estimate, whose whole part then is the nearest multiple of p.
+func (p Prime) Estimated(c uint32) (word, estimate uint32) {
+	fraction := (uint64(c)<<EstimateBits + p.P()/2) / p.P()
+	return uint32(uint64(c) + estimateBias*p.P()), uint32(fraction) + estimateBias<<EstimateBits + 1<<(EstimateBits-1)
+}
