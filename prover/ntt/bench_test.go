@@ -40,6 +40,7 @@ func BenchmarkExtend(b *testing.B) {
 					m := matrix.Get(2<<s.log, s.width)
 					defer m.Put()
 					copy(m.Values, random(rand.New(rand.NewPCG(7, 12)), f, s.width<<s.log))
+					Extend(f, threads(n), m.Values, s.width, s.log, 1, Natural, f.One(), f.Generator()) // brings the pages in
 					b.ResetTimer()
 					for b.Loop() {
 						Extend(f, threads(n), m.Values, s.width, s.log, 1, Natural, f.One(), f.Generator())

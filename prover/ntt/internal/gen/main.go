@@ -50,6 +50,8 @@ var kernels = []kernel{
 	{name: "inverseLast", inverse: true, last: true, scaled: true},
 }
 
+const lineBytes = 64
+
 // Offsets in the struct pass.
 const (
 	offSrc      = 0
@@ -94,7 +96,11 @@ var (
 // emit writes the kernel of radix 2^r.
 func (k kernel) emit(f *asm.File, r int) {
 	b := newButterfly(f, k, r)
-	f.Text(fmt.Sprintf("%s%d", k.name, 1<<r), frame, 8)
+	locals := frame
+	if b.halved() {
+		locals += f.Bytes() << r
+	}
+	f.Text(fmt.Sprintf("%s%d", k.name, 1<<r), locals, 8)
 	b.prologue()
 	f.Label("block")
 	if k.read {
@@ -108,12 +114,20 @@ func (k kernel) emit(f *asm.File, r int) {
 	}
 	f.I("MOVQ %d(SP), CX", locRun)
 	f.Label("vector")
+	step := f.Bytes()
+	if b.halved() {
+		step = lineBytes
+		b.load()
+		b.layers()
+		b.hold()
+		f.I("ADDQ $%d, SI", f.Bytes())
+	}
 	b.load()
 	b.layers()
 	b.store()
 	f.I("ADDQ $%d, SI", f.Bytes())
-	f.I("ADDQ $%d, DI", f.Bytes())
-	f.I("SUBQ $%d, CX", f.Bytes())
+	f.I("ADDQ $%d, DI", step)
+	f.I("SUBQ $%d, CX", step)
 	f.I("JNZ %s", f.L("vector"))
 	f.I("ADDQ %d(SP), SI", locSrcSkip)
 	if !k.gathered {
