@@ -138,6 +138,7 @@ func inverseLast8AVX2(p *pass)
 
 var avx512 = &kernelSet{
 	radix:         4,
+	lanes:         16,
 	copy:          copy1AVX512,
 	forward:       [maxRadix + 1]kernel{1: forward2AVX512, 2: forward4AVX512, 3: forward8AVX512, 4: forward16AVX512},
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2AVX512, 2: forwardLast4AVX512, 3: forwardLast8AVX512, 4: forwardLast16AVX512},
@@ -149,6 +150,7 @@ var avx512 = &kernelSet{
 
 var avx2 = &kernelSet{
 	radix:         3,
+	lanes:         8,
 	copy:          copy1AVX2,
 	forward:       [maxRadix + 1]kernel{1: forward2AVX2, 2: forward4AVX2, 3: forward8AVX2},
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2AVX2, 2: forwardLast4AVX2, 3: forwardLast8AVX2},

@@ -67,6 +67,7 @@ func inverseLast16NEON(p *pass)
 
 var neon = &kernelSet{
 	radix:         4,
+	lanes:         4,
 	copy:          copy1NEON,
 	forward:       [maxRadix + 1]kernel{1: forward2NEON, 2: forward4NEON, 3: forward8NEON, 4: forward16NEON},
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2NEON, 2: forwardLast4NEON, 3: forwardLast8NEON, 4: forwardLast16NEON},

@@ -44,7 +44,7 @@ prefetch0_1:
 	PREFETCHT0 (AX)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_1
+	JGT prefetch0_1
 	MOVQ 24(SP), CX
 vector_1:
 	VMOVDQU (SI), Y0
@@ -172,7 +172,7 @@ prefetch0_3:
 	PREFETCHT0 (AX)(R12*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_3
+	JGT prefetch0_3
 	MOVQ 24(SP), CX
 vector_3:
 	VMOVDQU (SI), Y0
@@ -431,7 +431,7 @@ prefetch0_6:
 	PREFETCHT0 (AX)(R8*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_6
+	JGT prefetch0_6
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX
@@ -724,7 +724,7 @@ prefetch0_9:
 	PREFETCHT0 (AX)(R13*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_9
+	JGT prefetch0_9
 	MOVQ 24(SP), CX
 vector_9:
 	VMOVDQU (SI), Y0
@@ -1216,7 +1216,7 @@ prefetch0_12:
 	PREFETCHT0 (AX)(R9*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_12
+	JGT prefetch0_12
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX
@@ -1769,7 +1769,7 @@ prefetch0_15:
 	PREFETCHT0 (AX)(R15*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_15
+	JGT prefetch0_15
 	MOVQ 24(SP), CX
 vector_15:
 	VMOVDQU (SI), Y0
@@ -2855,7 +2855,7 @@ prefetch0_18:
 	PREFETCHT0 (AX)(R11*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_18
+	JGT prefetch0_18
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX

@@ -46,7 +46,7 @@ prefetch0_1:
 	PREFETCHT0 (AX)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_1
+	JGT prefetch0_1
 	MOVQ 24(SP), CX
 vector_1:
 	VMOVDQU32 (SI), Z0
@@ -177,7 +177,7 @@ prefetch0_3:
 	PREFETCHT0 (AX)(R12*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_3
+	JGT prefetch0_3
 	MOVQ 24(SP), CX
 vector_3:
 	VMOVDQU32 (SI), Z0
@@ -410,7 +410,7 @@ prefetch0_6:
 	PREFETCHT0 (AX)(R8*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_6
+	JGT prefetch0_6
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX
@@ -702,7 +702,7 @@ prefetch0_9:
 	PREFETCHT0 (AX)(R13*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_9
+	JGT prefetch0_9
 	MOVQ 24(SP), CX
 vector_9:
 	VMOVDQU32 (SI), Z0
@@ -1099,7 +1099,7 @@ prefetch0_12:
 	PREFETCHT0 (AX)(R9*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_12
+	JGT prefetch0_12
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX
@@ -1635,7 +1635,7 @@ prefetch0_15:
 	PREFETCHT0 (AX)(R15*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_15
+	JGT prefetch0_15
 	MOVQ 24(SP), CX
 vector_15:
 	VMOVDQU32 (SI), Z0
@@ -2444,7 +2444,7 @@ prefetch0_18:
 	PREFETCHT0 (AX)(R11*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_18
+	JGT prefetch0_18
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX
@@ -3556,7 +3556,7 @@ prefetch0_21:
 	PREFETCHT0 (AX)(R15*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_21
+	JGT prefetch0_21
 	MOVQ 40(SP), AX
 	ADDQ DI, AX
 	LEAQ (AX)(R12*8), AX
@@ -3572,7 +3572,7 @@ prefetch8_21:
 	PREFETCHT0 (AX)(R15*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch8_21
+	JGT prefetch8_21
 	MOVQ 24(SP), CX
 vector_21:
 	VMOVDQU32 (SI), Z0
@@ -5341,7 +5341,7 @@ prefetch0_24:
 	PREFETCHT0 (AX)(R11*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch0_24
+	JGT prefetch0_24
 	MOVQ 40(SP), AX
 	ADDQ SI, AX
 	LEAQ (AX)(R8*8), AX
@@ -5357,7 +5357,7 @@ prefetch8_24:
 	PREFETCHT0 (AX)(R11*1)
 	ADDQ $64, AX
 	SUBQ $64, CX
-	JNZ prefetch8_24
+	JGT prefetch8_24
 	MOVQ 48(SP), AX
 	ADDQ $8, 48(SP)
 	MOVQ (AX), AX

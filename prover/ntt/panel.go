@@ -33,16 +33,22 @@ func Panels(width int) int { return (width + panelColumns - 1) / panelColumns }
 // copies of the panel.
 func panels(f *field.Field, each For, width, log, buffers int, body func(w *worker, at int)) {
 	each(Panels(width), func(from, to int) {
-		store := matrix.Get(buffers<<log, panelColumns)
+		store := matrix.Get(buffers<<log, bufferColumns(width))
 		defer store.Put()
 		memory.Ready(field.Words(store.Values))
 		w := newWorker(f, log, store.Values, buffers)
 		for i := from; i < to; i++ {
 			w.inside = min(width-i*panelColumns, panelColumns)
-			w.columns = (w.inside + lane - 1) / lane * lane
+			w.columns = bufferColumns(w.inside)
 			body(w, i*panelColumns)
 		}
 	})
+}
+
+// bufferColumns are those of the buffers for the first panel of so many columns.
+func bufferColumns(width int) int {
+	lanes := active().lanes
+	return (min(width, panelColumns) + lanes - 1) / lanes * lanes
 }
 
 // buffers is how many copies of a panel a worker needs: the coefficients, and the values
@@ -53,7 +59,7 @@ func buffers(logBlowup int) int { return min(2, 1<<logBlowup) }
 // 2^log coefficients each, is extended or evaluated on 2^(log+logBlowup) points.
 // Interpolate uses as much as for logBlowup 0.
 func ScratchBytes(width, log, logBlowup, workers int) int {
-	return min(workers, Panels(width)) * buffers(logBlowup) * panelColumns * 4 << log
+	return min(workers, Panels(width)) * buffers(logBlowup) * bufferColumns(width) * 4 << log
 }
 
 // A worker transforms panels, each in a buffer whose rows are contiguous. It belongs to
@@ -64,7 +70,7 @@ type worker struct {
 	radices []int // log2 of the passes' radices, from the root down
 	left    []int // log2 of the rows of a block, by pass
 	inside  int   // columns of the panel
-	columns int   // columns of the buffers: a multiple of lane
+	columns int   // columns of the buffers: a multiple of the set's lanes
 	coeffs  []field.Elem
 	values  []field.Elem // on a coset
 	p       pass

@@ -2,7 +2,7 @@ package ntt
 
 import "rpp-node/prover/field"
 
-// lane is the number of elements that kernels handle at once; runs are multiples of it.
+// lane is the most elements that kernels handle at once: a cache line.
 const lane = 16
 
 // maxRadix is the largest log2 of a pass's radix in any kernel set.
@@ -10,7 +10,8 @@ const maxRadix = 4
 
 // A pass is one sweep of butterflies of radix 2^r over blocks of rows: r layers of the
 // transform at a time. Element e of a block's run meets those at e + gap, e + 2·gap, …;
-// gaps, steps and runs are in elements. All runs are multiples of lane.
+// gaps, steps and runs are in elements. All runs are multiples of the set's lanes,
+// and of lane where they are streamed.
 //
 // Values between passes are below 2p, so that sums need no reduction; a kernel of the
 // last pass reduces them.
@@ -38,6 +39,7 @@ type kernel func(*pass)
 // kernelSet has the kernels of each radix, by its log2.
 type kernelSet struct {
 	radix         int    // log2 of the largest radix
+	lanes         int    // handled at once
 	copy          kernel // rows to rows
 	forward       [maxRadix + 1]kernel
 	forwardLast   [maxRadix + 1]kernel // values below p
@@ -50,7 +52,7 @@ type kernelSet struct {
 // portable runs the passes in Go. A pass takes rows where they are to be and does layer
 // after layer there.
 var portable = func() *kernelSet {
-	s := &kernelSet{radix: maxRadix, copy: (*pass).copyRows}
+	s := &kernelSet{radix: maxRadix, lanes: 4, copy: (*pass).copyRows}
 	for r := 1; r <= maxRadix; r++ {
 		s.forward[r] = func(p *pass) { p.split(r, false) }
 		s.forwardLast[r] = func(p *pass) { p.split(r, true) }

@@ -48,7 +48,7 @@ func testKernel(t *testing.T, rng *rand.Rand, f *field.Field, kind, r int) {
 	}
 	rows := 1 << r
 	a := pass{
-		run: lane * (1 + rng.IntN(4)), blocks: 1 + rng.IntN(5), nodeStep: rng.IntN(2),
+		run: max(grid, active().lanes) * (1 + rng.IntN(4)), blocks: 1 + rng.IntN(5), nodeStep: rng.IntN(2),
 		ahead: rng.IntN(1000), prime: uint64(p),
 	}
 	for i, at := range rng.Perm(a.blocks) {

@@ -80,14 +80,16 @@ func (n *narrow) round(from, to string, constant int) {
 		}
 		for x := range n.b {
 			n.I("VPANDN %s, %s, %s", n.b[(x+2)%5], n.b[(x+1)%5], n.t)
-			n.I("VPXOR %s, %s, %s", n.b[x], n.t, n.t)
-			if x == 0 && y == 0 {
-				n.I("VPXOR %d(AX), %s, %s", constant, n.t, n.t)
-			}
-			n.I("VMOVDQU %s, %s", n.t, lane(to, index(x, y)))
+			out := n.t
 			if y == 0 {
-				n.I("VMOVDQA %s, %s", n.t, n.c[x])
-			} else {
+				out = n.c[x]
+			}
+			n.I("VPXOR %s, %s, %s", n.b[x], n.t, out)
+			if x == 0 && y == 0 {
+				n.I("VPXOR %d(AX), %s, %s", constant, out, out)
+			}
+			n.I("VMOVDQU %s, %s", out, lane(to, index(x, y)))
+			if y > 0 {
 				n.I("VPXOR %s, %s, %s", n.t, n.c[x], n.c[x])
 			}
 		}

@@ -231,6 +231,6 @@ func (b *butterfly) prefetch(at string, g [4]string) {
 		}
 		b.I("ADDQ $64, AX")
 		b.I("SUBQ $64, CX")
-		b.I("JNZ %s", b.L(label))
+		b.I("JGT %s", b.L(label))
 	}
 }

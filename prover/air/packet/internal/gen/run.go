@@ -140,16 +140,20 @@ func (g *gen) operation(o op.Op, flags uint32) {
 
 // sum emits a sum or difference of vector v. Where an operand is the accumulator, it is
 // part of a chain, in which latency counts: the other operand is shifted by p beforehand,
-// so that only two instructions depend on the accumulator.
+// so that only two instructions depend on the accumulator. That takes one more, which cores
+// with AVX2 alone, whose sums take a cycle, do not get back.
 func (g *gen) sum(o op.Op, flags uint32, v int) {
 	acc, t := g.acc(v), g.temps(v)
 	a, b := g.at("DI", "R9", v), g.at("DI", "R10", v)
 	switch {
+	case g.ISA == asm.AVX2 && flags&op.AccB != 0:
+		g.move(a, t[1])
+		g.Sub(t[1], acc, acc, t[0])
 	case flags&op.AccB != 0:
 		g.move(a, t[0])
 		g.I("VPADDD %s, %s, %s", g.P, t[0], t[1])
 		g.smaller("VPSUBD", acc, t[0], t[1], acc, t[2])
-	case flags&op.AccA != 0:
+	case flags&op.AccA != 0 && g.ISA != asm.AVX2:
 		g.move(b, t[0])
 		g.I("VPSUBD %s, %s, %s", g.P, t[0], t[1])
 		instr := map[op.Op]string{op.Add: "VPADDD", op.Sub: "VPSUBD"}[o]
