@@ -128,6 +128,10 @@ func pebbleOptions(o Options, g *gate, lock *pebble.Lock, exists bool) *pebble.O
 		L0CompactionThreshold:       l0Compaction,
 		L0StopWritesThreshold:       l0Stop,
 	}
+	// One compaction runs at a time, and its end begins the next. Pebble's usual scheduler is this
+	// one with a timer that looks ten times a second whether more may run: never, here.
+	po.CompactionConcurrencyRange = func() (lower, upper int) { return 1, 1 }
+	po.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	po.Levels[0].FilterPolicy = bloom.FilterPolicy(filterBits) // of the others, too
 	po.Levels[0].IndexBlockSize = indexBlockBytes
 	po.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionNone })

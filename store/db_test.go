@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -79,5 +80,32 @@ func TestNewFolderSurvives(t *testing.T) {
 	defer again.Close()
 	if v, err := again.Get([]byte("k")); string(v) != "v" || err != nil {
 		t.Errorf("%q, %v", v, err)
+	}
+}
+
+// No timer looks for compactions that wait: the end of each must begin the next.
+func TestCompactionsThatWaitAreBegun(t *testing.T) {
+	db := open(t, testOptions(vfs.NewMem()))
+	defer db.Close()
+	const count = 8
+	for range 2 { // or the tables would only be moved
+		for i := range count {
+			set(t, db, fmt.Sprint(i), "v")
+			if err := db.Pebble().Flush(); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	var all sync.WaitGroup
+	for i := range count {
+		all.Go(func() {
+			if err := db.Pebble().Compact(t.Context(), fmt.Append(nil, i), fmt.Append(nil, i, "z"), false); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	if left := db.Pebble().Metrics().Levels[0].TablesCount; left != 0 {
+		t.Errorf("%d tables are left on the first level", left)
 	}
 }
