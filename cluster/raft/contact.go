@@ -34,6 +34,7 @@ type contacts struct {
 	patience time.Duration // how long a peer is silent before entries wait for it
 	failed   func() bool   // this member has
 	raft     atomic.Pointer[hraft.Raft]
+	end      logEnd
 
 	mu    sync.Mutex
 	peers map[hraft.ServerID]contact

@@ -270,6 +270,8 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 	if s, ok := n.server(id); id != "" && !(ok && s.Voter) {
 		return fault.New(fault.CodeNoMember, "%w with a vote: %s", ErrNoServer, id)
 	}
+	n.contacts.end.hurry(1) // the library has one election's time to bring the successor up to date
+	defer n.contacts.end.hurry(-1)
 	s, err := n.successor(ctx, id)
 	if err != nil {
 		return err

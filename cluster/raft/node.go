@@ -67,7 +67,7 @@ func (n *Node) start() error {
 	stable := guardedStable{c.Stable, n.guard}
 	snapshots := guardedSnapshots{c.Snapshots, n.guard}
 	logs := guardedLogs{c.Logs, n.guard, snapshots}
-	cache, err := newCache(logs)
+	cache, err := newCache(endedLogs{logs, &n.contacts.end})
 	if err != nil {
 		return err
 	}
@@ -126,6 +126,7 @@ func (n *Node) Close() error {
 	if !n.calls.close() {
 		return nil
 	}
+	n.contacts.end.hurry(1) // for good
 	if n.pilot != nil {
 		n.pilot.stop()
 	}

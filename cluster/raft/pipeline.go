@@ -13,9 +13,11 @@ const repeatAfter = 250 * time.Millisecond
 // pipeline carries entries to a follower. The library also sends an empty message whenever
 // it had none for a while, to tell how much is committed. While that stays the same these
 // are left out: heartbeats are the sign of life, and an idle cluster's main expense. What is
-// left out counts as no contact. For one goroutine.
+// left out counts as no contact. And while the follower has been told all there is, the library
+// is kept waiting: it would wake some thirty times a second to find that out. For one goroutine.
 type pipeline struct {
 	hraft.AppendPipeline
+	end    *logEnd
 	commit uint64    // what the last message told
 	sent   time.Time // when
 }
@@ -25,6 +27,9 @@ type pipeline struct {
 func (p *pipeline) AppendEntries(req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) (hraft.AppendFuture, error) {
 	now := time.Now()
 	if len(req.Entries) == 0 && req.LeaderCommitIndex == p.commit && now.Sub(p.sent) < repeatAfter {
+		if req.LeaderCommitIndex == req.PrevLogEntry { // else a commit is to come
+			p.end.awaitMore(req.PrevLogEntry, repeatAfter-now.Sub(p.sent))
+		}
 		return nil, nil
 	}
 	p.commit, p.sent = req.LeaderCommitIndex, now
@@ -36,5 +41,5 @@ func (c *contacts) AppendEntriesPipeline(id hraft.ServerID, to hraft.ServerAddre
 	if err != nil {
 		return nil, err
 	}
-	return &pipeline{AppendPipeline: p}, nil
+	return &pipeline{AppendPipeline: p, end: &c.end}, nil
 }

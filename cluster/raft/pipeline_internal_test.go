@@ -22,7 +22,7 @@ func (c *counted) AppendEntries(*hraft.AppendEntriesRequest, *hraft.AppendEntrie
 func TestPipelineLeavesOutWhatIsNotNew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		to := &counted{}
-		p := &pipeline{AppendPipeline: to}
+		p := &pipeline{AppendPipeline: to, end: &logEnd{}}
 		for _, c := range []struct {
 			name    string
 			wait    time.Duration
@@ -47,4 +47,46 @@ func TestPipelineLeavesOutWhatIsNotNew(t *testing.T) {
 			}
 		}
 	})
+}
+
+// The library is kept waiting only while there is nothing that it could do.
+func TestPipelineSleepsUntilThereIsNews(t *testing.T) {
+	const news = 10 * time.Millisecond
+	for _, c := range []struct {
+		name         string
+		last, commit uint64 // of the request; the log ends at 7
+		before, then func(*logEnd)
+		want         time.Duration
+	}{
+		{name: "nothing happens", last: 7, commit: 7, want: repeatAfter},
+		{name: "an entry comes", last: 7, commit: 7, then: func(e *logEnd) { e.stored(8) }, want: news},
+		{name: "an entry has come", last: 6, commit: 6},
+		{name: "a commit is to come", last: 7, commit: 6},
+		{name: "a transfer begins", last: 7, commit: 7, then: func(e *logEnd) { e.hurry(1) }, want: news},
+		{name: "a transfer has begun", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1) }},
+		{name: "a transfer is over", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1); e.hurry(-1) }, want: repeatAfter},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &pipeline{AppendPipeline: &counted{}, end: &logEnd{}}
+			logs := endedLogs{guardedLogs{LogStore: hraft.NewInmemStore(), guard: newGuard(&Config{})}, p.end}
+			if err := logs.StoreLogs([]*hraft.Log{{Index: 6}, {Index: 7}}); err != nil {
+				t.Fatal(err)
+			}
+			if c.before != nil {
+				c.before(p.end)
+			}
+			if c.then != nil {
+				time.AfterFunc(news, func() { c.then(p.end) })
+			}
+			began := time.Now()
+			for range 2 { // the first is sent
+				if _, err := p.AppendEntries(&hraft.AppendEntriesRequest{PrevLogEntry: c.last, LeaderCommitIndex: c.commit}, nil); err != nil {
+					t.Error(c.name, err)
+				}
+			}
+			if slept := time.Since(began); slept != c.want {
+				t.Errorf("%s: slept %v, want %v", c.name, slept, c.want)
+			}
+		})
+	}
 }
