@@ -2,6 +2,7 @@ package identity
 
 import (
 	"crypto/ed25519"
+	"crypto/sha256"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -147,6 +148,19 @@ func (d *Dir) LoadIssuer(cluster string, now func() time.Time, rand io.Reader) (
 		return nil, d.damaged(fileIssuerCert, fmt.Errorf("not signed by a root in %s", fileRoots))
 	}
 	return NewCA(cluster, key, append(chain, root), now, rand)
+}
+
+// IssuerStamp changes whenever a file does that LoadIssuer reads, and costs far less: no
+// signature is checked.
+func (d *Dir) IssuerStamp() (stamp [sha256.Size]byte) {
+	h := sha256.New()
+	for _, file := range []string{fileIssuerCert, fileIssuerKey, fileRoots} {
+		data, perm, err := d.fs.Read(filepath.Join(d.path, file), maxFileBytes)
+		fmt.Fprintln(h, len(data), perm, err)
+		h.Write(data)
+	}
+	h.Sum(stamp[:0])
+	return stamp
 }
 
 // Roots reads the pinned roots.

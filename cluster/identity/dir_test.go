@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -98,6 +99,19 @@ func TestDirKeepsWhatWasSaved(t *testing.T) {
 		issuer := must(identity.NewCA("alpha", issuerKey, append(issuerChain, root.Root()), at(epoch), seeded(6)))(t)
 		if err := dir.SaveIssuer(issuer); err != nil {
 			t.Fatal(err)
+		}
+		stamp := dir.IssuerStamp()
+		for _, name := range []string{"intermediate.crt", "intermediate.key", "ca.crt"} {
+			file := filepath.Join(path, name)
+			data, perm, err := disk.Read(file, 1<<16)
+			changed := slices.Clone(data)
+			changed[len(changed)/2] ^= 1
+			if err := errors.Join(err, disk.WriteAtomic(file, changed, perm)); err != nil || dir.IssuerStamp() == stamp {
+				t.Errorf("%s is changed, and the stamp is not: %v", name, err)
+			}
+			if err := disk.WriteAtomic(file, data, perm); err != nil || dir.IssuerStamp() != stamp {
+				t.Errorf("%s is as before, and the stamp is not: %v", name, err)
+			}
 		}
 		loaded := must(dir.LoadIssuer("alpha", at(epoch), seeded(7)))(t)
 		must(identity.NewVerifier(trust(root.Root())).Client(must(loaded.Issue(newCSR(t, 8), identity.Grant{Role: identity.Worker}))(t)))(t)

@@ -25,9 +25,14 @@ import (
 // spreads from this voter to the others.
 func (n *Node) keepIssuer(ctx context.Context) {
 	var asked time.Time
+	var settled [32]byte // the stamp of files that there is nothing more to do about
 	for {
-		if err := n.issuerFromDisk(); err != nil {
-			n.log.Warn("the issuer in the identity directory is not taken up", "error", err)
+		if stamp := identity.OpenDir(n.cfg.Disk, n.dir.identity()).IssuerStamp(); stamp != settled {
+			if err := n.issuerFromDisk(); err != nil {
+				n.log.Warn("the issuer in the identity directory is not taken up", "error", err)
+			} else {
+				settled = stamp
+			}
 		}
 		pause := issuerPause
 		if ca := n.issuer.Load(); ca != nil && ca.Under(n.revoked) {
