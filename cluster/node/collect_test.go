@@ -81,15 +81,15 @@ func TestCollectionKnowsWhatTheLogKnows(t *testing.T) {
 	f := newFounder(t)
 	n := f.open(t)
 	leading(t, n)
-	needed, err := n.storeWitness([]byte("of a job that waits"))
-	if err != nil {
-		t.Fatal(err)
+	stored := func(witness string) fsm.Digest {
+		d := digestOf([]byte(witness))
+		if err := n.storeWitness(d, []byte(witness)); err != nil {
+			t.Fatal(err)
+		}
+		return d
 	}
-	left, err := n.storeWitness([]byte("of a job that was never accepted"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, err = n.proposeAs(t.Context(), "test", &fsm.SubmitJob{
+	needed, left := stored("of a job that waits"), stored("of a job that was never accepted")
+	_, err := n.proposeAs(t.Context(), "test", &fsm.SubmitJob{
 		Tenant: "acme", IdempotencyKey: "one",
 		Statement: fsm.Statement{Spec: []byte("a spec"), VariantID: fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}, WitnessDigest: needed, WitnessBytes: 19},
 	})

@@ -16,13 +16,13 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// storeWitness stores a witness on this node and returns when the disk has synced.
-func (n *Node) storeWitness(b []byte) (fsm.Digest, error) {
+// storeWitness stores a witness on this node and returns when the disk has synced. The digest
+// is one that this node has computed.
+func (n *Node) storeWitness(digest fsm.Digest, b []byte) error {
 	if err := n.admit(int64(len(b))); err != nil {
-		return fsm.Digest{}, n.diskError(err)
+		return n.diskError(err)
 	}
-	d, err := n.artifacts.Put(artifact.Witness, b)
-	return fsm.Digest(d), n.diskError(err)
+	return n.diskError(n.artifacts.PutChecked(artifact.Witness, artifact.Digest(digest), b))
 }
 
 // admit says whether there is space for a witness of that size, and for the proofs of all
@@ -45,8 +45,7 @@ func (n *Node) storeOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, dig
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
 	if voter == n.id {
-		_, err := n.storeWitness(b)
-		return err
+		return n.storeWitness(digest, b)
 	}
 	c, ok := n.peers.of(n, voter)
 	if !ok {
