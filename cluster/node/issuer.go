@@ -47,7 +47,7 @@ func (n *Node) keepIssuer(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(issuerLook):
+		case <-n.pace.next(issuerLook):
 		}
 	}
 }

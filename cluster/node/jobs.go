@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -232,12 +231,15 @@ func (j jobs) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, 
 			return err
 		}
 	}
-	tick := time.NewTicker(watchPause)
-	defer tick.Stop()
-	var last string
+	type progress struct {
+		state             rppv1.JobState
+		device, decision  string
+		attempts, revived uint32
+	}
+	var last progress
 	for sequence := uint64(1); ; {
 		m := j.n.jobMessage(ctx, job)
-		if now := fmt.Sprint(m.State, m.Device, m.Attempts, m.Decision, m.Revived); now != last {
+		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived}); sequence == 1 || now != last {
 			last = now
 			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {
 				return err
@@ -255,7 +257,7 @@ func (j jobs) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, 
 			return ctx.Err()
 		case <-j.n.ctx.Done():
 			return fault.New(fault.CodeStarting, "the node stops")
-		case <-tick.C:
+		case <-j.n.pace.next(watchPause):
 		case <-events.C:
 		}
 		found := true

@@ -31,7 +31,7 @@ func (n *Node) recordLoad(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(loadPause):
+		case <-n.pace.next(loadPause):
 			n.shelveLoad(ctx)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -52,7 +51,7 @@ func (n *Node) closeEnded(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(endedPause):
+		case <-n.pace.next(endedPause):
 		}
 	}
 }

@@ -267,7 +267,7 @@ func (n *Node) statusLoop(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(statusPause):
+		case <-n.pace.next(statusPause):
 		}
 	}
 }

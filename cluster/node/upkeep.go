@@ -39,7 +39,7 @@ func (n *Node) meet(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(meetPause):
+		case <-n.pace.next(meetPause):
 		}
 	}
 }
@@ -89,7 +89,7 @@ func (n *Node) upkeep(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(upkeepPause):
+		case <-n.pace.next(upkeepPause):
 		}
 	}
 }

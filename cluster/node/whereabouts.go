@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
@@ -62,7 +61,7 @@ func (n *Node) seek(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(seekPause):
+		case <-n.pace.next(seekPause):
 		}
 	}
 }
