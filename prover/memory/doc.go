@@ -4,8 +4,9 @@
 // its last use.
 //
 // Fresh pages cost more than the arithmetic on a small matrix, so a buffer that is put
-// back waits for the next Get that it fits. It never adds to the peak: a Get that no
-// waiting buffer fits gives all of them back to the system before it maps a new one.
+// back waits for the next Get that it fits. It never adds to the peak, unless Keep allows
+// it: a Get that no waiting buffer fits gives all of them back to the system before it maps a
+// new one.
 //
 // Extensions are made Ready before they are written: at its first use each page costs an
 // exception.

@@ -49,6 +49,7 @@ var pool = struct {
 	free    []region
 	mapped  int64
 	largest int64 // of mapped, so far
+	kept    int64 // see Keep
 }{used: map[*uint32]region{}}
 
 // Get returns n words with unspecified contents.
@@ -75,7 +76,9 @@ func get(n int) (b []uint32, used bool) {
 	defer pool.Unlock()
 	r, used := takeFree(n)
 	if !used {
-		trim()
+		if pool.mapped+Size(n) > pool.kept {
+			trim()
+		}
 		r = mapRegion(n)
 		pool.mapped += r.size()
 		pool.largest = max(pool.largest, pool.mapped)
@@ -161,6 +164,23 @@ func Trim() {
 	pool.Lock()
 	defer pool.Unlock()
 	trim()
+}
+
+// Keep lets buffers wait as long as no more than so many bytes are mapped; 0 at first. A process that
+// makes one proof after another then finds all its pages where the last proof left them.
+func Keep(bytes int64) {
+	pool.Lock()
+	defer pool.Unlock()
+	pool.kept = bytes
+}
+
+// Shed is Trim, unless Keep allows what is mapped.
+func Shed() {
+	pool.Lock()
+	defer pool.Unlock()
+	if pool.mapped > pool.kept {
+		trim()
+	}
 }
 
 func trim() {

@@ -38,6 +38,31 @@ func TestReuse(t *testing.T) {
 	}
 }
 
+// TestKeep: buffers wait beside new ones as far as Keep allows, and Trim does not ask.
+func TestKeep(t *testing.T) {
+	Trim()
+	defer Keep(0)
+	start, _ := Mapped()
+	want := func(when string, buffers int64) {
+		t.Helper()
+		if now, _ := Mapped(); now != start+buffers*Size(minWords) {
+			t.Errorf("%s: %d bytes mapped, want %d", when, now-start, buffers*Size(minWords))
+		}
+	}
+	Keep(start + 3*Size(minWords))
+	Put(Get(minWords))
+	Put(Get(2 * minWords))
+	Shed()
+	want("within the allowance", 3)
+	Put(Get(4 * minWords))
+	want("beyond it", 4)
+	Shed()
+	want("shed", 0)
+	Put(Get(minWords))
+	Trim()
+	want("trimmed", 0)
+}
+
 // cap1 is the size of the mapping for n words.
 func cap1(n int) int {
 	r := mapRegion(n)

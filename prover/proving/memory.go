@@ -1,7 +1,9 @@
 package proving
 
 import (
+	"maps"
 	"runtime/debug"
+	"slices"
 	"sync"
 
 	"rpp-node/prover/memory"
@@ -89,6 +91,7 @@ func Admit(f stark.Footprint, limit int64) (begin func(stark.Stage), err error) 
 	if err := fits(f, limit); err != nil {
 		return nil, err
 	}
+	memory.Keep(0)
 	slim() // of what compiling the circuit left
 	if limit != 0 {
 		memory.Trim()
@@ -122,6 +125,12 @@ var tightPercent = sync.OnceValue(func() int {
 	return p
 })
 
+// keptShare: beside the most that a proof maps at once, it has used and given up less than a third.
+const keptShare = 3
+
+// releaseOnce gives back what the process has run before its first proof.
+var releaseOnce = sync.OnceFunc(memory.ReleaseProgram)
+
 // admitRoomy is Admit for a process that makes one proof after another. To give memory back
 // and fault it in again takes a sixth of the time of a small proof: that is left out where
 // the process may take twice what the proof needs.
@@ -137,6 +146,9 @@ func admitRoomy(f stark.Footprint, limit int64) (begin func(stark.Stage), err er
 		}
 		debug.SetMemoryLimit(limit/2 - programBytes)
 	}
+	mapped := slices.Max(append(slices.Collect(maps.Values(f.Mapped)), 0))
+	memory.Keep(mapped + mapped/keptShare)
+	releaseOnce()
 	debug.SetGCPercent(max(tight, roomyPercent))
 	return func(stark.Stage) {}, nil
 }

@@ -15,14 +15,18 @@ import (
 // coefficients are that already, and the matrix aliases word.
 func CodewordRows(x *field.Ext, word []field.E, logArity int) matrix.Matrix {
 	if x.D == field.MaxDegree {
-		all := unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(word))), len(word)*x.D)
-		return matrix.Matrix{Width: x.D << logArity, Values: all}
+		return matrix.Matrix{Width: x.D << logArity, Values: coefficients(word)}
 	}
 	m := matrix.New(len(word)>>logArity, x.D<<logArity)
 	for i := range word {
 		copy(m.Values[i*x.D:], word[i][:x.D])
 	}
 	return m
+}
+
+// coefficients lends a codeword as its elements' coefficients, the unused ones too.
+func coefficients(word []field.E) []field.Elem {
+	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(word))), len(word)*field.MaxDegree)
 }
 
 // FoldWord folds committed rows of a codeword of 2^log values in all, starting at row

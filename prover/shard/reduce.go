@@ -7,6 +7,8 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/ntt"
 )
 
 // NewClaims prepares the opened values for the reduction: values[r][m][k] are those of
@@ -54,7 +56,7 @@ func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
 		}
 	}
 	word := make([]field.E, 1<<(h-j.Plan.LogShards))
-	red.AddTo(word, h, shard*len(word), p.ch.Zeta)
+	red.fill(word, h, shard*len(word), p.ch.Zeta)
 	p.reduced[key] = word
 	return word
 }
@@ -102,6 +104,31 @@ func (r *Reducer) Heights() []int { return slices.Sorted(maps.Keys(r.taken)) }
 // reduceRows rows are reduced at a time: their points' inverses serve all matrices of the
 // height, and stay in the first level of cache.
 const reduceRows = 512
+
+// extendedFrom is how many columns for each worker make it cheaper to extend a codeword than to
+// reduce more rows: the extension is one panel, and so the work of one.
+const extendedFrom = 48
+
+// fill is AddTo for a word of zeros. Opened values are those of the columns' polynomials, so the
+// codeword is one too, of less than the traces' degree: one coset determines the others.
+func (r *Reducer) fill(word []field.E, h, from int, zeta field.E) {
+	f, log, columns := r.j.Sys.Ext.Base, h-r.j.Sys.FRI.LogBlowup, 0
+	for _, m := range r.taken[h] {
+		columns += m.rows.Width
+	}
+	n := 1 << log
+	if len(word) <= n || columns < extendedFrom*r.dev.Workers() {
+		r.AddTo(word, h, from, zeta)
+		return
+	}
+	r.AddTo(word[:n], h, from, zeta)
+	cosets := make([][]field.Elem, len(word)/n)
+	for k := 1; k < len(cosets); k++ {
+		cosets[k] = coefficients(word[k*n:][:n])
+	}
+	ntt.ExtendCosets(f, r.dev.For, cosets, coefficients(word[:n]), field.MaxDegree, log, ntt.Reversed, f.One(), f.One())
+	memory.Shed() // the transform's buffers, before the trees of folding need more
+}
 
 // AddTo adds to word, the codeword of log height h at committed rows from, from+1, …, the
 // openings of the matrices taken.

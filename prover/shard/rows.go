@@ -128,7 +128,7 @@ func (p *Participant) extendAll(k system.RoundKind) {
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
 	putAll(used)
-	memory.Trim() // what the extension needed beside its result, before the tree needs more
+	memory.Shed() // what the extension needed beside its result, before the tree needs more
 }
 
 // frugal reports whether a single shard of a matrix is held.
@@ -149,7 +149,7 @@ func (p *Participant) hold(shard int) {
 		}
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
-	memory.Trim()
+	memory.Shed()
 	p.held = shard
 }
 

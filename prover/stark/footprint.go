@@ -177,6 +177,9 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, values+longest>>(b-1)) // barycentric weights at two points
+	if !frugal { // a codeword may be extended from its first coset
+		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, b-1, 1)), longest)
+	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
 	a := s.FRI.MaxLogArity
 	longest = longest << a / (1<<a - 1)

@@ -180,7 +180,7 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	if err := c.commit(system.Main); err != nil {
 		return nil, err
 	}
-	memory.Trim() // what the extension needed beside its result
+	memory.Shed() // what the extension needed beside its result
 	p.Main = c.trees[system.Main].cap()
 	s.Begin(c.t, j.LogHeights, p.Main, j.Publics)
 	if j.Prep != nil {
