@@ -99,6 +99,14 @@ func newParser(c *cli, e *env, exit func(int)) (*kong.Kong, error) {
 	)...)
 }
 
+// forgetOtherCommands leaves them to the collector: their flags and help take a megabyte, which
+// would be part of every proof's peak.
+func forgetOtherCommands(ctx *kong.Context) {
+	for n := ctx.Selected(); n != nil && n.Parent != nil; n = n.Parent {
+		n.Parent.Children = []*kong.Node{n}
+	}
+}
+
 // run executes one command line and returns its exit code.
 func run(args []string, e *env) int {
 	var c cli
@@ -131,6 +139,9 @@ func run(args []string, e *env) int {
 	}
 	if e.gpu != nil {
 		defer e.gpu.Close()
+	}
+	if needsBackend(ctx.Command()) {
+		forgetOtherCommands(ctx)
 	}
 	if err == nil {
 		err = ctx.Run()
