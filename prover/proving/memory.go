@@ -3,6 +3,7 @@ package proving
 import (
 	"maps"
 	"runtime/debug"
+	"runtime/metrics"
 	"slices"
 	"sync"
 
@@ -125,8 +126,23 @@ var tightPercent = sync.OnceValue(func() int {
 	return p
 })
 
-// keptShare: beside the most that a proof maps at once, it has used and given up less than a third.
-const keptShare = 3
+// kept is how much may stay mapped for the next proof. Beside the most that one maps at once, it has
+// used and given up less than a third. The heap has half of a limit, or more if keys lie there.
+func kept(f stark.Footprint, limit, heap int64) int64 {
+	mapped := slices.Max(append(slices.Collect(maps.Values(f.Mapped)), 0))
+	all := mapped + mapped/3
+	if limit == 0 {
+		return all
+	}
+	return min(all, limit/2, limit-heap-(f.Peak-mapped))
+}
+
+// liveHeap is what the last collection found in use.
+func liveHeap() int64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return int64(sample[0].Value.Uint64())
+}
 
 // releaseOnce gives back what the process has run before its first proof.
 var releaseOnce = sync.OnceFunc(memory.ReleaseProgram)
@@ -146,8 +162,7 @@ func admitRoomy(f stark.Footprint, limit int64) (begin func(stark.Stage), err er
 		}
 		debug.SetMemoryLimit(limit/2 - programBytes)
 	}
-	mapped := slices.Max(append(slices.Collect(maps.Values(f.Mapped)), 0))
-	memory.Keep(mapped + mapped/keptShare)
+	memory.Keep(kept(f, limit, liveHeap()))
 	releaseOnce()
 	debug.SetGCPercent(max(tight, roomyPercent))
 	return func(stark.Stage) {}, nil
