@@ -74,8 +74,8 @@ var consensusSource = source[consensus.Variant, *consensus.Witness]{
 		return &p.Vote.Chain, err
 	},
 	publics: func(v consensus.Variant, w *consensus.Witness) ([][]field.Elem, error) {
-		p, err := consensus.Statement(v, w)
-		return p.Lists(v), err
+		p := consensus.StatementOfChecked(w) // nobody else has it since it was decoded or sampled
+		return p.Lists(v), nil
 	},
 	summary: func(w *consensus.Witness) string {
 		return fmt.Sprintf("%s of round %d at height %d, %d of %d validators, %d witness commitments",

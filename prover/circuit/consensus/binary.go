@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/chain/vrf"
@@ -25,6 +26,8 @@ const MaxBinaryBytes = witness.HeaderMax + voteBytes + gadget.DigestBytes + 4*2 
 // AppendBinary appends w in binary: little-endian, without padding. w must pass Check.
 func (w *Witness) AppendBinary(b []byte) []byte {
 	count := func(n int) { b = binary.LittleEndian.AppendUint16(b, uint16(n)) }
+	b = slices.Grow(b, witness.HeaderMax+voteBytes+gadget.DigestBytes+4*2+
+		len(w.Set)*recordBytes+len(w.Ballots)*ballotBytes+(len(w.Witnesses)+len(w.Reputation))*gadget.DigestBytes)
 	b = binaryHeader.Append(b, w.Variant)
 	b = w.Vote.Block.AppendCanonical(b)
 	for _, v := range []uint64{w.Vote.Chain, w.Vote.Height, w.Vote.Epoch} {

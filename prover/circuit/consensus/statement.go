@@ -44,6 +44,12 @@ func Statement(v Variant, w *Witness) (Publics, error) {
 	if err := w.Check(v); err != nil {
 		return Publics{}, err
 	}
+	return StatementOfChecked(w), nil
+}
+
+// StatementOfChecked is Statement of a witness that passes Check, as one does that a decoder or
+// a sampler has given: its signatures are not verified once more.
+func StatementOfChecked(w *Witness) Publics {
 	p := Publics{
 		Vote:       w.Vote,
 		Randomness: w.Randomness,
@@ -61,5 +67,5 @@ func Statement(v Variant, w *Witness) (Publics, error) {
 		outputs = append(outputs, vrf.Output(b.VRF.Secret, input))
 	}
 	p.Signatures, p.Outputs = SignaturesDigest(signatures), OutputsDigest(outputs)
-	return p, nil
+	return p
 }

@@ -81,24 +81,33 @@ func checkVote(v *validator.Vote) error {
 
 // checkDigests looks at the digests that no signature and no VRF proof accounts for.
 func (w *Witness) checkDigests() error {
-	type named struct {
-		name string
-		d    gadget.Digest
+	unreduced := func(name string, a ...any) error {
+		return bad("%s: an element is not below the modulus; decode digests with gadget.DecodeDigest", fmt.Sprintf(name, a...))
 	}
-	digests := []named{{"vote.block", w.Vote.Block}, {"randomness", w.Randomness}}
-	for i, r := range w.Set {
-		at := fmt.Sprintf("set[%d].", i)
-		digests = append(digests, named{at + "address", r.Address}, named{at + "key", r.Key}, named{at + "vrf", r.VRF})
+	switch {
+	case !w.Vote.Block.Reduced():
+		return unreduced("vote.block")
+	case !w.Randomness.Reduced():
+		return unreduced("randomness")
+	}
+	for i := range w.Set {
+		switch r := &w.Set[i]; {
+		case !r.Address.Reduced():
+			return unreduced("set[%d].address", i)
+		case !r.Key.Reduced():
+			return unreduced("set[%d].key", i)
+		case !r.VRF.Reduced():
+			return unreduced("set[%d].vrf", i)
+		}
 	}
 	for i, d := range w.Witnesses {
-		digests = append(digests, named{fmt.Sprintf("witnesses[%d]", i), d})
+		if !d.Reduced() {
+			return unreduced("witnesses[%d]", i)
+		}
 	}
 	for i, d := range w.Reputation {
-		digests = append(digests, named{fmt.Sprintf("reputation[%d]", i), d})
-	}
-	for _, n := range digests {
-		if !n.d.Reduced() {
-			return bad("%s: an element is not below the modulus; decode digests with gadget.DecodeDigest", n.name)
+		if !d.Reduced() {
+			return unreduced("reputation[%d]", i)
 		}
 	}
 	return nil

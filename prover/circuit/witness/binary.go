@@ -126,7 +126,10 @@ func (r *Binary) Digests(field string, dst []gadget.Digest) {
 		if r.err != nil {
 			return
 		}
-		r.digest(fmt.Sprintf("%s[%d]", field, i), b[i*gadget.DigestBytes:][:gadget.DigestBytes], &dst[i])
+		var err error
+		if dst[i], err = gadget.DecodeDigest(b[i*gadget.DigestBytes:][:gadget.DigestBytes]); err != nil {
+			r.Fail("%s[%d]: %v", field, i, err)
+		}
 	}
 }
 
