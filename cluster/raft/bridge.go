@@ -96,6 +96,11 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 		}
 		r.Command = b.cut(c)
 	case *hraft.InstallSnapshotRequest:
+		if b.behind(c) {
+			_, _ = io.Copy(io.Discard, r.Reader) // the leader reads the answer once it has sent all
+			r.Respond(nil, errBehind)
+			return true
+		}
 		done = make(chan hraft.RPCResponse, 1)
 		r.RespChan = done
 		if b.check != nil {
@@ -141,8 +146,9 @@ func (b *bridge) cut(a *hraft.AppendEntriesRequest) *hraft.AppendEntriesRequest 
 	return &short
 }
 
-// covers says whether a request goes on from a snapshot that this member has applied, and
-// whose last entry it has nowhere else.
+// covers says whether a request goes on from a snapshot that this member has applied, and that
+// its log does not contradict. The log may have the snapshot's last entries, and yet not the one
+// before the request's.
 func (b *bridge) covers(a *hraft.AppendEntriesRequest, s *hraft.SnapshotMeta) bool {
 	if a.PrevLogEntry > s.Index {
 		return false
@@ -153,8 +159,21 @@ func (b *bridge) covers(a *hraft.AppendEntriesRequest, s *hraft.SnapshotMeta) bo
 	} else if at > 0 {
 		term = a.Entries[at-1].Term
 	}
-	return term == s.Term && b.applied() >= s.Index &&
-		errors.Is(b.logs.GetLog(s.Index, new(hraft.Log)), hraft.ErrLogNotFound)
+	if term != s.Term || b.applied() < s.Index {
+		return false
+	}
+	var own hraft.Log
+	err := b.logs.GetLog(s.Index, &own)
+	return errors.Is(err, hraft.ErrLogNotFound) || err == nil && own.Term == s.Term
+}
+
+var errBehind = errors.New("the snapshot ends before this member's log begins")
+
+// behind says whether a snapshot would take this member back to where its log does not go on. The
+// library would install it, and panic over the next entry.
+func (b *bridge) behind(s *hraft.InstallSnapshotRequest) bool {
+	first, err := b.logs.FirstIndex()
+	return err == nil && s.LastLogIndex < b.applied() && (first == 0 || first > s.LastLogIndex+1)
 }
 
 // Close implements the library's WithClose.

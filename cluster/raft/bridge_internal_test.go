@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"errors"
+	"strings"
 	"testing"
 
 	hraft "github.com/hashicorp/raft"
@@ -31,6 +33,7 @@ func TestCut(t *testing.T) {
 		{"another history within", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 8, PrevLogTerm: 2, Entries: entries(9, 4, 4)}, 8, 9, 0},
 		{"ends before it: nothing is proved", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 5, PrevLogTerm: 2, Entries: entries(6, 2, 2)}, 5, 6, 0},
 		{"the log contradicts the snapshot", entries(9, 2, 2, 2, 2), 10, hraft.AppendEntriesRequest{PrevLogEntry: 10, PrevLogTerm: 3, Entries: entries(11, 3)}, 10, 11, 0},
+		{"the log begins within the request", entries(9, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 7, PrevLogTerm: 2, Entries: entries(8, 2, 3, 3, 3, 3), LeaderCommitIndex: 12}, 0, 11, 12},
 		{"the snapshot is not applied", entries(11, 3, 3, 3), 7, hraft.AppendEntriesRequest{PrevLogEntry: 10, PrevLogTerm: 3, Entries: entries(11, 3)}, 10, 11, 0},
 		{"as a rule", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 13, PrevLogTerm: 3, Entries: entries(14, 3), LeaderCommitIndex: 13}, 13, 14, 13},
 	} {
@@ -53,5 +56,24 @@ func TestCut(t *testing.T) {
 		if got.PrevLogEntry != c.prev || first != c.first || got.LeaderCommitIndex != c.commit {
 			t.Errorf("%s: entries from %d after %d, committed %d; want from %d after %d, %d", c.name, first, got.PrevLogEntry, got.LeaderCommitIndex, c.first, c.prev, c.commit)
 		}
+	}
+}
+
+// A snapshot after which the log would have a hole does not reach the library.
+func TestSnapshotBehindTheLog(t *testing.T) {
+	logs := hraft.NewInmemStore()
+	if err := logs.StoreLogs([]*hraft.Log{{Index: 9}, {Index: 10}, {Index: 11}}); err != nil {
+		t.Fatal(err)
+	}
+	b := &bridge{logs: logs, applied: func() uint64 { return 10 }}
+	for index, want := range map[uint64]bool{7: true, 8: false, 10: false, 50: false} {
+		if got := b.behind(&hraft.InstallSnapshotRequest{LastLogIndex: index}); got != want {
+			t.Errorf("a snapshot up to %d: behind is %t", index, got)
+		}
+	}
+	answer, state := make(chan hraft.RPCResponse, 1), strings.NewReader("state")
+	b.pass(hraft.RPC{Command: &hraft.InstallSnapshotRequest{LastLogIndex: 7}, Reader: state, RespChan: answer})
+	if r := <-answer; !errors.Is(r.Error, errBehind) || state.Len() > 0 {
+		t.Errorf("%v, with %d bytes unread", r.Error, state.Len())
 	}
 }

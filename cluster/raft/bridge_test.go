@@ -63,6 +63,53 @@ func TestEntriesAfterSnapshot(t *testing.T) {
 	})
 }
 
+// deaf loses a follower's answers to entries.
+type deaf struct {
+	hraft.Transport
+	hraft.WithPreVote
+	to *atomic.Value // the follower's id
+}
+
+func (d deaf) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	err := d.Transport.AppendEntries(id, to, req, resp)
+	if len(req.Entries) > 0 && d.to.Load() == string(id) {
+		return errors.New("the answer is lost")
+	}
+	return err
+}
+
+// A follower that has compacted entries of which the leader has not heard that it has them is not
+// taken back to the leader's older snapshot.
+func TestFollowerAheadOfTheLeadersSnapshot(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var to atomic.Value
+		c := newCluster(t, 3, func(c *raft.Config) {
+			c.TrailingLogs = 10
+			c.Transport = deaf{c.Transport, c.Transport.(hraft.WithPreVote), &to}
+		})
+		defer c.close()
+		l := c.leader()
+		ahead := c.others(l)[0]
+		apply := func(what string, n int) {
+			for i := range n {
+				c.apply(l, numbered(what, i))
+			}
+			c.agree()
+		}
+		apply("heard", 20)
+		to.Store(ahead.id)
+		c.snapshot(l)
+		apply("unheard", 30)
+		c.snapshot(ahead)
+		to.Store("")
+		time.Sleep(30 * time.Second)
+		apply("after", 1)
+		if got := c.agree(); len(got) != 51 {
+			t.Errorf("%d entries", len(got))
+		}
+	})
+}
+
 // replacing is a store of snapshots of which only the newest can be read.
 type replacing struct{ hraft.SnapshotStore }
 
