@@ -25,13 +25,17 @@ import (
 // spreads from this voter to the others.
 func (n *Node) keepIssuer(ctx context.Context) {
 	var asked time.Time
-	var settled [32]byte // the stamp of files that there is nothing more to do about
+	type seen struct {
+		files [32]byte
+		inUse *identity.CA
+	}
+	var settled seen // there is nothing more to do about it
 	for {
-		if stamp := identity.OpenDir(n.cfg.Disk, n.dir.identity()).IssuerStamp(); stamp != settled {
+		if now := (seen{identity.OpenDir(n.cfg.Disk, n.dir.identity()).IssuerStamp(), n.issuer.Load()}); now != settled {
 			if err := n.issuerFromDisk(); err != nil {
 				n.log.Warn("the issuer in the identity directory is not taken up", "error", err)
 			} else {
-				settled = stamp
+				settled = now
 			}
 		}
 		pause := issuerPause
