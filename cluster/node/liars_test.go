@@ -138,9 +138,9 @@ func TestLeaderLies(t *testing.T) {
 	})
 
 	// It is a quorum alone for a moment: honest voters do not hand out what it releases.
-	if err := liar.ReleaseAlone(ctx, job, []byte("this is no proof at all")); err != nil {
-		t.Logf("refused: %v", err)
-	}
+	eventually(ctx, t, "it releases before the pilot gives a vote back", func() error {
+		return liar.ReleaseAlone(ctx, job, []byte("this is no proof at all"))
+	})
 	for _, name := range c.Names() {
 		other := c.Node(name)
 		if other == liar {
