@@ -30,7 +30,8 @@ func (c *CPU) Workers() int { return c.workers }
 // lanes is a multiple of what the kernels do at once: ranges of it leave no tails.
 const lanes = 64
 
-// For implements Device. Ranges are handed out as workers become free.
+// For implements Device. Ranges are handed out as workers become free, and get shorter towards the
+// end, where the others wait for the last.
 func (c *CPU) For(n int, body func(from, to int)) {
 	workers := min(c.workers, n)
 	if workers <= 1 {
@@ -39,15 +40,17 @@ func (c *CPU) For(n int, body func(from, to int)) {
 		}
 		return
 	}
-	grain := max(1, n/(8*workers))
-	if grain > lanes {
-		grain -= grain % lanes
-	}
+	longest, shortest := max(1, n/(8*workers)), max(1, n/(128*workers))
+	shortest = max(shortest, min(longest, lanes))
 	var next atomic.Int64
 	var wg sync.WaitGroup
 	for range workers {
 		wg.Go(func() {
 			for {
+				grain := max(shortest, min(longest, (n-int(next.Load()))/(2*workers)))
+				if grain > lanes {
+					grain -= grain % lanes
+				}
 				from := int(next.Add(int64(grain))) - grain
 				if from >= n {
 					return
