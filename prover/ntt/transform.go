@@ -34,14 +34,14 @@ func (w *worker) interpolate(src view, in Order, nodes, last []twiddle, dst view
 }
 
 // loadValues copies a panel's rows to the buffer of the coefficients, in bit-reversed
-// order.
+// order. As gather does, it reads them one after the other.
 func (w *worker) loadValues(src view, in Order) {
 	for r := range 1 << w.log {
-		from := r
+		to := r
 		if in == Natural {
-			from = field.ReverseBits(r, w.log)
+			to = field.ReverseBits(r, w.log)
 		}
-		copy(w.coeffs[r*w.columns:][:w.inside], src.matrix[src.at+from*src.stride:])
+		copy(w.coeffs[to*w.columns:][:w.inside], src.matrix[src.at+r*src.stride:])
 	}
 }
 
