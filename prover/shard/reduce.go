@@ -109,6 +109,10 @@ const reduceRows = 512
 // reduce more rows: the extension is one panel, and so the work of one.
 const extendedFrom = 48
 
+// ExtendsCodeword reports whether the reduced openings of so many columns of one height are extended
+// from one coset, which takes a transform's buffers.
+func ExtendsCodeword(columns, workers int) bool { return columns >= extendedFrom*workers }
+
 // fill is AddTo for a word of zeros. Opened values are those of the columns' polynomials, so the
 // codeword is one too, of less than the traces' degree: one coset determines the others.
 func (r *Reducer) fill(word []field.E, h, from int, zeta field.E) {
@@ -117,7 +121,7 @@ func (r *Reducer) fill(word []field.E, h, from int, zeta field.E) {
 		columns += m.rows.Width
 	}
 	n := 1 << log
-	if len(word) <= n || columns < extendedFrom*r.dev.Workers() {
+	if len(word) <= n || !ExtendsCodeword(columns, r.dev.Workers()) {
 		r.AddTo(word, h, from, zeta)
 		return
 	}

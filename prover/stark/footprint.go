@@ -1,6 +1,7 @@
 package stark
 
 import (
+	"maps"
 	"slices"
 
 	"rpp-node/prover/device"
@@ -177,7 +178,13 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, values+longest>>(b-1)) // barycentric weights at two points
-	if !frugal { // a codeword may be extended from its first coset
+	columns := 0                               // of the tallest matrices
+	for _, m := range slices.Concat(slices.Collect(maps.Values(rounds))...) {
+		if m.LogHeight == top {
+			columns += m.Width
+		}
+	}
+	if !frugal && shard.ExtendsCodeword(columns, workers) {
 		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, b-1, 1)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
