@@ -177,7 +177,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	at(StageQuotient, held+size(chunks, b), values)
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
-	at(StageOpen, held, values+longest>>(b-1)) // barycentric weights at two points
+	at(StageOpen, held, longest>>(b-1)) // barycentric weights at two points
 	columns := 0                               // of the tallest matrices
 	for _, m := range slices.Concat(slices.Collect(maps.Values(rounds))...) {
 		if m.LogHeight == top {
@@ -194,7 +194,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	if s.Ext.D == field.MaxDegree {
 		rows = 0
 	}
-	at(StageFold, held+treeBytes(1<<max(top+b-a, 0)), longest+rows)
+	// All of them stay to the end, so they leave no garbage.
+	at(StageFold, held+treeBytes(1<<max(top+b-a, 0)), (longest+rows)*garbageDenominator/garbageNumerator)
 	return f
 }
 
