@@ -178,7 +178,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, longest>>(b-1)) // barycentric weights at two points
-	columns := 0                               // of the tallest matrices
+	columns := 0                        // of the tallest matrices
 	for _, m := range slices.Concat(slices.Collect(maps.Values(rounds))...) {
 		if m.LogHeight == top {
 			columns += m.Width
