@@ -56,7 +56,11 @@ func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
 		}
 	}
 	word := make([]field.E, 1<<(h-j.Plan.LogShards))
-	red.fill(word, h, shard*len(word), p.ch.Zeta)
+	if p.part.Alone {
+		red.fill(word, h, shard*len(word), p.ch.Zeta)
+	} else { // claims may be another's, and false: the result must not depend on how it is made
+		red.AddTo(word, h, shard*len(word), p.ch.Zeta)
+	}
 	p.reduced[key] = word
 	return word
 }
