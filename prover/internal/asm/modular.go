@@ -41,7 +41,7 @@ func (m Modular) Product(x *Value, chain Chain) *Value {
 	return m.Canonical(m.Do(blendOdd, m.oddToEven(even), odd))
 }
 
-// Crossed is AVX2's Product without two of its steps: the result is in (-p, p), and has the two
+// Crossed is AVX2's Product without its last steps: the result is in (-p, p), and has the two
 // middle lanes of every four exchanged.
 func (m Modular) Crossed(x *Value, chain Chain) *Value {
 	even, odd := m.halves(x, chain)
