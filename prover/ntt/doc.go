@@ -18,7 +18,8 @@
 // of X^N - h^N and its factors (tree), one constant for a block of rows: the shift of the
 // coset costs nothing, and values come out in the order in which they are committed. The
 // inverse is the same walk backwards. Passes of up to four layers (pass) go depth first,
-// so that all but the ones at the root work in the second level of cache.
+// so that all but the ones at the root work in the second level of cache. A coset whose values
+// are given is copied.
 //
 // Kernels of passes are written by internal/gen for AVX-512, AVX2 and NEON, for both fields;
 // elsewhere they are Go.

@@ -19,6 +19,15 @@ func Extend(f *field.Field, each For, values []field.Elem, width, log, logBlowup
 // ExtendTo is Extend into the |K| rows of dst, from the |H| rows of values. Both may begin
 // at the same place.
 func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, logBlowup int, in Order, from, shift field.Elem) {
+	if in == Reversed && givenCoset(f, log, logBlowup, from, shift) >= 0 {
+		memory.Ready(field.Words(dst))
+		cosets := make([][]field.Elem, 1<<logBlowup)
+		for k := range cosets {
+			cosets[k] = dst[k*width<<log:][:width<<log]
+		}
+		ExtendCosets(f, each, cosets, values, width, log, in, from, shift)
+		return
+	}
 	inverse := treeOf(treeKey{f, log, f.One(), true})
 	last := lastNodes(f, log, inverse)
 	// f(from·X) instead of f: one inverse tree serves all cosets
@@ -29,21 +38,39 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 	})
 }
 
+// givenCoset is the coset of an extension whose points are from·H, in the same order; -1 if there is none.
+func givenCoset(f *field.Field, log, logBlowup int, from, shift field.Elem) int {
+	root := f.Root(log + logBlowup)
+	for k := range 1 << logBlowup {
+		if shift == from {
+			return field.ReverseBits(k, logBlowup)
+		}
+		shift = f.Mul(shift, root)
+	}
+	return -1
+}
+
 // ExtendCosets is ExtendTo for a part of the rows: cosets[k] receives rows [k·|H|, (k+1)·|H|),
 // unless it is nil. Their number is the blow-up.
 func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []field.Elem, width, log int, in Order, from, shift field.Elem) {
-	inverse := treeOf(treeKey{f, log, f.One(), true})
-	last := lastNodes(f, log, inverse)
-	forward := treeOf(treeKey{f, log + Log(len(cosets)), f.Mul(shift, f.Inv(from)), false})
 	var wanted []int
+	given := givenCoset(f, log, Log(len(cosets)), from, shift)
 	for k := range cosets {
-		if cosets[k] != nil {
+		switch {
+		case cosets[k] == nil:
+		case k != given || in != Reversed:
 			wanted = append(wanted, k)
+		case width > 0 && &cosets[k][0] != &values[0]:
+			memory.Ready(field.Words(cosets[k]))
+			copy(cosets[k], values[:width<<log])
 		}
 	}
 	if wanted == nil {
 		return
 	}
+	inverse := treeOf(treeKey{f, log, f.One(), true})
+	last := lastNodes(f, log, inverse)
+	forward := treeOf(treeKey{f, log + Log(len(cosets)), f.Mul(shift, f.Inv(from)), false})
 	panels(f, each, width, log, min(2, len(wanted)), func(w *worker, at int) {
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		for i, k := range wanted {

@@ -121,6 +121,9 @@ func testMatrix(t *testing.T, rng *rand.Rand, f *field.Field, width, log, logBlo
 	t.Helper()
 	n := 1 << log
 	from, shift := unit(rng, f), unit(rng, f)
+	if rng.IntN(3) == 0 { // one of the cosets is the given one
+		from = f.Mul(shift, f.Exp(f.Root(log+logBlowup), rng.Uint64N(1<<logBlowup)))
+	}
 	values := awkward(rng, f, n*width)
 	what := fmt.Sprintf("%s 2^%d×%d by 2^%d order %d", f.Name(), log, width, logBlowup, in)
 

@@ -89,9 +89,6 @@ func forward2AVX2(p *pass)
 func forwardLast2AVX2(p *pass)
 
 //go:noescape
-func forwardStream2AVX2(p *pass)
-
-//go:noescape
 func inverse2AVX2(p *pass)
 
 //go:noescape
@@ -107,9 +104,6 @@ func forward4AVX2(p *pass)
 func forwardLast4AVX2(p *pass)
 
 //go:noescape
-func forwardStream4AVX2(p *pass)
-
-//go:noescape
 func inverse4AVX2(p *pass)
 
 //go:noescape
@@ -122,10 +116,13 @@ func inverseLast4AVX2(p *pass)
 func forward8AVX2(p *pass)
 
 //go:noescape
-func forwardLast8AVX2(p *pass)
+func forwardFetch4AVX2(p *pass)
 
 //go:noescape
-func forwardStream8AVX2(p *pass)
+func forwardFetch8AVX2(p *pass)
+
+//go:noescape
+func forwardLast8AVX2(p *pass)
 
 //go:noescape
 func inverse8AVX2(p *pass)
@@ -153,8 +150,8 @@ var avx2 = &kernelSet{
 	lanes:         8,
 	copy:          copy1AVX2,
 	forward:       [maxRadix + 1]kernel{1: forward2AVX2, 2: forward4AVX2, 3: forward8AVX2},
+	forwardFetch:  [maxRadix + 1]kernel{2: forwardFetch4AVX2, 3: forwardFetch8AVX2},
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2AVX2, 2: forwardLast4AVX2, 3: forwardLast8AVX2},
-	forwardStream: [maxRadix + 1]kernel{1: forwardStream2AVX2, 2: forwardStream4AVX2, 3: forwardStream8AVX2},
 	inverse:       [maxRadix + 1]kernel{1: inverse2AVX2, 2: inverse4AVX2, 3: inverse8AVX2},
 	inverseGather: [maxRadix + 1]kernel{1: inverseGather2AVX2, 2: inverseGather4AVX2, 3: inverseGather8AVX2},
 	inverseLast:   [maxRadix + 1]kernel{1: inverseLast2AVX2, 2: inverseLast4AVX2, 3: inverseLast8AVX2},

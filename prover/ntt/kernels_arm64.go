@@ -71,7 +71,6 @@ var neon = &kernelSet{
 	copy:          copy1NEON,
 	forward:       [maxRadix + 1]kernel{1: forward2NEON, 2: forward4NEON, 3: forward8NEON, 4: forward16NEON},
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2NEON, 2: forwardLast4NEON, 3: forwardLast8NEON, 4: forwardLast16NEON},
-	forwardStream: [maxRadix + 1]kernel{1: forwardLast2NEON, 2: forwardLast4NEON, 3: forwardLast8NEON, 4: forwardLast16NEON},
 	inverse:       [maxRadix + 1]kernel{1: inverse2NEON, 2: inverse4NEON, 3: inverse8NEON, 4: inverse16NEON},
 	inverseGather: [maxRadix + 1]kernel{1: inverseGather2NEON, 2: inverseGather4NEON, 3: inverseGather8NEON, 4: inverseGather16NEON},
 	inverseLast:   [maxRadix + 1]kernel{1: inverseLast2NEON, 2: inverseLast4NEON, 3: inverseLast8NEON, 4: inverseLast16NEON},

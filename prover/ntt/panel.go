@@ -117,8 +117,11 @@ func (v view) streams() bool { return len(v.matrix) >= streamWords && v.aligned(
 
 // aligned reports whether all rows begin where a cache line does.
 func (v view) aligned() bool {
-	return v.stride%lane == 0 && uintptr(unsafe.Pointer(&v.matrix[v.at]))%(4*lane) == 0
+	return v.stride%lane == 0 && v.address(0)%(4*lane) == 0
 }
+
+// address is where a row begins.
+func (v view) address(row int) uintptr { return uintptr(unsafe.Pointer(&v.matrix[v.at+row*v.stride])) }
 
 // store copies a panel's rows to the matrix.
 func (w *worker) store(dst view, from []field.Elem) {

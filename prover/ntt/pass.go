@@ -27,7 +27,9 @@ type pass struct {
 	nodeStep         int       // from a block to the next: 1, or 0 if all are rows of one; 1 for a gather
 	ahead            int       // prefetch so far ahead in the matrix
 	prime            uint64
-	places           [gatherBlocks]int // gather: which block of dst, and which node after the first
+	later            uintptr // forwardFetch: the row of the matrix to prefetch next, which the kernel moves on
+	laterStep        int
+	places           [gatherBlocks + gatherAhead]int // gather: which block of dst, and which node after the first; the last are only prefetched
 }
 
 // gatherBlocks is the largest number of blocks of a gathering pass.
@@ -42,8 +44,9 @@ type kernelSet struct {
 	lanes         int    // handled at once
 	copy          kernel // rows to rows
 	forward       [maxRadix + 1]kernel
+	forwardFetch  [maxRadix + 1]kernel // nil, or forward that prefetches half as many rows as it has, from later on
 	forwardLast   [maxRadix + 1]kernel // values below p
-	forwardStream [maxRadix + 1]kernel // the same, past the caches, to whole cache lines
+	forwardStream [maxRadix + 1]kernel // nil, or the same past the caches, to whole cache lines
 	inverse       [maxRadix + 1]kernel
 	inverseGather [maxRadix + 1]kernel // values below p; those of a block in bit-reversed order
 	inverseLast   [maxRadix + 1]kernel // coefficients below p, scaled; see lastNodes
@@ -56,7 +59,6 @@ var portable = func() *kernelSet {
 	for r := 1; r <= maxRadix; r++ {
 		s.forward[r] = func(p *pass) { p.split(r, false) }
 		s.forwardLast[r] = func(p *pass) { p.split(r, true) }
-		s.forwardStream[r] = s.forwardLast[r]
 		s.inverse[r] = func(p *pass) { p.join(r, false, false) }
 		s.inverseGather[r] = func(p *pass) { p.join(r, true, false) }
 		s.inverseLast[r] = func(p *pass) { p.join(r, false, true) }

@@ -19,6 +19,7 @@ var kinds = []struct {
 }{
 	{"copy", 2, func(s *kernelSet, _ int) kernel { return s.copy }},
 	{"forward", 2, func(s *kernelSet, r int) kernel { return s.forward[r] }},
+	{"forwardFetch", 2, func(s *kernelSet, r int) kernel { return s.forwardFetch[r] }},
 	{"forwardLast", 2, func(s *kernelSet, r int) kernel { return s.forwardLast[r] }},
 	{"forwardStream", 2, func(s *kernelSet, r int) kernel { return s.forwardStream[r] }},
 	{"inverse", 2, func(s *kernelSet, r int) kernel { return s.inverse[r] }},
@@ -41,6 +42,9 @@ func testKernel(t *testing.T, rng *rand.Rand, f *field.Field, kind, r int) {
 	k, p := kinds[kind], f.Modulus()
 	if k.name == "copy" {
 		r = 0
+	}
+	if k.kernel(active(), r) == nil {
+		return
 	}
 	grid := 1 // of the rows' places in dst
 	if k.name == "forwardStream" {
@@ -82,7 +86,11 @@ func testKernel(t *testing.T, rng *rand.Rand, f *field.Field, kind, r int) {
 		srcAll, srcIn := guarded(src)
 		dstAll, dstIn := guarded(dst)
 		b.src, b.dst = srcIn, dstIn
-		k.kernel(s, r)(&b)
+		do := k.kernel(s, r)
+		if do == nil { // the portable set has no other ways to reach the matrix
+			do = map[string]kernel{"forwardFetch": s.forward[r], "forwardStream": s.forwardLast[r]}[k.name]
+		}
+		do(&b)
 		checkGuards(t, srcAll)
 		checkGuards(t, dstAll)
 		if !slices.Equal(srcIn, src) {
@@ -168,7 +176,7 @@ func BenchmarkKernels(b *testing.B) {
 		for _, set := range kernels.Supported() {
 			for r := 1; r <= maxRadix; r++ {
 				defer kernels.Use(kernels.Use(set))
-				if r > active().radix || k.name == "copy" {
+				if r > active().radix || k.name == "copy" || k.kernel(active(), r) == nil {
 					continue
 				}
 				b.Run(fmt.Sprintf("%s/%s/radix=%d", k.name, set, 1<<r), func(b *testing.B) {

@@ -59,8 +59,8 @@ func (w *worker) gather(src view) {
 	for at := 0; at < 1<<rest; at += gatherBlocks {
 		p.src = src.matrix[src.at+at*src.stride:]
 		p.blocks = min(gatherBlocks, 1<<rest-at)
-		for b := range p.blocks {
-			p.places[b] = field.ReverseBits(at+b, rest)
+		for b := range p.blocks + gatherAhead {
+			p.places[b] = field.ReverseBits((at+b)&(1<<rest-1), rest)
 		}
 		w.set.inverseGather[r](p)
 	}
@@ -145,7 +145,7 @@ func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) 
 	}
 	if i == len(w.radices)-1 {
 		p.dst, p.dstStep, p.dstGap = dst.matrix[dst.at+row*dst.stride:], dst.stride<<r, dst.stride
-		if dst.streams() {
+		if w.set.forwardStream[r] != nil && dst.streams() {
 			p.do(w.set.forwardStream[r], r)
 			return
 		}
@@ -154,7 +154,12 @@ func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) 
 		return
 	}
 	p.dst, p.dstStep, p.dstGap = values[row*c:], p.srcStep, p.srcGap
-	p.do(w.set.forward[r], r)
+	k := w.set.forward[r]
+	// The last pass would wait for every row of the matrix. The two before it compute meanwhile, and fetch half each.
+	if after := len(w.radices) - 1 - i; after <= 2 && w.set.forwardFetch[r] != nil && w.whole() {
+		k, p.later, p.laterStep = w.set.forwardFetch[r], dst.address(row+(2-after)*blocks<<left/2), dst.stride
+	}
+	p.do(k, r)
 	if blocks<<left*c <= cacheWords {
 		w.split(i+1, node<<r, blocks<<r, row, dst, values)
 		return

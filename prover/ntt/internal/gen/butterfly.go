@@ -46,23 +46,8 @@ func (b *butterfly) store() {
 		mov = "VMOVNTDQ"
 	}
 	b.elements("DI", dstGaps, func(i int, at string) {
-		if b.halved() {
-			b.I("VMOVDQU %d(SP), %s", frame+i*b.Bytes(), b.spare[0])
-			b.I("%s %s, %s", mov, b.spare[0], at)
-			at = fmt.Sprint(b.Bytes(), at)
-		}
 		b.I("%s %s, %s", mov, b.values[i], at)
 	})
-}
-
-// halved reports whether a vector is half of a line that goes past the caches. The first halves
-// then wait behind the locals: a line that is left half written is sent to memory twice.
-func (b *butterfly) halved() bool { return b.stream && b.Bytes() < lineBytes }
-
-func (b *butterfly) hold() {
-	for i, v := range b.values {
-		b.I("VMOVDQU %s, %d(SP)", v, frame+i*b.Bytes())
-	}
 }
 
 // elements calls f for every element of the butterfly with its address.

@@ -14,7 +14,9 @@ func main() {
 		copyKernel.emit(f, 0)
 		for r := 1; r <= maxRadix(isa); r++ {
 			for _, k := range kernels {
-				k.emit(f, r)
+				if k.serves(isa, r) {
+					k.emit(f, r)
+				}
 			}
 		}
 		f.Write("kernels_" + strings.ToLower(isa.Suffix()) + "_amd64.s")
@@ -37,12 +39,14 @@ type kernel struct {
 	read      bool // inputs are prefetched
 	write     bool // outputs are prefetched
 	stream    bool // outputs fill cache lines, and go past the caches
+	fetch     bool // rows of the matrix that a later pass needs are prefetched on the side
 }
 
 var copyKernel = kernel{name: "copy", read: true}
 
 var kernels = []kernel{
 	{name: "forward"},
+	{name: "forwardFetch", fetch: true},
 	{name: "forwardLast", last: true, write: true},
 	{name: "forwardStream", last: true, stream: true},
 	{name: "inverse", inverse: true},
@@ -50,39 +54,58 @@ var kernels = []kernel{
 	{name: "inverseLast", inverse: true, last: true, scaled: true},
 }
 
+// serves reports whether a set has the kernel. With AVX2, rows that are fetched on the side are
+// written faster than past the caches; NEON's processors notice whole lines by themselves.
+func (k kernel) serves(isa asm.ISA, r int) bool {
+	switch {
+	case k.stream:
+		return isa == asm.AVX512
+	case k.fetch:
+		return isa == asm.AVX2 && r >= 2
+	}
+	return true
+}
+
 const lineBytes = 64
+
+// placesAhead is gatherAhead of package ntt.
+const placesAhead = 4
 
 // Offsets in the struct pass.
 const (
-	offSrc      = 0
-	offDst      = 24
-	offSrcGap   = 48
-	offDstGap   = 56
-	offSrcStep  = 64
-	offDstStep  = 72
-	offRun      = 80
-	offBlocks   = 88
-	offTable    = 96
-	offNode     = 120
-	offNodeStep = 128
-	offAhead    = 136
-	offPrime    = 144
-	offPlaces   = 152
+	offSrc       = 0
+	offDst       = 24
+	offSrcGap    = 48
+	offDstGap    = 56
+	offSrcStep   = 64
+	offDstStep   = 72
+	offRun       = 80
+	offBlocks    = 88
+	offTable     = 96
+	offNode      = 120
+	offNodeStep  = 128
+	offAhead     = 136
+	offPrime     = 144
+	offLater     = 152
+	offLaterStep = 160
+	offPlaces    = 168
 )
 
 // Locals on the stack, in bytes where pass counts elements.
 const (
-	locBlocks   = 0  // left to do
-	locSrcSkip  = 8  // from the end of a block's run to the next block
-	locDstSkip  = 16 // the same
-	locRun      = 24
-	locNodeStep = 32
-	locAhead    = 40
-	locPlaces   = 48 // address of the next place
-	locDst      = 56 // block 0
-	locDstStep  = 64
-	locNode     = 72 // of the block at place 0
-	frame       = 80
+	locBlocks    = 0  // left to do
+	locSrcSkip   = 8  // from the end of a block's run to the next block
+	locDstSkip   = 16 // the same
+	locRun       = 24
+	locNodeStep  = 32
+	locAhead     = 40
+	locPlaces    = 48 // address of the next place
+	locDst       = 56 // block 0
+	locDstStep   = 64
+	locNode      = 72 // of the block at place 0
+	locLater     = 80
+	locLaterStep = 88
+	frame        = 96
 )
 
 // The general registers: SI and DI walk through source and destination, BX is the table,
@@ -96,11 +119,7 @@ var (
 // emit writes the kernel of radix 2^r.
 func (k kernel) emit(f *asm.File, r int) {
 	b := newButterfly(f, k, r)
-	locals := frame
-	if b.halved() {
-		locals += f.Bytes() << r
-	}
-	f.Text(fmt.Sprintf("%s%d", k.name, 1<<r), locals, 8)
+	f.Text(fmt.Sprintf("%s%d", k.name, 1<<r), frame, 8)
 	b.prologue()
 	f.Label("block")
 	if k.read {
@@ -114,20 +133,15 @@ func (k kernel) emit(f *asm.File, r int) {
 	}
 	f.I("MOVQ %d(SP), CX", locRun)
 	f.Label("vector")
-	step := f.Bytes()
-	if b.halved() {
-		step = lineBytes
-		b.load()
-		b.layers()
-		b.hold()
-		f.I("ADDQ $%d, SI", f.Bytes())
+	if k.fetch {
+		b.fetchLater()
 	}
 	b.load()
 	b.layers()
 	b.store()
 	f.I("ADDQ $%d, SI", f.Bytes())
-	f.I("ADDQ $%d, DI", step)
-	f.I("SUBQ $%d, CX", step)
+	f.I("ADDQ $%d, DI", f.Bytes())
+	f.I("SUBQ $%d, CX", f.Bytes())
 	f.I("JNZ %s", f.L("vector"))
 	f.I("ADDQ %d(SP), SI", locSrcSkip)
 	if !k.gathered {
@@ -138,6 +152,11 @@ func (k kernel) emit(f *asm.File, r int) {
 	f.I("JNZ %s", f.L("block"))
 	if k.stream {
 		f.I("SFENCE")
+	}
+	if k.fetch {
+		f.I("MOVQ p+0(FP), AX")
+		f.I("MOVQ %d(SP), CX", locLater)
+		f.I("MOVQ CX, %d(AX)", offLater)
 	}
 	f.Return()
 }
@@ -171,6 +190,10 @@ func (b *butterfly) prologue() {
 	local(offDstStep, offRun, 2, locDstSkip)
 	local(offNodeStep, 0, 3, locNodeStep)
 	local(offAhead, 0, 2, locAhead)
+	if b.fetch {
+		local(offLater, 0, 0, locLater)
+		local(offLaterStep, 0, 2, locLaterStep)
+	}
 	if b.gathered {
 		local(offDstStep, 0, 2, locDstStep)
 		b.I("MOVQ DI, %d(SP)", locDst)
@@ -206,6 +229,18 @@ func element(base string, g [4]string, i int) string {
 // place finds the block that the next inputs belong to.
 func (b *butterfly) place() {
 	b.I("MOVQ %d(SP), AX", locPlaces)
+	// Places are far apart: no prefetcher finds their nodes or their blocks.
+	b.I("MOVQ %d(AX), CX", 8*placesAhead)
+	b.I("MOVQ %d(SP), DX", locNode)
+	b.I("LEAQ (DX)(CX*8), DX")
+	for layer := range b.r {
+		b.I("PREFETCHT0 (BX)(DX*%d)", 1<<layer)
+	}
+	b.I("IMULQ %d(SP), CX", locDstStep)
+	b.I("ADDQ %d(SP), CX", locDst)
+	for i := range 1 << b.r {
+		b.I("PREFETCHT0 %d(CX)", lineBytes*i)
+	}
 	b.I("ADDQ $8, %d(SP)", locPlaces)
 	b.I("MOVQ (AX), AX")
 	b.I("MOVQ %d(SP), DX", locNode)
@@ -232,5 +267,19 @@ func (b *butterfly) prefetch(at string, g [4]string) {
 		b.I("ADDQ $64, AX")
 		b.I("SUBQ $64, CX")
 		b.I("JGT %s", b.L(label))
+		for i := range min(8, 1<<b.r) { // a run that does not begin on a line ends on one more
+			b.I("PREFETCHT0 -4%s", element("AX", g, i))
+		}
 	}
+}
+
+// fetchLater prefetches half as many rows of a panel as a butterfly of vectors covers.
+func (b *butterfly) fetchLater() {
+	b.I("MOVQ %d(SP), AX", locLater)
+	for range b.Bytes() << b.r / lineBytes / 2 {
+		b.I("PREFETCHT0 (AX)")
+		b.I("PREFETCHT0 %d(AX)", lineBytes-4)
+		b.I("ADDQ %d(SP), AX", locLaterStep)
+	}
+	b.I("MOVQ AX, %d(SP)", locLater)
 }

@@ -147,13 +147,12 @@ func (n neon) butterfly(m asm.Modular) {
 	}
 }
 
-// writeNEON has no kernels that stream: these processors notice whole lines by themselves.
 func writeNEON() {
 	f := asm.NewFile(asm.NEON)
 	neon{f, copyKernel, 0}.emit()
 	for r := 1; r <= maxRadix(asm.NEON); r++ {
 		for _, k := range kernels {
-			if !k.stream {
+			if k.serves(asm.NEON, r) {
 				neon{f, k, r}.emit()
 			}
 		}
