@@ -90,3 +90,6 @@ func (s *states) loadWide(rate int, rows *field.Elem, stride int) {
 
 // storeWide is storeDigests.
 func (s *states) storeWide(dst []field.Elem) { storeDigestsAVX512((*uint32)(&dst[0]), &s[0]) }
+
+// narrowEstimates says whether the narrow kernels estimate the quotients of their full rounds.
+const narrowEstimates = true

@@ -29,3 +29,6 @@ func transposeNEON(dst, src *uint32, dstStride, srcStride int)
 func transpose(dst, src *uint32, dstStride, srcStride int) {
 	transposeNEON(dst, src, dstStride, srcStride)
 }
+
+// narrowEstimates says whether the narrow kernels estimate the quotients of their full rounds.
+const narrowEstimates = false

@@ -1,7 +1,6 @@
 package poseidon2
 
 import (
-	"runtime"
 	"slices"
 	"unsafe"
 
@@ -13,8 +12,9 @@ import (
 type narrowKernel func(words, constants *uint32, count int, want uint64)
 
 // narrowConstants are the round constants of such a kernel, in the order of the rounds: each
-// in all lanes, and less p unless it is of a full round that estimates. What its shifts add in the partial rounds (plan.Excess) does not depend on
-// the state, so it is followed through the rounds here, and taken from the constants.
+// in all lanes, and less p unless it is of a full round that estimates. What its shifts add in the
+// partial rounds (plan.Excess) does not depend on the state, so it is followed through the rounds here,
+// and taken from the constants.
 func narrowConstants(p *Perm) []uint32 {
 	f, lanes := p.f, p.arranged.Lanes
 	var words []uint32
@@ -63,10 +63,9 @@ func appendRow(words []uint32, word uint32) []uint32 {
 	return words
 }
 
-// appendFull appends the constants of a full round. AVX2's estimates follow the words: those of
-// elements j and j+2 of a block in one.
+// appendFull appends the constants of a full round. Estimates follow the words.
 func appendFull(words []uint32, p *Perm, round []field.Elem) []uint32 {
-	if runtime.GOARCH != "amd64" {
+	if !narrowEstimates {
 		for _, c := range round {
 			words = appendRow(words, uint32(c)-p.f.Modulus())
 		}
@@ -76,7 +75,7 @@ func appendFull(words []uint32, p *Perm, round []field.Elem) []uint32 {
 	for i, c := range round {
 		word, estimate := p.arranged.Estimated(uint32(c))
 		words = appendRow(words, word)
-		packed[i/4*2+i%2] |= estimate << (i & 2 * 8)
+		packed[plan.EstimateWord(i)] |= estimate << (i & 2 * 8)
 	}
 	for _, word := range packed {
 		words = appendRow(words, word)

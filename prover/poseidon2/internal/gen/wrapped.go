@@ -22,14 +22,11 @@ const (
 // inOrder is the order in which the elements of a block are worked on.
 var inOrder = [4]int{0, 2, 1, 3}
 
-// packedWith is the number of the word of estimates that has element i's.
-func packedWith(i int) int { return i/4*2 + i%2 }
-
 // elements returns the elements after the matrix and a round's constants, in (-0.61p, 0.61p).
 func (w wrapped) elements(constant func(row int) *asm.Value) func(i int) *asm.Value {
 	m, estimates := w.m, map[int]*asm.Value{}
 	return func(i int) *asm.Value {
-		k := packedWith(i)
+		k := plan.EstimateWord(i)
 		if estimates[k] == nil {
 			e := m.Do(asm.AddHalves, w.load(estimatesRow+k), m.Operand(w.row(estimateSumsRow+k%2)))
 			estimates[k] = m.Do(asm.AddHalves, e, constant(w.Width+k))

@@ -125,3 +125,7 @@ const (
 	ThirdRow    = DrawnRow + 1
 	SearchBytes = ThirdRow*RowBytes + 4*maxWidth
 )
+
+// EstimateWord is the word of a full round's estimates that has element i's: those of elements j and
+// j+2 of a block share one.
+func EstimateWord(i int) int { return i/4*2 + i%2 }
