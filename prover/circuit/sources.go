@@ -67,7 +67,7 @@ var consensusSource = source[consensus.Variant, *consensus.Witness]{
 	capacity:      func(v consensus.Variant) int { return v.Validators },
 	sample:        consensus.Variant.SampleOn,
 	variantOf:     func(w *consensus.Witness) string { return w.Variant },
-	traces:        consensus.Traces,
+	traces:        consensus.TracesOfChecked,
 	publicTable:   consensus.PublicTable,
 	statement: func(v consensus.Variant, values []field.Elem) (*uint64, error) {
 		p, err := v.DecodePublics(values)
@@ -132,8 +132,8 @@ func ledgerSource(f *ledger.Family, standard string, size int) *source[ledger.Va
 		variantByName: f.Variant,
 		heights:       ledger.Variant.LogHeights,
 		circuit:       ledger.Variant.Circuit,
-		decodeJSON:    f.DecodeJSON,
-		decodeBinary:  f.DecodeBinary,
+		decodeJSON:    f.DecodeReadOnly,
+		decodeBinary:  f.DecodeReadOnly,
 		variantFor:    func(size int) (ledger.Variant, error) { return f.VariantFor(size), nil },
 		capacity:      func(v ledger.Variant) int { return v.Transactions },
 		sample:        ledger.Variant.SampleOn,

@@ -34,3 +34,12 @@ func (t *Transaction) Elements() []field.Elem {
 
 // ID is the transaction's identifier, and the message that its signature is about.
 func (t *Transaction) ID() gadget.Digest { return gadget.Hash(gadget.TransactionID, t.Elements()) }
+
+// IDs are the identifiers of n transactions, made side by side.
+func IDs(n int, transaction func(i int) *Transaction) []gadget.Digest {
+	elements := make([][]field.Elem, n)
+	for i := range elements {
+		elements[i] = transaction(i).Elements()
+	}
+	return gadget.HashAll(gadget.TransactionID, elements)
+}

@@ -12,6 +12,11 @@ func Traces(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
 	if err := w.Check(v); err != nil {
 		return nil, nil, err
 	}
+	return TracesOfChecked(v, w)
+}
+
+// TracesOfChecked is Traces for a witness that has passed Check for v and has not changed.
+func TracesOfChecked(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
 	s := tables.Fill(v.shape(), w.input())
 	s.Bind()
 	return s.Render()

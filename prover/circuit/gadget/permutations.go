@@ -24,12 +24,12 @@ const (
 // a time.
 type Permutations struct {
 	questions []field.Elem
-	places    map[State]int // where a question begins, by its input
+	index     questionIndex
 }
 
 // NewPermutations starts a record.
 func NewPermutations() *Permutations {
-	return &Permutations{places: map[State]int{}}
+	return &Permutations{}
 }
 
 // Count is the number of different permutations asked for: the rows that P2 needs.
@@ -38,15 +38,14 @@ func (p *Permutations) Count() int { return len(p.questions) / questionWidth }
 // Expect makes room for so many different permutations. Nothing may have been asked before.
 func (p *Permutations) Expect(n int) {
 	p.questions = make([]field.Elem, 0, n*questionWidth)
-	p.places = make(map[State]int, n)
+	p.index = questionIndex{}
+	p.index.resize(n)
 }
 
 // record counts a question in one of the counts.
 func (p *Permutations) record(in *State, count int) {
-	at, ok := p.places[*in]
-	if !ok {
-		at = len(p.questions)
-		p.places[*in] = at
+	at := p.index.place(p.questions, in)
+	if at == len(p.questions) {
 		p.questions = append(append(p.questions, in[:]...), 0, 0)
 	}
 	answers := &p.questions[at+count]

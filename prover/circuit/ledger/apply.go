@@ -22,6 +22,9 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	if err := w.check(v); err != nil {
 		return nil, err
 	}
+	if w.applied != nil && (w.showsFree() || !v.appends()) {
+		return w.applied, nil
+	}
 	b, err := w.open(w.receivers())
 	if err != nil {
 		return nil, err
@@ -67,12 +70,17 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	return in, nil
 }
 
+// ids are the identifiers of the transactions.
+func (w *Witness) ids() []gadget.Digest {
+	return account.IDs(len(w.Transfers), func(i int) *account.Transaction { return &w.Transfers[i].Transaction })
+}
+
 // unsigned says of each transaction why its signature is not its signer's, or nil.
 func (w *Witness) unsigned() []error {
 	claims := make([]signature.Claim, len(w.Transfers))
-	for i := range w.Transfers {
+	for i, id := range w.ids() {
 		t := &w.Transfers[i]
-		claims[i] = signature.Claim{Key: t.Signer, Message: t.ID(), Signature: &t.Signature}
+		claims[i] = signature.Claim{Key: t.Signer, Message: id, Signature: &t.Signature}
 	}
 	errs := make([]error, len(claims))
 	copy(errs, signature.VerifyAll(claims))

@@ -71,7 +71,9 @@ func (w *Witness) AppendBinary(b []byte) []byte {
 
 // DecodeBinary reads what AppendBinary wrote, and nothing else: a witness has one binary
 // form.
-func (f *Family) DecodeBinary(data []byte) (*Witness, error) {
+func (f *Family) DecodeBinary(data []byte) (*Witness, error) { return changeable(f.decodeBinary(data)) }
+
+func (f *Family) decodeBinary(data []byte) (*Witness, error) {
 	r, variant := witness.OpenBinary(data, MaxBinaryBytes, ErrWitness, f.header())
 	w := &Witness{Family: f, Variant: variant, Chain: r.Uint64("chain")}
 	if f.Block {

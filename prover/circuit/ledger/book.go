@@ -43,7 +43,7 @@ type entry struct {
 func (w *Witness) open(receivers []gadget.Digest) (*book, error) {
 	b := &book{entries: map[gadget.Digest]*entry{}, free: w.Free}
 	var slots []uint32
-	var leaves []gadget.Digest
+	var records []account.Record
 	for i := range w.Accounts {
 		a := &w.Accounts[i]
 		if b.entries[a.Record.Address] != nil {
@@ -55,8 +55,9 @@ func (w *Witness) open(receivers []gadget.Digest) (*book, error) {
 			b.last = e
 		}
 		b.order = append(b.order, a.Record.Address)
-		slots, leaves = append(slots, a.Slot), append(leaves, a.Record.Leaf())
+		slots, records = append(slots, a.Slot), append(records, a.Record)
 	}
+	leaves := account.Leaves(records)
 	slices.SortFunc(b.order, gadget.Digest.Compare)
 
 	newcomers := map[gadget.Digest]bool{}

@@ -63,7 +63,9 @@ func appendLines(b []byte, key string, n int, element func(b []byte, i int) []by
 
 // DecodeJSON reads a witness in JSON. Keys may stand in any order; each must stand
 // exactly once, spelt exactly, and no other may.
-func (f *Family) DecodeJSON(data []byte) (*Witness, error) {
+func (f *Family) DecodeJSON(data []byte) (*Witness, error) { return changeable(f.decodeJSON(data)) }
+
+func (f *Family) decodeJSON(data []byte) (*Witness, error) {
 	w := &Witness{Family: f}
 	err := witness.ReadJSON(data, MaxJSONBytes, ErrWitness, func(r *witness.JSON) []witness.Field {
 		fields := []witness.Field{
@@ -89,25 +91,6 @@ func (f *Family) DecodeJSON(data []byte) (*Witness, error) {
 		return nil, err
 	}
 	return w.checked()
-}
-
-// checked completes what the encodings leave out, and returns w if it can be proven.
-func (w *Witness) checked() (*Witness, error) {
-	v, err := w.Family.Variant(w.Variant)
-	if err != nil {
-		return nil, fmt.Errorf("%w: variant: %w", ErrWitness, err)
-	}
-	for i := range w.Transfers {
-		t := &w.Transfers[i]
-		t.Chain, t.Leaf = w.Chain, t.Signature.Leaf
-	}
-	if !w.showsFree() && !v.Segment {
-		v.Version = 1 // which the witness has all for
-	}
-	if _, err := w.apply(v); err != nil {
-		return nil, err
-	}
-	return w, nil
 }
 
 // list is a field with an array of at most limit elements.

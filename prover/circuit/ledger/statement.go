@@ -46,10 +46,9 @@ func (v Variant) Statement(w *Witness) (Publics, error) {
 
 func (w *Witness) statement(in *tables.Input) Publics {
 	p := Publics{Segment: in.Segment, Fees: in.Segment.Carried, Before: in.Root, After: in.Root, Count: uint32(len(w.Transfers)), Height: w.Height, Chain: w.Chain}
-	var ids []gadget.Digest
+	ids := w.ids()
 	for i := range in.Transfers {
 		t := &in.Transfers[i]
-		ids = append(ids, t.Transaction.ID())
 		p.Fees, _ = p.Fees.Add(gadget.U128{Lo: t.Transaction.Fee})
 		p.After = t.Receiver.Root
 	}

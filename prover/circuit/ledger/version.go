@@ -37,7 +37,7 @@ func (v Variant) Take(w *Witness) (*Witness, error) {
 		return nil, err
 	}
 	former := *w
-	former.Accounts = slices.Clone(w.Accounts[:last])
+	former.Accounts, former.applied = slices.Clone(w.Accounts[:last]), nil
 	var slots []uint32
 	for i := range former.Accounts {
 		slots = append(slots, former.Accounts[i].Slot)

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/circuit/ledger/internal/tables"
 )
 
 // Witness is what a prover must know: a list of signed transactions, and of the tree of
@@ -26,6 +27,8 @@ type Witness struct {
 	Siblings []gadget.Digest // tree.Tree's Open of the slots of all these, new ones too
 
 	Transfers []Transfer
+
+	applied *tables.Input // only of a witness that nobody changes: see Family.DecodeReadOnly
 }
 
 // Account is an account before the list.

@@ -110,11 +110,11 @@ func Fill(s Shape, in *Input) *Sheet {
 	if s.Segment {
 		w.List = append(w.List, in.Segment.Prior[:]...)
 	}
-	for i := range in.Transfers {
+	w.Rows = make([]Row, 0, 1<<s.LogHeights()[TableAccess])
+	for i, id := range account.IDs(len(in.Transfers), func(i int) *account.Transaction { return &in.Transfers[i].Transaction }) {
 		t := &in.Transfers[i]
-		w.transfer(&at, t)
+		w.transfer(&at, t, id)
 		total, _ = total.Add(gadget.U128{Lo: t.Transaction.Fee})
-		id := t.Transaction.ID()
 		w.List = append(w.List, id[:]...)
 	}
 	at.To, at.Amount = gadget.Digest{}, gadget.LimbsOfU128(total)
@@ -190,7 +190,7 @@ func (s *Sheet) carried() []field.Elem {
 	return limbs[:n]
 }
 
-func (s *Sheet) transfer(at *Row, t *Transfer) {
+func (s *Sheet) transfer(at *Row, t *Transfer, id gadget.Digest) {
 	f, tx := gadget.Field, &t.Transaction
 	at.To, at.Amount = tx.To, gadget.LimbsOfU128(tx.Amount)
 	row := *at
@@ -201,7 +201,7 @@ func (s *Sheet) transfer(at *Row, t *Transfer) {
 	if t.Payment.Old.Key == (gadget.Digest{}) {
 		row.Fresh = one
 	}
-	row.Transaction, row.ID = tx.Elements(), tx.ID()
+	row.Transaction, row.ID = tx.Elements(), id
 	row.Signer, row.Signature = t.Signer, t.Signature
 	s.change(at, row, &t.Payment)
 	at.Count = f.Add(at.Count, one)

@@ -1,0 +1,43 @@
+package ledger
+
+import (
+	"fmt"
+
+	"rpp-node/prover/plaintext"
+)
+
+// DecodeReadOnly reads a witness in either form, for a caller who never changes it. It keeps what
+// checking it has found, so that its statement and its traces do not verify and apply the list again.
+func (f *Family) DecodeReadOnly(data []byte) (*Witness, error) {
+	if plaintext.IsJSON(data) {
+		return f.decodeJSON(data)
+	}
+	return f.decodeBinary(data)
+}
+
+// changeable has a witness forget what a change would make false.
+func changeable(w *Witness, err error) (*Witness, error) {
+	if err == nil {
+		w.applied = nil
+	}
+	return w, err
+}
+
+// checked completes what the encodings leave out, and returns w if it can be proven.
+func (w *Witness) checked() (*Witness, error) {
+	v, err := w.Family.Variant(w.Variant)
+	if err != nil {
+		return nil, fmt.Errorf("%w: variant: %w", ErrWitness, err)
+	}
+	for i := range w.Transfers {
+		t := &w.Transfers[i]
+		t.Chain, t.Leaf = w.Chain, t.Signature.Leaf
+	}
+	if !w.showsFree() && !v.Segment {
+		v.Version = 1 // which the witness has all for
+	}
+	if w.applied, err = w.apply(v); err != nil {
+		return nil, err
+	}
+	return w, nil
+}
