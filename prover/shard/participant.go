@@ -23,7 +23,7 @@ type Participant struct {
 
 	// What rows are made of, by matrix. One that is alone gives each up at its last use.
 	traces, lookups, chunks []matrix.Matrix
-	ownChunks               bool       // made by Split
+	ownChunks               bool       // in buffers of its own
 	terminals               []*field.E // of the lookup columns, by table
 
 	// What has been made, and is made again where it is missing.
@@ -31,6 +31,7 @@ type Participant struct {
 	trees   map[treeKey]*tree.Tree
 	reduced map[wordKey][]field.E
 	words   map[wordKey][]field.E // as committed to
+	direct  map[int]int           // by log height, the shard whose reduced openings the others' are extended from
 
 	held    int               // the shard of the traces that a frugal participant holds
 	arities []int             // of the job, unless tasks say otherwise
@@ -74,6 +75,7 @@ func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part
 		trees:   map[treeKey]*tree.Tree{},
 		reduced: map[wordKey][]field.E{},
 		words:   map[wordKey][]field.E{},
+		direct:  map[int]int{},
 		told:    map[int]*Seen{},
 		named:   map[TreeID]TreeID{},
 		ran:     map[Kind]int{},

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
 )
 
 // NewClaims prepares the opened values for the reduction: values[r][m][k] are those of
@@ -43,11 +44,21 @@ func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
 
 // reduce returns the reduced openings of the shard's rows of one log height.
 func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
-	j, key := p.job, wordKey{h, shard}
-	if word := p.reduced[key]; word != nil {
-		return word
+	key := wordKey{h, shard}
+	if p.reduced[key] == nil {
+		word := make([]field.E, 1<<(h-p.job.Plan.LogShards))
+		if !p.extendReduced(word, seen, h, shard) {
+			clear(word)
+			p.reducer(seen, h, shard).AddTo(word, h, shard*len(word), p.ch.Zeta)
+		}
+		p.reduced[key] = word
 	}
-	red := p.NewReducer(seen.Claims)
+	return p.reduced[key]
+}
+
+// reducer has taken the shard's rows of one log height.
+func (p *Participant) reducer(seen *Seen, h, shard int) *Reducer {
+	j, red := p.job, p.NewReducer(seen.Claims)
 	for r, round := range j.Rounds {
 		for m := range round.Mats {
 			if seen.has(round.Kind) && j.LDELog(&round.Mats[m]) == h {
@@ -55,14 +66,63 @@ func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
 			}
 		}
 	}
-	word := make([]field.E, 1<<(h-j.Plan.LogShards))
-	if p.part.Alone {
-		red.fill(word, h, shard*len(word), p.ch.Zeta)
-	} else { // claims may be another's, and false: the result must not depend on how it is made
-		red.AddTo(word, h, shard*len(word), p.ch.Zeta)
+	return red
+}
+
+// extendedFrom is how many columns for each worker make it cheaper to extend a codeword than to
+// reduce more rows: the extension is one panel, and so the work of one.
+const extendedFrom = 48
+
+// ExtendsCodeword reports whether the reduced openings of traces of one log height are extended from
+// one coset, which takes a transform's buffers.
+func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
+	columns := 0
+	for _, r := range rounds {
+		for _, m := range r.Mats {
+			if m.LogHeight == logHeight {
+				columns += m.Width
+			}
+		}
 	}
-	p.reduced[key] = word
-	return word
+	return columns >= extendedFrom*workers
+}
+
+// extendReduced makes a shard's reduced openings from one coset of them, and reports whether it could.
+// Where the opened values are those of the columns' polynomials, the codeword is a polynomial too, of
+// less than the traces' degree.
+func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bool {
+	j := p.job
+	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
+	n, from := 1<<(h-b), shard*len(word)
+	if len(word) < n || n < 2 || !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
+		return false
+	}
+	source := p.direct[h]
+	known := p.reduced[wordKey{h, source}]
+	if known == nil {
+		if p.direct[h], source = shard, shard; len(word) == n {
+			return false
+		}
+		known = word[:n]
+		p.reducer(seen, h, shard).AddTo(known, h, from, p.ch.Zeta)
+	}
+	cosets := make([][]field.Elem, 1<<b)
+	for k := range len(word) / n {
+		cosets[from/n+k] = coefficients(word[k*n:][:n])
+	}
+	shift := f.Exp(f.Root(h), uint64(field.ReverseBits(source*len(word)/n, b)))
+	ntt.ExtendCosets(f, p.dev.For, cosets, coefficients(known[:n]), field.MaxDegree, h-b, ntt.Reversed, shift, f.One())
+	memory.Shed() // the transform's buffers, before the trees of folding need more
+	if p.part.Alone {
+		return true
+	}
+	// The claims may be another's, and false, and a result must not depend on how it is made. Claims
+	// that are off by δ at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x,
+	// where Z vanishes on the known coset: for two points that is zero at two x only if every δ is.
+	var direct [2]field.E
+	last := len(word) - len(direct)
+	p.reducer(seen, h, shard).addRows(direct[:], h, from, last, p.ch.Zeta)
+	return slices.Equal(direct[:], word[last:])
 }
 
 // Reducer adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a
@@ -109,38 +169,14 @@ func (r *Reducer) Heights() []int { return slices.Sorted(maps.Keys(r.taken)) }
 // height, and stay in the first level of cache.
 const reduceRows = 512
 
-// extendedFrom is how many columns for each worker make it cheaper to extend a codeword than to
-// reduce more rows: the extension is one panel, and so the work of one.
-const extendedFrom = 48
-
-// ExtendsCodeword reports whether the reduced openings of so many columns of one height are extended
-// from one coset, which takes a transform's buffers.
-func ExtendsCodeword(columns, workers int) bool { return columns >= extendedFrom*workers }
-
-// fill is AddTo for a word of zeros. Opened values are those of the columns' polynomials, so the
-// codeword is one too, of less than the traces' degree: one coset determines the others.
-func (r *Reducer) fill(word []field.E, h, from int, zeta field.E) {
-	f, log, columns := r.j.Sys.Ext.Base, h-r.j.Sys.FRI.LogBlowup, 0
-	for _, m := range r.taken[h] {
-		columns += m.rows.Width
-	}
-	n := 1 << log
-	if len(word) <= n || !ExtendsCodeword(columns, r.dev.Workers()) {
-		r.AddTo(word, h, from, zeta)
-		return
-	}
-	r.AddTo(word[:n], h, from, zeta)
-	cosets := make([][]field.Elem, len(word)/n)
-	for k := 1; k < len(cosets); k++ {
-		cosets[k] = coefficients(word[k*n:][:n])
-	}
-	ntt.ExtendCosets(f, r.dev.For, cosets, coefficients(word[:n]), field.MaxDegree, log, ntt.Reversed, f.One(), f.One())
-	memory.Shed() // the transform's buffers, before the trees of folding need more
-}
-
 // AddTo adds to word, the codeword of log height h at committed rows from, from+1, …, the
 // openings of the matrices taken.
 func (r *Reducer) AddTo(word []field.E, h, from int, zeta field.E) {
+	r.addRows(word, h, from, 0, zeta)
+}
+
+// addRows is AddTo for the rows after the first so many that were taken.
+func (r *Reducer) addRows(word []field.E, h, from, skip int, zeta field.E) {
 	x, f := r.j.Sys.Ext, r.j.Sys.Ext.Base
 	points := []field.E{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.FRI.LogBlowup))}
 	var claimed []field.E // by point: Σ start·sum over the matrices
@@ -159,7 +195,7 @@ func (r *Reducer) AddTo(word []field.E, h, from int, zeta field.E) {
 		var terms [2][reduceRows]field.E // by point, what is left to divide by z - x
 		for lo := a * reduceRows; lo < min(b*reduceRows, len(word)); lo += reduceRows {
 			n := min(reduceRows, len(word)-lo)
-			f.CosetReversed(at[:n], f.Generator(), h, from+lo)
+			f.CosetReversed(at[:n], f.Generator(), h, from+skip+lo)
 			for k := range claimed {
 				for i := range terms[k][:n] {
 					terms[k][i] = claimed[k]
@@ -167,7 +203,7 @@ func (r *Reducer) AddTo(word []field.E, h, from int, zeta field.E) {
 			}
 			for _, m := range r.taken[h] {
 				w := m.rows.Width
-				r.powers.RowDots(here[:n], m.rows.Values[lo*w:(lo+n)*w], w, w)
+				r.powers.RowDots(here[:n], m.rows.Values[(skip+lo)*w:][:n*w], w, w)
 				for k := range m.starts {
 					x.ScaleAddVec(terms[k][:n], x.Neg(m.starts[k]), here[:n])
 				}

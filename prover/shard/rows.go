@@ -23,27 +23,6 @@ func (p *Participant) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, whole)
 }
 
-// Split cuts each table's quotient into its chunks, for Seen: chunk c is committed rows
-// [br(c)·N, (br(c)+1)·N). They stay the participant's; one that is alone extends them where they lie.
-func (p *Participant) Split(values [][]field.E) []matrix.Matrix {
-	j := p.job
-	var chunks []matrix.Matrix
-	for _, m := range j.Round(system.Quotient).Mats {
-		n, room := 1<<m.LogHeight, 1<<m.LogHeight
-		if p.part.Alone {
-			room = 1 << j.LDELog(&m)
-		}
-		chunk := matrix.GetWithin(n, room, m.Width)
-		rows := values[m.Table][field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks)*n:][:n]
-		for r := range rows {
-			copy(chunk.Row(r), rows[r][:])
-		}
-		chunks = append(chunks, chunk)
-	}
-	p.chunks, p.ownChunks = append([]matrix.Matrix(nil), chunks...), true
-	return chunks
-}
-
 // shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
 // coset that the shard is.
 func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {

@@ -1,7 +1,6 @@
 package stark
 
 import (
-	"maps"
 	"slices"
 
 	"rpp-node/prover/device"
@@ -72,11 +71,12 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	}
 	// The key's extension and traces without room are the caller's, in the heap.
 	var heapHeld int64
+	var lasting int64 // of the heap, what stays to the end and so leaves no garbage
 	at := func(stage Stage, outside, heap int64) {
 		// While constants beyond the bound are made, none to all of those that they replace wait
 		// for the collector: the middle.
 		constants := min(learnt, ntt.MaxConstantBytes+largest/2)
-		total := processBytes + outside + (heapHeld+heap+constants)*garbageNumerator/garbageDenominator
+		total := processBytes + outside + lasting + (heapHeld+heap+constants)*garbageNumerator/garbageDenominator
 		if total > f.Peak {
 			f.Peak, f.Stage = total, stage
 		}
@@ -178,13 +178,10 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, longest>>(b-1)) // barycentric weights at two points
-	columns := 0                        // of the tallest matrices
-	for _, m := range slices.Concat(slices.Collect(maps.Values(rounds))...) {
-		if m.LogHeight == top {
-			columns += m.Width
+	if shard.ExtendsCodeword(s.Rounds(logHeights), top, workers) {
+		if frugal { // from whichever coset is held, into one at a time
+			learn(top+b, false, -1)
 		}
-	}
-	if !frugal && shard.ExtendsCodeword(columns, workers) {
 		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, b-1, 1)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
@@ -194,8 +191,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	if s.Ext.D == field.MaxDegree {
 		rows = 0
 	}
-	// All of them stay to the end, so they leave no garbage.
-	at(StageFold, held+treeBytes(1<<max(top+b-a, 0)), (longest+rows)*garbageDenominator/garbageNumerator)
+	lasting = longest + rows
+	at(StageFold, held+treeBytes(1<<max(top+b-a, 0)), 0)
 	return f
 }
 

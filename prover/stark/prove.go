@@ -274,32 +274,27 @@ func (c *conductor) commit(k system.RoundKind) error {
 	return nil
 }
 
-// quotient collects the quotient values of every table.
-func (c *conductor) quotient() ([][]field.E, error) {
+// quotient collects the quotient values of every table: those of the shards, then those that are not cut.
+func (c *conductor) quotient() ([]shard.Result, error) {
 	j := c.job
-	out := make([][]field.E, len(j.LogHeights))
-	main := j.Round(system.Main)
 	results, err := c.step(c.cut(), shard.Step{Kind: shard.Evaluate})
 	if err != nil {
 		return nil, err
 	}
-	for _, res := range results {
-		for i, v := range res.Values {
-			if out[i] == nil {
-				out[i] = slices.Clip(v)
-			} else {
-				out[i] = append(out[i], v...)
-			}
+	own := shard.Result{Values: map[int][]field.E{}}
+	for i, m := range j.Round(system.Main).Mats {
+		n, got := 1<<(m.LogHeight+j.Sys.Layout.Tables[i].LogChunks), 0
+		for _, res := range results {
+			got += len(res.Values[i])
+		}
+		if !j.Sharded(&m) {
+			own.Values[i], n = c.own.Quotient(i, 0, n), 0
+		}
+		if got != n {
+			return nil, fmt.Errorf("%w: %d quotient values, want %d", ErrResult, got, n)
 		}
 	}
-	for i := range out {
-		if n := 1 << (j.LogHeights[i] + j.Sys.Layout.Tables[i].LogChunks); !j.Sharded(&main.Mats[i]) {
-			out[i] = c.own.Quotient(i, 0, n)
-		} else if len(out[i]) != n {
-			return nil, fmt.Errorf("%w: %d quotient values, want %d", ErrResult, len(out[i]), n)
-		}
-	}
-	return out, nil
+	return append(results, own), nil
 }
 
 // open evaluates every polynomial at its points. Shards give partial sums.

@@ -5,11 +5,18 @@ import (
 	"errors"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/key"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 )
 
 type runnerFunc func(*shard.Step) ([]shard.Result, error)
@@ -60,6 +67,69 @@ func TestStepsRepeatAnywhere(t *testing.T) {
 	}
 	if len(kinds) != int(shard.Grind)+1 {
 		t.Errorf("only these kinds have run: %v", kinds)
+	}
+}
+
+// A participant extends its reduced openings from one shard to the others. Whatever the claims are, it
+// gives what one gives who has that shard alone.
+func TestFalseClaimsHaveOneResult(t *testing.T) {
+	b, err := circuit.BenchmarkByName("poseidon2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := soundness.ProfileByName("production")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, params := b.Build(field.KoalaBear), key.Params(p)
+	params.QueryPoWBits = 0
+	sys, err := system.New(&c, field.KoalaBear5, merkle.Keccak, params, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	traces, publics, err := b.Sample(field.KoalaBear, 4, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dev, compared := device.NewCPU(1), 0
+	compare := func(j *shard.Job, s shard.Step) {
+		claims := *s.Seen.Claims
+		s.Kind, s.Seen.Claims = shard.Gather, &claims
+		for _, off := range []field.Elem{0, 1} {
+			claims.Sums = slices.Clone(claims.Sums)
+			claims.Sums[0] = [][]field.E{{sys.Ext.Add(claims.Sums[0][0][0], field.E{off})}}
+			all := shard.NewParticipant(j, traces, dev, shard.Part{})
+			for i := range j.Shards() {
+				one := shard.NewParticipant(j, traces, device.NewCPU(64), shard.Part{}) // so many do not extend
+				got, err1 := all.Do(&s, i)
+				want, err2 := one.Do(&s, i)
+				if err := errors.Join(err1, err2); err != nil || !reflect.DeepEqual(got, want) {
+					t.Errorf("%+v, claim off by %d: shard %d has two results: %v", j.Plan, off, i, err)
+				}
+				one.Release()
+				compared++
+			}
+			all.Release()
+		}
+	}
+	for log := range 3 {
+		o := stark.Options{Device: dev, Plan: shard.Plan{LogShards: log}, Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+			if !shard.ExtendsCodeword(j.Rounds, 4, 1) || shard.ExtendsCodeword(j.Rounds, 4, 64) {
+				t.Fatal("both take the same way")
+			}
+			return runnerFunc(func(s *shard.Step) ([]shard.Result, error) {
+				if s.Kind == shard.Reduce {
+					compare(j, *s)
+				}
+				return shard.LocalOf(own).RunStep(s)
+			})
+		}}
+		if _, err := stark.Prove(stark.NewKey(sys, dev), &stark.Witness{Traces: traces, Publics: publics}, o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if compared != 2*(1+2+4) {
+		t.Errorf("%d shards were compared", compared)
 	}
 }
 

@@ -19,17 +19,19 @@ type barrier struct {
 	done  []bool
 }
 
-// RunStep implements shard.Runner.
+// needsChunks reports whether helpers need the quotient for a step.
+func (c *Crew) needsChunks(s *shard.Step) bool { return s.Seen.Chunks != nil && c.quotient != nil }
+
+// RunStep implements shard.Runner, for a conductor whose chunks are made of what this crew has evaluated.
 func (c *Crew) RunStep(s *shard.Step) ([]shard.Result, error) {
-	j, quotient := c.seat.Job, Digest{}
-	if s.Seen.Chunks != nil {
-		if c.chunks == nil {
-			c.chunks = frameOf((&chunks{j, s.Seen.Chunks}).visit)
-		}
-		quotient = c.chunks.digest()
+	j, chunks := c.seat.Job, Digest{}
+	if s.Kind == shard.Evaluate {
+		c.quotient = make(quotient, j.Shards())
+	} else if c.needsChunks(s) {
+		chunks = c.quotient.digest()
 	}
 	b := &barrier{
-		Crew: c, step: s, name: nameOf(j, s, quotient), first: s.Kind == shard.Commit && s.Tree.Round == system.Main,
+		Crew: c, step: s, name: nameOf(j, s, chunks), first: s.Kind == shard.Commit && s.Tree.Round == system.Main,
 		began: c.clock.now(), out: make([]shard.Result, j.Shards()), done: make([]bool, j.Shards()),
 	}
 	own := c.members[0]
@@ -57,11 +59,14 @@ func (b *barrier) take(r *reply) {
 			b.moved[i] = Hedged
 		}
 		b.seat.note(Entry{
-			Name: label(b.step), Shard: i, Step: b.name, Result: r.digests[k], Conducted: true,
+			Name: label(b.step), Shard: i, Step: b.name, Result: r.frames[k].digest(), Conducted: true,
 			By: r.from.index, Moved: b.moved[i], From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
 		})
 		b.out[i], b.done[i], b.owners[i], b.moved[i] = r.results[k], true, r.from, ""
 		r.sent, r.received = 0, 0
+		if b.step.Kind == shard.Evaluate {
+			b.quotient[i] = evaluation{frame: r.frames[k], by: r.from, digest: r.frames[k].digest()}
+		}
 	}
 }
 
@@ -96,21 +101,22 @@ func (b *barrier) dispatch() <-chan time.Time {
 // ask has a helper work on a request.
 func (b *barrier) ask(r *reply, q *request) <-chan struct{} {
 	m := r.from
-	q.chunks = b.chunks != nil && !m.hasChunks
-	frames := []frame{frameOf(q.visit)}
-	if q.chunks {
-		frames, m.hasChunks = append(frames, b.chunks), true
+	var frames []frame
+	if q.chunks = b.needsChunks(b.step) && !m.hasChunks; q.chunks {
+		q.missing, frames = b.quotient.missing(m)
+		m.hasChunks = true
 	}
+	frames = slices.Insert(frames, 0, frameOf(q.visit))
 	for _, i := range r.shards {
 		r.results = append(r.results, blank(q.job, b.step, i))
 	}
 	return b.call(r, frames, func() error {
 		for k := range r.results {
-			a := answer{q.job, &r.results[k]}
-			if err := m.link.receive(sizeOf(a.visit), a.visit); err != nil {
+			f, err := m.link.receiveAnswer(answer{q.job, &r.results[k]})
+			if err != nil {
 				return err
 			}
-			r.digests = append(r.digests, m.link.last)
+			r.frames = append(r.frames, f)
 		}
 		return nil
 	})
@@ -120,11 +126,7 @@ func (b *barrier) ask(r *reply, q *request) <-chan struct{} {
 func (b *barrier) work(r *reply, q *request) {
 	r.from.owes, r.began = r, b.clock.now()
 	go func() {
-		var frames []frame
-		r.results, frames, r.err = b.seat.do(q)
-		for _, f := range frames {
-			r.digests = append(r.digests, f.digest())
-		}
+		r.results, r.frames, r.err = b.seat.do(q)
 		b.replies <- r
 	}()
 }

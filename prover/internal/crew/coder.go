@@ -3,6 +3,7 @@ package crew
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/shard"
@@ -49,7 +50,7 @@ func (c *coder) want(ok bool, otherwise string) bool {
 func (c *coder) next(n int) (b []byte) {
 	c.size += n
 	if c.mode == writing {
-		c.b = append(c.b, make([]byte, n)...)
+		c.b = slices.Grow(c.b, n)[:len(c.b)+n]
 		return c.b[len(c.b)-n:]
 	}
 	if c.mode == reading && c.want(n <= len(c.b), "too short") {
@@ -69,14 +70,22 @@ func (c *coder) bytes(v []byte) {
 // words visits words of at most a value.
 func (c *coder) words(v []uint32, most uint32) {
 	b := c.next(4 * len(v))
-	for i := range len(b) / 4 {
-		if c.mode == writing {
-			binary.LittleEndian.PutUint32(b[4*i:], v[i])
-		} else if w := binary.LittleEndian.Uint32(b[4*i:]); w <= most {
-			v[i] = w
-		} else {
-			c.want(false, "a word is out of range")
+	if b == nil {
+		return
+	}
+	if c.mode == writing {
+		for i, w := range v {
+			binary.LittleEndian.PutUint32(b[4*i:4*i+4], w)
 		}
+		return
+	}
+	var largest uint32
+	for i := range v {
+		v[i] = binary.LittleEndian.Uint32(b[4*i : 4*i+4])
+		largest = max(largest, v[i])
+	}
+	if !c.want(largest <= most, "a word is out of range") {
+		clear(v)
 	}
 }
 

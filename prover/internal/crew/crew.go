@@ -18,13 +18,13 @@ const (
 
 // Crew is the participants of one proof, as its conductor sees them.
 type Crew struct {
-	clock   *Clock
-	seat    *Seat
-	members []*member // the conductor, then the helpers that are left
-	replies chan *reply
-	owners  []*member // by shard
-	moved   []Move    // by shard, until the journal has it
-	chunks  frame     // of the quotient
+	clock    *Clock
+	seat     *Seat
+	members  []*member // the conductor, then the helpers that are left
+	replies  chan *reply
+	owners   []*member // by shard
+	moved    []Move    // by shard, until the journal has it
+	quotient quotient
 }
 
 type member struct {
@@ -48,7 +48,7 @@ type reply struct {
 
 	held           []int
 	results        []shard.Result
-	digests        []Digest
+	frames         []frame // of the results
 	sent, received int64
 	err            error
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path"
+	"slices"
 	"sync"
 	"testing"
 
@@ -166,7 +167,7 @@ func TestGolden(t *testing.T) {
 	h := &helper{}
 	load(t, "range_kk_d5_small", "range").prove(t, shard.Plan{LogShards: 1}, h)
 	for name, tap := range map[string]tap{"conductor": h.down, "helper": h.up} {
-		name, got := fmt.Sprintf("testdata/%s_v2.bin", name), bytes.Join(tap.frames, nil)
+		name, got := fmt.Sprintf("testdata/%s_v3.bin", name), bytes.Join(tap.frames, nil)
 		if *update {
 			if err := os.WriteFile(name, got, 0o644); err != nil {
 				t.Fatal(err)
@@ -175,6 +176,28 @@ func TestGolden(t *testing.T) {
 		if want, err := os.ReadFile(name); err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%s differs: %v", name, err)
 		}
+	}
+}
+
+// A helper gets the quotient's values of the others' shards only, and refuses to go on without one.
+func TestQuotientTravelsOnce(t *testing.T) {
+	v, h, plan := load(t, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
+	v.prove(t, plan, h)
+	j, _ := v.participant(plan)
+	var missing []int
+	for frames := h.down.frames[1:]; len(frames) > 0; {
+		r := &request{job: j}
+		if err := decode(frames[0][headerBytes:len(frames[0])-digestBytes], r.visit); err != nil {
+			t.Fatal(err)
+		}
+		missing, frames = append(missing, r.missing...), frames[1+len(r.missing):]
+	}
+	if !slices.Equal(missing, []int{0, 2}) {
+		t.Errorf("the values of shards %v were sent, want the conductor's", missing)
+	}
+	here, _ := net.Pipe()
+	if _, err := make(quotient, j.Shards()).complete(&Link{Stream: here}, j, nil); !errors.Is(err, ErrFrame) {
+		t.Errorf("chunks without values: %v", err)
 	}
 }
 
@@ -194,18 +217,19 @@ func FuzzRequest(f *testing.F) {
 	v, h, plan := load(f, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(f, plan, h)
 	j, _ := v.participant(plan)
-	quotient, last := &chunks{job: j}, &request{}
-	for _, frame := range h.down.frames[1:] {
-		b, visit := frame[headerBytes:len(frame)-digestBytes], quotient.visit
-		follows := last.chunks
-		if last = (&request{job: j}); !follows {
-			f.Add(b)
-			visit = last.visit
-		}
-		if err := decode(b, visit); err != nil {
+	for frames := h.down.frames[1:]; len(frames) > 0; {
+		r, b := &request{job: j}, frames[0][headerBytes:len(frames[0])-digestBytes]
+		if err := decode(b, r.visit); err != nil {
 			f.Fatal(err)
 		}
+		f.Add(b)
+		frames = frames[1+len(r.missing):]
 	}
+	var values []shard.Result
+	for i := range j.Shards() {
+		values = append(values, blank(j, &shard.Step{Kind: shard.Evaluate}, i))
+	}
+	chunks := j.Chunks(values)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		j, p := v.participant(plan)
 		defer p.Release()
@@ -216,7 +240,7 @@ func FuzzRequest(f *testing.F) {
 		if r.visit(again); !bytes.Equal(again.b, b) || len(b) > maxRequest(j) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
-		r.step.Seen.Chunks = quotient.mats
+		r.step.Seen.Chunks = chunks
 		_, frames, _ := (&Seat{Job: j, Part: p}).do(r)
 		for k, got := range frames {
 			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answer{j, &want}.visit)) {

@@ -3,6 +3,7 @@ package crew
 import (
 	"time"
 
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 )
 
@@ -28,22 +29,24 @@ func Accept(l *Link, maxWitnessBytes int, held []int) (*Invitation, error) {
 
 // Serve answers the conductor until it ends the job.
 func (s *Seat) Serve(l *Link, clock *Clock) error {
-	quotient, digest := &chunks{job: s.Job}, Digest{}
+	var chunks []matrix.Matrix
+	values, digest := make(quotient, s.Job.Shards()), Digest{}
 	for limit := maxRequest(s.Job); ; {
 		r := &request{job: s.Job}
 		if err := l.receive(limit, r.visit); err != nil || len(r.shards) == 0 {
 			return err
 		}
 		if r.chunks {
-			if err := l.receive(quotient.limit(), quotient.visit); err != nil {
+			var err error
+			if chunks, err = values.complete(l, s.Job, r.missing); err != nil {
 				return err
 			}
-			digest = l.last
+			digest = values.digest()
 		}
-		r.step.Seen.Chunks = quotient.mats
+		r.step.Seen.Chunks = chunks
 		name := nameOf(s.Job, &r.step, digest)
 		began := clock.now()
-		_, frames, err := s.do(r)
+		results, frames, err := s.do(r)
 		s.perShard += clock.now().Sub(began) / time.Duration(len(r.shards))
 		if err != nil { // the step may have left something behind: the journal says so by one that is nobody's
 			s.note(Entry{Name: "refused"})
@@ -51,6 +54,9 @@ func (s *Seat) Serve(l *Link, clock *Clock) error {
 		}
 		for k, f := range frames {
 			s.note(Entry{Name: label(&r.step), Shard: r.shards[k], Step: name, Result: f.digest()})
+			if r.step.Kind == shard.Evaluate {
+				values[r.shards[k]] = evaluation{result: results[k], digest: f.digest()}
+			}
 		}
 		if err := l.send(frames...); err != nil {
 			return err

@@ -19,8 +19,6 @@ type Link struct {
 	Stream         io.ReadWriteCloser
 	Err            error
 	Sent, Received int64 // bytes
-
-	last Digest // of the frame received last
 }
 
 func (l *Link) fail(err error) error {
@@ -65,24 +63,35 @@ func (l *Link) send(frames ...frame) error {
 // receive reads a frame of at most so many bytes into what visit visits. It returns io.EOF only
 // between frames.
 func (l *Link) receive(limit int, visit func(*coder)) error {
+	_, err := l.receiveFrame(limit, visit)
+	return err
+}
+
+// receiveAnswer fills in a blank result.
+func (l *Link) receiveAnswer(a answer) (frame, error) {
+	return l.receiveFrame(sizeOf(a.visit), a.visit)
+}
+
+func (l *Link) receiveFrame(limit int, visit func(*coder)) (frame, error) {
 	if l.Err != nil {
-		return l.Err
+		return nil, l.Err
 	}
 	var header [headerBytes]byte
 	if _, err := io.ReadFull(l.Stream, header[:]); err != nil {
-		return l.fail(err)
+		return nil, l.fail(err)
 	}
 	n := int(binary.LittleEndian.Uint32(header[:]))
 	if binary.LittleEndian.Uint32(header[4:]) != ^uint32(n) || n > limit {
-		return l.fail(fmt.Errorf("%w: header %x, want at most %d bytes", ErrFrame, header, limit))
+		return nil, l.fail(fmt.Errorf("%w: header %x, want at most %d bytes", ErrFrame, header, limit))
 	}
-	b := make([]byte, n+digestBytes)
+	f := make(frame, headerBytes+n+digestBytes)
+	b := f[copy(f, header[:]):]
 	if _, err := io.ReadFull(l.Stream, b); err != nil {
-		return l.fail(fmt.Errorf("%w: cut short: %v", ErrFrame, err))
+		return nil, l.fail(fmt.Errorf("%w: cut short: %v", ErrFrame, err))
 	}
-	l.Received += int64(headerBytes + len(b))
-	if l.last = blake3.Sum256(b[:n]); l.last != Digest(b[n:]) {
-		return l.fail(fmt.Errorf("%w: wrong digest", ErrFrame))
+	l.Received += int64(len(f))
+	if blake3.Sum256(b[:n]) != f.digest() {
+		return nil, l.fail(fmt.Errorf("%w: wrong digest", ErrFrame))
 	}
-	return l.fail(decode(b[:n], visit))
+	return f, l.fail(decode(b[:n], visit))
 }

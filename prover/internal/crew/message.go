@@ -4,13 +4,12 @@ import (
 	"encoding/binary"
 	"math"
 
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
 // magic begins an invitation; its last byte is the version of the format.
-var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 2}
+var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 3}
 
 // maxLog is above the log of every height.
 const maxLog = 32
@@ -26,7 +25,7 @@ type Invitation struct {
 func (m *Invitation) visit(c *coder) {
 	begins, chain := magic, binary.LittleEndian.AppendUint64(nil, m.ChainID)
 	c.bytes(begins[:])
-	c.want(begins == magic, "no invitation of version 2")
+	c.want(begins == magic, "no invitation of version 3")
 	c.bytes(m.Fingerprint[:])
 	if c.bytes(chain); c.mode == reading {
 		m.ChainID = binary.LittleEndian.Uint64(chain)
@@ -60,7 +59,8 @@ type request struct {
 	job      *shard.Job
 	shards   []int
 	expected []int // see shard.Participant.Expect
-	chunks   bool  // a frame with those of the quotient follows: the one large part of a step
+	chunks   bool  // the helper is to make those of the quotient
+	missing  []int // shards whose answers to Evaluate follow for that; it has made the others
 	step     shard.Step
 }
 
@@ -74,6 +74,9 @@ func (m *request) visit(c *coder) {
 	visitShards(c, &m.expected, m.job.Shards())
 	if follow := c.flag(m.chunks); c.mode == reading {
 		m.chunks = follow
+	}
+	if m.chunks {
+		visitShards(c, &m.missing, m.job.Shards())
 	}
 	visitStep(c, m.job, &m.step)
 }
@@ -134,35 +137,10 @@ func visitSeen(c *coder, j *shard.Job, s *shard.Seen) {
 
 // maxRequest bounds the bytes of a job's requests.
 func maxRequest(j *shard.Job) int {
-	const numbers, challenges = 18, 4
+	const numbers, challenges = 19, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	return 4 * (numbers + 2*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + j.Sys.Ext.D*elements)
-}
-
-// chunks are those of the quotient.
-type chunks struct {
-	job  *shard.Job
-	mats []matrix.Matrix
-}
-
-func (m *chunks) visit(c *coder) {
-	x, shapes := m.job.Sys.Ext, m.job.Round(system.Quotient).Mats
-	for i := range sized(c, &m.mats, len(shapes)) {
-		if c.mode == reading {
-			m.mats[i].Width = x.D
-		}
-		if m.job.Sharded(&shapes[i]) {
-			c.elems(x, sized(c, &m.mats[i].Values, x.D<<shapes[i].LogHeight))
-		}
-	}
-}
-
-func (m *chunks) limit() (bytes int) {
-	for _, shape := range m.job.Round(system.Quotient).Mats {
-		bytes += 4 * shape.Width << shape.LogHeight
-	}
-	return bytes
+	return 4 * (numbers + 3*j.Shards() + j.Sys.FRI.NumQueries*(1+2*maxLog) + maxPuzzle(j) + j.Sys.Ext.D*elements)
 }

@@ -1,0 +1,56 @@
+package shard
+
+import (
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+// chunkValues returns a chunk of the quotient from results that have its table's values one after
+// another: chunk c is committed rows [br(c)·N, (br(c)+1)·N). They are lent where one result has them all.
+func (j *Job) chunkValues(m *system.Mat, results []Result) (values []field.E) {
+	n := 1 << m.LogHeight
+	skip := field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks) * n
+	for _, r := range results {
+		v := r.Values[m.Table]
+		from := min(skip, len(v))
+		skip -= from
+		if v = v[from:min(len(v), from+n-len(values))]; len(v) == n {
+			return v
+		}
+		if len(v) > 0 {
+			values = append(slices.Grow(values, n-len(values)), v...)
+		}
+	}
+	return values
+}
+
+// Chunks makes those of the quotient that are cut, for Seen, from what all shards have evaluated. They may
+// lie in the results' Values.
+func (j *Job) Chunks(results []Result) (chunks []matrix.Matrix) {
+	for _, m := range j.Round(system.Quotient).Mats {
+		chunks = append(chunks, CodewordRows(j.Sys.Ext, j.chunkValues(&m, results), 0))
+	}
+	return chunks
+}
+
+// Split makes all chunks for Seen, from results that have the values of every table. They stay the
+// participant's; one that is alone extends them where they lie.
+func (p *Participant) Split(results []Result) []matrix.Matrix {
+	j := p.job
+	if !p.part.Alone {
+		p.chunks = j.Chunks(results)
+		return slices.Clone(p.chunks)
+	}
+	p.chunks, p.ownChunks = nil, true
+	for _, m := range j.Round(system.Quotient).Mats {
+		chunk := matrix.GetWithin(1<<m.LogHeight, 1<<j.LDELog(&m), m.Width)
+		for r, v := range j.chunkValues(&m, results) {
+			copy(chunk.Row(r), v[:])
+		}
+		p.chunks = append(p.chunks, chunk)
+	}
+	return slices.Clone(p.chunks)
+}
