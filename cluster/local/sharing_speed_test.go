@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"runtime"
@@ -20,6 +21,7 @@ import (
 	"rpp-node/cluster/worker"
 	proverdevice "rpp-node/prover/device"
 	"rpp-node/prover/key/derive"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -55,8 +57,11 @@ func (c *paced) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// took is what a proof has taken: until its end, and of all processors.
-type took struct{ wall, cpu time.Duration }
+// took is what a proof has taken: until its end, of all processors, and of one device's memory.
+type took struct {
+	wall, cpu time.Duration
+	peak      uint64
+}
 
 func medianOver(list, base []took) string {
 	var wall, cpu []float64
@@ -117,17 +122,21 @@ func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) to
 		t.Fatal(err)
 	}
 	all := time.Since(began)
-	return took{all - turns.beside, all + time.Duration(participants-1)*expansion}
+	return took{wall: all - turns.beside, cpu: all + time.Duration(participants-1)*expansion}
 }
 
 func oneCoreEach(ctx context.Context, node string, _ int) (worker.Device, error) {
 	return pinnedDevice(ctx, node+"/0", int(node[len(node)-1]-'1'))
 }
 
-// oneCoreWorkers starts a cluster, and returns a validator of it.
-func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Context, *node.Caller) {
-	ctx, w := start(t, 3, workers, func(o *Options) {
-		o.Device = oneCoreEach
+// oneCoreWorkers starts a cluster with the leases and heartbeats that users have.
+func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Context, *world) {
+	return start(t, 3, workers, func(o *Options) {
+		adapt, usual := o.Adapt, config.Default().Advanced
+		o.Device, o.Adapt = oneCoreEach, func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Advanced.Lease, c.Advanced.Heartbeat = usual.Lease, usual.Heartbeat
+		}
 		o.Dial = func(ctx context.Context, node, address string) (net.Conn, error) {
 			c, err := dialTCP(ctx, node, address)
 			if err != nil {
@@ -136,7 +145,25 @@ func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Co
 			return &paced{Conn: c, on: gigabit}, nil
 		}
 	})
-	return ctx, w.validator(ctx, t, "acme")
+}
+
+// timeBlock times a block from its acceptance to its release. So many devices must take part.
+func timeBlock(ctx context.Context, t *testing.T, c *node.Caller, witness []byte, devices int) (k took) {
+	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	job, _, err := finish(ctx, c, resp.Msg.Job.Id)
+	leases := spansOf(ctx, t, c, resp.Msg.Job.Id, "lease")
+	if err != nil || len(leases) != devices {
+		t.Fatalf("want %d devices: %v: %v", devices, leases, err)
+	}
+	for _, l := range leases {
+		k.cpu, k.peak = k.cpu+time.Duration(l.CpuUs)*time.Microsecond, max(k.peak, l.PeakBytes)
+	}
+	k.wall = time.Duration(job.FinishedMs-job.AcceptedMs) * time.Millisecond
+	t.Logf("%d devices: %v, processor %v", devices, k.wall, k.cpu)
+	return k
 }
 
 func wantedPairs(t *testing.T) int {
@@ -151,40 +178,25 @@ func wantedPairs(t *testing.T) int {
 // as time/processor time. It judges none of them.
 func TestSharingSpeed(t *testing.T) {
 	pairs := wantedPairs(t)
-	var gigabit atomic.Bool
-	_, one := oneCoreWorkers(t, 1, &gigabit)
-	ctx, two := oneCoreWorkers(t, 2, &gigabit)
-	var peak uint64
-	prove := func(c *node.Caller, witness []byte, devices int) (k took) {
-		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		job, _, err := finish(ctx, c, resp.Msg.Job.Id)
-		leases := spansOf(ctx, t, c, resp.Msg.Job.Id, "lease")
-		if err != nil || len(leases) != devices {
-			t.Fatalf("want %d devices: %v: %v", devices, leases, err)
-		}
-		for _, l := range leases {
-			if k.cpu += time.Duration(l.CpuUs) * time.Microsecond; devices > 1 {
-				peak = max(peak, l.PeakBytes)
-			}
-		}
-		k.wall = time.Duration(job.FinishedMs-job.AcceptedMs) * time.Millisecond
-		t.Logf("%d devices, gigabit %v: %v, processor %v", devices, gigabit.Load(), k.wall, k.cpu)
-		return k
-	}
-	var alone, split, local, four []took
+	var cold, warm, slow [2][]took // on one worker, on two
+	var local, four []took
 	all := chainOf(t, "state", 1+2*pairs, 1)
-	for _, half := range [][][]byte{all[:1+pairs], all[1+pairs:]} {
-		// One after another: a device that is idle for two seconds gives its buffers back.
-		for _, w := range half {
-			alone = append(alone, prove(one, w, 1))
+	for pair := range pairs {
+		for _, i := range []int{pair % 2, 1 - pair%2} {
+			// A cluster for each turn: its first proof is cold, and no other idles on its cores.
+			t.Run(fmt.Sprint(1+i), func(t *testing.T) {
+				var gigabit atomic.Bool
+				ctx, w := oneCoreWorkers(t, 1+i, &gigabit)
+				c := w.validator(ctx, t, "acme")
+				cold[i] = append(cold[i], timeBlock(ctx, t, c, all[0], 1+i))
+				warm[i] = append(warm[i], timeBlock(ctx, t, c, all[1+pair], 1+i))
+				gigabit.Store(true)
+				slow[i] = append(slow[i], timeBlock(ctx, t, c, all[1+pairs+pair], 1+i))
+			})
 		}
-		for _, w := range half {
-			split = append(split, prove(two, w, 2))
-		}
-		gigabit.Store(true)
+	}
+	if t.Failed() {
+		return
 	}
 
 	p, err := proving.Prepare("state", all[0])
@@ -200,11 +212,15 @@ func TestSharingSpeed(t *testing.T) {
 		t.Fatal(err)
 	}
 	pk.Programs.Compile()
+	memory.Keep(math.MaxInt64) // warm, as a worker's device is
+	defer memory.Keep(0)
+	accounted(t, pk, all[0], 4)
+	accounted(t, pk, all[0], 1)
 	for _, w := range all[:pairs] {
 		local, four = append(local, accounted(t, pk, w, 1)), append(four, accounted(t, pk, w, 4))
 	}
-	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s seat_peak_mib=%d\n", medianOver(split[:1], alone),
-		medianOver(split[1:1+pairs], alone[1:]), medianOver(split[1+pairs:], alone[1+pairs:]), medianOver(four, local), peak>>20)
+	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s seat_peak_mib=%d\n", medianOver(cold[1], cold[0]),
+		medianOver(warm[1], warm[0]), medianOver(slow[1], slow[0]), medianOver(four, local), warm[1][0].peak>>20)
 }
 
 // TestBundleSpeed prints the same for a bundle of eight such blocks, from its submission to its file.
@@ -212,13 +228,7 @@ func TestBundleSpeed(t *testing.T) {
 	pairs := wantedPairs(t)
 	var times [2][]took
 	// One cluster, of which a worker is drained in turns: a second would idle on the same cores.
-	ctx, w := start(t, 3, 2, func(o *Options) {
-		adapt, usual := o.Adapt, config.Default().Advanced
-		o.Device, o.Adapt = oneCoreEach, func(name string, c *config.Config) {
-			adapt(name, c)
-			c.Advanced.Lease, c.Advanced.Heartbeat = usual.Lease, usual.Heartbeat
-		}
-	})
+	ctx, w := oneCoreWorkers(t, 2, new(atomic.Bool))
 	c := w.validator(ctx, t, "acme")
 	operator, err := w.Operator()
 	if err != nil {
