@@ -94,6 +94,9 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, from := 1<<(h-b), shard*len(word)
+	if len(p.told) > 0 { // tasks add to the words that are kept
+		return false
+	}
 	if len(word) < n || n < 2 || !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
 		return false
 	}

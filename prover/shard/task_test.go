@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
@@ -165,11 +166,34 @@ func (b *byTasks) quotientsPart(s *shard.Step, i int) map[int][]field.E {
 // A conductor that is written against Executor gets the results of the steps.
 func TestTasksAreSteps(t *testing.T) {
 	k, in := mixed(t)
+	tasksAreSteps(t, k, &stark.Witness{Traces: in.Traces, Publics: in.Publics}, 2)
+}
+
+// The same where steps extend the reduced openings of one shard to the other.
+func TestTasksOfWideTraces(t *testing.T) {
+	b, err := circuit.BenchmarkByName("poseidon2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	k, _ := mixed(t)
+	c := b.Build(field.KoalaBear)
+	s, err := system.New(&c, k.Sys.Ext, k.Sys.Hash, k.Sys.FRI, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	traces, publics, err := b.Sample(field.KoalaBear, 6, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tasksAreSteps(t, stark.NewKey(s, device.NewCPU(1)), &stark.Witness{Traces: traces, Publics: publics}, 1)
+}
+
+func tasksAreSteps(t *testing.T, k *stark.Key, w *stark.Witness, participants int) {
 	dev, b := device.NewCPU(1), &byTasks{t: t}
-	_, err := stark.Prove(k, &stark.Witness{Traces: in.Traces, Publics: in.Publics}, stark.Options{
+	_, err := stark.Prove(k, w, stark.Options{
 		Device: dev, Plan: shard.Plan{LogShards: 1},
 		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
-			b.job, b.steps, b.tasks = j, shard.LocalOf(own), shard.NewLocal(j, in.Traces, dev, 2, false)
+			b.job, b.steps, b.tasks = j, shard.LocalOf(own), shard.NewLocal(j, w.Traces, dev, participants, false)
 			return b
 		},
 	})
