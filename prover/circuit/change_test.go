@@ -27,7 +27,9 @@ func (c *changer) change(v reflect.Value, path string) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			c.change(v.Field(i), strings.TrimPrefix(path+"."+v.Type().Field(i).Name, "."))
+			if f := v.Type().Field(i); f.IsExported() {
+				c.change(v.Field(i), strings.TrimPrefix(path+"."+f.Name, "."))
+			}
 		}
 	case reflect.Array, reflect.Slice:
 		only := -1

@@ -12,6 +12,8 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/circuit/consensus"
+	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
@@ -71,6 +73,9 @@ func changeFields(t *testing.T, f *Family, s small.Sample, c *changer, free map[
 	if err != nil {
 		t.Fatal(err)
 	}
+	if w, err = changeable(w); err != nil {
+		t.Fatal(err)
+	}
 	v, err := f.Variant(s.Variant)
 	if err != nil {
 		t.Fatal(err)
@@ -95,6 +100,20 @@ func changeFields(t *testing.T, f *Family, s small.Sample, c *changer, free map[
 	if !bytes.Equal(w.Binary(), b) {
 		t.Errorf("%s: the witness was not restored after each change", s.Variant)
 	}
+}
+
+// changeable undoes what the registry saves by relying on nobody's changing a decoded witness.
+func changeable(w Witness) (_ Witness, err error) {
+	switch w := w.(type) {
+	case sourced[ledger.Variant, *ledger.Witness]:
+		w.w, err = w.w.Family.DecodeBinary(w.Binary())
+		return w, err
+	case sourced[consensus.Variant, *consensus.Witness]:
+		s := *w.s
+		s.traces, w.s = consensus.Traces, &s
+		return w, nil
+	}
+	return w, nil
 }
 
 // content is the family's own witness.

@@ -38,8 +38,7 @@ func (p *Permutations) Count() int { return len(p.questions) / questionWidth }
 // Expect makes room for so many different permutations. Nothing may have been asked before.
 func (p *Permutations) Expect(n int) {
 	p.questions = make([]field.Elem, 0, n*questionWidth)
-	p.index = questionIndex{}
-	p.index.resize(n)
+	p.index = newQuestionIndex(n)
 }
 
 // record counts a question in one of the counts.
