@@ -78,6 +78,7 @@ func TestPlan(t *testing.T) {
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Devices[0].MemoryBytes = 1 << 30 }},
 		{2, 1, 40e6, "eat the gain", func(c *Config, _ *WorkerJoined) { c.SplitBandwidth = 12.5e6 }},
 		{2, 1, 40e6, "eat the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
+		{2, 2, 40e6, "split over 2", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 6e6} }}, // a noisy calibration
 	} {
 		wantGrants(t, newFleet(c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
 	}

@@ -15,8 +15,9 @@ const (
 	// splitGain is how much of the time a split must save, seatGain each further device.
 	splitGain, seatGain = 0.3, 0.05
 	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
-	// device that is never chosen is never measured again.
-	alike = 1.5
+	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
+	// half; a helper that does take twice as long has a shard stolen, and still saves a fifth.
+	alike = 2
 )
 
 // plan says which devices are to share a job that would be granted to first, and in what share of
