@@ -58,7 +58,7 @@ var stopping = []patch{
 			}
 		}
 	}`},
-	{"scheduler/plan.go", "alike = 1.5", "alike = 1000"},
+	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
 	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},
 }
 
