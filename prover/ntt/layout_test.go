@@ -29,6 +29,7 @@ func TestLayout(t *testing.T) {
 		{"later", unsafe.Offsetof(p.later), 152},
 		{"laterStep", unsafe.Offsetof(p.laterStep), 160},
 		{"places", unsafe.Offsetof(p.places), 168},
+		{"places that are prefetched", gatherAhead, 4},
 		{"a place", unsafe.Sizeof(p.places[0]), 8},
 		{"a twiddle", unsafe.Sizeof(w), 8},
 		{"a twiddle's quotient", unsafe.Offsetof(w.quotient), 0},
