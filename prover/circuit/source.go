@@ -25,17 +25,16 @@ type source[V any, W encoded] struct {
 	heights       func(V) [][]int
 	circuit       func(V) *air.Circuit
 
-	decodeJSON   func([]byte) (W, error)
-	decodeBinary func([]byte) (W, error)
-	variantFor   func(size int) (V, error) // of a sample of that size
-	capacity     func(V) int
-	sample       func(v V, size int, seed uint64, chain *uint64) (W, error)
-	sampleChain  func(v V, size, count int, seed uint64, chain *uint64) ([]W, error)
-	variantOf    func(W) string
-	summary      func(W) string
-	publics      func(V, W) ([][]field.Elem, error)
-	take         func(V, W) (W, error) // gives a witness the form that V asks for; nil if all ask for the same
-	publicTable  int                   // the only one with public values
+	decode      func([]byte) (W, error)
+	variantFor  func(size int) (V, error) // of a sample of that size
+	capacity    func(V) int
+	sample      func(v V, size int, seed uint64, chain *uint64) (W, error)
+	sampleChain func(v V, size, count int, seed uint64, chain *uint64) ([]W, error)
+	variantOf   func(W) string
+	summary     func(W) string
+	publics     func(V, W) ([][]field.Elem, error)
+	take        func(V, W) (W, error) // gives a witness the form that V asks for; nil if all ask for the same
+	publicTable int                   // the only one with public values
 	// statement reads its values, and returns the chain that they name, if they name one.
 	statement func(V, []field.Elem) (*uint64, error)
 	traces    func(V, W) ([]matrix.Matrix, [][]field.Elem, error)
@@ -53,6 +52,16 @@ type encoded interface {
 	AppendBinary([]byte) []byte
 }
 
+// eitherForm makes one decoder of those for JSON and for the binary form.
+func eitherForm[W any](json, binary func([]byte) (W, error)) func([]byte) (W, error) {
+	return func(b []byte) (W, error) {
+		if plaintext.IsJSON(b) {
+			return json(b)
+		}
+		return binary(b)
+	}
+}
+
 func (s *source[V, W]) family() Family {
 	wrap := func(w W, err error) (Witness, error) {
 		if err != nil {
@@ -66,12 +75,7 @@ func (s *source[V, W]) family() Family {
 	}
 	f := Family{
 		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit,
-		Decode: func(b []byte) (Witness, error) {
-			if plaintext.IsJSON(b) {
-				return wrap(s.decodeJSON(b))
-			}
-			return wrap(s.decodeBinary(b))
-		},
+		Decode: func(b []byte) (Witness, error) { return wrap(s.decode(b)) },
 		Sample: func(size int, seed uint64) (Witness, error) {
 			return wrap(s.sampleOf(SampleOptions{Size: size, Seed: seed}))
 		},

@@ -22,14 +22,15 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	if err := w.check(v); err != nil {
 		return nil, err
 	}
-	if w.applied != nil && (w.showsFree() || !v.appends()) {
+	unshown := v.appends() && !w.showsFree()
+	if w.applied != nil && !unshown {
 		return w.applied, nil
 	}
 	b, err := w.open(w.receivers())
 	if err != nil {
 		return nil, err
 	}
-	if v.appends() && !w.showsFree() {
+	if unshown {
 		return nil, w.unshown()
 	}
 	unsigned := w.unsigned()
