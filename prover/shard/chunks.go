@@ -27,8 +27,8 @@ func (j *Job) chunkValues(m *system.Mat, results []Result) (values []field.E) {
 	return values
 }
 
-// Chunks makes those of the quotient that are cut, for Seen, from what all shards have evaluated. They may
-// lie in the results' Values.
+// Chunks makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
+// results lack they are empty. They may lie in the results' Values.
 func (j *Job) Chunks(results []Result) (chunks []matrix.Matrix) {
 	for _, m := range j.Round(system.Quotient).Mats {
 		chunks = append(chunks, CodewordRows(j.Sys.Ext, j.chunkValues(&m, results), 0))

@@ -50,8 +50,10 @@ func (p *Participant) Run(t *Task) (Result, error) {
 		maps.DeleteFunc(p.words, func(k wordKey, _ []field.E) bool { return k.shard == t.Shard })
 		for _, h := range p.job.CutHeights() {
 			delete(p.reduced, wordKey{h, t.Shard})
+			word := p.reduce(seen, h, t.Shard)
+			delete(p.direct, h) // a task has its own claims and addends: no other word follows from this one
 			if add := t.Addends[h]; add != nil {
-				p.job.Sys.Ext.ScaleAddVec(p.reduce(seen, h, t.Shard), p.job.Sys.Ext.One(), add)
+				p.job.Sys.Ext.ScaleAddVec(word, p.job.Sys.Ext.One(), add)
 			}
 		}
 	case CommitFold, Fold:

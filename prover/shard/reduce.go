@@ -94,15 +94,12 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, from := 1<<(h-b), shard*len(word)
-	if len(p.told) > 0 { // tasks add to the words that are kept
-		return false
-	}
 	if len(word) < n || n < 2 || !ExtendsCodeword(j.Rounds, h-b, p.dev.Workers()) {
 		return false
 	}
-	source := p.direct[h]
+	source, ok := p.direct[h]
 	known := p.reduced[wordKey{h, source}]
-	if known == nil {
+	if !ok || known == nil {
 		if p.direct[h], source = shard, shard; len(word) == n {
 			return false
 		}
@@ -113,8 +110,7 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 	for k := range len(word) / n {
 		cosets[from/n+k] = coefficients(word[k*n:][:n])
 	}
-	shift := f.Exp(f.Root(h), uint64(field.ReverseBits(source*len(word)/n, b)))
-	ntt.ExtendCosets(f, p.dev.For, cosets, coefficients(known[:n]), field.MaxDegree, h-b, ntt.Reversed, shift, f.One())
+	ntt.ExtendCosets(f, p.dev.For, cosets, coefficients(known[:n]), field.MaxDegree, h-b, ntt.Reversed, j.shift(h, source), f.Generator())
 	memory.Shed() // the transform's buffers, before the trees of folding need more
 	if p.part.Alone {
 		return true

@@ -74,10 +74,10 @@ func (p *Participant) extension(k system.RoundKind, mat int) device.Extension {
 	return e
 }
 
-// shift is the first point of a shard.
-func (j *Job) shift(m *system.Mat, shard int) field.Elem {
+// shift is the first point of a shard of 2^log committed rows in all.
+func (j *Job) shift(log, shard int) field.Elem {
 	f := j.Sys.Ext.Base
-	return f.Mul(f.Generator(), f.Exp(f.Root(j.LDELog(m)), uint64(field.ReverseBits(shard, j.Plan.LogShards))))
+	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(shard, j.Plan.LogShards))))
 }
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
@@ -124,7 +124,7 @@ func (p *Participant) hold(shard int) {
 	var list []device.Extension
 	for i, m := range j.Round(system.Main).Mats {
 		if rows := p.rows[rowsKey{system.Main, i, whole}]; j.Sharded(&m) {
-			list = append(list, device.Extension{Rows: rows, Values: rows, Order: ntt.Reversed, From: j.shift(&m, p.held), Shift: j.shift(&m, shard)})
+			list = append(list, device.Extension{Rows: rows, Values: rows, Order: ntt.Reversed, From: j.shift(j.LDELog(&m), p.held), Shift: j.shift(j.LDELog(&m), shard)})
 		}
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
@@ -163,7 +163,7 @@ func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
 				copy(coeffs.Values, e.Values.Values)
 				p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
 			}
-			p.rows[key] = p.dev.Evaluate(f, coeffs, f.Mul(j.shift(m, shard), f.Inv(e.From)), log)
+			p.rows[key] = p.dev.Evaluate(f, coeffs, f.Mul(j.shift(j.LDELog(m), shard), f.Inv(e.From)), log)
 			continue
 		}
 		if cosets == nil {
