@@ -26,9 +26,9 @@ func (c *Crew) needsChunks(s *shard.Step) bool { return s.Seen.Chunks != nil && 
 func (c *Crew) RunStep(s *shard.Step) ([]shard.Result, error) {
 	j, chunks := c.seat.Job, Digest{}
 	if s.Kind == shard.Evaluate {
-		c.quotient = make(quotient, j.Shards())
+		c.quotient = newRelayed(j.Shards())
 	} else if c.needsChunks(s) {
-		chunks = c.quotient.digest()
+		chunks = chunksDigest(c.quotient.digests)
 	}
 	b := &barrier{
 		Crew: c, step: s, name: nameOf(j, s, chunks), first: s.Kind == shard.Commit && s.Tree.Round == system.Main,
@@ -58,14 +58,15 @@ func (b *barrier) take(r *reply) {
 		if r.hedge {
 			b.moved[i] = Hedged
 		}
+		digest := r.frames[k].digest()
 		b.seat.note(Entry{
-			Name: label(b.step), Shard: i, Step: b.name, Result: r.frames[k].digest(), Conducted: true,
+			Name: label(b.step), Shard: i, Step: b.name, Result: digest, Conducted: true,
 			By: r.from.index, Moved: b.moved[i], From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
 		})
 		b.out[i], b.done[i], b.owners[i], b.moved[i] = r.results[k], true, r.from, ""
 		r.sent, r.received = 0, 0
-		if b.step.Kind == shard.Evaluate {
-			b.quotient[i] = evaluation{frame: r.frames[k], by: r.from, digest: r.frames[k].digest()}
+		if q := b.quotient; b.step.Kind == shard.Evaluate {
+			q.digests[i], q.frames[i], q.by[i] = digest, r.frames[k], r.from
 		}
 	}
 }

@@ -24,7 +24,7 @@ type Crew struct {
 	replies  chan *reply
 	owners   []*member // by shard
 	moved    []Move    // by shard, until the journal has it
-	quotient quotient
+	quotient *relayed  // nil if no table is cut
 }
 
 type member struct {

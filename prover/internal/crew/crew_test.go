@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"iter"
 	"math/rand/v2"
 	"net"
 	"os"
@@ -79,6 +80,21 @@ func (s tapped) Write(b []byte) (int, error) {
 type helper struct {
 	down, up tap
 	link     Link // the conductor's end
+}
+
+// requests are those that it has got, each with its bytes.
+func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request, []byte] {
+	return func(yield func(*request, []byte) bool) {
+		for frames := h.down.frames[1:]; len(frames) > 0; {
+			r, b := &request{job: j}, frames[0][headerBytes:len(frames[0])-digestBytes]
+			if err := decode(b, r.visit); err != nil {
+				t.Fatal(err)
+			}
+			if frames = frames[1+len(r.missing):]; !yield(r, b) {
+				return
+			}
+		}
+	}
 }
 
 // prove wants upstream's bytes of a proof with helpers, and returns what the conductor has run.
@@ -185,18 +201,14 @@ func TestQuotientTravelsOnce(t *testing.T) {
 	v.prove(t, plan, h)
 	j, _ := v.participant(plan)
 	var missing []int
-	for frames := h.down.frames[1:]; len(frames) > 0; {
-		r := &request{job: j}
-		if err := decode(frames[0][headerBytes:len(frames[0])-digestBytes], r.visit); err != nil {
-			t.Fatal(err)
-		}
-		missing, frames = append(missing, r.missing...), frames[1+len(r.missing):]
+	for r := range h.requests(t, j) {
+		missing = append(missing, r.missing...)
 	}
 	if !slices.Equal(missing, []int{0, 2}) {
 		t.Errorf("the values of shards %v were sent, want the conductor's", missing)
 	}
 	here, _ := net.Pipe()
-	if _, err := make(quotient, j.Shards()).complete(&Link{Stream: here}, j, nil); !errors.Is(err, ErrFrame) {
+	if _, err := newCollected(j.Shards()).complete(&Link{Stream: here}, j, nil); !errors.Is(err, ErrFrame) {
 		t.Errorf("chunks without values: %v", err)
 	}
 }
@@ -217,13 +229,8 @@ func FuzzRequest(f *testing.F) {
 	v, h, plan := load(f, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(f, plan, h)
 	j, _ := v.participant(plan)
-	for frames := h.down.frames[1:]; len(frames) > 0; {
-		r, b := &request{job: j}, frames[0][headerBytes:len(frames[0])-digestBytes]
-		if err := decode(b, r.visit); err != nil {
-			f.Fatal(err)
-		}
+	for _, b := range h.requests(f, j) {
 		f.Add(b)
-		frames = frames[1+len(r.missing):]
 	}
 	var values []shard.Result
 	for i := range j.Shards() {

@@ -30,7 +30,7 @@ func Accept(l *Link, maxWitnessBytes int, held []int) (*Invitation, error) {
 // Serve answers the conductor until it ends the job.
 func (s *Seat) Serve(l *Link, clock *Clock) error {
 	var chunks []matrix.Matrix
-	values, digest := make(quotient, s.Job.Shards()), Digest{}
+	values, digest := newCollected(s.Job.Shards()), Digest{}
 	for limit := maxRequest(s.Job); ; {
 		r := &request{job: s.Job}
 		if err := l.receive(limit, r.visit); err != nil || len(r.shards) == 0 {
@@ -41,7 +41,7 @@ func (s *Seat) Serve(l *Link, clock *Clock) error {
 			if chunks, err = values.complete(l, s.Job, r.missing); err != nil {
 				return err
 			}
-			digest = values.digest()
+			digest = chunksDigest(values.digests)
 		}
 		r.step.Seen.Chunks = chunks
 		name := nameOf(s.Job, &r.step, digest)
@@ -53,9 +53,10 @@ func (s *Seat) Serve(l *Link, clock *Clock) error {
 			return l.fail(err)
 		}
 		for k, f := range frames {
-			s.note(Entry{Name: label(&r.step), Shard: r.shards[k], Step: name, Result: f.digest()})
+			i, result := r.shards[k], f.digest()
+			s.note(Entry{Name: label(&r.step), Shard: i, Step: name, Result: result})
 			if r.step.Kind == shard.Evaluate {
-				values[r.shards[k]] = evaluation{result: results[k], digest: f.digest()}
+				values.results[i], values.digests[i] = results[k], result
 			}
 		}
 		if err := l.send(frames...); err != nil {
