@@ -16,7 +16,7 @@ const (
 	splitGain, seatGain = 0.3, 0.05
 	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
 	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
-	// half; a helper that does take twice as long has a shard stolen, and still saves a fifth.
+	// half; a helper that does take twice as long has a shard stolen.
 	alike = 2
 )
 

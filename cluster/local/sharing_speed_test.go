@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -219,8 +220,9 @@ func TestSharingSpeed(t *testing.T) {
 	for _, w := range all[:pairs] {
 		local, four = append(local, accounted(t, pk, w, 1)), append(four, accounted(t, pk, w, 4))
 	}
+	most := slices.MaxFunc(warm[1], func(a, b took) int { return cmp.Compare(a.peak, b.peak) })
 	fmt.Printf("sharing cold=%s two=%s two_gigabit=%s four_accounted=%s seat_peak_mib=%d\n", medianOver(cold[1], cold[0]),
-		medianOver(warm[1], warm[0]), medianOver(slow[1], slow[0]), medianOver(four, local), warm[1][0].peak>>20)
+		medianOver(warm[1], warm[0]), medianOver(slow[1], slow[0]), medianOver(four, local), most.peak>>20)
 }
 
 // TestBundleSpeed prints the same for a bundle of eight such blocks, from its submission to its file.
