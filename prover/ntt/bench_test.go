@@ -29,7 +29,7 @@ func threads(n int) For {
 // needs log·2^log/2 for each of its three transforms.
 func BenchmarkExtend(b *testing.B) {
 	f := field.KoalaBear
-	for _, s := range []struct{ log, width int }{{10, 1312}, {17, 166}, {15, 1312}, {14, 2633}, {17, 1312}, {18, 256}, {20, 64}} {
+	for _, s := range []struct{ log, width int }{{10, 1312}, {17, 166}, {15, 1312}, {14, 2633}, {16, 2633}, {17, 1312}, {18, 256}, {20, 64}} {
 		for _, set := range kernels.Supported() {
 			if set == kernels.Portable && s.log > 10 {
 				continue // it takes its time

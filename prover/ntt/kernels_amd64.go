@@ -116,10 +116,10 @@ func inverseLast4AVX2(p *pass)
 func forward8AVX2(p *pass)
 
 //go:noescape
-func forwardFetch4AVX2(p *pass)
+func forwardFetch8AVX2(p *pass)
 
 //go:noescape
-func forwardFetch8AVX2(p *pass)
+func forwardStage8AVX2(p *pass)
 
 //go:noescape
 func forwardLast8AVX2(p *pass)
@@ -150,7 +150,8 @@ var avx2 = &kernelSet{
 	lanes:         8,
 	copy:          copy1AVX2,
 	forward:       [maxRadix + 1]kernel{1: forward2AVX2, 2: forward4AVX2, 3: forward8AVX2},
-	forwardFetch:  [maxRadix + 1]kernel{2: forwardFetch4AVX2, 3: forwardFetch8AVX2},
+	forwardStage:  forwardStage8AVX2,
+	forwardFetch:  forwardFetch8AVX2,
 	forwardLast:   [maxRadix + 1]kernel{1: forwardLast2AVX2, 2: forwardLast4AVX2, 3: forwardLast8AVX2},
 	inverse:       [maxRadix + 1]kernel{1: inverse2AVX2, 2: inverse4AVX2, 3: inverse8AVX2},
 	inverseGather: [maxRadix + 1]kernel{1: inverseGather2AVX2, 2: inverseGather4AVX2, 3: inverseGather8AVX2},

@@ -4,7 +4,7 @@
 
 
 // func copy1AVX512
-TEXT ·copy1AVX512(SB), NOSPLIT, $96-8
+TEXT ·copy1AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z1
 	MOVL $0x5555, CX
@@ -65,7 +65,7 @@ vector_1:
 	RET
 
 // func forward2AVX512
-TEXT ·forward2AVX512(SB), NOSPLIT, $96-8
+TEXT ·forward2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -135,7 +135,7 @@ vector_2:
 	RET
 
 // func forwardLast2AVX512
-TEXT ·forwardLast2AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardLast2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -219,7 +219,7 @@ vector_3:
 	RET
 
 // func forwardStream2AVX512
-TEXT ·forwardStream2AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardStream2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -293,7 +293,7 @@ vector_4:
 	RET
 
 // func inverse2AVX512
-TEXT ·inverse2AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverse2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -363,7 +363,7 @@ vector_5:
 	RET
 
 // func inverseGather2AVX512
-TEXT ·inverseGather2AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseGather2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -402,7 +402,7 @@ TEXT ·inverseGather2AVX512(SB), NOSPLIT, $96-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 168(AX), CX
+	LEAQ 176(AX), CX
 	MOVQ CX, 48(SP)
 block_6:
 	MOVQ 40(SP), AX
@@ -461,7 +461,7 @@ vector_6:
 	RET
 
 // func inverseLast2AVX512
-TEXT ·inverseLast2AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseLast2AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z2
 	MOVL $0x5555, CX
@@ -546,7 +546,7 @@ vector_7:
 	RET
 
 // func forward4AVX512
-TEXT ·forward4AVX512(SB), NOSPLIT, $96-8
+TEXT ·forward4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -668,7 +668,7 @@ vector_8:
 	RET
 
 // func forwardLast4AVX512
-TEXT ·forwardLast4AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardLast4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -811,7 +811,7 @@ vector_9:
 	RET
 
 // func forwardStream4AVX512
-TEXT ·forwardStream4AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardStream4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -940,7 +940,7 @@ vector_10:
 	RET
 
 // func inverse4AVX512
-TEXT ·inverse4AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverse4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -1062,7 +1062,7 @@ vector_11:
 	RET
 
 // func inverseGather4AVX512
-TEXT ·inverseGather4AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseGather4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -1103,7 +1103,7 @@ TEXT ·inverseGather4AVX512(SB), NOSPLIT, $96-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 168(AX), CX
+	LEAQ 176(AX), CX
 	MOVQ CX, 48(SP)
 block_12:
 	MOVQ 40(SP), AX
@@ -1215,7 +1215,7 @@ vector_12:
 	RET
 
 // func inverseLast4AVX512
-TEXT ·inverseLast4AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseLast4AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z4
 	MOVL $0x5555, CX
@@ -1358,7 +1358,7 @@ vector_13:
 	RET
 
 // func forward8AVX512
-TEXT ·forward8AVX512(SB), NOSPLIT, $96-8
+TEXT ·forward8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -1612,7 +1612,7 @@ vector_14:
 	RET
 
 // func forwardLast8AVX512
-TEXT ·forwardLast8AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardLast8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -1901,7 +1901,7 @@ vector_15:
 	RET
 
 // func forwardStream8AVX512
-TEXT ·forwardStream8AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardStream8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -2168,7 +2168,7 @@ vector_16:
 	RET
 
 // func inverse8AVX512
-TEXT ·inverse8AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverse8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -2422,7 +2422,7 @@ vector_17:
 	RET
 
 // func inverseGather8AVX512
-TEXT ·inverseGather8AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseGather8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -2467,7 +2467,7 @@ TEXT ·inverseGather8AVX512(SB), NOSPLIT, $96-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 168(AX), CX
+	LEAQ 176(AX), CX
 	MOVQ CX, 48(SP)
 block_18:
 	MOVQ 40(SP), AX
@@ -2712,7 +2712,7 @@ vector_18:
 	RET
 
 // func inverseLast8AVX512
-TEXT ·inverseLast8AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseLast8AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z8
 	MOVL $0x5555, CX
@@ -2999,7 +2999,7 @@ vector_19:
 	RET
 
 // func forward16AVX512
-TEXT ·forward16AVX512(SB), NOSPLIT, $96-8
+TEXT ·forward16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX
@@ -3565,7 +3565,7 @@ vector_20:
 	RET
 
 // func forwardLast16AVX512
-TEXT ·forwardLast16AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardLast16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX
@@ -4202,7 +4202,7 @@ vector_21:
 	RET
 
 // func forwardStream16AVX512
-TEXT ·forwardStream16AVX512(SB), NOSPLIT, $96-8
+TEXT ·forwardStream16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX
@@ -4793,7 +4793,7 @@ vector_22:
 	RET
 
 // func inverse16AVX512
-TEXT ·inverse16AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverse16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX
@@ -5359,7 +5359,7 @@ vector_23:
 	RET
 
 // func inverseGather16AVX512
-TEXT ·inverseGather16AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseGather16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX
@@ -5404,7 +5404,7 @@ TEXT ·inverseGather16AVX512(SB), NOSPLIT, $96-8
 	MOVQ CX, 64(SP)
 	MOVQ DI, 56(SP)
 	MOVQ DX, 72(SP)
-	LEAQ 168(AX), CX
+	LEAQ 176(AX), CX
 	MOVQ CX, 48(SP)
 block_24:
 	MOVQ 40(SP), AX
@@ -5978,7 +5978,7 @@ vector_24:
 	RET
 
 // func inverseLast16AVX512
-TEXT ·inverseLast16AVX512(SB), NOSPLIT, $96-8
+TEXT ·inverseLast16AVX512(SB), NOSPLIT, $104-8
 	MOVQ p+0(FP), AX
 	VPBROADCASTD 144(AX), Z16
 	MOVL $0x5555, CX

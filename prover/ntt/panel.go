@@ -40,6 +40,7 @@ func panels(f *field.Field, each For, width, log, buffers int, body func(w *work
 		for i := from; i < to; i++ {
 			w.inside = min(width-i*panelColumns, panelColumns)
 			w.columns = bufferColumns(w.inside)
+			w.followed = i+1 < to && (i+2)*panelColumns <= width
 			body(w, i*panelColumns)
 		}
 	})
@@ -74,6 +75,10 @@ type worker struct {
 	coeffs  []field.Elem
 	values  []field.Elem // on a coset
 	p       pass
+
+	followed bool // by a panel of all columns, for this worker
+	next     view // that panel's input, if it is to be staged
+	staged   bool // values has this panel's input, or is getting the next one's
 }
 
 // view is where a panel's rows lie in a matrix: from element at on, stride apart.

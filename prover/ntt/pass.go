@@ -27,8 +27,9 @@ type pass struct {
 	nodeStep         int       // from a block to the next: 1, or 0 if all are rows of one; 1 for a gather
 	ahead            int       // prefetch so far ahead in the matrix
 	prime            uint64
-	later            uintptr // forwardFetch: the row of the matrix to prefetch next, which the kernel moves on
+	later            uintptr // forwardFetch, forwardStage: the next row of the matrix, which the kernel moves on
 	laterStep        int
+	staged           uintptr                         // forwardStage: where it goes
 	places           [gatherBlocks + gatherAhead]int // gather: which block of dst, and which node after the first; the last are only prefetched
 }
 
@@ -44,7 +45,8 @@ type kernelSet struct {
 	lanes         int    // handled at once
 	copy          kernel // rows to rows
 	forward       [maxRadix + 1]kernel
-	forwardFetch  [maxRadix + 1]kernel // nil, or forward that prefetches half as many rows as it has, from later on
+	forwardFetch  kernel               // nil, or forward of the largest radix that prefetches half as many rows as it has, from later on
+	forwardStage  kernel               // nil, or the same that copies them to staged
 	forwardLast   [maxRadix + 1]kernel // values below p
 	forwardStream [maxRadix + 1]kernel // nil, or the same past the caches, to whole cache lines
 	inverse       [maxRadix + 1]kernel

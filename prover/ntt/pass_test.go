@@ -19,7 +19,7 @@ var kinds = []struct {
 }{
 	{"copy", 2, func(s *kernelSet, _ int) kernel { return s.copy }},
 	{"forward", 2, func(s *kernelSet, r int) kernel { return s.forward[r] }},
-	{"forwardFetch", 2, func(s *kernelSet, r int) kernel { return s.forwardFetch[r] }},
+	{"forwardFetch", 2, func(s *kernelSet, r int) kernel { return map[int]kernel{s.radix: s.forwardFetch}[r] }},
 	{"forwardLast", 2, func(s *kernelSet, r int) kernel { return s.forwardLast[r] }},
 	{"forwardStream", 2, func(s *kernelSet, r int) kernel { return s.forwardStream[r] }},
 	{"inverse", 2, func(s *kernelSet, r int) kernel { return s.inverse[r] }},

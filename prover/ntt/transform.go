@@ -9,6 +9,7 @@ import (
 // at src hold. nodes are of the inverse tree, last are their lastNodes. If dst is a
 // matrix, the coefficients go there instead.
 func (w *worker) interpolate(src view, in Order, nodes, last []twiddle, dst view) {
+	src = w.input(src)
 	direct := w.whole() && len(w.radices) > 1
 	if !direct {
 		w.loadValues(src, in)
@@ -122,6 +123,7 @@ func (w *worker) cosets(dst view, nodes []twiddle, logBlowup int) {
 // buffer that may be the one of the coefficients.
 func (w *worker) evaluate(dst view, nodes []twiddle, node int, values []field.Elem) {
 	w.p.table = nodes
+	w.staged = w.next.matrix != nil && &values[0] != &w.values[0] // which is free then
 	switch {
 	case w.log == 0:
 		w.store(dst, w.coeffs)
@@ -154,12 +156,7 @@ func (w *worker) split(i, node, blocks, row int, dst view, values []field.Elem) 
 		return
 	}
 	p.dst, p.dstStep, p.dstGap = values[row*c:], p.srcStep, p.srcGap
-	k := w.set.forward[r]
-	// The last pass would wait for every row of the matrix. The two before it compute meanwhile, and fetch half each.
-	if after := len(w.radices) - 1 - i; after <= 2 && w.set.forwardFetch[r] != nil && w.whole() {
-		k, p.later, p.laterStep = w.set.forwardFetch[r], dst.address(row+(2-after)*blocks<<left/2), dst.stride
-	}
-	p.do(k, r)
+	p.do(w.onTheSide(i, row, blocks<<left, dst), r)
 	if blocks<<left*c <= cacheWords {
 		w.split(i+1, node<<r, blocks<<r, row, dst, values)
 		return

@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"rpp-node/prover/internal/asm"
@@ -40,6 +41,7 @@ type kernel struct {
 	write     bool // outputs are prefetched
 	stream    bool // outputs fill cache lines, and go past the caches
 	fetch     bool // rows of the matrix that a later pass needs are prefetched on the side
+	stage     bool // rows of the next panel are copied on the side
 }
 
 var copyKernel = kernel{name: "copy", read: true}
@@ -47,6 +49,7 @@ var copyKernel = kernel{name: "copy", read: true}
 var kernels = []kernel{
 	{name: "forward"},
 	{name: "forwardFetch", fetch: true},
+	{name: "forwardStage", stage: true},
 	{name: "forwardLast", last: true, write: true},
 	{name: "forwardStream", last: true, stream: true},
 	{name: "inverse", inverse: true},
@@ -60,8 +63,8 @@ func (k kernel) serves(isa asm.ISA, r int) bool {
 	switch {
 	case k.stream:
 		return isa == asm.AVX512
-	case k.fetch:
-		return isa == asm.AVX2 && r >= 2
+	case k.fetch, k.stage:
+		return isa == asm.AVX2 && r == maxRadix(isa)
 	}
 	return true
 }
@@ -88,7 +91,8 @@ const (
 	offPrime     = 144
 	offLater     = 152
 	offLaterStep = 160
-	offPlaces    = 168
+	offStaged    = 168
+	offPlaces    = 176
 )
 
 // Locals on the stack, in bytes where pass counts elements.
@@ -105,7 +109,8 @@ const (
 	locNode      = 72 // of the block at place 0
 	locLater     = 80
 	locLaterStep = 88
-	frame        = 96
+	locStaged    = 96
+	frame        = 104
 )
 
 // The general registers: SI and DI walk through source and destination, BX is the table,
@@ -136,6 +141,9 @@ func (k kernel) emit(f *asm.File, r int) {
 	if k.fetch {
 		b.fetchLater()
 	}
+	if k.stage {
+		b.stageLater()
+	}
 	b.load()
 	b.layers()
 	b.store()
@@ -153,10 +161,16 @@ func (k kernel) emit(f *asm.File, r int) {
 	if k.stream {
 		f.I("SFENCE")
 	}
-	if k.fetch {
+	keep := func(loc, off int) {
 		f.I("MOVQ p+0(FP), AX")
-		f.I("MOVQ %d(SP), CX", locLater)
-		f.I("MOVQ CX, %d(AX)", offLater)
+		f.I("MOVQ %d(SP), CX", loc)
+		f.I("MOVQ CX, %d(AX)", off)
+	}
+	if k.fetch || k.stage {
+		keep(locLater, offLater)
+	}
+	if k.stage {
+		keep(locStaged, offStaged)
 	}
 	f.Return()
 }
@@ -190,7 +204,10 @@ func (b *butterfly) prologue() {
 	local(offDstStep, offRun, 2, locDstSkip)
 	local(offNodeStep, 0, 3, locNodeStep)
 	local(offAhead, 0, 2, locAhead)
-	if b.fetch {
+	if b.stage {
+		local(offStaged, 0, 0, locStaged)
+	}
+	if b.fetch || b.stage {
 		local(offLater, 0, 0, locLater)
 		local(offLaterStep, 0, 2, locLaterStep)
 	}
@@ -282,4 +299,29 @@ func (b *butterfly) fetchLater() {
 		b.I("ADDQ %d(SP), AX", locLaterStep)
 	}
 	b.I("MOVQ AX, %d(SP)", locLater)
+}
+
+// stageLater copies as many rows of the next panel as fetchLater prefetches, and prefetches those ahead.
+func (b *butterfly) stageLater() {
+	vectors := lineBytes / b.Bytes()
+	rows := b.values[:len(b.values)/2]
+	b.I("MOVQ %d(SP), AX", locLater)
+	for row := range slices.Chunk(rows, vectors) {
+		for i, v := range row {
+			b.I("VMOVDQU %d(AX), %s", i*b.Bytes(), v)
+		}
+		b.I("ADDQ %d(SP), AX", locLaterStep)
+	}
+	b.I("MOVQ AX, %d(SP)", locLater)
+	b.I("ADDQ %d(SP), AX", locAhead)
+	for range len(rows) / vectors {
+		b.I("PREFETCHT0 (AX)")
+		b.I("PREFETCHT0 %d(AX)", lineBytes-4)
+		b.I("ADDQ %d(SP), AX", locLaterStep)
+	}
+	b.I("MOVQ %d(SP), AX", locStaged)
+	for i, v := range rows {
+		b.I("VMOVDQU %s, %d(AX)", v, i*b.Bytes())
+	}
+	b.I("ADDQ $%d, %d(SP)", len(rows)*b.Bytes(), locStaged)
 }
