@@ -78,6 +78,18 @@ func transpose(dst, src *uint32, dstStride, srcStride int) {
 	transposeAVX2(dst, src, dstStride, srcStride)
 }
 
+//go:noescape
+func fetchBlockAVX2(at uintptr)
+
+// fetchNext prefetches, of the Lanes rows after those from row on, as much as a block of each has: in the
+// order of memory, and as far into them as used is into a row. The loads' own prefetching comes too late for
+// the first lines of a row, and short rows have no others. The kernels of AVX-512 are left to theirs.
+func (s *Segment) fetchNext(row, used int) {
+	if next := (row+Lanes)*s.Stride + used*Lanes; next < len(s.Values) && !ifma() {
+		fetchBlockAVX2(uintptr(unsafe.Pointer(&s.Values[next])))
+	}
+}
+
 // loadWide is kernelSet.load.
 func (s *states) loadWide(rate int, rows *field.Elem, stride int) {
 	first, step := (*uint32)(rows), uintptr(stride)*unsafe.Sizeof(*rows)

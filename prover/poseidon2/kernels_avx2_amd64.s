@@ -1322,6 +1322,28 @@ TEXT ·transposeAVX2(SB), NOSPLIT, $0-32
 	VZEROUPPER
 	RET
 
+// func fetchBlockAVX2
+TEXT ·fetchBlockAVX2(SB), NOSPLIT, $0-8
+	MOVQ at+0(FP), AX
+	PREFETCHT1 0(AX)
+	PREFETCHT1 64(AX)
+	PREFETCHT1 128(AX)
+	PREFETCHT1 192(AX)
+	PREFETCHT1 256(AX)
+	PREFETCHT1 320(AX)
+	PREFETCHT1 384(AX)
+	PREFETCHT1 448(AX)
+	PREFETCHT1 512(AX)
+	PREFETCHT1 576(AX)
+	PREFETCHT1 640(AX)
+	PREFETCHT1 704(AX)
+	PREFETCHT1 768(AX)
+	PREFETCHT1 832(AX)
+	PREFETCHT1 896(AX)
+	PREFETCHT1 960(AX)
+	VZEROUPPER
+	RET
+
 // func permuteBB16AVX2
 TEXT ·permuteBB16AVX2(SB), NOSPLIT, $0-32
 	LEAQ fixedBB16AVX2<>(SB), BX
@@ -1331,7 +1353,7 @@ TEXT ·permuteBB16AVX2(SB), NOSPLIT, $0-32
 	MOVQ $0, R8
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop1_2:
+loop1_3:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 128(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -1504,14 +1526,14 @@ loop1_2:
 	VMOVDQU Y11, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop1_2
-half_2:
+	JGT loop1_3
+half_3:
 	MOVQ $4, DX
-full_2:
-loop2_2:
+full_3:
+loop2_3:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop3_2:
+loop3_3:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -2428,15 +2450,15 @@ loop3_2:
 	VMOVDQU Y15, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop3_2
+	JGT loop3_3
 	ADDQ $768, SI
 	SUBQ $1, DX
-	JGT loop2_2
+	JGT loop2_3
 	CMPQ R8, $1
-	JEQ end_2
+	JEQ end_3
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop4_2:
+loop4_3:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VMOVDQU 2304(DI), Y13
@@ -2794,13 +2816,13 @@ loop4_2:
 	VMOVDQU Y8, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop4_2
+	JGT loop4_3
 	ADDQ $32, SI
 	MOVQ $6, DX
-loop5_2:
+loop5_3:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop6_2:
+loop6_3:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -2967,11 +2989,11 @@ loop6_2:
 	VMOVDQU Y3, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop6_2
+	JGT loop6_3
 	ADDQ $32, SI
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop7_2:
+loop7_3:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -3138,13 +3160,13 @@ loop7_2:
 	VMOVDQU Y3, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop7_2
+	JGT loop7_3
 	ADDQ $32, SI
 	SUBQ $1, DX
-	JGT loop5_2
+	JGT loop5_3
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop8_2:
+loop8_3:
 	VMOVDQU 2048(DI), Y15
 	VMOVDQU 64(DI), Y14
 	VPADDD Y15, Y15, Y13
@@ -3493,18 +3515,18 @@ loop8_2:
 	VMOVDQU Y13, 2624(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop8_2
+	JGT loop8_3
 	MOVQ $1, R8
-	JMP half_2
-end_2:
+	JMP half_3
+end_3:
 	MOVQ want+24(FP), DX
 	CMPQ DX, $1
-	JEQ capacity_2
+	JEQ capacity_3
 	CMPQ DX, $2
-	JEQ sampled_2
+	JEQ sampled_3
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop9_2:
+loop9_3:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -3603,11 +3625,11 @@ loop9_2:
 	VMOVDQU Y9, 448(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop9_2
-capacity_2:
+	JGT loop9_3
+capacity_3:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop10_2:
+loop10_3:
 	VMOVDQU 2496(DI), Y15
 	VMOVDQU 512(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -3706,13 +3728,13 @@ loop10_2:
 	VMOVDQU Y9, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop10_2
+	JGT loop10_3
 	VZEROUPPER
 	RET
-sampled_2:
+sampled_3:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop11_2:
+loop11_3:
 	VMOVDQU 2432(DI), Y15
 	VMOVDQU 448(DI), Y14
 	VPADDW 2176(DI), Y15, Y15
@@ -3727,7 +3749,7 @@ loop11_2:
 	VMOVDQU Y14, 448(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop11_2
+	JGT loop11_3
 	VZEROUPPER
 	RET
 
@@ -3740,7 +3762,7 @@ TEXT ·permuteBB24AVX2(SB), NOSPLIT, $0-32
 	MOVQ $0, R8
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop12_3:
+loop12_4:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 128(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -3995,14 +4017,14 @@ loop12_3:
 	VMOVDQU Y8, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop12_3
-half_3:
+	JGT loop12_4
+half_4:
 	MOVQ $4, DX
-full_3:
-loop13_3:
+full_4:
+loop13_4:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop14_3:
+loop14_4:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -5373,15 +5395,15 @@ loop14_3:
 	VMOVDQU Y14, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop14_3
+	JGT loop14_4
 	ADDQ $1152, SI
 	SUBQ $1, DX
-	JGT loop13_3
+	JGT loop13_4
 	CMPQ R8, $1
-	JEQ end_3
+	JEQ end_4
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop15_3:
+loop15_4:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VMOVDQU 2304(DI), Y13
@@ -5910,13 +5932,13 @@ loop15_3:
 	VMOVDQU Y8, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop15_3
+	JGT loop15_4
 	ADDQ $32, SI
 	MOVQ $10, DX
-loop16_3:
+loop16_4:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop17_3:
+loop17_4:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -6116,11 +6138,11 @@ loop17_3:
 	VMOVDQU Y3, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop17_3
+	JGT loop17_4
 	ADDQ $32, SI
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop18_3:
+loop18_4:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -6320,13 +6342,13 @@ loop18_3:
 	VMOVDQU Y3, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop18_3
+	JGT loop18_4
 	ADDQ $32, SI
 	SUBQ $1, DX
-	JGT loop16_3
+	JGT loop16_4
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop19_3:
+loop19_4:
 	VMOVDQU 2048(DI), Y15
 	VMOVDQU 64(DI), Y14
 	VPADDD Y15, Y15, Y13
@@ -6902,18 +6924,18 @@ loop19_3:
 	VMOVDQU Y8, 2944(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop19_3
+	JGT loop19_4
 	MOVQ $1, R8
-	JMP half_3
-end_3:
+	JMP half_4
+end_4:
 	MOVQ want+24(FP), DX
 	CMPQ DX, $1
-	JEQ capacity_3
+	JEQ capacity_4
 	CMPQ DX, $2
-	JEQ sampled_3
+	JEQ sampled_4
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop20_3:
+loop20_4:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -7108,11 +7130,11 @@ loop20_3:
 	VMOVDQU Y10, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop20_3
-capacity_3:
+	JGT loop20_4
+capacity_4:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop21_3:
+loop21_4:
 	VMOVDQU 2752(DI), Y15
 	VMOVDQU 1024(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -7211,13 +7233,13 @@ loop21_3:
 	VMOVDQU Y9, 1472(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop21_3
+	JGT loop21_4
 	VZEROUPPER
 	RET
-sampled_3:
+sampled_4:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop22_3:
+loop22_4:
 	VMOVDQU 2688(DI), Y15
 	VMOVDQU 960(DI), Y14
 	VPADDW 2176(DI), Y15, Y15
@@ -7232,7 +7254,7 @@ loop22_3:
 	VMOVDQU Y14, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop22_3
+	JGT loop22_4
 	VZEROUPPER
 	RET
 
@@ -7245,10 +7267,10 @@ TEXT ·permuteKB16AVX2(SB), NOSPLIT, $0-32
 	MOVQ $0, R8
 	MOVQ want+24(FP), DX
 	CMPQ DX, $2
-	JEQ search_4
+	JEQ search_5
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop23_4:
+loop23_5:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 128(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -7421,14 +7443,14 @@ loop23_4:
 	VMOVDQU Y11, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop23_4
-half_4:
+	JGT loop23_5
+half_5:
 	MOVQ $4, DX
-full_4:
-loop24_4:
+full_5:
+loop24_5:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop25_4:
+loop25_5:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -8025,15 +8047,15 @@ loop25_4:
 	VMOVDQU Y4, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop25_4
+	JGT loop25_5
 	ADDQ $768, SI
 	SUBQ $1, DX
-	JGT loop24_4
+	JGT loop24_5
 	CMPQ R8, $1
-	JEQ end_4
+	JEQ end_5
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop26_4:
+loop26_5:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VMOVDQU 2304(DI), Y13
@@ -8387,13 +8409,13 @@ loop26_4:
 	VMOVDQU Y8, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop26_4
+	JGT loop26_5
 	ADDQ $32, SI
 	MOVQ $9, DX
-loop27_4:
+loop27_5:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop28_4:
+loop28_5:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -8534,11 +8556,11 @@ loop28_4:
 	VMOVDQU Y6, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop28_4
+	JGT loop28_5
 	ADDQ $32, SI
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop29_4:
+loop29_5:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -8679,13 +8701,13 @@ loop29_4:
 	VMOVDQU Y6, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop29_4
+	JGT loop29_5
 	ADDQ $32, SI
 	SUBQ $1, DX
-	JGT loop27_4
+	JGT loop27_5
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop30_4:
+loop30_5:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -8826,11 +8848,11 @@ loop30_4:
 	VMOVDQU Y6, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop30_4
+	JGT loop30_5
 	ADDQ $32, SI
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop31_4:
+loop31_5:
 	VMOVDQU 2048(DI), Y15
 	VMOVDQU 64(DI), Y14
 	VPADDD Y15, Y15, Y13
@@ -9201,13 +9223,13 @@ loop31_4:
 	VMOVDQU Y14, 2688(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop31_4
+	JGT loop31_5
 	MOVQ $1, R8
-	JMP half_4
-search_4:
+	JMP half_5
+search_5:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop32_4:
+loop32_5:
 	MOVQ words+0(FP), R9
 	VPSHUFD $0xd8, 5120(DI), Y15
 	VMOVDQU 5120(DI), Y14
@@ -9554,19 +9576,19 @@ loop32_4:
 	VMOVDQU Y12, 2688(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop32_4
+	JGT loop32_5
 	ADDQ $768, SI
 	MOVQ $3, DX
-	JMP full_4
-end_4:
+	JMP full_5
+end_5:
 	MOVQ want+24(FP), DX
 	CMPQ DX, $1
-	JEQ capacity_4
+	JEQ capacity_5
 	CMPQ DX, $2
-	JEQ sampled_4
+	JEQ sampled_5
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop33_4:
+loop33_5:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -9665,11 +9687,11 @@ loop33_4:
 	VMOVDQU Y9, 448(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop33_4
-capacity_4:
+	JGT loop33_5
+capacity_5:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop34_4:
+loop34_5:
 	VMOVDQU 2496(DI), Y15
 	VMOVDQU 512(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -9768,13 +9790,13 @@ loop34_4:
 	VMOVDQU Y9, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop34_4
+	JGT loop34_5
 	VZEROUPPER
 	RET
-sampled_4:
+sampled_5:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop35_4:
+loop35_5:
 	VMOVDQU 2432(DI), Y15
 	VMOVDQU 448(DI), Y14
 	VPADDW 2176(DI), Y15, Y15
@@ -9789,7 +9811,7 @@ loop35_4:
 	VMOVDQU Y14, 448(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop35_4
+	JGT loop35_5
 	VZEROUPPER
 	RET
 
@@ -9802,10 +9824,10 @@ TEXT ·permuteKB24AVX2(SB), NOSPLIT, $0-32
 	MOVQ $0, R8
 	MOVQ want+24(FP), DX
 	CMPQ DX, $2
-	JEQ search_5
+	JEQ search_6
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop36_5:
+loop36_6:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 128(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -10060,14 +10082,14 @@ loop36_5:
 	VMOVDQU Y8, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop36_5
-half_5:
+	JGT loop36_6
+half_6:
 	MOVQ $4, DX
-full_5:
-loop37_5:
+full_6:
+loop37_6:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop38_5:
+loop38_6:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -10958,15 +10980,15 @@ loop38_5:
 	VMOVDQU Y7, 1728(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop38_5
+	JGT loop38_6
 	ADDQ $1152, SI
 	SUBQ $1, DX
-	JGT loop37_5
+	JGT loop37_6
 	CMPQ R8, $1
-	JEQ end_5
+	JEQ end_6
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop39_5:
+loop39_6:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VMOVDQU 2304(DI), Y13
@@ -11475,13 +11497,13 @@ loop39_5:
 	VMOVDQU Y8, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop39_5
+	JGT loop39_6
 	ADDQ $32, SI
 	MOVQ $11, DX
-loop40_5:
+loop40_6:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop41_5:
+loop41_6:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -11669,11 +11691,11 @@ loop41_5:
 	VMOVDQU Y6, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop41_5
+	JGT loop41_6
 	ADDQ $32, SI
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop42_5:
+loop42_6:
 	VMOVDQU 0(DI), Y15
 	VMOVDQU 2048(DI), Y14
 	VMOVDQU 64(DI), Y13
@@ -11861,13 +11883,13 @@ loop42_5:
 	VMOVDQU Y6, 2048(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop42_5
+	JGT loop42_6
 	ADDQ $32, SI
 	SUBQ $1, DX
-	JGT loop40_5
+	JGT loop40_6
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop43_5:
+loop43_6:
 	VMOVDQU 2048(DI), Y15
 	VMOVDQU 64(DI), Y14
 	VPADDD Y15, Y15, Y13
@@ -12430,13 +12452,13 @@ loop43_5:
 	VMOVDQU Y15, 2944(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop43_5
+	JGT loop43_6
 	MOVQ $1, R8
-	JMP half_5
-search_5:
+	JMP half_6
+search_6:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop44_5:
+loop44_6:
 	MOVQ words+0(FP), R9
 	VPSHUFD $0xd8, 5120(DI), Y15
 	VMOVDQU 5120(DI), Y14
@@ -12951,19 +12973,19 @@ loop44_5:
 	VMOVDQU Y13, 2944(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop44_5
+	JGT loop44_6
 	ADDQ $1152, SI
 	MOVQ $3, DX
-	JMP full_5
-end_5:
+	JMP full_6
+end_6:
 	MOVQ want+24(FP), DX
 	CMPQ DX, $1
-	JEQ capacity_5
+	JEQ capacity_6
 	CMPQ DX, $2
-	JEQ sampled_5
+	JEQ sampled_6
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop45_5:
+loop45_6:
 	VMOVDQU 2240(DI), Y15
 	VMOVDQU 0(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -13158,11 +13180,11 @@ loop45_5:
 	VMOVDQU Y10, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop45_5
-capacity_5:
+	JGT loop45_6
+capacity_6:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop46_5:
+loop46_6:
 	VMOVDQU 2752(DI), Y15
 	VMOVDQU 1024(DI), Y14
 	VPADDW 2112(DI), Y15, Y15
@@ -13261,13 +13283,13 @@ loop46_5:
 	VMOVDQU Y9, 1472(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop46_5
+	JGT loop46_6
 	VZEROUPPER
 	RET
-sampled_5:
+sampled_6:
 	MOVQ words+0(FP), DI
 	MOVQ count+16(FP), CX
-loop47_5:
+loop47_6:
 	VMOVDQU 2688(DI), Y15
 	VMOVDQU 960(DI), Y14
 	VPADDW 2176(DI), Y15, Y15
@@ -13282,6 +13304,6 @@ loop47_5:
 	VMOVDQU Y14, 960(DI)
 	ADDQ $32, DI
 	SUBQ $8, CX
-	JGT loop47_5
+	JGT loop47_6
 	VZEROUPPER
 	RET

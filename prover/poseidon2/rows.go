@@ -84,6 +84,9 @@ func (p *Perm) spongeLanes(s, spare *states, rate int, segments []Segment, row, 
 		_ = seg.row(row + count - 1) // what the kernels load lies within the segment
 		used := 0
 		for used < seg.Width {
+			if fast {
+				seg.fetchNext(row, used)
+			}
 			if at == 0 && fast && seg.Width-used >= rate {
 				p.kernels.load(s, rate, &seg.Values[row*seg.Stride+used], seg.Stride)
 				used += rate

@@ -9,3 +9,5 @@ func ifma() bool { return false }
 func (s *states) loadWide(int, *field.Elem, int) {}
 
 func (s *states) storeWide([]field.Elem) {}
+
+func (s *Segment) fetchNext(_, _ int) {}

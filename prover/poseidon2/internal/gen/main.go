@@ -25,6 +25,9 @@ func main() {
 	for isa, path := range map[asm.ISA]string{asm.AVX2: "kernels_avx2_amd64.s", asm.NEON: "kernels_neon_arm64.s"} {
 		f = asm.NewFile(isa)
 		transposeNarrow(f)
+		if isa == asm.AVX2 {
+			fetchBlock(f)
+		}
 		for _, name := range names() {
 			permuteNarrow(f, name)
 		}

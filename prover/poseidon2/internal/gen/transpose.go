@@ -14,6 +14,18 @@ func transpositions(f *asm.File) {
 	storeDigests(f)
 }
 
+// fetchBlock writes what prefetches as many bytes as the largest block of all states has:
+//
+//	func fetchBlock…(at uintptr)
+func fetchBlock(f *asm.File) {
+	f.Text("fetchBlock", 0, 8)
+	f.I("MOVQ at+0(FP), AX")
+	for line := range 16 {
+		f.I("PREFETCHT1 %d(AX)", 64*line)
+	}
+	f.Return()
+}
+
 // ahead is how far, in bytes, rows are asked for before they are loaded: the memory's
 // latency at the speed at which blocks are hashed.
 const ahead = 256
