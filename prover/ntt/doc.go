@@ -19,7 +19,7 @@
 // coset costs nothing, and values come out in the order in which they are committed. The
 // inverse is the same walk backwards. Passes of up to four layers (pass) go depth first,
 // so that all but the ones at the root work in the second level of cache. A coset whose values
-// are given is copied.
+// are given is copied. With AVX2, passes in the buffer fetch rows of the matrix on the side (side.go).
 //
 // Kernels of passes are written by internal/gen for AVX-512, AVX2 and NEON, for both fields;
 // elsewhere they are Go.

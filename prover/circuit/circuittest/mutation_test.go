@@ -114,4 +114,9 @@ func (y *mutation) report(t *testing.T) {
 }
 
 // Whatever is left out of a circuit, some lie goes through.
-func TestMutants(t *testing.T) { mutate(t, gateScale(t)).report(t) }
+func TestMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a test of the tests, which 'make test' runs")
+	}
+	mutate(t, gateScale(t)).report(t)
+}
