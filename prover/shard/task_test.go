@@ -171,6 +171,40 @@ func TestTasksAreSteps(t *testing.T) {
 
 // The same where steps extend the reduced openings of one shard to the other.
 func TestTasksOfWideTraces(t *testing.T) {
+	k, w := wide(t)
+	tasksAreSteps(t, k, w, 1)
+}
+
+// Claims that are false give no polynomial: a task must not extend its codeword from one coset.
+func TestTaskWithFalseClaims(t *testing.T) {
+	k, w := wide(t)
+	x, job := k.Sys.Ext, shard.NewJob(k.Sys, k.Prep, k.Programs, []int{6}, w.Publics, shard.Plan{})
+	var values [][][][]field.E
+	for r, round := range job.Rounds {
+		values = append(values, nil)
+		for _, m := range round.Mats {
+			values[r] = append(values[r], [][]field.E{make([]field.E, m.Width)})
+		}
+	}
+	claims, zeta, h := shard.NewClaims(job, x.Monomial(2), values), x.Monomial(1), job.LogMax()
+	p := shard.NewParticipant(job, w.Traces, device.NewCPU(1), shard.Part{Alone: true})
+	defer p.Release()
+	if err := p.SetChallenges(&shard.Challenges{Zeta: zeta}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.Run(&shard.Task{Kind: shard.Reduce, Claims: claims}); err != nil {
+		t.Fatal(err)
+	}
+	want, red := make([]field.E, 1<<h), p.NewReducer(claims)
+	red.Take(0, 0, p.Whole(system.Main, 0))
+	red.AddTo(want, h, 0, zeta)
+	if got, err := p.Run(&shard.Task{Kind: shard.Gather}); err != nil || !reflect.DeepEqual(got.Values[h], want) {
+		t.Errorf("not the reduction of every row: %v", err)
+	}
+}
+
+func wide(t *testing.T) (*stark.Key, *stark.Witness) {
+	t.Helper()
 	b, err := circuit.BenchmarkByName("poseidon2")
 	if err != nil {
 		t.Fatal(err)
@@ -185,7 +219,7 @@ func TestTasksOfWideTraces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tasksAreSteps(t, stark.NewKey(s, device.NewCPU(1)), &stark.Witness{Traces: traces, Publics: publics}, 1)
+	return stark.NewKey(s, device.NewCPU(1)), &stark.Witness{Traces: traces, Publics: publics}
 }
 
 func tasksAreSteps(t *testing.T, k *stark.Key, w *stark.Witness, participants int) {
