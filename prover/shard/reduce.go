@@ -111,7 +111,7 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 		cosets[from/n+k] = coefficients(word[k*n:][:n])
 	}
 	ntt.ExtendCosets(f, p.dev.For, cosets, coefficients(known[:n]), field.MaxDegree, h-b, ntt.Reversed, j.shift(h, source), f.Generator())
-	memory.Shed() // the transform's buffers, before the trees of folding need more
+	memory.Shed()      // the transform's buffers, before the trees of folding need more
 	if p.part.Frugal { // its claims are its own, and other rows would cost it a transform
 		return true
 	}
