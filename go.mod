@@ -2,6 +2,8 @@ module rpp-node
 
 go 1.26.8
 
+ignore ./prover/rust
+
 require (
 	connectrpc.com/connect v1.21.1
 	connectrpc.com/grpchealth v1.5.0
