@@ -15,7 +15,7 @@ import (
 func (p *Perm) computeDigest() [32]byte {
 	var b []byte
 	for _, v := range []uint32{
-		p.f.Modulus(), uint32(p.width), fullRoundsHalf, uint32(len(p.internal)), uint32(p.f.SBoxDegree()),
+		p.f.Modulus(), uint32(p.width), uint32(p.FullRoundsHalf()), uint32(len(p.internal)), uint32(p.f.SBoxDegree()),
 	} {
 		b = binary.LittleEndian.AppendUint32(b, v)
 	}

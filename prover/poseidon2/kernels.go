@@ -18,21 +18,24 @@ type kernelSet struct {
 // vectorised reports whether any kernels run.
 func vectorised() bool { return kernels.Active() != kernels.Portable }
 
+// usable reports whether the set has kernels and they run.
+func (k *kernelSet) usable() bool { return k.narrow != nil && vectorised() }
+
 // permute permutes at least count states of s, or reports that there is no kernel.
 func (k *kernelSet) permute(s *states, p *Perm, count int, w wanted) bool {
 	switch {
+	case !k.usable():
+		return false
 	case ifma():
 		k.avx512(&s[0], &p.table[0], uint64(w))
-	case vectorised():
-		k.narrow(&s[0], &p.flat[0], count, uint64(w))
 	default:
-		return false
+		k.narrow(&s[0], &p.flat[0], count, uint64(w))
 	}
 	return true
 }
 
 // draws reports whether draw has a kernel.
-func (k *kernelSet) draws(p *Perm) bool { return vectorised() && p.arranged.Degree == 3 }
+func (k *kernelSet) draws(p *Perm) bool { return k.usable() && p.arranged.Degree == 3 }
 
 // draw permutes the states that s has come to, draws from them, and takes s to the next.
 func (k *kernelSet) draw(s *searchBuffer, p *Perm) {
@@ -48,7 +51,7 @@ func (k *kernelSet) draw(s *searchBuffer, p *Perm) {
 }
 
 // hasFew reports whether permuteFew has a kernel.
-func (k *kernelSet) hasFew() bool { return ifma() }
+func (k *kernelSet) hasFew() bool { return k.few != nil && ifma() }
 
 // permuteFew permutes the states of even numbers. It may write anything to the others.
 func (k *kernelSet) permuteFew(s *states, p *Perm) { k.few(&s[0], &p.table[0], 0) }

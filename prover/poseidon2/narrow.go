@@ -47,7 +47,7 @@ func narrowConstants(p *Perm) []uint32 {
 			excess[l.Minus] = f.Sub(now[i], excess[l.Plus])
 		}
 	}
-	last := slices.Concat(p.external[1][:]...)
+	last := slices.Concat(p.external[1]...)
 	f.SubVec(last[:p.width], last[:p.width], excess)
 	for round := range slices.Chunk(last, p.width) {
 		words = appendFull(words, p, round)

@@ -2,6 +2,7 @@ package poseidon2
 
 import (
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2/internal/plan"
@@ -10,7 +11,7 @@ import (
 // MaxWidth is the largest width of a permutation, for state buffers on the stack.
 const MaxWidth = 24
 
-// fullRoundsHalf is the number of full rounds before, and again after, the partial ones.
+// fullRoundsHalf is the default number of full rounds before, and again after, the partial ones.
 const fullRoundsHalf = 4
 
 // roundConstants are one instance's constants in canonical form.
@@ -22,16 +23,17 @@ type roundConstants struct {
 // Perm is one instance of the permutation. The slices that its accessors return are
 // its own: callers read them and never write.
 type Perm struct {
-	f        *field.Field
-	width    int
-	external [2][fullRoundsHalf][]field.Elem
-	internal []field.Elem
-	diagonal []field.Elem
-	digest   [32]byte
-	arranged *plan.Plan
-	table    []uint64 // constants of the AVX-512 kernel
-	flat     []uint32 // constants of the narrow kernel
-	kernels  kernelSet
+	f         *field.Field
+	width     int
+	constants Constants
+	external  [2][][]field.Elem // the full rounds of constants, one slice for each
+	internal  []field.Elem
+	diagonal  []field.Elem
+	digest    [32]byte
+	arranged  *plan.Plan
+	table     []uint64  // constants of the AVX-512 kernel
+	flat      []uint32  // constants of the narrow kernel
+	kernels   kernelSet // empty unless the numbers of rounds are the default ones
 }
 
 var perms = []*Perm{
@@ -44,28 +46,45 @@ var perms = []*Perm{
 // New returns the instance of that field and width. It panics if there is none:
 // widths are constants of the hash configurations, never input.
 func New(f *field.Field, width int) *Perm {
+	p := lookup(f, width)
+	if p == nil {
+		panic(fmt.Sprintf("poseidon2: no instance of width %d over %s; widths are 16 and 24", width, f.Name()))
+	}
+	return p
+}
+
+// lookup returns the default instance of that field and width, or nil if there is none.
+func lookup(f *field.Field, width int) *Perm {
 	for _, p := range perms {
 		if p.f == f && p.width == width {
 			return p
 		}
 	}
-	panic(fmt.Sprintf("poseidon2: no instance of width %d over %s; widths are 16 and 24", width, f.Name()))
+	return nil
 }
 
 func newPerm(f *field.Field, rc *roundConstants, name plan.Name) *Perm {
-	arranged := plan.Instances[name]
-	p := &Perm{f: f, width: arranged.Width, arranged: arranged, kernels: kernelsOf(name)}
-	for r := range fullRoundsHalf {
-		p.external[0][r] = elems(f, rc.initial[r])
-		p.external[1][r] = elems(f, rc.final[r])
-	}
-	p.internal = elems(f, rc.internal)
+	return build(f, plan.Instances[name], kernelsOf(name), Constants{
+		Initial:  elems(f, slices.Concat(rc.initial[:]...)),
+		Internal: elems(f, rc.internal),
+		Terminal: elems(f, slices.Concat(rc.final[:]...)),
+	})
+}
+
+// build makes a permutation from valid constants, which it keeps.
+func build(f *field.Field, arranged *plan.Plan, k kernelSet, c Constants) *Perm {
+	p := &Perm{f: f, width: arranged.Width, arranged: arranged, constants: c, internal: c.Internal}
+	p.external[0] = slices.Collect(slices.Chunk(c.Initial, p.width))
+	p.external[1] = slices.Collect(slices.Chunk(c.Terminal, p.width))
 	p.diagonal = make([]field.Elem, p.width)
 	for i, v := range arranged.Diagonal {
 		p.diagonal[i] = ratio(f, v)
 	}
-	p.table = newTable(p)
-	p.flat = narrowConstants(p)
+	if p.FullRoundsHalf() == fullRoundsHalf && p.PartialRounds() == arranged.Rounds {
+		p.kernels = k
+		p.table = newTable(p)
+		p.flat = narrowConstants(p)
+	}
 	p.digest = p.computeDigest()
 	return p
 }
@@ -89,7 +108,7 @@ func (p *Perm) Field() *field.Field { return p.f }
 func (p *Perm) Width() int { return p.width }
 
 // FullRoundsHalf is the number of full rounds on each side of the partial ones.
-func (p *Perm) FullRoundsHalf() int { return fullRoundsHalf }
+func (p *Perm) FullRoundsHalf() int { return len(p.external[0]) }
 
 // PartialRounds is the number of rounds with a single S-box.
 func (p *Perm) PartialRounds() int { return len(p.internal) }

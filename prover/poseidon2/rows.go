@@ -26,7 +26,7 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 	if rate > p.width || p.width < DigestLen {
 		panic("poseidon2: the rate is above the permutation's width")
 	}
-	if !vectorised() {
+	if !p.kernels.usable() {
 		p.spongeEach(dst, rate, segments, 0, n)
 		return
 	}
@@ -150,7 +150,7 @@ func (p *Perm) CompressPairs(dst, src []field.Elem) {
 		panic("poseidon2: pairs need width 16, and twice as many elements as their digests")
 	}
 	seg := Segment{Values: src, Width: pair, Stride: pair}
-	if !vectorised() {
+	if !p.kernels.usable() {
 		p.spongeEach(dst, pair, []Segment{seg}, 0, n)
 		return
 	}

@@ -60,7 +60,7 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 	if len(state) != p.width {
 		panic("poseidon2: the state's length is not the permutation's width")
 	}
-	if !vectorised() {
+	if !p.kernels.usable() {
 		p.Permute(state)
 		return
 	}

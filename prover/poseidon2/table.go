@@ -80,7 +80,7 @@ func (t *tableBuilder) montgomery(at int, v field.Elem, odd bool) {
 // and returns the factor after them. Half of each round's constants, as results are doubled
 // after they are added, goes back through the matrix to the round before; those of the
 // first round go as they are through matrix to what is added to the state at first.
-func (t *tableBuilder) full(at int, rounds [fullRoundsHalf][]field.Elem, factor field.Elem, matrix bool) field.Elem {
+func (t *tableBuilder) full(at int, rounds [][]field.Elem, factor field.Elem, matrix bool) field.Elem {
 	f := t.f
 	degree := uint64(t.Degree)
 	for r := range 1 + len(rounds) {
