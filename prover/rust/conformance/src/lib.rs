@@ -1,0 +1,1 @@
+//! Compares the engine with the released Plonky3 crates.

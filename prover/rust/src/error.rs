@@ -1,0 +1,152 @@
+//! The reasons for which the engine makes no proof.
+
+use std::fmt;
+
+/// The reason for which the engine made no proof.
+///
+/// The text of an error is its cause. [`code`](Self::code) identifies the kind of error for
+/// programs, and [`remedy`](Self::remedy) says what to do. No error contains the value of a cell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Error {
+    /// The engine does not support this configuration or AIR.
+    #[non_exhaustive]
+    Unsupported {
+        /// The part that is not supported.
+        reason: String,
+    },
+    /// The arguments do not fit together, so upstream could not make a valid proof either.
+    #[non_exhaustive]
+    Invalid {
+        /// The mismatch.
+        reason: String,
+    },
+    /// The traces break a constraint or leave a bus unbalanced.
+    #[non_exhaustive]
+    Unsatisfied {
+        /// The position of the table in the batch.
+        table: Option<usize>,
+        /// The first failing row.
+        row: Option<usize>,
+        /// The position of the failing constraint among those that the AIR asserts.
+        constraint: Option<usize>,
+        /// The name of the unbalanced bus. A local lookup has the name of its table.
+        bus: Option<String>,
+        /// The same facts as a sentence.
+        reason: String,
+    },
+    /// The proof exceeds a limit of the engine or the memory of the machine.
+    #[non_exhaustive]
+    TooLarge {
+        /// What is needed, and the limit.
+        reason: String,
+    },
+    /// The engine cannot be started, or the binary does not speak this crate's protocol.
+    #[non_exhaustive]
+    Unavailable {
+        /// Why the engine is not running.
+        reason: String,
+    },
+    /// The engine failed or ended during the call.
+    #[non_exhaustive]
+    Engine {
+        /// What happened.
+        reason: String,
+    },
+    /// Upstream's verifier refused the engine's proof.
+    #[non_exhaustive]
+    Rejected {
+        /// The verifier's complaint.
+        reason: String,
+    },
+}
+
+impl Error {
+    /// Returns a code for the kind of error, which stays the same in all versions of the crate.
+    ///
+    /// The codes are `unsupported`, `invalid`, `unsatisfied`, `too-large`, `unavailable`,
+    /// `engine` and `rejected`.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::Unsupported { .. } => "unsupported",
+            Self::Invalid { .. } => "invalid",
+            Self::Unsatisfied { .. } => "unsatisfied",
+            Self::TooLarge { .. } => "too-large",
+            Self::Unavailable { .. } => "unavailable",
+            Self::Engine { .. } => "engine",
+            Self::Rejected { .. } => "rejected",
+        }
+    }
+
+    /// Returns a sentence that says what the user can do.
+    pub fn remedy(&self) -> &'static str {
+        match self {
+            Self::Unsupported { .. } => {
+                "Use a configuration that the README of rpp-p3 lists as supported, \
+                 or call Plonky3's prover directly."
+            }
+            Self::Invalid { .. } => "Correct the arguments of the call.",
+            Self::Unsatisfied { .. } => "Correct the trace, the public values or the AIR.",
+            Self::TooLarge { .. } => {
+                "Prove a smaller circuit, lower the blow-up, or use a machine with more memory."
+            }
+            Self::Unavailable { .. } => {
+                "Install the rpp-node that was released with this crate, \
+                 and put it on PATH or name it in RPP_NODE."
+            }
+            Self::Engine { .. } => {
+                "Check that the machine has enough memory. If the failure repeats, report it \
+                 with the files that RPP_DUMP=DIR writes, which contain the witness."
+            }
+            Self::Rejected { .. } => {
+                "If the verifier accepts Plonky3's own proof, report this with the files that \
+                 RPP_DUMP=DIR writes, which contain the witness."
+            }
+        }
+    }
+
+    pub(crate) fn unsupported(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Unsupported { reason }
+    }
+
+    pub(crate) fn invalid(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Invalid { reason }
+    }
+
+    pub(crate) fn too_large(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::TooLarge { reason }
+    }
+
+    pub(crate) fn unavailable(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Unavailable { reason }
+    }
+
+    pub(crate) fn engine(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Engine { reason }
+    }
+
+    pub(crate) fn rejected(reason: impl Into<String>) -> Self {
+        let reason = reason.into();
+        Self::Rejected { reason }
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Self::Unsupported { reason }
+        | Self::Invalid { reason }
+        | Self::Unsatisfied { reason, .. }
+        | Self::TooLarge { reason }
+        | Self::Unavailable { reason }
+        | Self::Engine { reason }
+        | Self::Rejected { reason }) = self;
+        f.write_str(reason)
+    }
+}
+
+impl std::error::Error for Error {}

@@ -1,0 +1,80 @@
+//! Counts the outcomes of calls, and reports them to the file that `RPP_REPORT` names.
+
+use std::fs::OpenOptions;
+use std::io::Write;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+use crate::Error;
+
+/// The outcomes of this process's calls so far.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Statistics {
+    /// The proofs that the engine made and upstream's verifier accepted.
+    pub engine: u64,
+    /// The calls that went to upstream without a warning, because they were small.
+    pub small: u64,
+    /// The calls that went to upstream because the engine made no proof.
+    pub fallbacks: u64,
+}
+
+static ENGINE: AtomicU64 = AtomicU64::new(0);
+static SMALL: AtomicU64 = AtomicU64::new(0);
+static FALLBACKS: AtomicU64 = AtomicU64::new(0);
+
+/// Returns the outcomes of this process's calls so far, over all threads and releases.
+///
+/// A call of a `Prover` method that returns an error is not counted.
+///
+/// ```
+/// let calls = rpp_p3::statistics();
+/// println!("{} by the engine, {} fallbacks", calls.engine, calls.fallbacks);
+/// ```
+pub fn statistics() -> Statistics {
+    Statistics {
+        engine: ENGINE.load(Relaxed),
+        small: SMALL.load(Relaxed),
+        fallbacks: FALLBACKS.load(Relaxed),
+    }
+}
+
+/// How a call ended.
+pub(crate) enum Outcome<'a> {
+    Engine,
+    Small,
+    Fallback(&'a Error),
+}
+
+/// Counts one call.
+pub(crate) fn record(outcome: Outcome<'_>) {
+    let counter = match outcome {
+        Outcome::Engine => &ENGINE,
+        Outcome::Small => &SMALL,
+        Outcome::Fallback(_) => &FALLBACKS,
+    };
+    counter.fetch_add(1, Relaxed);
+
+    let Some(path) = crate::settings::variable("RPP_REPORT") else {
+        return;
+    };
+    let line = match outcome {
+        Outcome::Engine => "engine\n".to_owned(),
+        Outcome::Small => "small\n".to_owned(),
+        Outcome::Fallback(error) => {
+            let reason = error.to_string().replace(char::is_control, " ");
+            format!("fallback\t{}\t{reason}\n", error.code())
+        }
+    };
+    // One appending write for each line keeps the lines of concurrent processes apart.
+    let written = OpenOptions::new()
+        .append(true)
+        .create(true)
+        .open(&path)
+        .and_then(|mut file| file.write_all(line.as_bytes()));
+    if let Err(error) = written {
+        crate::warning::once(&format!(
+            "RPP_REPORT names {}, which cannot be written: {error}.",
+            path.display()
+        ));
+    }
+}
