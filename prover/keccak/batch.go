@@ -30,18 +30,29 @@ func LaneSpongeRows(dst, rows []uint32, width, stride int) {
 
 // LaneSpongeSegments is LaneSpongeRows for leaves that are made of several segments, one
 // after the other without a gap: lanes may straddle them.
-func LaneSpongeSegments(dst []uint32, segments []Segment) {
-	leaves := digests(dst)
+func LaneSpongeSegments(dst []uint32, segments []Segment) { overwriting.hashLeaves(dst, segments) }
+
+// Sum256Segments hashes len(dst)/DigestWords leaves with Keccak-256. Digest i is Sum256 of
+// the words of leaf i in all segments, one segment after the other. Both the words of a
+// leaf and the words of a digest stand for their bytes in little-endian order.
+func Sum256Segments(dst []uint32, segments []Segment) { keccak256.hashLeaves(dst, segments) }
+
+func (m mode) hashLeaves(dst []uint32, segments []Segment) {
+	leaves, width := digests(dst), 0
 	for i, s := range segments {
 		if s.Width < 0 || s.Stride < 0 || leaves > 0 && len(s.Words) < (leaves-1)*s.Stride+s.Width {
 			panic(fmt.Sprintf("keccak: segment %d has %d words, which are not %d rows of %d at a stride of %d",
 				i, len(s.Words), leaves, s.Width, s.Stride))
 		}
+		width += s.Width
 	}
-	st := states{set: kernels.Active()}
+	st := states{set: kernels.Active(), mode: m}
 	for from := 0; from < leaves; from += st.count() {
 		st.clear()
 		st.leaves(segments, from, min(st.count(), leaves-from))
+		if m == keccak256 && width%blockWords == 0 {
+			st.absorbPadding()
+		}
 		st.digests(dst[DigestWords*from:])
 	}
 }
@@ -56,12 +67,19 @@ func digests(dst []uint32) int {
 
 // CompressPairs hashes pairs of digests: dst[8i : 8i+8] is the first four lanes of the
 // permutation of src[16i : 16i+16] and zeros. dst and src do not overlap.
-func CompressPairs(dst, src []uint32) {
+func CompressPairs(dst, src []uint32) { overwriting.hashPairs(dst, src) }
+
+// Sum256Pairs hashes pairs of digests with Keccak-256: dst[8i : 8i+8] is Sum256 of
+// src[16i : 16i+16], where words stand for their bytes in little-endian order. dst and src
+// do not overlap.
+func Sum256Pairs(dst, src []uint32) { keccak256.hashPairs(dst, src) }
+
+func (m mode) hashPairs(dst, src []uint32) {
 	pairs := digests(dst)
 	if len(src) != 2*len(dst) {
 		panic(fmt.Sprintf("keccak: %d words are not pairs for %d digests", len(src), pairs))
 	}
-	st := states{set: kernels.Active()}
+	st := states{set: kernels.Active(), mode: m}
 	n := st.count()
 	const most = 64 // groups a call
 	whole := pairs / n * n

@@ -273,6 +273,8 @@ func TestBatchAllocations(t *testing.T) {
 			LaneSpongeRows(dst, src, 50, 50)
 			LaneSpongeSegments(dst, segments)
 			CompressPairs(dst, src[:2*len(dst)])
+			Sum256Segments(dst, segments)
+			Sum256Pairs(dst, src[:2*len(dst)])
 			PermuteBatch(&batch, &batch)
 		}); n != 0 {
 			t.Errorf("%v allocations, want none", n)

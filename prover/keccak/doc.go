@@ -3,9 +3,10 @@
 // Plonky3 builds on it: Keccak-256 over bytes with the original padding, and the sponge
 // without padding over 64-bit lanes.
 //
-// Many hashes at once (LaneSpongeRows, LaneSpongeSegments, CompressPairs, PermuteBatch)
-// run on the kernels that prover/kernels has chosen: eight states side by side in
-// AVX-512, four in AVX2, or one after another in Go. internal/gen writes the assembly.
+// Many hashes at once (LaneSpongeRows, LaneSpongeSegments, CompressPairs,
+// Sum256Segments, Sum256Pairs, PermuteBatch) run on the kernels that prover/kernels has
+// chosen: eight states side by side in AVX-512, four in AVX2, or one after another in Go.
+// internal/gen writes the assembly.
 // A call of a kernel takes well under 100 µs, because nothing can preempt it.
 //
 // Called by the Keccak hash configurations of the transcript and the Merkle

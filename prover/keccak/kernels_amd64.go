@@ -28,17 +28,46 @@ func squeezeAVX2(dst *uint32, state *uint64)
 //go:noescape
 func compressAVX2(dst, src *uint32, groups int, state *uint64)
 
-// absorb takes up a number of words, at least one, from rows at that stride, one row for
-// each state. Only a leaf's last call may have an incomplete block.
-func (s *states) absorb(rows []uint32, stride, words int) {
-	rows = rows[:(s.count()-1)*stride+words]
+//go:noescape
+func absorb256AVX512(state *uint64, rows *uint32, stride, words int)
+
+//go:noescape
+func compress256AVX512(dst, src *uint32, groups int)
+
+//go:noescape
+func absorb256AVX2(state *uint64, rows *uint32, stride, words int)
+
+//go:noescape
+func compress256AVX2(dst, src *uint32, groups int, state *uint64)
+
+// permute permutes all states.
+func (s *states) permute() {
 	switch s.set {
 	case kernels.AVX512:
-		absorbAVX512(&s.words[0], &rows[0], stride, words)
+		permuteAVX512(&s.words[0], &s.words[0])
 	case kernels.AVX2:
+		permuteAVX2(&s.words[0])
+	default:
+		Permute(s.one())
+	}
+}
+
+// absorb takes up a number of words, at least one, from rows at that stride, one row for
+// each state. Only a leaf's last call may have an incomplete block, which
+// Keccak-256 pads.
+func (s *states) absorb(rows []uint32, stride, words int) {
+	rows = rows[:(s.count()-1)*stride+words]
+	switch {
+	case s.set == kernels.AVX512 && s.mode == keccak256:
+		absorb256AVX512(&s.words[0], &rows[0], stride, words)
+	case s.set == kernels.AVX512:
+		absorbAVX512(&s.words[0], &rows[0], stride, words)
+	case s.set == kernels.AVX2 && s.mode == keccak256:
+		absorb256AVX2(&s.words[0], &rows[0], stride, words)
+	case s.set == kernels.AVX2:
 		absorbAVX2(&s.words[0], &rows[0], stride, words)
 	default:
-		absorbOne(s.one(), rows)
+		s.mode.absorbOne(s.one(), rows)
 	}
 }
 
@@ -59,13 +88,17 @@ func (s *states) squeeze(dst []uint32) {
 func (s *states) compress(dst, src []uint32) {
 	groups := len(dst) / DigestWords / s.count()
 	src = src[:2*len(dst)]
-	switch s.set {
-	case kernels.AVX512:
+	switch {
+	case s.set == kernels.AVX512 && s.mode == keccak256:
+		compress256AVX512(&dst[0], &src[0], groups)
+	case s.set == kernels.AVX512:
 		compressAVX512(&dst[0], &src[0], groups)
-	case kernels.AVX2:
+	case s.set == kernels.AVX2 && s.mode == keccak256:
+		compress256AVX2(&dst[0], &src[0], groups, &s.words[0])
+	case s.set == kernels.AVX2:
 		compressAVX2(&dst[0], &src[0], groups, &s.words[0])
 	default:
-		compressEach(dst, src)
+		s.mode.compressEach(dst, src)
 	}
 }
 

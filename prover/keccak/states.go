@@ -5,10 +5,28 @@ import "rpp-node/prover/kernels"
 // maxStates is the largest number of states that a kernel takes at once.
 const maxStates = 8
 
+// A mode selects the hash that states compute.
+type mode uint8
+
+const (
+	// overwriting is Sponge: a block replaces lanes, and there is no padding.
+	overwriting mode = iota
+	// keccak256 is Sum256: a block is added to the lanes, and the message is padded.
+	keccak256
+)
+
+// The padding of Keccak-256 sets the lowest bit after the message and the highest bit of
+// the block's last lane.
+const (
+	firstPadding = 1
+	lastPadding  = 1 << 63
+)
+
 // states are the states of several leaves that a kernel set permutes together, as many as
 // count says.
 type states struct {
-	set kernels.Set
+	set  kernels.Set
+	mode mode
 	// words is in the kernels' own layout: lane after lane, each with one element for
 	// every state; AVX2, which cannot keep four states in registers, has room for
 	// another four behind them.
@@ -67,6 +85,17 @@ func (s *states) leaves(segments []Segment, from, n int) {
 	}
 }
 
+// absorbPadding absorbs a block that holds only padding. It ends a message of Keccak-256
+// whose length is a multiple of the rate.
+func (s *states) absorbPadding() {
+	n := s.count()
+	for k := range n {
+		s.words[k] ^= firstPadding
+		s.words[(SpongeRate-1)*n+k] ^= lastPadding
+	}
+	s.permute()
+}
+
 // digests writes the leaves' digests, as many as dst has room for.
 func (s *states) digests(dst []uint32) {
 	if len(dst) >= s.count()*DigestWords {
@@ -82,17 +111,24 @@ func (s *states) digests(dst []uint32) {
 func (s *states) one() *[25]uint64 { return (*[25]uint64)(s.words[:25]) }
 
 // absorbOne is absorb for one state.
-func absorbOne(a *[25]uint64, row []uint32) {
+func (m mode) absorbOne(a *[25]uint64, row []uint32) {
 	for len(row) > 0 {
 		block := row[:min(len(row), blockWords)]
 		row = row[len(block):]
+		switch n := len(block); {
+		case m == overwriting:
+			clear(a[:(n+1)/2])
+		case n < blockWords:
+			a[n/2] ^= firstPadding << (n % 2 * 32)
+			a[SpongeRate-1] ^= lastPadding
+		}
 		i := 0
 		for ; len(block) > 1; block = block[2:] {
-			a[i] = uint64(block[0]) | uint64(block[1])<<32
+			a[i] ^= uint64(block[0]) | uint64(block[1])<<32
 			i++
 		}
 		if len(block) > 0 {
-			a[i] = uint64(block[0])
+			a[i] ^= uint64(block[0])
 		}
 		Permute(a)
 	}
@@ -106,10 +142,10 @@ func squeezeOne(dst []uint32, a *[25]uint64) {
 }
 
 // compressEach is compress, one pair after another.
-func compressEach(dst, src []uint32) {
+func (m mode) compressEach(dst, src []uint32) {
 	for ; len(dst) > 0; dst, src = dst[DigestWords:], src[2*DigestWords:] {
 		var a [25]uint64
-		absorbOne(&a, src[:2*DigestWords])
+		m.absorbOne(&a, src[:2*DigestWords])
 		squeezeOne(dst, &a)
 	}
 }

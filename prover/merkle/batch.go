@@ -8,24 +8,6 @@ import (
 	"rpp-node/prover/poseidon2"
 )
 
-// hashRows is HashRows one row at a time.
-func hashRows(s Suite, dst []Digest, mats []Rows) {
-	var buf []field.Elem
-	for i := range dst {
-		buf = buf[:0]
-		for _, m := range mats {
-			buf = append(buf, m.Values[i*m.Width:(i+1)*m.Width]...)
-		}
-		dst[i] = s.HashRow(buf)
-	}
-}
-
-func compressPairs(s Suite, dst, nodes []Digest) {
-	for i := range dst {
-		dst[i] = s.Compress(&nodes[2*i], &nodes[2*i+1])
-	}
-}
-
 // HashRows implements Suite.
 func (s *algebraic) HashRows(dst []Digest, mats ...Rows) {
 	var few [4]poseidon2.Segment
@@ -44,21 +26,28 @@ func (s *algebraic) CompressPairs(dst, nodes []Digest) {
 // HashRows implements Suite.
 func (s lanes) HashRows(dst []Digest, mats ...Rows) {
 	var few [4]keccak.Segment
-	segments := few[:0]
+	keccak.LaneSpongeSegments(Words(dst), appendSegments(few[:0], mats))
+}
+
+// appendSegments appends the matrices in the form that package keccak takes.
+func appendSegments(segments []keccak.Segment, mats []Rows) []keccak.Segment {
 	for _, m := range mats {
 		segments = append(segments, keccak.Segment{Words: field.Words(m.Values), Width: m.Width, Stride: m.Width})
 	}
-	keccak.LaneSpongeSegments(Words(dst), segments)
+	return segments
 }
 
 // CompressPairs implements Suite.
 func (s lanes) CompressPairs(dst, nodes []Digest) { keccak.CompressPairs(Words(dst), Words(nodes)) }
 
 // HashRows implements Suite.
-func (s bytewise) HashRows(dst []Digest, mats ...Rows) { hashRows(s, dst, mats) }
+func (s bytewise) HashRows(dst []Digest, mats ...Rows) {
+	var few [4]keccak.Segment
+	keccak.Sum256Segments(Words(dst), appendSegments(few[:0], mats))
+}
 
 // CompressPairs implements Suite.
-func (s bytewise) CompressPairs(dst, nodes []Digest) { compressPairs(s, dst, nodes) }
+func (s bytewise) CompressPairs(dst, nodes []Digest) { keccak.Sum256Pairs(Words(dst), Words(nodes)) }
 
 // Words lends digests as the words that they are.
 func Words(d []Digest) []uint32 {

@@ -1,6 +1,7 @@
 package merkle
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -51,10 +52,64 @@ func TestBatch(t *testing.T) {
 	}
 }
 
+// hashRows is HashRows one row at a time.
+func hashRows(s Suite, dst []Digest, mats []Rows) {
+	var buf []field.Elem
+	for i := range dst {
+		buf = buf[:0]
+		for _, m := range mats {
+			buf = append(buf, m.Values[i*m.Width:(i+1)*m.Width]...)
+		}
+		dst[i] = s.HashRow(buf)
+	}
+}
+
+// compressPairs is CompressPairs one pair at a time.
+func compressPairs(s Suite, dst, nodes []Digest) {
+	for i := range dst {
+		dst[i] = s.Compress(&nodes[2*i], &nodes[2*i+1])
+	}
+}
+
 func randomElems(rng *rand.Rand, f *field.Field, n int) []field.Elem {
 	v := make([]field.Elem, n)
 	for i := range v {
 		v[i] = f.FromUint(rng.Uint64())
 	}
 	return v
+}
+
+// eachSuiteBench runs a benchmark for every suite over both fields.
+func eachSuiteBench(b *testing.B, bench func(b *testing.B, s Suite, f *field.Field)) {
+	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
+		for k := range kindNames {
+			b.Run(fmt.Sprintf("%s/%s", f.Name(), Kind(k)), func(b *testing.B) { bench(b, NewSuite(Kind(k), f), f) })
+		}
+	}
+}
+
+// BenchmarkHashRows hashes 4 MiB of narrow and of wide rows.
+func BenchmarkHashRows(b *testing.B) {
+	for _, width := range []int{4, 8, 20, 100, 2600} {
+		b.Run(fmt.Sprint(width), func(b *testing.B) {
+			eachSuiteBench(b, func(b *testing.B, s Suite, f *field.Field) {
+				dst := make([]Digest, 1<<20/width)
+				rows := Rows{Width: width, Values: randomElems(rand.New(rand.NewPCG(8, 2)), f, len(dst)*width)}
+				for b.Loop() {
+					s.HashRows(dst, rows)
+				}
+				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*len(dst)), "ns/row")
+			})
+		})
+	}
+}
+
+func BenchmarkCompressPairs(b *testing.B) {
+	eachSuiteBench(b, func(b *testing.B, s Suite, _ *field.Field) {
+		dst, nodes := make([]Digest, 1024), make([]Digest, 2048)
+		for b.Loop() {
+			s.CompressPairs(dst, nodes)
+		}
+		b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*len(dst)), "ns/pair")
+	})
 }

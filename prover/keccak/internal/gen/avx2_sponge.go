@@ -4,8 +4,8 @@ import "fmt"
 
 // absorb emits func(state *uint64, rows *uint32, stride, words int): the words, at least
 // one, of four rows enter the states.
-func (n *narrow) absorb() {
-	n.Text("absorb", 0, 32)
+func (n *narrow) absorb(m mode) {
+	n.Text("absorb"+string(m), 0, 32)
 	n.room("state+0(FP)")
 	n.I("MOVQ rows+8(FP), %s", strided.base)
 	n.I("MOVQ stride+16(FP), %s", strided.s1)
@@ -17,10 +17,10 @@ func (n *narrow) absorb() {
 	n.I("JLT %s", n.L("tail"))
 	n.prefetch()
 	for i := 0; i+4 <= blockLanes; i += 4 {
-		n.transpose4(strided.at(8*i), func(k int) string { return lane("R12", i+k) })
+		n.transpose4(m, strided.at(8*i), func(k int) string { return lane("R12", i+k) })
 	}
 	for i := range 4 {
-		n.word("MOVQ", strided.at(8*(blockLanes-1))(i), fmt.Sprintf("%d(R12)", laneBytes*(blockLanes-1)+8*i))
+		n.word(m, "MOVQ", strided.at(8*(blockLanes-1))(i), fmt.Sprintf("%d(R12)", laneBytes*(blockLanes-1)+8*i))
 	}
 	n.Call("permute")
 	n.I("ADDQ $%d, %s", blockBytes, strided.base)
@@ -31,12 +31,15 @@ func (n *narrow) absorb() {
 	n.Label("tail")
 	n.I("TESTQ BX, BX")
 	n.I("JZ %s", n.L("done"))
+	if m == keccak256 {
+		n.pad()
+	}
 	n.I("MOVQ R12, DI")
 	n.Label("lane")
 	n.I("CMPQ BX, $2")
 	n.I("JLT %s", n.L("odd"))
 	for i := range 4 {
-		n.word("MOVQ", strided.at(0)(i), fmt.Sprintf("%d(DI)", 8*i))
+		n.word(m, "MOVQ", strided.at(0)(i), fmt.Sprintf("%d(DI)", 8*i))
 	}
 	n.I("ADDQ $8, %s", strided.base)
 	n.I("ADDQ $%d, DI", laneBytes)
@@ -45,7 +48,7 @@ func (n *narrow) absorb() {
 	n.I("JMP %s", n.L("last"))
 	n.Label("odd")
 	for i := range 4 {
-		n.word("MOVL", strided.at(0)(i), fmt.Sprintf("%d(DI)", 8*i))
+		n.word(m, "MOVL", strided.at(0)(i), fmt.Sprintf("%d(DI)", 8*i))
 	}
 	n.Label("last")
 	n.Call("permute")
@@ -53,10 +56,34 @@ func (n *narrow) absorb() {
 	n.Return()
 }
 
-// word emits a copy of a lane: by MOVL, of its lower half, the upper one being 0.
-func (n *narrow) word(load, from, to string) {
+// pad emits the addition of the padding of a block of BX words to the states.
+func (n *narrow) pad() {
+	add := func(to string) {
+		n.broadcast("Y0")
+		n.I("VPXOR %s, Y0, Y0", to)
+		n.I("VMOVDQU Y0, %s", to)
+	}
+	paddingPlace(n.File, "BX", laneBytes)
+	add("(R12)(DX*1)")
+	n.I("MOVQ $%#x, AX", lastPadding)
+	add(lane("R12", blockLanes-1))
+}
+
+// broadcast emits a copy of AX to all elements of a register.
+func (n *narrow) broadcast(to string) {
+	n.I("VMOVQ AX, X%s", to[1:])
+	n.I("VPBROADCASTQ X%s, %s", to[1:], to)
+}
+
+// word emits the absorption of one lane of one row. With MOVL as the load, the upper half
+// of the lane is zero.
+func (n *narrow) word(m mode, load, from, to string) {
 	n.I("%s %s, AX", load, from)
-	n.I("MOVQ AX, %s", to)
+	if m == keccak256 {
+		n.I("XORQ AX, %s", to)
+	} else {
+		n.I("MOVQ AX, %s", to)
+	}
 }
 
 // prefetch emits requests for the same block of the four rows that come next.
@@ -72,14 +99,17 @@ func (n *narrow) prefetch() {
 }
 
 // transpose4 emits a copy of four lanes of each of four rows: lane k of row i becomes
-// element i of k.
-func (n *narrow) transpose4(row, to func(i int) string) {
+// element i of k. Keccak-256 adds them to what is there.
+func (n *narrow) transpose4(m mode, row, to func(i int) string) {
 	r, p := n.Vs(0, 4), n.Vs(4, 8)
 	for i := range 4 {
 		n.I("VMOVDQU %s, %s", row(i), r[i])
 	}
 	n.transposed(r, p)
 	for k := range 4 {
+		if m == keccak256 {
+			n.I("VPXOR %s, %s, %s", to(k), r[k], r[k])
+		}
 		n.I("VMOVDQU %s, %s", r[k], to(k))
 	}
 }
@@ -107,13 +137,13 @@ func (n *narrow) squeeze() {
 
 // digests emits the stores of the first four lanes of all states.
 func (n *narrow) digests(base string) {
-	n.transpose4(func(i int) string { return lane("R12", i) }, packed(base, digestBytes))
+	n.transpose4(overwriting, func(i int) string { return lane("R12", i) }, packed(base, digestBytes))
 }
 
 // compress emits func(dst, src *uint32, groups int, state *uint64): digests of four pairs
 // a group.
-func (n *narrow) compress() {
-	n.Text("compress", 0, 32)
+func (n *narrow) compress(m mode) {
+	n.Text("compress"+string(m), 0, 32)
 	n.I("MOVQ dst+0(FP), DI")
 	n.I("MOVQ src+8(FP), SI")
 	n.I("MOVQ groups+16(FP), BX")
@@ -121,11 +151,17 @@ func (n *narrow) compress() {
 	n.Label("group")
 	for half := range 2 {
 		row := func(i int) string { return fmt.Sprintf("%d(SI)", pairBytes*i+pairBytes/2*half) }
-		n.transpose4(row, func(k int) string { return lane("R12", 4*half+k) })
+		n.transpose4(overwriting, row, func(k int) string { return lane("R12", 4*half+k) })
 	}
 	n.I("VPXOR Y0, Y0, Y0")
-	for i := 8; i < 25; i++ {
-		n.I("VMOVDQU Y0, %s", lane("R12", i))
+	for i := pairLanes; i < 25; i++ {
+		from := "Y0"
+		if v := afterPair(m, i); v != 0 {
+			from = "Y1"
+			n.I("MOVQ $%#x, AX", v)
+			n.broadcast(from)
+		}
+		n.I("VMOVDQU %s, %s", from, lane("R12", i))
 	}
 	n.Call("permute")
 	n.digests("DI")

@@ -18,9 +18,11 @@ func avx512() *asm.File {
 	w := &wide{f, f.Words64("rc", keccak.RC[:]...), f.Vs(25, 32)}
 	w.permutation()
 	w.permute()
-	w.absorb()
 	w.squeeze()
-	w.compress()
+	for _, m := range modes {
+		w.absorb(m)
+		w.compress(m)
+	}
 	return f
 }
 

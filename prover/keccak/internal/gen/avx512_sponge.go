@@ -8,8 +8,8 @@ import (
 
 // absorb emits func(state *uint64, rows *uint32, stride, words int): the words, at least
 // one, of eight rows enter the states.
-func (w *wide) absorb() {
-	w.Text("absorb", 0, 32)
+func (w *wide) absorb(m mode) {
+	w.Text("absorb"+string(m), 0, 32)
 	w.I("MOVQ state+0(FP), DI")
 	w.I("MOVQ rows+8(FP), %s", strided.base)
 	w.I("MOVQ stride+16(FP), %s", strided.s1)
@@ -21,20 +21,29 @@ func (w *wide) absorb() {
 	w.I("CMPQ CX, $%d", blockWords)
 	w.I("JLT %s", w.L("tail"))
 	w.prefetch()
+	if m == keccak256 {
+		// No registers are free for the block, so the lanes that it is added to wait in memory.
+		w.storeState("DI", blockLanes)
+	}
 	w.transpose8(0, strided.at(0), "")
 	w.transpose8(8, strided.at(64), "")
 	w.lane16("")
+	if m == keccak256 {
+		w.addStored()
+	}
 	w.Call("permute")
 	w.I("ADDQ $%d, %s", blockBytes, strided.base)
 	w.I("SUBQ $%d, CX", blockWords)
 	w.I("JMP %s", w.L("block"))
 
-	// A short block: the words that exist, by masks; then the lanes that it leaves alone
-	// come back from memory.
+	// A short block is loaded with masks, which give zeros in place of the missing words.
 	w.Label("tail")
 	w.I("TESTQ CX, CX")
 	w.I("JZ %s", w.L("done"))
 	w.storeState("DI", blockLanes)
+	if m == keccak256 {
+		w.padStored()
+	}
 	w.I("MOVQ $-1, AX")
 	w.I("BZHIQ CX, AX, AX")
 	for _, k := range []string{"K2", "K3", "K4"} {
@@ -44,6 +53,40 @@ func (w *wide) absorb() {
 	w.transpose8(0, strided.at(0), "K2")
 	w.transpose8(8, strided.at(64), "K3")
 	w.lane16("K4")
+	if m == keccak256 {
+		w.addStored()
+	} else {
+		w.restoreUntouched()
+	}
+	w.Call("permute")
+	w.Label("done")
+	w.storeState("DI", 25)
+	w.Return()
+}
+
+// addStored emits the addition of the stored lanes to the block in the registers.
+func (w *wide) addStored() {
+	for i := range blockLanes {
+		w.I("VPXORQ %d(DI), %s, %s", 64*i, w.V(i), w.V(i))
+	}
+}
+
+// padStored emits the addition of the padding of a block of CX words to the stored lanes.
+func (w *wide) padStored() {
+	add := func(to string) {
+		t := w.temp[0]
+		w.I("VPBROADCASTQ AX, %s", t)
+		w.I("VPXORQ %s, %s, %s", to, t, t)
+		w.I("VMOVDQU64 %s, %s", t, to)
+	}
+	paddingPlace(w.File, "CX", 64)
+	add("(DI)(DX*1)")
+	w.I("MOVQ $%#x, AX", lastPadding)
+	add(fmt.Sprintf("%d(DI)", 64*(blockLanes-1)))
+}
+
+// restoreUntouched emits the loads of the stored lanes that a block of CX words does not reach.
+func (w *wide) restoreUntouched() {
 	w.I("INCQ CX")
 	w.I("SHRQ $1, CX")
 	for i := blockLanes - 1; i > 0; i-- {
@@ -52,10 +95,6 @@ func (w *wide) absorb() {
 		w.I("VMOVDQU64 %d(DI), %s", 64*i, w.V(i))
 	}
 	w.Label("kept")
-	w.Call("permute")
-	w.Label("done")
-	w.storeState("DI", 25)
-	w.Return()
 }
 
 // prefetch emits requests for the same block of the eight rows that come next: rows are
@@ -162,16 +201,21 @@ func (w *wide) digests(base string) {
 
 // compress emits func(dst, src *uint32, groups int): digests of eight pairs a group.
 //
-// The first round starts from 17 zero lanes and the last need only make four; that saves
-// a thirtieth of the permutation.
-func (w *wide) compress() {
-	w.Text("compress", 0, 24)
+// The last round only needs to make four lanes, and without padding the first round starts
+// from 17 zero lanes. Together that saves a thirtieth of the permutation.
+func (w *wide) compress(m mode) {
+	w.Text("compress"+string(m), 0, 24)
 	w.I("MOVQ dst+0(FP), DI")
 	w.I("MOVQ src+8(FP), SI")
 	w.I("MOVQ groups+16(FP), CX")
 	w.Label("group")
 	w.transpose8(0, packed("SI", pairBytes), "")
-	w.firstOfPair()
+	if m == keccak256 {
+		w.padPair()
+		w.round(0)
+	} else {
+		w.firstOfPair()
+	}
 	w.Call("middle")
 	last := w.lanes(keccak.Rounds - 1)
 	w.parity(last)
@@ -184,6 +228,18 @@ func (w *wide) compress() {
 	w.I("DECQ CX")
 	w.I("JNZ %s", w.L("group"))
 	w.Return()
+}
+
+// padPair emits the lanes that follow a pair in the first state of Keccak-256.
+func (w *wide) padPair() {
+	for i := pairLanes; i < 25; i++ {
+		if v := afterPair(keccak256, i); v != 0 {
+			w.I("MOVQ $%#x, AX", v)
+			w.I("VPBROADCASTQ AX, %s", w.V(i))
+		} else {
+			w.I("VPXORQ %s, %s, %s", w.V(i), w.V(i), w.V(i))
+		}
+	}
 }
 
 // firstOfPair emits round 0 of a state whose lanes from the ninth on are 0, whatever the
