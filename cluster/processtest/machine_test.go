@@ -39,7 +39,7 @@ func newMachine(h *netlab.Host, dir, program string) (*machine, error) {
 	}
 	// Disks of test machines may be small and nearly full. Nodes take a configuration that lies
 	// where theirs will be.
-	small := fmt.Sprintf("[listen]\napi = %q\n", h.Address(apiPort)) +
+	small := fmt.Sprintf("[listen]\napi = %q\ngossip = %q\n", h.Address(apiPort), h.Address(gossipPort)) +
 		"[store]\nkey_cache = \"1GiB\"\nmin_free = \"1MiB\"\nmin_free_share = 0.001\nballast = \"1MiB\"\n[devices]\nthreads = 1\nmemory = \"1GiB\"\n"
 	if err := os.WriteFile(m.config(), []byte(small), 0o644); err != nil {
 		return nil, err

@@ -129,11 +129,10 @@ var (
 	witnessShown = regexp.MustCompile(`"witness_digest": "([^"]+)"`)
 	// elsewhere is what takes minutes, and what continuous integration does in steps of its own.
 	elsewhere = regexp.MustCompile(`^(scripts/(build_release|test)\.sh|go run \./cmd/simnet) `)
-	looks     = regexp.MustCompile(`^(curl|rpp-node (cluster (status|members|quarantine list)|keys coverage|validator health)) `)
 )
 
-// follow does a step. What only looks is repeated until it shows what it should: a cluster
-// takes a moment.
+// follow runs a step once, as an operator would. Where a cluster needs time, the document must
+// have a command that waits.
 func (o *operator) follow(s step) {
 	if s.machine == "every node" {
 		for _, name := range nodes {
@@ -167,19 +166,14 @@ func (o *operator) follow(s step) {
 			err = m.start(o.ctx, m.command)
 		}
 	default:
-		for until := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
-			out, err = m.run(o.ctx, line)
-			if code := exitCode(err); code > 0 {
-				out += fmt.Sprintf("\nexit code %d", code)
-				if s.fails() {
-					err = nil
-				}
-			}
-			missing = s.missing(out)
-			if err == nil && missing == "" || !looks.MatchString(line) || time.Now().After(until) {
-				break
+		out, err = m.run(o.ctx, line)
+		if code := exitCode(err); code > 0 {
+			out += fmt.Sprintf("\nexit code %d", code)
+			if s.fails() {
+				err = nil
 			}
 		}
+		missing = s.missing(out)
 	}
 	for pattern, shown := range map[*regexp.Regexp]*string{joinToken: &o.token, jobShown: &o.job, witnessShown: &o.witness} {
 		if m := pattern.FindStringSubmatch(out); m != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -14,30 +15,80 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/health"
 	"rpp-node/cluster/node"
+	"rpp-node/cmd/internal/terminal"
 )
 
 // clusterStatusCmd shows how a cluster stands.
 type clusterStatusCmd struct {
 	callFlags
 	Decisions int `help:"Latest decisions to show." default:"10"`
+	healthWait
 }
 
 func (c *clusterStatusCmd) Help() string {
-	return "Any node answers for all.\n\nExamples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --as me --api b.example.net:7400 --json"
+	return "Any node answers for all. With --wait-healthy the command waits until there is a leader, every node that has not " +
+		"been shut down is healthy and holds its keys, and the workers take work.\n\n" +
+		"Examples:\n" +
+		"  rpp-node cluster status --data a\n" +
+		"  rpp-node cluster status --wait-healthy 5m --data a\n" +
+		"  rpp-node cluster status --as me --api b.example.net:7400 --json"
 }
 
 func (c *clusterStatusCmd) Run(e *env) error {
+	if c.WaitHealthy > 0 {
+		return c.waiting(func(ctx context.Context, to *node.Caller) error { return c.awaitHealth(ctx, e, to) })
+	}
 	return c.calling(func(ctx context.Context, to *node.Caller) error {
 		resp, err := to.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		if err != nil {
 			return err
 		}
-		if c.JSON {
-			return writeJSON(e.out, plain(resp.Msg))
-		}
-		return printStatus(e.out, resp.Msg, max(c.Decisions, 0))
+		return c.print(e, resp.Msg)
 	})
+}
+
+// awaitHealth prints the first status that is healthy, or the last one when the time is over.
+// It keeps asking while no node answers, because the nodes may still be starting.
+func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *env, to *node.Caller) error {
+	notes := terminal.NewNotes(e.err)
+	var s *rppv1.StatusResponse
+	var err error
+	said := ""
+	c.repeat(ctx, func() bool {
+		ctx, cancel := context.WithTimeout(ctx, min(c.Timeout, max(c.WaitHealthy, healthTimeout)))
+		defer cancel()
+		if s, err = status(ctx, to); err != nil {
+			_, exit := classify(err)
+			return exit == exitUsage // Asking again does not help a caller who lacks the right.
+		}
+		requireWorkers(s)
+		if len(s.Reasons) > 0 && s.Reasons[0] != said {
+			said = s.Reasons[0]
+			notes.Say("waiting: " + said)
+		}
+		return s.Health == health.Healthy.String()
+	})
+	notes.Clear()
+	if err := cmp.Or(ctx.Err(), err); err != nil {
+		return err
+	}
+	var level health.Level
+	if err := errors.Join(c.print(e, s), level.UnmarshalText([]byte(s.Health))); err != nil {
+		return err
+	}
+	if level != health.Healthy {
+		return exitStatus(level.ExitCode())
+	}
+	return nil
+}
+
+func (c *clusterStatusCmd) print(e *env, s *rppv1.StatusResponse) error {
+	if c.JSON {
+		return writeJSON(e.out, plain(s))
+	}
+	return printStatus(e.out, s, max(c.Decisions, 0))
 }
 
 func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {

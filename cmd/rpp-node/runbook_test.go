@@ -25,7 +25,7 @@ func section(t *testing.T, file, heading string) string {
 
 // Three voters are killed for good, their disks are gone. The runbook's own commands bring
 // back a cluster that lists the old jobs, has their proofs, knows its validators and workers,
-// and proves what was lost.
+// and proves what was lost. After the loss, the script waits only where the document does.
 func TestRunbookRecovers(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -54,6 +54,8 @@ rpp-node start --data c --name c --listen 10.0.0.3:7400 --join "$(rpp-node clust
 rpp-node worker --data w --name w --listen 10.0.1.1:7400 --threads 1 --memory 1GiB --join "$(rpp-node cluster token create worker --data /var/lib/rpp)" & worker=$!
 rpp-node join "$(rpp-node cluster token create validator --tenant acme --data /var/lib/rpp)" --data me
 wait_for '[ "$(rpp-node cluster members --data /var/lib/rpp | grep -c -e follower -e leader)" = 3 ]'
+wait_for 'rpp-node cluster members --data /var/lib/rpp | grep "^w .* alive"'
+rpp-node cluster status --wait-healthy 5m --data /var/lib/rpp
 rpp-node witness sample --family pruning --size 16 --seed 1 -o one.json
 rpp-node witness sample --family pruning --size 16 --seed 2 -o two.json
 rpp-node validator proofs submit --family pruning --witness one.json --idempotency-key one --wait --as me
@@ -64,14 +66,12 @@ kill -9 $voters
 rm -rf /var/lib/rpp b c
 echo ==== all voters are gone
 ` + recovery[0] + `
-wait_for 'rpp-node cluster members --data /var/lib/rpp | grep leader'
 rpp-node worker --data w --listen 10.0.1.1:7400 --name w --threads 1 --memory 1GiB &
+` + recovery[1] + `
 rpp-node validator proofs list --as me
 rpp-node validator proofs fetch --idempotency-key one -o one.proof --as me
 rpp-node verify one.proof --chain-id 7
 rpp-node validator proofs submit --family pruning --witness two.json --idempotency-key two --wait --as me
-` + recovery[1] + `
-wait_for 'rpp-node cluster members --data /var/lib/rpp | grep "^w .* alive"'
 `
 	// Nodes go on in the background, on ports of this machine, in this folder.
 	script = regexp.MustCompile(`(?m)^(rpp-node start --data /var/lib/rpp)$`).ReplaceAllString(script, "$1 --listen 10.0.0.1:7400 &")

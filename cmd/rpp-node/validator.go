@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -34,29 +33,37 @@ type healthCmd struct {
 	As   string   `help:"Ask for the whole cluster's health instead, as this identity." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
 	API  []string `name:"api" help:"With --as: nodes to call." env:"RPP_API" placeholder:"HOST:PORT,..."`
 	JSON bool     `help:"Print the answer as JSON."`
+	healthWait
 }
 
 func (c *healthCmd) Help() string {
 	return "Who does not answer within five seconds is unhealthy.\n\n" +
 		"Examples:\n" +
 		"  rpp-node validator health --http 127.0.0.1:7402\n" +
+		"  rpp-node validator health --http 127.0.0.1:7402 --wait-healthy 5m\n" +
 		"  rpp-node validator health --as me --json"
 }
 
 func (c *healthCmd) Run(e *env) error {
 	ctx, stop := interruptible()
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
-	defer cancel()
 	ask := c.askNode
 	if c.As != "" {
 		ask = c.askCluster
 	}
-	h, err := ask(ctx)
-	var usage usageError
+	var h health.Health
+	var err error
+	c.repeat(ctx, func() bool {
+		ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+		defer cancel()
+		h, err = ask(ctx)
+		return err == nil && h.Level == health.Healthy || as[usageError](err)
+	})
 	switch {
-	case errors.As(err, &usage):
+	case as[usageError](err):
 		return err
+	case c.WaitHealthy > 0 && ctx.Err() != nil:
+		return answered(ctx, ctx.Err())
 	case err != nil:
 		h = health.Health{Level: health.Unhealthy, Reasons: []string{explain(err)}}
 	}
@@ -103,6 +110,9 @@ func (c *healthCmd) askCluster(ctx context.Context) (h health.Health, err error)
 	s, err := status(ctx, to)
 	if err != nil {
 		return h, err
+	}
+	if c.WaitHealthy > 0 {
+		requireWorkers(s)
 	}
 	h.Reasons = append([]string{}, s.Reasons...)
 	return h, h.Level.UnmarshalText([]byte(s.Health))
