@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -18,15 +19,19 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/load"
 	"rpp-node/store"
 	"rpp-node/store/audit"
 )
 
 // released are the data of clusters that releases have left behind, each made once by
-// testdata/make-release-data.sh, and when that was: certificates are judged by a clock that
-// goes on from there.
-var released = map[string]time.Time{
-	"b6e17a1": time.Date(2026, 12, 21, 10, 5, 30, 0, time.UTC),
+// testdata/make-release-data.sh.
+var released = map[string]struct {
+	made       time.Time // certificates are judged by a clock that goes on from here
+	logVersion uint32    // the version of the log that is in force in the data
+}{
+	"b6e17a1": {time.Date(2026, 12, 21, 10, 5, 30, 0, time.UTC), 1},
+	"37d3f8c": {time.Date(2026, 12, 26, 9, 40, 16, 0, time.UTC), 3},
 }
 
 // unpack writes an archive's files below a directory.
@@ -73,7 +78,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a cluster")
 	}
-	for name, made := range released {
+	for name, release := range released {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			unpack(t, filepath.Join("testdata", name+".tar.zst"), dir)
@@ -84,13 +89,17 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 			defer cancel()
 			w, err := newWorld(ctx, dir, 3, 1, func(o *Options) {
-				o.Cluster, o.Now = "dev", func() time.Time { return made.Add(time.Since(began)) }
+				o.Cluster, o.Now = "dev", func() time.Time { return release.made.Add(time.Since(began)) }
 			})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer w.end()
 			w.serves(ctx, t, dir)
+			if release.logVersion >= 3 { // Earlier releases stored none of these.
+				w.servesRecords(ctx, t, dir)
+				w.endsDualControl(ctx, t)
+			}
 			w.goesOn(ctx, t)
 			eventually(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
@@ -104,7 +113,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				f, err = w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
 				return err
 			})
-			if f.Msg.Former != 1 || f.Msg.LogVersion != fsm.CommandVersion {
+			if f.Msg.Former != release.logVersion || f.Msg.LogVersion != fsm.CommandVersion {
 				t.Errorf("finalised from %d to %d", f.Msg.Former, f.Msg.LogVersion)
 			}
 			w.goesOn(ctx, t)
@@ -164,6 +173,72 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 		if err != nil || !r.Msg.Accepted {
 			t.Errorf("%s: the proof is refused: %v, %v", family, r, api.FromError(err))
 		}
+	}
+}
+
+// servesRecords fails unless the cluster still has the timeline of a job, the recorded load, and
+// the validator's registered keys.
+func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
+	t.Helper()
+	v := w.validator(ctx, t, "acme")
+	eventually(ctx, t, "the stored timeline is served", 30*time.Second, func() error {
+		j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1", Timeline: true}))
+		if err == nil && !slices.ContainsFunc(j.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind == "lease" }) {
+			err = fmt.Errorf("no lease in %v", j.Msg.Timeline)
+		}
+		return err
+	})
+
+	b, err := os.ReadFile(filepath.Join(dir, "files", "load.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := load.Decode(b)
+	if err != nil || len(want.Jobs) == 0 {
+		t.Fatalf("the load that the release exported has no jobs: %v", err)
+	}
+	eventually(ctx, t, "the stored load is served", 30*time.Second, func() error {
+		stream, err := w.op.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
+		if err != nil {
+			return err
+		}
+		defer stream.Close()
+		var got load.Recording
+		for stream.Receive() {
+			if err := got.Append(stream.Msg().Lines); err != nil {
+				return err
+			}
+		}
+		for _, job := range want.Jobs {
+			if !slices.ContainsFunc(got.Jobs, func(j load.Job) bool { return j.AtMS == job.AtMS && j.Key == job.Key }) {
+				return errors.Join(fmt.Errorf("the job %s is missing", job.Key), stream.Err())
+			}
+		}
+		return stream.Err()
+	})
+
+	keys, err := v.Keys.ListValidators(ctx, connect.NewRequest(&rppv1.ListValidatorsRequest{Own: true}))
+	if err != nil {
+		t.Fatal(api.FromError(err))
+	}
+	if list := keys.Msg.Validators; len(list) != 1 || list[0].Epoch != 5 {
+		t.Errorf("registered keys: %v, want those of epoch 5", list)
+	}
+}
+
+// endsDualControl turns dual control off. That needs the request that the release left in its
+// snapshot, and the approval that it left in its log.
+func (w *world) endsDualControl(ctx context.Context, t *testing.T) {
+	t.Helper()
+	c, err := w.op.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+	if err != nil {
+		t.Fatal(api.FromError(err))
+	}
+	if len(c.Msg.Approvers) != 2 {
+		t.Errorf("approvers: %q, want two", c.Msg.Approvers)
+	}
+	if _, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{})); err != nil {
+		t.Fatalf("the stored approval does not count: %v", api.FromError(err))
 	}
 }
 

@@ -44,6 +44,12 @@ func TestBreaksOfGoAreNoticed(t *testing.T) {
 		{"a call more", "type JobServiceClient interface{ A() }", "type JobServiceClient interface{ A(); B() }", ""},
 		{"a call is gone", "type JobServiceClient interface{ A(); B() }", "type JobServiceClient interface{ A() }", "B: removed"},
 		{"more of everything", "func F() {}; type T struct{ A int }", "func F() {}; func G() {}; type T struct{ A, B int }", ""},
+		{"a constant at the end", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; B; C)", ""},
+		{"a constant in the middle", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; C; B)", "B: value changed"},
+		{"a new method", "type T struct{}", "type T struct{}; func (T) M() {}", ""},
+		{"a slice in a struct that has one", "type T struct{ A []int }", "type T struct{ A, B []int }", ""},
+		{"a slice in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B []int }", "old is comparable"},
+		{"a pointer in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B *[]int }", ""},
 	} {
 		found := breaks(map[string]*types.Package{"p": parse(t, c.old).Types}, map[string]*types.Package{"p": parse(t, c.today).Types})
 		if c.want == "" && len(found) > 0 || c.want != "" && (len(found) == 0 || !strings.Contains(strings.Join(found, "\n"), c.want)) {
@@ -52,6 +58,9 @@ func TestBreaksOfGoAreNoticed(t *testing.T) {
 	}
 	if found := breaks(map[string]*types.Package{"p": parse(t, "").Types}, nil); len(found) != 1 {
 		t.Errorf("a package that is gone: %q", found)
+	}
+	if found := breaks(nil, map[string]*types.Package{"p": parse(t, "func F() {}").Types}); len(found) != 0 {
+		t.Errorf("a new package: %q", found)
 	}
 }
 
@@ -78,6 +87,9 @@ func TestFieldsOfOutput(t *testing.T) {
 	}
 	if len(was) != 2 {
 		t.Errorf("fields: %v", was)
+	}
+	if found := gone(was, output(parse(t, strings.Replace(command, "none int", "More int", 1)))); len(found) != 0 {
+		t.Errorf("a new field: %q", found)
 	}
 	for what, is := range map[string]string{
 		"showCmd[].name": strings.Replace(command, `json:"name"`, `json:"title"`, 1),

@@ -15,20 +15,57 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/fsm"
 	"rpp-node/prover/proof"
 )
 
-// upgraded is the release that a cluster comes from.
-const upgraded = "b6e17a1"
+// logVersions has the version of the log with which each release founds a cluster.
+var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3}
 
-// A cluster of a release is upgraded node by node while validators submit, goes back to the
+// releases returns the releases that the documentation lists.
+func releases(t *testing.T) []string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join("..", "..", listPage))
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := items(string(page), "## Releases")
+	if len(list) == 0 {
+		t.Fatalf("%s lists no release", listPage)
+	}
+	return list
+}
+
+// A release that is listed has everything that the other checks compare with.
+func TestEveryReleaseIsRecorded(t *testing.T) {
+	for _, release := range releases(t) {
+		if logVersions[release] == 0 {
+			t.Errorf("logVersions lacks %s", release)
+		}
+		for _, file := range []string{"cmd/rpp-node/testdata/compat/" + release + ".txt", "cluster/local/testdata/" + release + ".tar.zst"} {
+			if _, err := os.Stat(filepath.Join("..", "..", file)); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+// A cluster of each release is upgraded node by node while validators submit, goes back to the
 // release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
 // proof verifies.
 func TestUpgradeGate(t *testing.T) {
 	if os.Getenv("GATE") == "" {
 		t.Skip("'make gate-upgrade' runs it")
 	}
-	old, today := build(t, upgraded), build(t, "")
+	today := build(t, "")
+	for _, release := range releases(t) {
+		t.Run(release, func(t *testing.T) { upgrade(t, release, today) })
+	}
+}
+
+// upgrade takes a cluster of a release to today's program.
+func upgrade(t *testing.T, release, today string) {
+	old, former := build(t, release), logVersions[release]
 	r := &roll{t: t, dir: t.TempDir(), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	ctx, stop := context.WithCancel(t.Context())
@@ -39,7 +76,8 @@ func TestUpgradeGate(t *testing.T) {
 	moved := 0
 	for round, program := range []string{today, old, today} {
 		for _, name := range []string{"b", "c", "a", "w"} {
-			if round == 2 && name == "w" {
+			// A worker of a release that reads today's log does not hold the upgrade up.
+			if round == 2 && name == "w" && former < fsm.CommandVersion {
 				r.await("it is not finalised without the worker", func() error {
 					b, err := r.command(today, "cluster", "finalise", "--data", "a").CombinedOutput()
 					if !strings.Contains(string(b), "C513-not-finalised: w: ") {
@@ -63,7 +101,7 @@ func TestUpgradeGate(t *testing.T) {
 			Readable uint32 `json:"log_version_readable"`
 		}
 		err := json.Unmarshal(r.run(today, "cluster", "status", "--data", "a", "--json"), &s)
-		if err == nil && s.Readable < 2 {
+		if err == nil && s.Readable < fsm.CommandVersion {
 			err = fmt.Errorf("version %d", s.Readable)
 		}
 		return err
@@ -75,7 +113,7 @@ func TestUpgradeGate(t *testing.T) {
 		}
 		return json.Unmarshal(b, &s)
 	})
-	if s.Former != 1 || s.Version < 2 {
+	if s.Former != former || s.Version != fsm.CommandVersion {
 		t.Errorf("finalised from %d to %d", s.Former, s.Version)
 	}
 	time.Sleep(2 * time.Second) // and goes on
@@ -84,7 +122,7 @@ func TestUpgradeGate(t *testing.T) {
 	if r.proved == 0 || r.lost > 0 || t.Failed() {
 		t.Fatalf("%d proved, %d lost", r.proved, r.lost)
 	}
-	fmt.Printf("upgrade release=%s moves=%d jobs=%d lost=%d\n", upgraded, moved, r.proved, r.lost)
+	fmt.Printf("upgrade release=%s moves=%d jobs=%d lost=%d\n", release, moved, r.proved, r.lost)
 }
 
 // build makes the program of a commit, or of this tree.

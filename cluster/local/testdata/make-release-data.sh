@@ -1,31 +1,70 @@
 #!/bin/bash
-# Makes the stored data of a small cluster with a release: RPP is its binary, WITNESS a folder
-# with one small witness of each family, of chain 0. Run it in an empty folder, where it leaves
-# what cluster/local can start again.
-set -eu
-ip link set lo up 2>/dev/null || true
-$RPP dev --voters 3 --workers 1 --threads 1 --data . --json >dev.json 2>dev.log & DEV=$!
-until [ -s dev.json ]; do sleep .2; done
-export RPP_DATA=voter-1
-API=$(grep -o '127.0.0.1:[0-9]*' voter-1.ports | head -1)
-export RPP_API=$API
-token() { $RPP cluster token create "$@"; }
-$RPP join "$(token validator --tenant acme)" --data validator-acme
-$RPP join "$(token auditor)" --data auditor
-$RPP join "$(token worker)" --data gone --name gone
-mkdir proofs
-for f in transaction state pruning uptime consensus; do
-  $RPP validator proofs submit --as validator-acme --family $f --witness "$WITNESS/$f.json" --idempotency-key "$f-1" -o proofs/$f.proof
+# Makes the data fixture of a release, once, with the binary of that release:
+#   RPP=/path/to/rpp-node make-release-data.sh COMMIT.tar.zst
+# The archive holds a small cluster that cluster/local can start again, and files that the
+# release has written for its users. The script prints the time to enter in release_test.go.
+set -euo pipefail
+
+archive=$(realpath -m "${1:?usage: RPP=PROGRAM make-release-data.sh ARCHIVE}")
+RPP=$(realpath "${RPP:?must name the binary of the release}")
+work=$(mktemp -d) dev=
+trap '[ -z "$dev" ] || { kill "$dev"; wait "$dev"; } || true; rm -rf "$work"' EXIT
+mkdir "$work/cluster" "$work/cluster/proofs" "$work/cluster/files"
+cd "$work/cluster"
+
+"$RPP" dev --voters 3 --workers 1 --threads 1 --data . --json > ../dev.json & dev=$!
+until [ -s ../dev.json ]; do kill -0 "$dev"; sleep .2; done
+RPP_API=$(grep -o -m1 '127.0.0.1:[0-9]*' voter-1.ports | sed -n 1p)
+export RPP_API RPP_DATA=voter-1
+token() { "$RPP" cluster token create "$@"; }
+submit() { "$RPP" validator proofs submit --as validator-acme "$@"; }
+"$RPP" join "$(token validator --tenant acme)" --data validator-acme
+"$RPP" join "$(token auditor)" --data auditor
+"$RPP" join "$(token worker)" --data ../gone --name gone
+
+# One proof of each family, and a bundle. The leader also stores their timelines and their load.
+for sample in transaction/single state/block-4 pruning/block-16 uptime/hour-3 consensus/validators-8; do
+  f=${sample%/*}
+  "$RPP" witness sample --family "$f" --variant "${sample#*/}" --seed 1 -o "../$f.json"
+  submit --family "$f" --witness "../$f.json" --idempotency-key "$f-1" -o "proofs/$f.proof"
 done
-$RPP cluster remove gone
-$RPP keys rotate pruning
-$RPP cluster snapshot
-$RPP cluster backup -o cluster.backup
-$RPP cluster drain worker-1
-# Accepted, and not proved: nobody takes new work.
-$RPP validator proofs submit --as validator-acme --family pruning --witness "$WITNESS/pruning.json" --profile production-fast --idempotency-key pruning-2
-$RPP validator proofs list --as validator-acme --json > jobs.json
-$RPP cluster status --json > status.json
-$RPP keys derive --family transaction --profile production --keys keys
-kill $DEV; wait $DEV || true
-rm -rf gone */data/BALLAST dev.json dev.log
+"$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
+submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
+
+"$RPP" validator vrf rotate --epoch 5 --as validator-acme
+"$RPP" cluster remove gone
+"$RPP" keys rotate pruning
+"$RPP" incident contain --family uptime --since 1h --id drill
+"$RPP" incident lift drill
+
+# Dual control stays on. The request to turn it off is in the snapshot; its approval follows in
+# the log and is left unused.
+name() { "$RPP" cluster dual-control show "$@" | sed -n 's/^you are \([^ ]*\).*/\1/p'; }
+"$RPP" cluster dual-control on "$(name)" "$(name --as auditor)"
+request=$({ "$RPP" cluster dual-control off 2>&1 || true; } | sed -n 's/.*request \([0-9][0-9]*\).*/\1/p' | sed -n 1p)
+"$RPP" cluster snapshot
+"$RPP" cluster dual-control approve "$request" --as auditor
+"$RPP" cluster backup -o cluster.backup
+
+# This job is accepted and not proved, because no worker takes new work.
+"$RPP" cluster drain worker-1
+submit --family pruning --witness ../pruning.json --profile production-fast --idempotency-key pruning-2
+
+"$RPP" validator proofs list --as validator-acme --json > jobs.json
+"$RPP" cluster status --json > status.json
+"$RPP" keys derive --family transaction --profile production --keys keys
+"$RPP" capacity record --since 1d -o files/load.jsonl
+"$RPP" evidence collect -o files/evidence.tar.gz jobs.json
+kill "$dev"
+wait "$dev" || true
+dev=
+
+# A cluster of 'dev' has no sealed root, so this one belongs to a cluster that never ran.
+unset RPP_API RPP_DATA
+echo 'only for this test' > files/passphrase
+"$RPP" init --data ../sealed --name a --cluster sealed --listen 127.0.0.1:7400 --passphrase-file files/passphrase
+mv ../sealed/root.sealed files/
+
+rm -f ./*/data/BALLAST
+tar --sort=name --owner=0 --group=0 --numeric-owner -cf - . | zstd -q -f -19 --long=26 -o "$archive"
+echo "made at $(date -u '+%F %T') UTC"

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"archive/tar"
+	"crypto/rand"
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/evidence"
+	"rpp-node/cmd/rpp-node/internal/votekey"
+)
+
+// filesOfRelease copies the files that a release wrote for its users from its data fixture to a
+// new directory. Package cluster/local tests the rest of the fixture.
+func filesOfRelease(t *testing.T, release string) (dir string) {
+	t.Helper()
+	f, err := os.Open(filepath.Join("..", "..", "cluster", "local", "testdata", release+".tar.zst"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	z, err := zstd.NewReader(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	dir = t.TempDir()
+	for r := tar.NewReader(z); ; {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return dir
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if h.Typeflag != tar.TypeReg || path.Dir(h.Name) != "files" && !strings.HasSuffix(h.Name, ".validator") {
+			continue
+		}
+		b, err := io.ReadAll(r)
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, path.Base(h.Name)), b, 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// This program reads the files that users keep outside a cluster, as a release wrote them.
+func TestCompatFiles(t *testing.T) {
+	dir := filesOfRelease(t, "37d3f8c")
+	for name, read := range map[string]func(file string) error{
+		"state.bundle": func(file string) error {
+			c := verifyCmd{Proof: file}
+			return c.Run(&env{out: io.Discard, err: io.Discard, log: slog.New(slog.DiscardHandler)})
+		},
+		"evidence.tar.gz": func(file string) error {
+			f, err := os.Open(file)
+			if err != nil {
+				return err
+			}
+			defer f.Close()
+			_, _, err = evidence.Verify(f)
+			return err
+		},
+		"5.validator": func(string) error {
+			_, err := votekey.Dir{Path: dir, Disk: identity.OS}.Load(5)
+			return err
+		},
+		"root.sealed": func(file string) error {
+			sealed, err := readSealedRoot(file)
+			if err != nil {
+				return err
+			}
+			// The clock is fixed, so that the test outlives the root's certificate.
+			now := func() time.Time { return time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC) }
+			_, err = sealed.Open([]byte("only for this test"), now, rand.Reader)
+			return err
+		},
+	} {
+		if err := read(filepath.Join(dir, name)); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
