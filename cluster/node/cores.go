@@ -3,10 +3,8 @@ package node
 import (
 	"bytes"
 	"encoding/hex"
-	"os"
 
 	"github.com/zeebo/blake3"
-	"golang.org/x/sys/unix"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/usage"
@@ -18,16 +16,9 @@ func (n *Node) ownMachine() *rppv1.Machine {
 	if len(n.devices) == 0 {
 		return nil
 	}
-	var allowed unix.CPUSet
-	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	if err != nil || unix.SchedGetaffinity(os.Getpid(), &allowed) != nil {
+	boot, cores, ok := bootAndCores()
+	if !ok {
 		return nil
-	}
-	cores := make([]byte, usage.MaxCores/8)
-	for i := range usage.MaxCores {
-		if allowed.IsSet(i) {
-			cores[i/8] |= 1 << (i % 8)
-		}
 	}
 	id := blake3.Sum256(append(boot, n.member.Cluster...))
 	return &rppv1.Machine{Id: hex.EncodeToString(id[:8]), Cores: bytes.TrimRight(cores, "\x00")}

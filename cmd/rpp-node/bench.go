@@ -99,7 +99,7 @@ func usage() (cpu float64, peak int64) {
 		return 0, 0
 	}
 	seconds := func(t syscall.Timeval) float64 { return float64(t.Sec) + float64(t.Usec)/1e6 }
-	return seconds(u.Utime) + seconds(u.Stime), int64(u.Maxrss) * 1024
+	return seconds(u.Utime) + seconds(u.Stime), int64(u.Maxrss) * maxrssBytes
 }
 
 // emptyTraces are matrices for the traces of c, with room for their extension or without.

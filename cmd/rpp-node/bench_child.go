@@ -40,7 +40,7 @@ func (c *contender) run(cell benchCell) (*benchRun, error) {
 	r.Seconds = took.Seconds()
 	r.CPUSeconds = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
 	if u, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-		if peak := int64(u.Maxrss) * 1024; peak > ownPeak() {
+		if peak := int64(u.Maxrss) * maxrssBytes; peak > ownPeak() {
 			r.PeakBytes = peak
 		}
 	}

@@ -62,7 +62,7 @@ func askSecretly(prompt string) (string, error) {
 		return "", err
 	}
 	defer t.Close()
-	old, err := unix.IoctlGetTermios(int(t.Fd()), unix.TCGETS)
+	old, err := unix.IoctlGetTermios(int(t.Fd()), getTermios)
 	if err != nil {
 		return "", err
 	}
@@ -70,11 +70,11 @@ func askSecretly(prompt string) (string, error) {
 	quiet.Lflag &^= unix.ECHO
 	ctx, stop := interruptible() // a Ctrl-C must not leave the terminal silent
 	defer stop()
-	if err := unix.IoctlSetTermios(int(t.Fd()), unix.TCSETS, &quiet); err != nil {
+	if err := unix.IoctlSetTermios(int(t.Fd()), setTermios, &quiet); err != nil {
 		return "", err
 	}
 	defer func() {
-		_ = unix.IoctlSetTermios(int(t.Fd()), unix.TCSETS, old)
+		_ = unix.IoctlSetTermios(int(t.Fd()), setTermios, old)
 		fmt.Fprintln(t)
 	}()
 	fmt.Fprint(t, prompt)

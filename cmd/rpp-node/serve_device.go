@@ -71,11 +71,10 @@ func shares(d config.Devices, worker bool, cards int) deviceShare {
 
 // memoryTotal is the memory of this machine, or what its container or unit leaves the process.
 func memoryTotal() int64 {
-	var info syscall.Sysinfo_t
-	if err := syscall.Sysinfo(&info); err != nil {
+	total, err := physicalMemory()
+	if err != nil {
 		return 0
 	}
-	total := int64(info.Totalram) * int64(info.Unit)
 	if limit := cgroupMemory("/"); limit > 0 {
 		total = min(total, limit)
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -48,7 +47,7 @@ var build = sync.OnceValue(func() string {
 	if r := revision(); r != "unknown" && !strings.HasSuffix(r, changed) {
 		return r
 	}
-	self, err := os.Open("/proc/self/exe")
+	self, err := openProgram()
 	if err != nil {
 		return "unknown"
 	}

@@ -2,6 +2,14 @@
 
 package signer
 
-import "github.com/cockroachdb/pebble/v2/vfs"
+import (
+	"fmt"
 
-func birthOf(vfs.File) (birth, error) { return birth{}, ErrBirth }
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// birthOf refuses. Without a creation time that no call can set, a copy of the count could pass
+// for the original, and a leaf could sign twice.
+func birthOf(vfs.File) (birth, error) {
+	return birth{}, fmt.Errorf("signing needs Linux: %w", ErrBirth)
+}

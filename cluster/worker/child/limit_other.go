@@ -8,9 +8,13 @@ import (
 	"syscall"
 )
 
-// Elsewhere a device's process has no bounds: that is for trials.
+// Outside Linux, a device's process runs at its parent's priority and cannot be limited. A device
+// without limits starts, which is enough for trials; one that asks for a limit is refused.
 
-var errLinux = errors.New("child: bounds on a device's process need Linux")
+var errLinux = errors.New("child: limiting a device's memory or cores needs Linux; run workers there, or try a cluster with 'rpp-node dev'")
+
+// maxrssBytes is the unit in which macOS reports the peak resident size of a process.
+const maxrssBytes = 1
 
 func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 

@@ -155,7 +155,7 @@ func (p *process) ended() ending {
 func (p *process) usage() device.Usage {
 	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reported, 0)}
 	if r, ok := p.state.SysUsage().(*syscall.Rusage); ok {
-		u.PeakBytes = uint64(r.Maxrss) << 10
+		u.PeakBytes = uint64(r.Maxrss) * maxrssBytes
 	}
 	return u
 }

@@ -1,0 +1,31 @@
+package main
+
+import (
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// The requests that read and change the settings of a terminal.
+const (
+	getTermios = unix.TIOCGETA
+	setTermios = unix.TIOCSETA
+)
+
+// maxrssBytes is the unit in which getrusage reports the peak resident size.
+const maxrssBytes = 1
+
+// physicalMemory returns the size of the machine's memory in bytes.
+func physicalMemory() (int64, error) {
+	size, err := unix.SysctlUint64("hw.memsize")
+	return int64(size), err
+}
+
+// openProgram opens the file from which the running program was started.
+func openProgram() (*os.File, error) {
+	name, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	return os.Open(name)
+}
