@@ -83,9 +83,12 @@ test-manipulation: ## forge quorums, manipulate finished proofs of every family;
 	@out=$$(GATE=1 SCALE=20 go test -count=1 -v -run '^(TestManipulation|TestForgedClaims)$$' ./prover/circuit/circuittest 2>&1); failed=$$?; \
 	echo "$$out" | grep -v '^ *\(===\|--- PASS\|PASS$$\|ok \)'; exit $$failed
 
-.PHONY: kernels arm64
+.PHONY: kernels cross arm64
 kernels: ## run the tests that kernels can touch with every other kernel set of this machine; ALL=1: all
 	.ci/kernels
+
+cross: ## check that rpp-node compiles for Linux on arm64, and for macOS on arm64 and amd64
+	.ci/cross
 
 arm64: ## cross-compile for arm64 and run the short form of those tests under qemu-user
 	.ci/arm64
@@ -144,7 +147,7 @@ gates-small: ## run every gate at a tenth of its size
 run-gate = out=$$(GATE=1 go test -count=1 -timeout 2h -v -run '^$(3)$$' $(2) 2>&1) \
 	&& echo "$$out" | grep '^$(1) ' || { echo "$$out"; exit 1; }
 
-gate-upgrade: ## a cluster of the last release: upgraded node by node under load, back, and again
+gate-upgrade: ## a cluster of each release: upgraded node by node under load, back, and again
 	@$(call run-gate,upgrade,./cmd/compat,TestUpgradeGate)
 
 gate-memory: ## peaks of proofs from 256 MiB up: predicted, kept, refused

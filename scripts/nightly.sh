@@ -11,7 +11,9 @@ set -euo pipefail
 steps=(
   'test=scripts/test.sh --backend plonky3 --unit --integration'
   'race=make race'
-  'kernels=ALL=1 make kernels arm64'
+  'kernels=ALL=1 make kernels'
+  'arm64=ALL=1 make arm64'
+  'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
   'release=make release-check'
 )
