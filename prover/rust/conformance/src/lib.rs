@@ -1,1 +1,16 @@
-//! Compares the engine with the released Plonky3 crates.
+//! Runs the released Plonky3 crates and the engine on circuits that are given as data.
+//!
+//! Every prover of the program `conformance` is instantiated in this library, so a change to
+//! that program does not compile them again.
+
+// The files in `release` are compiled once for each release of Plonky3.
+#![allow(clippy::duplicate_mod)]
+
+pub mod case;
+pub mod flags;
+#[cfg(feature = "checks")]
+pub mod subject;
+#[cfg(feature = "checks")]
+mod v07;
+#[cfg(feature = "checks")]
+mod v08;

@@ -1,0 +1,177 @@
+//! Finds the parts of an encoded proof, so that they can be changed one at a time.
+
+use std::ops::Range;
+
+use rpp_p3_conformance::case::{Case, Kind, Release, Suite};
+
+/// The encoding of a value. The names tell the parts of a proof apart in reports.
+#[derive(Clone)]
+pub enum Shape {
+    Element(&'static str),
+    Number(&'static str),
+    Bytes(&'static str, usize),
+    List(&'static str, Box<Shape>),
+    Optional(&'static str, Box<Shape>),
+    Tuple(Vec<Shape>),
+}
+
+use Shape::{Bytes, Element, List, Number, Optional, Tuple};
+
+impl Shape {
+    /// Encodes zeros, with `length` items in every list.
+    pub fn zeros(&self, length: u8) -> Vec<u8> {
+        match self {
+            Element(_) => vec![0; 4],
+            Number(_) | Optional(..) => vec![0],
+            Bytes(_, count) => vec![0; *count],
+            List(_, item) => [vec![length], item.zeros(length).repeat(length.into())].concat(),
+            Tuple(parts) => parts.iter().flat_map(|part| part.zeros(length)).collect(),
+        }
+    }
+}
+
+fn list(name: &'static str, item: Shape) -> Shape {
+    List(name, Box::new(item))
+}
+
+fn optional(name: &'static str, value: Shape) -> Shape {
+    Optional(name, Box::new(value))
+}
+
+/// Returns the shape of the proofs of a case.
+pub fn proof_shape(case: &Case) -> Shape {
+    let new = case.types.release == Release::V08;
+    let only = |present: bool, shape| if present { shape } else { Tuple(Vec::new()) };
+    let extension = |name| Tuple(vec![Element(name); case.types.field.degree()]);
+    let row = |name| list(name, extension(name));
+    let digests = |name| {
+        let digest = match case.types.suite {
+            Suite::Poseidon2 | Suite::Poseidon2W16 => Tuple(vec![Element(name); 8]),
+            Suite::Keccak => Tuple(vec![Number(name); 4]),
+            Suite::KeccakBytes => Bytes(name, 32),
+        };
+        list(name, digest)
+    };
+    let optional_row = |name| optional(name, row(name));
+    let optional_cap = |name| optional(name, digests(name));
+
+    let opened = Tuple(vec![
+        row("main row"),
+        optional_row("next main row"),
+        optional_row("preprocessed row"),
+        optional_row("next preprocessed row"),
+        list("quotient chunks", row("quotient chunk")),
+        optional_row("random row"),
+    ]);
+    let queried_row = list("queried row", Element("queried row"));
+    let input = Tuple(vec![
+        list("input queries", list("queried matrices", queried_row)),
+        digests("input siblings"),
+    ]);
+    let round = Tuple(vec![
+        only(!new, Number("log arity")),
+        list("round queries", row("round values")),
+        digests("round siblings"),
+    ]);
+    let fri = Tuple(vec![
+        only(new, Element("batch witness")),
+        list("fold caps", digests("fold cap")),
+        list("fold witnesses", Element("fold witness")),
+        list("inputs", input),
+        list("rounds", round),
+        row("final polynomial"),
+        Element("query witness"),
+    ]);
+    let last_witness = only(new, Element("out-of-domain witness"));
+    Tuple(match case.kind {
+        Kind::Uni => vec![
+            digests("main cap"),
+            digests("quotient cap"),
+            optional_cap("random cap"),
+            opened,
+            fri,
+            Number("degree bits"),
+            last_witness,
+        ],
+        Kind::Batch => vec![
+            digests("main cap"),
+            optional_cap("permutation cap"),
+            digests("quotient cap"),
+            optional_cap("random cap"),
+            list(
+                "tables",
+                Tuple(vec![
+                    opened,
+                    row("permutation row"),
+                    row("next permutation row"),
+                ]),
+            ),
+            fri,
+            list("terminals", optional("terminal", extension("terminal"))),
+            list("degree bits", Number("degree bits")),
+            only(new, optional("lookup witness", Element("lookup witness"))),
+            last_witness,
+        ],
+    })
+}
+
+/// One value in an encoded proof. It is never a tuple.
+pub struct Part<'a> {
+    pub name: &'static str,
+    pub shape: &'a Shape,
+    pub bytes: Range<usize>,
+    /// The items of a list, or the value of an option.
+    pub items: Vec<Range<usize>>,
+}
+
+/// Returns all parts of a proof, or `None` if the proof does not have this shape.
+pub fn parts<'a>(shape: &'a Shape, proof: &[u8]) -> Option<Vec<Part<'a>>> {
+    let mut parts = Vec::new();
+    (walk(shape, proof, 0, &mut parts)? == proof.len()).then_some(parts)
+}
+
+/// Records the value that begins at `start` and returns its end.
+fn walk<'a>(
+    shape: &'a Shape,
+    proof: &[u8],
+    start: usize,
+    parts: &mut Vec<Part<'a>>,
+) -> Option<usize> {
+    let mut items = Vec::new();
+    let (name, end) = match shape {
+        Tuple(shapes) => {
+            return shapes
+                .iter()
+                .try_fold(start, |at, s| walk(s, proof, at, parts));
+        }
+        Element(name) => (name, start + 4),
+        Bytes(name, count) => (name, start + count),
+        Number(name) => (name, read_number(proof, start)?.1),
+        List(name, item) | Optional(name, item) => {
+            let (count, mut at) = read_number(proof, start)?;
+            for _ in 0..count {
+                let end = walk(item, proof, at, parts)?;
+                items.push(at..end);
+                at = end;
+            }
+            (name, at)
+        }
+    };
+    parts.push(Part {
+        name,
+        shape,
+        bytes: start..end,
+        items,
+    });
+    (end <= proof.len()).then_some(end)
+}
+
+/// Returns the variable-length integer that begins at `start`, and its end.
+pub fn read_number(proof: &[u8], start: usize) -> Option<(u64, usize)> {
+    let (value, rest) = postcard::take_from_bytes(proof.get(start..)?).ok()?;
+    Some((value, proof.len() - rest.len()))
+}
+
+pub fn number(value: u64) -> Vec<u8> {
+    postcard::to_allocvec(&value).expect("every integer has an encoding")
+}

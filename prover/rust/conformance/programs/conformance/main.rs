@@ -1,0 +1,46 @@
+//! Checks the engine against the released Plonky3 crates.
+
+mod coverage;
+mod differential;
+mod draw;
+mod families;
+mod interop;
+mod layout;
+mod mutate;
+mod node;
+mod random;
+mod workspace;
+
+use std::process::ExitCode;
+
+use rpp_p3_conformance::flags::Flags;
+
+const USAGE: &str = "\
+usage: conformance differential [--cases 200] [--mutations 1000] [--seed 1] [--first 0]
+       conformance families
+
+differential  Draws random circuits and configurations. The engine's proof must equal Plonky3's,
+              and rpp-node must refuse every mutated proof that Plonky3 refuses.
+families      Has Plonky3 0.7.0 verify a fresh proof of every circuit family.
+
+RPP_NODE names the rpp-node under test. Without it, the one on PATH is used.";
+
+fn run(arguments: &[String]) -> Result<(), String> {
+    let (command, flags) = arguments.split_first().ok_or(USAGE)?;
+    let flags = Flags::parse(flags).map_err(|error| format!("{error}\n{USAGE}"))?;
+    match command.as_str() {
+        "differential" => differential::run(flags),
+        "families" => flags.finish().and_then(|()| families::run()),
+        _ => Err(USAGE.into()),
+    }
+}
+
+fn main() -> ExitCode {
+    match run(&std::env::args().skip(1).collect::<Vec<_>>()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::FAILURE
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! The shapes and hash suites that are measured.
+
+use std::fmt;
+
+use rpp_p3_conformance::case::Suite;
+use rpp_p3_conformance::flags::Flags;
+
+#[derive(Clone, Copy)]
+pub enum Circuit {
+    /// Plonky3's Poseidon2 AIR with eight permutations in a row, proved by uni-stark.
+    Poseidon2,
+    /// Plonky3's Keccak-f AIR, proved by uni-stark.
+    Keccak,
+    /// A table of cubic constraints and lookup messages, proved by batch-stark.
+    Cubic { width: usize, messages: usize },
+}
+
+#[derive(Clone, Copy)]
+pub struct Shape {
+    group: &'static str,
+    pub circuit: Circuit,
+    pub log_rows: usize,
+    pub log_blowup: usize,
+}
+
+impl Shape {
+    pub const fn wide(circuit: Circuit, log_rows: usize) -> Self {
+        Self {
+            group: "wide",
+            circuit,
+            log_rows,
+            log_blowup: 1,
+        }
+    }
+
+    const fn cubic(
+        group: &'static str,
+        log_rows: usize,
+        width: usize,
+        messages: usize,
+        log_blowup: usize,
+    ) -> Self {
+        Self {
+            group,
+            circuit: Circuit::Cubic { width, messages },
+            log_rows,
+            log_blowup,
+        }
+    }
+
+    pub fn name(&self) -> String {
+        match self.circuit {
+            Circuit::Poseidon2 => format!("poseidon2-{}", self.log_rows),
+            Circuit::Keccak => format!("keccak-f-{}", self.log_rows),
+            Circuit::Cubic { width, .. } => format!("cubic-{}x{width}", self.log_rows),
+        }
+    }
+}
+
+const SHAPES: [Shape; 17] = [
+    Shape::wide(Circuit::Poseidon2, 15),
+    Shape::wide(Circuit::Poseidon2, 17),
+    Shape::wide(Circuit::Keccak, 14),
+    Shape::wide(Circuit::Keccak, 16),
+    Shape::cubic("narrow", 7, 261, 0, 4),
+    Shape::cubic("narrow", 10, 50, 8, 1),
+    Shape::cubic("narrow", 14, 50, 8, 1),
+    Shape::cubic("narrow", 17, 50, 8, 1),
+    Shape::cubic("narrow", 14, 261, 0, 4),
+    Shape::cubic("narrow", 16, 64, 0, 3),
+    Shape::cubic("narrow", 18, 16, 16, 2),
+    Shape::cubic("narrow", 20, 4, 0, 1),
+    Shape::cubic("narrow", 20, 8, 0, 2),
+    Shape::cubic("tiny", 3, 3, 0, 1),
+    Shape::cubic("tiny", 6, 8, 2, 2),
+    Shape::cubic("tiny", 12, 8, 0, 1),
+    Shape {
+        group: "tiny",
+        ..Shape::wide(Circuit::Keccak, 5)
+    },
+];
+
+const SUITES: [(&str, Suite); 4] = [
+    ("poseidon2", Suite::Poseidon2),
+    ("poseidon2-w16", Suite::Poseidon2W16),
+    ("keccak", Suite::Keccak),
+    ("keccak-bytes", Suite::KeccakBytes),
+];
+
+/// The grinding of rpp-node's profile `bench`.
+pub const BENCH_POW_BITS: usize = 16;
+
+#[derive(Clone, Copy)]
+pub struct Cell {
+    pub shape: Shape,
+    pub suite: Suite,
+    pub pow_bits: usize,
+}
+
+impl Cell {
+    /// Takes the flags that choose cells.
+    pub fn chosen(flags: &mut Flags) -> Result<Vec<Self>, String> {
+        let shapes = choose(flags, "--shapes", &SHAPES, |s| {
+            vec![s.group.into(), s.name()]
+        })?;
+        let suites = choose(flags, "--suites", &SUITES, |s| vec![s.0.into()])?;
+        let pow_bits = flags.take("--pow-bits")?;
+        let mut cells = Vec::new();
+        for shape in shapes {
+            // Grinding would hide the fixed cost of a call, which the tiny shapes measure.
+            let usual = if shape.group == "tiny" {
+                0
+            } else {
+                BENCH_POW_BITS
+            };
+            let pow_bits = pow_bits.unwrap_or(usual);
+            cells.extend(suites.iter().map(|&(_, suite)| Self {
+                shape,
+                suite,
+                pow_bits,
+            }));
+        }
+        Ok(cells)
+    }
+
+    pub fn suite_name(&self) -> &'static str {
+        let named = SUITES.iter().find(|(_, suite)| *suite == self.suite);
+        named.expect("every suite has a name").0
+    }
+}
+
+impl fmt::Display for Cell {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:13} | {:13}", self.shape.name(), self.suite_name())
+    }
+}
+
+/// Returns the items that a flag names, or all of them without the flag.
+fn choose<T: Copy>(
+    flags: &mut Flags,
+    flag: &str,
+    all: &[T],
+    names: fn(&T) -> Vec<String>,
+) -> Result<Vec<T>, String> {
+    let Some(list) = flags.take::<String>(flag)? else {
+        return Ok(all.to_vec());
+    };
+    let mut chosen = Vec::new();
+    for wanted in list.split(',') {
+        let before = chosen.len();
+        chosen.extend(
+            all.iter()
+                .filter(|item| names(item).iter().any(|name| name == wanted)),
+        );
+        if chosen.len() == before {
+            let known: Vec<_> = all.iter().filter_map(|item| names(item).pop()).collect();
+            return Err(format!(
+                "{flag} has no {wanted:?}; there are {}",
+                known.join(", ")
+            ));
+        }
+    }
+    Ok(chosen)
+}

@@ -1,0 +1,53 @@
+//! Measures released Plonky3 0.8.0, alone and in turns with rpp-p3.
+
+mod cell;
+mod cubic;
+mod memory;
+mod peer;
+mod provers;
+mod resident;
+mod time;
+
+use std::process::ExitCode;
+
+use rpp_p3_conformance::flags::Flags;
+
+const USAGE: &str = "\
+usage: speed time   [CELLS] [--pairs 5] [--build tuned|default] [--tuned-times FILE]
+       speed memory [CELLS]
+       speed --field koala-bear --objective ... (the flags of `rpp-node bench compare --upstream`)
+
+time    Times the whole call of Plonky3's prover and of rpp-p3's in turns, after one warm-up call
+        of each. A tuned build records Plonky3's times in FILE. A default build reads them, because
+        its bound applies where the tuned build needs over a second.
+memory  Compares Plonky3's peak memory with that of rpp-p3 and the engine together.
+
+CELLS:
+  --shapes LIST   Groups (wide, narrow, tiny) or shapes, such as keccak-f-14 or cubic-17x50.
+  --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes.
+  --pow-bits N    The grinding before the queries; by default 16, and 0 for tiny shapes.
+
+Lists are separated by commas, and all cells run by default. RAYON_NUM_THREADS sets the threads.
+The exit status is 1 if a cell exceeds its bound.";
+
+fn run(arguments: &[String]) -> Result<(), String> {
+    let (command, rest) = arguments.split_first().ok_or(USAGE)?;
+    let flags = |arguments| Flags::parse(arguments).map_err(|error| format!("{error}\n{USAGE}"));
+    match command.as_str() {
+        "time" => time::run(flags(rest)?),
+        "memory" => memory::run(flags(rest)?),
+        memory::CHILD_COMMAND => memory::child(flags(rest)?),
+        "--field" => peer::run(flags(arguments)?),
+        _ => Err(USAGE.into()),
+    }
+}
+
+fn main() -> ExitCode {
+    match run(&std::env::args().skip(1).collect::<Vec<_>>()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::FAILURE
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Compares peak memory. Each side of each cell runs in a process of its own.
+
+use std::process::{Command, Stdio};
+use std::thread;
+use std::time::Duration;
+
+use rpp_p3_conformance::flags::Flags;
+
+use crate::cell::Cell;
+use crate::provers::{Side, set_up};
+use crate::resident;
+
+pub const CHILD_COMMAND: &str = "memory-of-one-side";
+
+/// What both processes may use beyond Plonky3's peak and one copy of the trace.
+const ALLOWANCE: u64 = 64 << 20;
+const SAMPLE_EVERY: Duration = Duration::from_millis(1);
+
+pub fn run(mut flags: Flags) -> Result<(), String> {
+    let cells = Cell::chosen(&mut flags)?;
+    flags.finish()?;
+    println!("The figures are peaks over two calls, in MiB. Ours includes the engine.\n");
+    println!(
+        "| shape         | suite         |   trace | upstream |    ours |   bound | verdict |"
+    );
+    println!("|---|---|---:|---:|---:|---:|---|");
+    let mut missed = 0;
+    for cell in cells {
+        let (upstream, trace) = measure(cell, "upstream")?;
+        let (ours, _) = measure(cell, "ours")?;
+        let bound = upstream + trace + ALLOWANCE;
+        missed += usize::from(ours > bound);
+        let verdict = if ours > bound { "MISSED" } else { "ok" };
+        let [trace, upstream, ours, bound] =
+            [trace, upstream, ours, bound].map(|b| b as f64 / 1_048_576.0);
+        println!(
+            "| {cell} | {trace:7.1} | {upstream:8.1} | {ours:7.1} | {bound:7.1} | {verdict:7} |"
+        );
+    }
+    match missed {
+        0 => Ok(()),
+        _ => Err(format!("Cells that exceeded their bound: {missed}.")),
+    }
+}
+
+/// Returns the peak of one side and the size of its trace, in bytes.
+fn measure(cell: Cell, side: &str) -> Result<(u64, u64), String> {
+    let output = Command::new(std::env::current_exe().map_err(|error| error.to_string())?)
+        .args([
+            CHILD_COMMAND,
+            "--side",
+            side,
+            "--shapes",
+            &cell.shape.name(),
+        ])
+        .args([
+            "--suites",
+            cell.suite_name(),
+            "--pow-bits",
+            &cell.pow_bits.to_string(),
+        ])
+        .stderr(Stdio::inherit())
+        .output()
+        .map_err(|error| error.to_string())?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    let figures = text
+        .trim()
+        .split_once(' ')
+        .filter(|_| output.status.success());
+    figures
+        .and_then(|(peak, trace)| peak.parse().ok().zip(trace.parse().ok()))
+        .ok_or_else(|| {
+            format!(
+                "The measurement of {} ended with {}.",
+                cell.shape.name(),
+                output.status
+            )
+        })
+}
+
+/// Proves one cell twice on one side, and prints the peak and the size of the trace.
+pub fn child(mut flags: Flags) -> Result<(), String> {
+    let cell = Cell::chosen(&mut flags)?[0];
+    let ours = flags
+        .take::<String>("--side")?
+        .is_some_and(|side| side == "ours");
+    flags.finish()?;
+
+    // The second call shows what the first one left behind.
+    let prover = thread::spawn(move || {
+        let run = set_up(cell, if ours { Side::Ours } else { Side::Upstream });
+        run();
+        run().trace_bytes
+    });
+    let (mut sampled, mut family) = (0, Vec::new());
+    while ours && !prover.is_finished() {
+        if family.len() < 2 {
+            family = resident::family();
+        }
+        sampled = sampled.max(resident::total(&family));
+        thread::sleep(SAMPLE_EVERY);
+    }
+    let trace_bytes = prover.join().map_err(|_| "The prover panicked.")?;
+    if rpp_p3::statistics().fallbacks > 0 {
+        return Err("A call fell back to Plonky3's prover.".into());
+    }
+    println!("{} {trace_bytes}", sampled.max(resident::own_peak()?));
+    Ok(())
+}

@@ -1,0 +1,175 @@
+//! A configuration, a circuit and a witness as plain data. Field elements are canonical integers.
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Release {
+    V07,
+    V08,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Uni,
+    Batch,
+}
+
+/// A base field and the degree of its extension.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Field {
+    KoalaBear4,
+    KoalaBear5,
+    BabyBear4,
+}
+
+impl Field {
+    pub fn modulus(self) -> u32 {
+        match self {
+            Self::KoalaBear4 | Self::KoalaBear5 => 2_130_706_433,
+            Self::BabyBear4 => 2_013_265_921,
+        }
+    }
+
+    /// Returns the usual number of partial rounds of Poseidon2 of width 16 or 24.
+    pub fn partial_rounds(self, width: usize) -> usize {
+        match (self, width) {
+            (Self::BabyBear4, 16) => 13,
+            (Self::BabyBear4, _) => 21,
+            (_, 16) => 20,
+            (_, _) => 23,
+        }
+    }
+
+    pub fn degree(self) -> usize {
+        if self == Self::KoalaBear5 { 5 } else { 4 }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Suite {
+    Poseidon2,
+    Poseidon2W16,
+    Keccak,
+    KeccakBytes,
+}
+
+impl Suite {
+    /// Returns the widths of the five permutations, or nothing for a Keccak suite.
+    pub fn permutation_widths(self) -> &'static [usize] {
+        match self {
+            Self::Poseidon2 => &[24, 16, 24, 16, 24],
+            Self::Poseidon2W16 => &[16; 5],
+            Self::Keccak | Self::KeccakBytes => &[],
+        }
+    }
+}
+
+/// The part of a configuration that Plonky3 expresses as types.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Types {
+    pub release: Release,
+    pub field: Field,
+    pub suite: Suite,
+}
+
+/// The proof-of-work bits at the five places. Release 0.7.0 has only the last two.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Grinding {
+    pub lookup: usize,
+    pub out_of_domain: usize,
+    pub batch: usize,
+    pub fold: usize,
+    pub query: usize,
+}
+
+/// The round constants of one Poseidon2 permutation, round by round.
+#[derive(Clone, Debug)]
+pub struct Constants {
+    pub initial: Vec<u32>,
+    pub internal: Vec<u32>,
+    pub terminal: Vec<u32>,
+}
+
+/// An operation on the challenger before the proof begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    Observe(u32),
+    Sample,
+}
+
+/// The part of a configuration that Plonky3 expresses as values.
+#[derive(Clone, Debug, Default)]
+pub struct Scheme {
+    pub log_blowup: usize,
+    pub log_final_poly_len: usize,
+    pub max_log_arity: usize,
+    pub num_queries: usize,
+    pub cap_height: usize,
+    pub fri_cap_height: usize,
+    pub grinding: Grinding,
+    /// The leaves and nodes of the trees over traces, those of FRI's trees, and the transcript.
+    /// `None` selects Plonky3's default constants.
+    pub permutations: [Option<Constants>; 5],
+    /// The initial input of a Keccak challenger.
+    pub start_bytes: Vec<u8>,
+    pub start_steps: Vec<Step>,
+}
+
+/// A node of an expression graph. An operand is the position of an earlier node.
+#[derive(Clone, Copy, Debug)]
+pub enum Node {
+    Constant(u32),
+    Main { next: bool, column: usize },
+    Preprocessed { next: bool, column: usize },
+    Public(usize),
+    Periodic(usize),
+    First,
+    Last,
+    Transition,
+    Add(usize, usize),
+    Sub(usize, usize),
+    Mul(usize, usize),
+    Neg(usize),
+}
+
+/// A tuple of nodes and the node of its multiplicity.
+#[derive(Clone, Debug)]
+pub struct Message {
+    pub fields: Vec<usize>,
+    pub count: usize,
+    pub weight: u32,
+}
+
+#[derive(Clone, Debug)]
+pub enum Lookup {
+    Local(Vec<Message>),
+    Global(String, Message),
+    /// Each branch begins with the node of its flag.
+    Exclusive(String, Vec<(usize, Message)>),
+}
+
+/// One table. Its matrices are stored row by row.
+#[derive(Clone, Debug, Default)]
+pub struct Table {
+    pub log_height: usize,
+    pub width: usize,
+    /// This is empty if the table is only verified.
+    pub trace: Vec<u32>,
+    pub preprocessed_width: usize,
+    pub preprocessed: Vec<u32>,
+    pub publics: Vec<u32>,
+    pub periodic: Vec<Vec<u32>>,
+    pub main_next: bool,
+    pub preprocessed_next: bool,
+    pub degree_hint: Option<usize>,
+    pub lookup_budget: usize,
+    pub nodes: Vec<Node>,
+    pub constraints: Vec<usize>,
+    pub lookups: Vec<Lookup>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Case {
+    pub types: Types,
+    pub kind: Kind,
+    pub scheme: Scheme,
+    pub tables: Vec<Table>,
+}

@@ -1,0 +1,169 @@
+//! The fields and hash suites. The trees use scalar packings, which compile fastest.
+
+use super::air::elements;
+use super::p3::baby_bear::{self, BabyBear, Poseidon2BabyBear};
+use super::p3::challenger::{DuplexChallenger, HashChallenger, SerializingChallenger32};
+use super::p3::field::PrimeField32;
+use super::p3::field::extension::{BinomialExtensionField, QuinticTrinomialExtensionField};
+use super::p3::keccak::{Keccak256Hash, KeccakF};
+use super::p3::koala_bear::{self, KoalaBear, Poseidon2KoalaBear};
+use super::p3::merkle_tree::MerkleTreeMmcs;
+use super::p3::poseidon2::ExternalLayerConstants;
+use super::p3::symmetric::{
+    CompressionFunctionFromHasher, CryptographicPermutation, PaddingFreeSponge, SerializingHasher,
+    TruncatedPermutation,
+};
+use crate::case::{Constants, Scheme};
+
+/// Names the types behind a variant of `case::Field`.
+pub trait Fields {
+    type Base;
+    type Extension;
+}
+
+pub struct KoalaBear4;
+pub struct KoalaBear5;
+pub struct BabyBear4;
+
+impl Fields for KoalaBear4 {
+    type Base = KoalaBear;
+    type Extension = BinomialExtensionField<KoalaBear, 4>;
+}
+
+impl Fields for KoalaBear5 {
+    type Base = KoalaBear;
+    type Extension = QuinticTrinomialExtensionField<KoalaBear>;
+}
+
+impl Fields for BabyBear4 {
+    type Base = BabyBear;
+    type Extension = BinomialExtensionField<BabyBear, 4>;
+}
+
+/// A field that has a Poseidon2 permutation of width `W`.
+pub trait Permutes<const W: usize>: PrimeField32 {
+    type Permutation: CryptographicPermutation<[Self; W]>;
+
+    fn permutation(constants: &Option<Constants>) -> Self::Permutation;
+}
+
+fn rounds<F: PrimeField32, const W: usize>(values: &[u32]) -> Vec<[F; W]> {
+    let round = |values: &[u32]| std::array::from_fn(|i| F::from_u32(values[i]));
+    values.chunks(W).map(round).collect()
+}
+
+macro_rules! permutes {
+    ($field:ty, $permutation:ident, $width:literal, $default:path) => {
+        impl Permutes<$width> for $field {
+            type Permutation = $permutation<$width>;
+
+            fn permutation(constants: &Option<Constants>) -> Self::Permutation {
+                let Some(c) = constants else {
+                    return $default();
+                };
+                let external = ExternalLayerConstants::new(rounds(&c.initial), rounds(&c.terminal));
+                Self::Permutation::new(external, elements(&c.internal))
+            }
+        }
+    };
+}
+
+permutes!(
+    KoalaBear,
+    Poseidon2KoalaBear,
+    16,
+    koala_bear::default_koalabear_poseidon2_16
+);
+permutes!(
+    KoalaBear,
+    Poseidon2KoalaBear,
+    24,
+    koala_bear::default_koalabear_poseidon2_24
+);
+permutes!(
+    BabyBear,
+    Poseidon2BabyBear,
+    16,
+    baby_bear::default_babybear_poseidon2_16
+);
+permutes!(
+    BabyBear,
+    Poseidon2BabyBear,
+    24,
+    baby_bear::default_babybear_poseidon2_24
+);
+
+/// Names the types behind a variant of `case::Suite`.
+pub trait Hashes<F> {
+    type Tree;
+    type Challenger;
+
+    /// Returns a tree that hashes with the first two of the given permutations, if with any.
+    fn tree(permutations: &[Option<Constants>], cap_height: usize) -> Self::Tree;
+
+    fn challenger(scheme: &Scheme) -> Self::Challenger;
+}
+
+pub struct Sponge<const WIDTH: usize, const RATE: usize>;
+pub type Poseidon2 = Sponge<24, 16>;
+pub type Poseidon2W16 = Sponge<16, 8>;
+pub struct Keccak;
+pub struct KeccakBytes;
+
+type Permutation<F, const W: usize> = <F as Permutes<W>>::Permutation;
+
+impl<F: Permutes<W> + Permutes<16>, const W: usize, const R: usize> Hashes<F> for Sponge<W, R> {
+    type Tree = MerkleTreeMmcs<
+        F,
+        F,
+        PaddingFreeSponge<Permutation<F, W>, W, R, 8>,
+        TruncatedPermutation<Permutation<F, 16>, 2, 8, 16>,
+        2,
+        8,
+    >;
+    type Challenger = DuplexChallenger<F, Permutation<F, W>, W, R>;
+
+    fn tree(permutations: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+        let leaves = PaddingFreeSponge::new(<F as Permutes<W>>::permutation(&permutations[0]));
+        let nodes = TruncatedPermutation::new(<F as Permutes<16>>::permutation(&permutations[1]));
+        MerkleTreeMmcs::new(leaves, nodes, cap_height)
+    }
+
+    fn challenger(scheme: &Scheme) -> Self::Challenger {
+        DuplexChallenger::new(<F as Permutes<W>>::permutation(&scheme.permutations[4]))
+    }
+}
+
+type ByteChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+type Lanes = PaddingFreeSponge<KeccakF, 25, 17, 4>;
+type KeccakTree<F, Word, H, const N: usize> =
+    MerkleTreeMmcs<F, Word, SerializingHasher<H>, CompressionFunctionFromHasher<H, 2, N>, 2, N>;
+
+impl<F: PrimeField32> Hashes<F> for Keccak {
+    type Tree = KeccakTree<F, u64, Lanes, 4>;
+    type Challenger = ByteChallenger<F>;
+
+    fn tree(_: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+        let hash = Lanes::new(KeccakF);
+        let nodes = CompressionFunctionFromHasher::new(hash);
+        MerkleTreeMmcs::new(SerializingHasher::new(hash), nodes, cap_height)
+    }
+
+    fn challenger(scheme: &Scheme) -> Self::Challenger {
+        ByteChallenger::from_hasher(scheme.start_bytes.clone(), Keccak256Hash)
+    }
+}
+
+impl<F: PrimeField32> Hashes<F> for KeccakBytes {
+    type Tree = KeccakTree<F, u8, Keccak256Hash, 32>;
+    type Challenger = ByteChallenger<F>;
+
+    fn tree(_: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+        let nodes = CompressionFunctionFromHasher::new(Keccak256Hash);
+        MerkleTreeMmcs::new(SerializingHasher::new(Keccak256Hash), nodes, cap_height)
+    }
+
+    fn challenger(scheme: &Scheme) -> Self::Challenger {
+        <Keccak as Hashes<F>>::challenger(scheme)
+    }
+}

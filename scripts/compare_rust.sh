@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Measures the crate rpp-p3 beside the released Plonky3 0.8.0:
+#   scripts/compare_rust.sh time [--build tuned|default|both] [--pairs 5] [CELLS]
+#   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
+#   scripts/compare_rust.sh build [--build tuned|default]
+# 'time' compares whole calls in turns, in both builds unless one is named. 'memory' compares peak
+# memory. Both exit with 1 if a cell exceeds its bound. 'build' only builds the program and prints
+# its path; the tuned build is also the peer of 'make compare'.
+#
+# CELLS are --shapes (wide, narrow, tiny, or names such as keccak-f-14), --suites (poseidon2,
+# poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
+# RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
+#
+# A tuned build has -C target-cpu=native, thin LTO and one codegen unit. A default build is
+# 'cargo build --release'. Both have Plonky3's feature 'parallel'.
+set -euo pipefail
+
+usage() { sed -n '3,5p' "$0" | cut -c5- >&2; exit 2; }
+root=$(cd "$(dirname "$0")/.." && pwd)
+target=$root/prover/rust/target
+
+# Builds the program in the given way and prints its path.
+build() (
+  unset RUSTFLAGS CARGO_ENCODED_RUSTFLAGS
+  if [ "$1" = tuned ]; then
+    export RUSTFLAGS='-C target-cpu=native' CARGO_PROFILE_RELEASE_LTO=thin CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
+  fi
+  cargo build --release --locked --manifest-path "$root/prover/rust/Cargo.toml" --target-dir "$target/$1" \
+    -p rpp-p3-conformance --bin speed --no-default-features --features speed,parallel >&2 &&
+    echo "$target/$1/release/speed"
+)
+
+[ $# -gt 0 ] || usage
+command=$1 builds=tuned flags=()
+shift
+[ "$command" != time ] || builds=both
+while [ $# -gt 0 ]; do
+  [ $# -ge 2 ] || usage
+  if [ "$1" = --build ]; then builds=$2; else flags+=("$1" "$2"); fi
+  shift 2
+done
+case $command:$builds in
+  time:both) builds='tuned default' ;;
+  time:tuned | time:default | memory:tuned | memory:default) ;;
+  build:tuned | build:default) build "$builds"; exit ;;
+  *) usage ;;
+esac
+
+export RPP_NODE=${RPP_NODE:-$root/bin/rpp-node}
+if ! command -v "$RPP_NODE" > /dev/null; then
+  echo "compare_rust: $RPP_NODE is not a program. Run 'make build', or name rpp-node in RPP_NODE." >&2
+  exit 2
+fi
+
+status=0
+for kind in $builds; do
+  program=$(build "$kind")
+  if [ "$command" = time ]; then
+    "$program" time --build "$kind" --tuned-times "$target/tuned-times.txt" "${flags[@]}" || status=1
+  else
+    "$program" memory "${flags[@]}" || status=1
+  fi
+  echo
+done
+exit "$status"
