@@ -14,6 +14,8 @@ pub enum Error {
     Unsupported {
         /// The part that is not supported.
         reason: String,
+        /// What the user can do.
+        remedy: String,
     },
     /// The arguments do not fit together, so upstream could not make a valid proof either.
     #[non_exhaustive]
@@ -40,6 +42,8 @@ pub enum Error {
     TooLarge {
         /// What is needed, and the limit.
         reason: String,
+        /// What the user can do.
+        remedy: String,
     },
     /// The engine cannot be started, or the binary does not speak this crate's protocol.
     #[non_exhaustive]
@@ -79,17 +83,11 @@ impl Error {
     }
 
     /// Returns a sentence that says what the user can do.
-    pub fn remedy(&self) -> &'static str {
+    pub fn remedy(&self) -> &str {
         match self {
-            Self::Unsupported { .. } => {
-                "Use a configuration that the README of rpp-p3 lists as supported, \
-                 or call Plonky3's prover directly."
-            }
+            Self::Unsupported { remedy, .. } | Self::TooLarge { remedy, .. } => remedy,
             Self::Invalid { .. } => "Correct the arguments of the call.",
             Self::Unsatisfied { .. } => "Correct the trace, the public values or the AIR.",
-            Self::TooLarge { .. } => {
-                "Prove a smaller circuit, lower the blow-up, or use a machine with more memory."
-            }
             Self::Unavailable { .. } => {
                 "Install the rpp-node that was released with this crate, \
                  and put it on PATH or name it in RPP_NODE."
@@ -106,8 +104,12 @@ impl Error {
     }
 
     pub(crate) fn unsupported(reason: impl Into<String>) -> Self {
-        let reason = reason.into();
-        Self::Unsupported { reason }
+        Self::Unsupported {
+            reason: reason.into(),
+            remedy: "Use a configuration that the README of rpp-p3 lists as supported, \
+                     or call Plonky3's prover directly."
+                .into(),
+        }
     }
 
     pub(crate) fn invalid(reason: impl Into<String>) -> Self {
@@ -116,8 +118,10 @@ impl Error {
     }
 
     pub(crate) fn too_large(reason: impl Into<String>) -> Self {
-        let reason = reason.into();
-        Self::TooLarge { reason }
+        Self::TooLarge {
+            reason: reason.into(),
+            remedy: "Prove a smaller circuit, or give the process more memory.".into(),
+        }
     }
 
     pub(crate) fn unavailable(reason: impl Into<String>) -> Self {
@@ -138,10 +142,10 @@ impl Error {
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (Self::Unsupported { reason }
+        let (Self::Unsupported { reason, .. }
         | Self::Invalid { reason }
         | Self::Unsatisfied { reason, .. }
-        | Self::TooLarge { reason }
+        | Self::TooLarge { reason, .. }
         | Self::Unavailable { reason }
         | Self::Engine { reason }
         | Self::Rejected { reason }) = self;

@@ -1,6 +1,9 @@
-//! The provers for Plonky3 0.7.0.
+//! The provers for Plonky3 0.7.
+//!
+//! The functions return the proof itself, as those of Plonky3 0.7 do. They are otherwise used as
+//! the [crate's example](crate#example) shows.
 
-/// The crates of this release, under the names that the shared modules use.
+/// The crates of this release, under the names that the modules in `release` use.
 mod p3 {
     pub(super) use p3_air_07 as air;
     pub(super) use p3_baby_bear_07 as baby_bear;
@@ -23,5 +26,17 @@ mod p3 {
 
 #[path = "release/api_07.rs"]
 mod api;
+#[path = "release/batch.rs"]
+mod batch;
+#[path = "release/config.rs"]
+mod config;
+#[path = "release/expressions.rs"]
+mod expressions;
+#[path = "release/known.rs"]
+mod known;
+#[path = "release/table.rs"]
+mod table;
+#[path = "release/uni.rs"]
+mod uni;
 
 pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};

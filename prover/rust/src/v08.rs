@@ -1,6 +1,8 @@
-//! The provers for Plonky3 0.8.0.
+//! The provers for Plonky3 0.8.
+//!
+//! The [crate's example](crate#example) shows a whole program.
 
-/// The crates of this release, under the names that the shared modules use.
+/// The crates of this release, under the names that the modules in `release` use.
 mod p3 {
     pub(super) use p3_air_08 as air;
     pub(super) use p3_baby_bear_08 as baby_bear;
@@ -23,5 +25,17 @@ mod p3 {
 
 #[path = "release/api_08.rs"]
 mod api;
+#[path = "release/batch.rs"]
+mod batch;
+#[path = "release/config.rs"]
+mod config;
+#[path = "release/expressions.rs"]
+mod expressions;
+#[path = "release/known.rs"]
+mod known;
+#[path = "release/table.rs"]
+mod table;
+#[path = "release/uni.rs"]
+mod uni;
 
 pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};

@@ -1,6 +1,9 @@
-//! The provers for Plonky3 0.9.0-rc.2.
+//! The provers for Plonky3 0.9.
+//!
+//! They are used as the [crate's example](crate#example) shows. The module was written against
+//! 0.9.0-rc.2, whose proofs have the format of 0.8.
 
-/// The crates of this release, under the names that the shared modules use.
+/// The crates of this release, under the names that the modules in `release` use.
 mod p3 {
     pub(super) use p3_air_09 as air;
     pub(super) use p3_baby_bear_09 as baby_bear;
@@ -23,5 +26,17 @@ mod p3 {
 
 #[path = "release/api_08.rs"]
 mod api;
+#[path = "release/batch.rs"]
+mod batch;
+#[path = "release/config.rs"]
+mod config;
+#[path = "release/expressions.rs"]
+mod expressions;
+#[path = "release/known.rs"]
+mod known;
+#[path = "release/table.rs"]
+mod table;
+#[path = "release/uni.rs"]
+mod uni;
 
 pub use api::{Prover, prove, prove_batch, prove_with_preprocessed};

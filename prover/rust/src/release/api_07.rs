@@ -1,19 +1,42 @@
+//! The public functions with the signatures of Plonky3 0.7, and the facts in which
+//! this release differs from later ones.
+
+// A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]
-use super::p3;
-use crate::Error;
-use p3::air::Air;
+
+#[cfg(debug_assertions)]
+use p3::air::DebugConstraintBuilder;
 use p3::air::symbolic::SymbolicExpressionExt;
-use p3::batch_stark::{BatchProof, ProverData, StarkInstance};
-use p3::challenger::GrindingChallenger;
+use p3::air::{Air, BaseAir};
+use p3::batch_stark::{BatchProof, ProverData, StarkInstance, verify_batch};
 use p3::commit::Pcs;
-use p3::field::{Algebra, PrimeField, PrimeField64};
+use p3::field::{Algebra, PrimeField};
 use p3::lookup::InteractionSymbolicBuilder;
 use p3::lookup::folder::{ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups};
 use p3::matrix::dense::RowMajorMatrix;
-use p3::uni_stark::*;
+use p3::uni_stark::{
+    Domain, PreprocessedProverData, Proof, QuotientAir, StarkGenericConfig, Val,
+    VerifierConstraintFolder, verify_with_preprocessed,
+};
+
+use super::batch::Batch;
+use super::p3;
+use super::uni::Uni;
+use crate::call::{Verified, release};
+use crate::{Error, driver, engine};
+
+/// Proves one trace, in place of `p3_uni_stark::prove`.
+///
+/// The engine makes the proof, and upstream's verifier checks it with `config`. Small proofs, and
+/// those that the engine cannot make, [fall back](crate#fallback) to upstream's prover.
+///
+/// # Panics
+///
+/// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+#[track_caller]
 pub fn prove<
     SC,
-    #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>>>,
+    #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
     #[cfg(not(debug_assertions))] A,
 >(
     config: &SC,
@@ -25,11 +48,20 @@ where
     SC: StarkGenericConfig,
     A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
 {
-    p3::uni_stark::prove(config, air, trace, public_values)
+    prove_with_preprocessed(config, air, trace, public_values, None)
 }
+
+/// Proves one trace with preprocessed columns, in place of `p3_uni_stark::prove_with_preprocessed`.
+///
+/// It [falls back](crate#fallback) as [`prove`] does.
+///
+/// # Panics
+///
+/// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+#[track_caller]
 pub fn prove_with_preprocessed<
     SC,
-    #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>>>,
+    #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
     #[cfg(not(debug_assertions))] A,
 >(
     config: &SC,
@@ -42,11 +74,42 @@ where
     SC: StarkGenericConfig,
     A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
 {
-    p3::uni_stark::prove_with_preprocessed(config, air, trace, public_values, preprocessed)
+    let call = Uni {
+        config,
+        air,
+        trace: &trace,
+        public_values,
+        preprocessed,
+    };
+    match driver::offer(&call) {
+        Ok(proof) => {
+            release(trace.values);
+            proof
+        }
+        Err(fallback) => {
+            let proof = p3::uni_stark::prove_with_preprocessed(
+                config,
+                air,
+                trace,
+                public_values,
+                preprocessed,
+            );
+            fallback.finish(proof)
+        }
+    }
 }
+
+/// Proves several tables and their lookups, in place of `p3_batch_stark::prove_batch`.
+///
+/// It [falls back](crate#fallback) as [`prove`] does.
+///
+/// # Panics
+///
+/// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
+#[track_caller]
 pub fn prove_batch<
     SC,
-    #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>, SC::Challenge>>,
+    #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>, SC::Challenge>>,
     #[cfg(not(debug_assertions))] A,
 >(
     config: &SC,
@@ -66,17 +129,45 @@ where
     <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
     <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
 {
-    p3::batch_stark::prove_batch(config, instances, prover_data)
+    let call = Batch {
+        config,
+        instances,
+        prover_data,
+    };
+    driver::offer(&call).unwrap_or_else(|fallback| {
+        let proof = p3::batch_stark::prove_batch(config, instances, prover_data);
+        fallback.finish(proof)
+    })
 }
+
+/// A prover that never falls back.
+///
+/// The engine makes every proof, however small, and every failure is an [`Error`]. `RPP_FALLBACK`
+/// has no effect. The [crate's documentation](crate#typed-errors) has an example.
 #[derive(Clone, Debug)]
-pub struct Prover(());
+#[non_exhaustive]
+pub struct Prover {}
+
 impl Prover {
+    /// Returns a prover that uses this machine's engine, and starts the engine if necessary.
+    ///
+    /// All provers and free functions of a process share one engine.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
     pub fn local() -> Result<Self, Error> {
-        Ok(Self(()))
+        engine::running().map(|_| Self {})
     }
+
+    /// Proves one trace, as [`prove`] does.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
     pub fn prove<
         SC,
-        #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>>>,
+        #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
         #[cfg(not(debug_assertions))] A,
     >(
         &self,
@@ -89,11 +180,17 @@ impl Prover {
         SC: StarkGenericConfig,
         A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
     {
-        unimplemented!()
+        self.prove_with_preprocessed(config, air, trace, public_values, None)
     }
+
+    /// Proves one trace with preprocessed columns, as [`prove_with_preprocessed`] does.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
     pub fn prove_with_preprocessed<
         SC,
-        #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>>>,
+        #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
         #[cfg(not(debug_assertions))] A,
     >(
         &self,
@@ -107,11 +204,26 @@ impl Prover {
         SC: StarkGenericConfig,
         A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
     {
-        unimplemented!()
+        let call = Uni {
+            config,
+            air,
+            trace: &trace,
+            public_values,
+            preprocessed,
+        };
+        let proof = driver::demand(&call)?;
+        release(trace.values);
+        Ok(proof)
     }
+
+    /// Proves several tables and their lookups, as [`prove_batch`] does.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the engine makes no proof that upstream's verifier accepts.
     pub fn prove_batch<
         SC,
-        #[cfg(debug_assertions)] A: for<'a> Air<p3::air::DebugConstraintBuilder<'a, Val<SC>, SC::Challenge>>,
+        #[cfg(debug_assertions)] A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>, SC::Challenge>>,
         #[cfg(not(debug_assertions))] A,
     >(
         &self,
@@ -132,6 +244,62 @@ impl Prover {
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
     {
-        unimplemented!()
+        driver::demand(&Batch {
+            config,
+            instances,
+            prover_data,
+        })
     }
+}
+
+impl<SC, A> Verified for Uni<'_, SC, A>
+where
+    SC: StarkGenericConfig,
+    A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
+{
+    type Proof = Proof<SC>;
+
+    fn verify(&self, proof: &Proof<SC>) -> Result<(), String> {
+        let key = self.verifier_key();
+        verify_with_preprocessed(
+            self.config,
+            self.air,
+            proof,
+            self.public_values,
+            key.as_ref(),
+        )
+        .map_err(|error| format!("{error:?}"))
+    }
+}
+
+impl<SC, A> Verified for Batch<'_, SC, A>
+where
+    SC: StarkGenericConfig,
+    Val<SC>: PrimeField,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>
+        + for<'a> Air<VerifierConstraintFolderWithLookups<'a, SC>>
+        + Clone,
+{
+    type Proof = BatchProof<SC>;
+
+    fn verify(&self, proof: &BatchProof<SC>) -> Result<(), String> {
+        let (airs, public_values) = self.verifier_inputs();
+        let common = &self.prover_data.common;
+        verify_batch(self.config, &airs, proof, &public_values, common)
+            .map_err(|error| format!("{error:?}"))
+    }
+}
+
+/// The number of the proof format in a definition.
+pub(super) const FORMAT: u32 = 7;
+
+/// Returns the proof-of-work bits before the lookup challenges and before the out-of-domain point.
+pub(super) fn outer_grinding<SC: StarkGenericConfig>(_: &SC) -> [usize; 2] {
+    [0, 0]
+}
+
+/// Reports whether the AIR asks the prover to bind cells to public values, which upstream refuses.
+pub(super) fn has_boundary_io<F>(_: &impl BaseAir<F>) -> bool {
+    false
 }

@@ -1,0 +1,96 @@
+//! One call of a prove function, as the code that knows no release of Plonky3 sees it.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::Error;
+use crate::format::definition::{Circuit, Encoded, Outline, encode};
+
+/// The arguments of a call. The driver uses them as a trait object, so it is compiled only once.
+pub(crate) trait Call {
+    /// Recognises the configuration and checks the dimensions. This is cheap.
+    fn outline(&self) -> Result<Outline<'_>, Error>;
+
+    /// Evaluates the AIRs symbolically and reads the rest of the configuration.
+    fn circuit(&self) -> Result<Circuit, Error>;
+
+    /// Has the AIR of a table compute its preprocessed columns, and returns their width and rows.
+    fn preprocessed(&self, table: usize) -> Result<Option<(usize, Vec<u32>)>, Error>;
+
+    /// Returns the size of the current rayon pool, if Plonky3 was built to use one.
+    fn pool_size(&self) -> Option<usize>;
+}
+
+/// A call whose proof upstream's verifier can check.
+pub(crate) trait Verified: Call {
+    type Proof: Serialize + DeserializeOwned;
+
+    /// Runs upstream's verifier with the caller's configuration and AIRs.
+    fn verify(&self, proof: &Self::Proof) -> Result<(), String>;
+}
+
+/// Returns the body of the definition and the statement.
+pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, Error> {
+    let _span = tracing::info_span!("export").entered();
+    let circuit = guarded(|| call.circuit())
+        .map_err(|panic| Error::invalid(format!("evaluating the AIR panicked: {panic}")))??;
+    Ok(encode(outline, &circuit))
+}
+
+/// Returns the rows of every table that has preprocessed columns.
+pub(crate) fn preprocessed_values(
+    call: &dyn Call,
+    outline: &Outline<'_>,
+) -> Result<Vec<Vec<u32>>, Error> {
+    let shapes = outline.shapes.iter().enumerate();
+    shapes
+        .filter(|(_, shape)| shape.preprocessed_width > 0)
+        .map(|(table, shape)| match call.preprocessed(table)? {
+            Some((width, rows))
+                if width == shape.preprocessed_width && rows.len() == width << shape.log_height =>
+            {
+                Ok(rows)
+            }
+            _ => Err(Error::unsupported(format!(
+                "the AIR of table {table} does not return the preprocessed columns \
+                 of the prover's data"
+            ))),
+        })
+        .collect()
+}
+
+/// Decodes the engine's proof, and returns it if upstream's verifier accepts it.
+pub(crate) fn accept<C: Verified>(call: &C, bytes: &[u8]) -> Result<C::Proof, Error> {
+    let proof = tracing::info_span!("decode")
+        .in_scope(|| postcard::from_bytes(bytes))
+        .map_err(|error| {
+            Error::rejected(format!("the engine's proof cannot be decoded: {error}"))
+        })?;
+    let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| call.verify(&proof)));
+    match verdict {
+        Ok(Ok(())) => Ok(proof),
+        Ok(Err(complaint)) | Err(complaint) => Err(Error::rejected(format!(
+            "Plonky3's verifier refused the engine's proof: {complaint}"
+        ))),
+    }
+}
+
+/// Turns a panic into its message, so that upstream's prover still gets its turn.
+fn guarded<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|payload| {
+        let text = payload.downcast_ref::<String>().map(String::as_str);
+        let text = text.or_else(|| payload.downcast_ref::<&str>().copied());
+        text.unwrap_or("a panic without a message").to_owned()
+    })
+}
+
+/// Frees a trace that the caller gave away. The caller need not wait for a large one.
+pub(crate) fn release<T: Send + 'static>(values: Vec<T>) {
+    const LARGE_BYTES: usize = 32 << 20;
+    if size_of_val(&values[..]) >= LARGE_BYTES {
+        // If no thread can be started, the closure and the trace are dropped here.
+        let _ = std::thread::Builder::new().spawn(move || drop(values));
+    }
+}

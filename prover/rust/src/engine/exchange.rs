@@ -1,0 +1,218 @@
+//! The frames of one call.
+
+use std::io::{self, ErrorKind, Read};
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::net::UnixStream;
+
+use super::process::Engine;
+use super::socket;
+use crate::Error;
+use crate::format::definition::Encoded;
+use crate::format::{Put, as_bytes};
+
+const REQUEST: u32 = 1;
+const NEED_VALUES: u32 = 2;
+const VALUES: u32 = 3;
+const STAGE: u32 = 4;
+const PROOF: u32 = 5;
+const ERROR: u32 = 6;
+
+const MAX_FRAME_BYTES: u64 = 1 << 30;
+
+#[derive(Clone, Copy)]
+pub(super) enum Action {
+    Prove = 0,
+    Check = 1,
+}
+
+pub(super) enum Failure {
+    /// The connection ended before the engine sent anything, so the call may be repeated.
+    Unheard(Error),
+    Other(Error),
+}
+
+/// Makes one request and returns the contents of the proof frame.
+pub(super) fn run(
+    engine: &Engine,
+    action: Action,
+    threads: usize,
+    encoded: &Encoded,
+    memory: OwnedFd,
+    values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
+) -> Result<Vec<u8>, Failure> {
+    let unreachable = |error| Error::engine(format!("the engine cannot be reached: {error}"));
+    let (stream, theirs) = socket::pair().map_err(|error| Failure::Other(unreachable(error)))?;
+    engine
+        .open(theirs.as_fd(), memory.as_fd())
+        .map_err(|error| Failure::Unheard(unreachable(error)))?;
+    // The engine now decides when the memory is freed, and its death ends the stream.
+    drop((theirs, memory));
+
+    let mut request = Vec::new();
+    request.word(action as u32);
+    request.size(threads);
+    request.bytes(&encoded.body);
+    request.bytes(&encoded.statement);
+    send_frame(&stream, REQUEST, &[&request]);
+    drop(request);
+
+    let mut heard = false;
+    let mut stage = None;
+    loop {
+        let (kind, contents) = read_frame(&stream).map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => Failure::Other(malformed()),
+            _ if heard => Failure::Other(engine.explain(&error)),
+            _ => Failure::Unheard(engine.explain(&error)),
+        })?;
+        heard = true;
+        match kind {
+            NEED_VALUES => {
+                let _span = tracing::info_span!("send preprocessed values").entered();
+                let tables = values().map_err(Failure::Other)?;
+                let parts: Vec<_> = tables.iter().map(|rows| as_bytes(rows)).collect();
+                send_frame(&stream, VALUES, &parts);
+            }
+            STAGE => {
+                // The previous span must end first, or it would become the parent of this one.
+                drop(stage.take());
+                let name = String::from_utf8_lossy(&contents);
+                stage = Some(tracing::info_span!("engine", stage = %name).entered());
+            }
+            PROOF => return Ok(contents),
+            ERROR => {
+                return Err(Failure::Other(
+                    decode_error(&contents).unwrap_or_else(malformed),
+                ));
+            }
+            _ => return Err(Failure::Other(malformed())),
+        }
+    }
+}
+
+fn malformed() -> Error {
+    Error::engine("the engine sent a malformed answer")
+}
+
+/// Sends a frame. If that fails, the next read returns the engine's refusal or notices its death.
+fn send_frame(stream: &UnixStream, kind: u32, parts: &[&[u8]]) {
+    let len: u64 = parts.iter().map(|part| part.len() as u64).sum();
+    let header = [&kind.to_le_bytes()[..], &len.to_le_bytes()].concat();
+    let sent = socket::send_all(stream, &header).and_then(|()| {
+        parts
+            .iter()
+            .try_for_each(|part| socket::send_all(stream, part))
+    });
+    if sent.is_err() {
+        // The engine must not wait for the rest.
+        let _ = stream.shutdown(std::net::Shutdown::Write);
+    }
+}
+
+fn read_frame(mut stream: impl Read) -> io::Result<(u32, Vec<u8>)> {
+    let mut header = [0; 12];
+    stream.read_exact(&mut header)?;
+    let [a, b, c, d, len @ ..] = header;
+    let len = u64::from_le_bytes(len);
+    if len > MAX_FRAME_BYTES {
+        return Err(ErrorKind::InvalidData.into());
+    }
+    let mut contents = vec![0; len as usize];
+    stream.read_exact(&mut contents)?;
+    Ok((u32::from_le_bytes([a, b, c, d]), contents))
+}
+
+/// The unread part of an error frame.
+struct Cursor<'a>(&'a [u8]);
+
+impl Cursor<'_> {
+    fn word(&mut self) -> Option<u32> {
+        let (word, rest) = self.0.split_first_chunk()?;
+        self.0 = rest;
+        Some(u32::from_le_bytes(*word))
+    }
+
+    fn position(&mut self) -> Option<Option<usize>> {
+        self.word()
+            .map(|word| (word != u32::MAX).then_some(word as usize))
+    }
+
+    fn string(&mut self) -> Option<String> {
+        let len = self.word()? as usize;
+        Some(String::from_utf8_lossy(self.0.split_off(..len)?).into_owned())
+    }
+}
+
+fn decode_error(frame: &[u8]) -> Option<Error> {
+    let mut cursor = Cursor(frame);
+    let class = cursor.word()?;
+    let (code, message, remedy) = (cursor.string()?, cursor.string()?, cursor.string()?);
+    let (table, row, constraint) = (cursor.position()?, cursor.position()?, cursor.position()?);
+    let (has_bus, bus) = (cursor.word()? == 1, cursor.string()?);
+
+    let reason = format!("{} ({code})", message.trim_end_matches('.'));
+    Some(match class {
+        1 if remedy.is_empty() => Error::unsupported(reason),
+        1 => Error::Unsupported {
+            reason,
+            remedy: sentence(&remedy),
+        },
+        2 => Error::Unsatisfied {
+            table,
+            row,
+            constraint,
+            bus: has_bus.then_some(bus),
+            reason,
+        },
+        3 if remedy.is_empty() => Error::too_large(reason),
+        3 => Error::TooLarge {
+            reason,
+            remedy: sentence(&remedy),
+        },
+        4 => Error::invalid(reason),
+        _ => Error::engine(reason),
+    })
+}
+
+/// Gives a text a capital letter and a full stop.
+fn sentence(text: &str) -> String {
+    let mut text = format!("{}.", text.trim_end_matches('.'));
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_frame_is_decoded_only_when_it_is_whole() {
+        let mut frame = Vec::new();
+        frame.word(2);
+        for text in ["E101-constraint", "row 7 fails", "correct it"] {
+            frame.bytes(text.as_bytes());
+        }
+        for word in [1, 7, u32::MAX, 0, 0] {
+            frame.word(word);
+        }
+        let reason = "row 7 fails (E101-constraint)".into();
+        assert_eq!(
+            decode_error(&frame),
+            Some(Error::Unsatisfied {
+                table: Some(1),
+                row: Some(7),
+                constraint: None,
+                bus: None,
+                reason
+            })
+        );
+        assert!((0..frame.len()).all(|len| decode_error(&frame[..len]).is_none()));
+    }
+
+    #[test]
+    fn an_oversized_frame_is_refused_before_it_is_read() {
+        let error = read_frame(&[0xff; 12][..]).unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::InvalidData);
+    }
+}

@@ -1,0 +1,136 @@
+//! Shared memory on Linux: an anonymous file, in huge pages where the kernel has them.
+//!
+//! With pages of 4 KiB, most of the time goes into allocating, mapping and freeing them. Huge pages
+//! make those steps and the copy together about five times as fast.
+
+use std::ffi::c_void;
+use std::fs::File;
+use std::io;
+use std::ops::Range;
+use std::os::fd::OwnedFd;
+use std::os::unix::fs::FileExt;
+use std::ptr::null_mut;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+
+use rustix::fs::{MemfdFlags, memfd_create};
+use rustix::mm::{MapFlags, ProtFlags, mmap, mmap_anonymous, munmap};
+use rustix::process::{Resource, getrlimit};
+
+use crate::format::traces::Traces;
+
+const HUGE_PAGE: usize = 2 << 20;
+
+/// Asks Linux 6.1 or later to back a range with huge pages now. `libc` names it only for glibc.
+const MADV_COLLAPSE: libc::c_int = 25;
+
+pub(super) struct SharedMemory {
+    file: File,
+    /// Cleared at the first refusal, because the search for a huge page can be slow.
+    try_huge_pages: AtomicBool,
+}
+
+impl SharedMemory {
+    pub(super) fn new(len: usize) -> io::Result<Self> {
+        // Growing a file beyond this limit would raise SIGXFSZ.
+        if getrlimit(Resource::Fsize)
+            .current
+            .is_some_and(|limit| len as u64 > limit)
+        {
+            return Err(io::Error::other(
+                "the limit on the size of files (ulimit -f) is lower",
+            ));
+        }
+        let file = File::from(memfd_create("rpp-p3 traces", MemfdFlags::CLOEXEC)?);
+        file.set_len(len as u64)?;
+        Ok(Self {
+            file,
+            try_huge_pages: AtomicBool::new(true),
+        })
+    }
+
+    /// Copies a range of the traces, which starts at a multiple of the size of a huge page.
+    ///
+    /// Every page is allocated by a system call, so a shortage is an error and never a SIGBUS.
+    pub(super) fn fill(&self, range: Range<usize>, traces: &Traces<'_>) -> io::Result<()> {
+        let mut rest = range.clone();
+        let whole = range.start..range.end - range.len() % HUGE_PAGE;
+        if !whole.is_empty() && self.try_huge_pages.load(Relaxed) {
+            match self.fill_huge_pages(whole.clone(), traces) {
+                Ok(()) => rest.start = whole.end,
+                Err(_) => self.try_huge_pages.store(false, Relaxed),
+            }
+        }
+        traces
+            .pieces(rest)
+            .try_for_each(|(offset, bytes)| self.file.write_all_at(bytes, offset as u64))
+    }
+
+    fn fill_huge_pages(&self, range: Range<usize>, traces: &Traces<'_>) -> io::Result<()> {
+        // The kernel does not collapse a range without any page.
+        for offset in range.clone().step_by(HUGE_PAGE) {
+            self.file.write_all_at(&[0], offset as u64)?;
+        }
+
+        let space = AddressSpace::reserve(range.len() + HUGE_PAGE)?;
+        let start = space
+            .start
+            .map_addr(|address| address.next_multiple_of(HUGE_PAGE));
+        let (access, flags) = (
+            ProtFlags::READ | ProtFlags::WRITE,
+            MapFlags::SHARED | MapFlags::FIXED,
+        );
+        // SAFETY: The mapping replaces a part of our own reservation, to which nothing refers.
+        unsafe {
+            mmap(
+                start,
+                range.len(),
+                access,
+                flags,
+                &self.file,
+                range.start as u64,
+            )
+        }?;
+        // SAFETY: The range is the mapping above, and the advice does not change its contents.
+        if unsafe { libc::madvise(start, range.len(), MADV_COLLAPSE) } != 0 {
+            return Err(io::Error::last_os_error());
+        }
+
+        for (offset, bytes) in traces.pieces(range.clone()) {
+            // SAFETY: The piece lies in `range`, which is mapped at `start` and cannot overlap the
+            // caller's traces. No reference to the mapping exists.
+            unsafe {
+                let target = start.cast::<u8>().add(offset - range.start);
+                target.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len());
+            }
+        }
+        Ok(())
+    }
+}
+
+impl From<SharedMemory> for OwnedFd {
+    fn from(memory: SharedMemory) -> Self {
+        memory.file.into()
+    }
+}
+
+/// A range of addresses, which is unmapped on drop together with whatever was mapped into it.
+struct AddressSpace {
+    start: *mut c_void,
+    len: usize,
+}
+
+impl AddressSpace {
+    fn reserve(len: usize) -> io::Result<Self> {
+        // SAFETY: The kernel chooses an unused address.
+        let start =
+            unsafe { mmap_anonymous(null_mut(), len, ProtFlags::empty(), MapFlags::PRIVATE) }?;
+        Ok(Self { start, len })
+    }
+}
+
+impl Drop for AddressSpace {
+    fn drop(&mut self) {
+        // SAFETY: This value owns the range, and no reference into it exists.
+        let _ = unsafe { munmap(self.start, self.len) };
+    }
+}

@@ -1,0 +1,98 @@
+//! Copies the traces into shared memory on several threads.
+
+use std::io;
+use std::os::fd::OwnedFd;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+use super::memory::SharedMemory;
+use crate::Error;
+use crate::format::traces::Traces;
+
+/// A thread copies this many bytes at a time. It is a multiple of the size of a huge page.
+const WINDOW: usize = 4 << 20;
+
+/// More threads than this only compete for the memory bus.
+const MAX_THREADS: usize = 8;
+
+/// Copies the traces while this thread does other work, and returns the memory and that result.
+///
+/// The work stays on this thread, so it needs neither `Send` nor `Sync`. The copying threads are
+/// not rayon's: waiting for those could make this thread run another job of the caller's pool.
+pub(super) fn copy_during<T>(
+    traces: &Traces<'_>,
+    threads: usize,
+    work: impl FnOnce() -> Result<T, Error>,
+) -> Result<(OwnedFd, T), Error> {
+    let len = traces.len();
+    let refused = |error: io::Error| {
+        Error::too_large(format!(
+            "{len} bytes of shared memory cannot be allocated: {error}"
+        ))
+    };
+    let memory = SharedMemory::new(len).map_err(refused)?;
+
+    let windows = len.div_ceil(WINDOW);
+    let next = AtomicUsize::new(0);
+    let failure = OnceLock::new();
+    let cancel = || next.store(windows, Relaxed);
+    let copy = || {
+        let claims = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
+        for window in claims.take_while(|&window| window < windows) {
+            let range = window * WINDOW..len.min((window + 1) * WINDOW);
+            if let Err(error) = memory.fill(range, traces) {
+                let _ = failure.set(error);
+                cancel();
+            }
+        }
+    };
+
+    let mut span = None;
+    let result = std::thread::scope(|scope| {
+        for _ in 1..threads.min(MAX_THREADS).min(windows) {
+            // If a thread cannot be started, the others do its share.
+            let _ = std::thread::Builder::new().spawn_scoped(scope, copy);
+        }
+        let result = work().inspect_err(|_| cancel());
+        span = Some(tracing::info_span!("copy", bytes = len).entered());
+        copy();
+        result
+    })?;
+    match failure.into_inner() {
+        Some(error) => Err(refused(error)),
+        None => Ok((memory.into(), result)),
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::fs::File;
+    use std::io::Read;
+
+    use super::*;
+    use crate::format::definition::Shape;
+
+    #[test]
+    fn every_byte_arrives() {
+        let words: Vec<u32> = (0..3_000_001).collect();
+        let shapes = [5, words.len(), 70_000, 900_000].map(|width| Shape {
+            log_height: 0,
+            width,
+            preprocessed_width: 0,
+            messages: 0,
+            rows: &words[..width],
+            public_values: &[],
+        });
+        let traces = Traces::new(&shapes);
+        let mut expected = vec![0; traces.len()];
+        for (offset, bytes) in traces.pieces(0..traces.len()) {
+            expected[offset..][..bytes.len()].copy_from_slice(bytes);
+        }
+        for threads in [1, 3] {
+            let (memory, ()) = copy_during(&traces, threads, || Ok(())).unwrap();
+            let mut copied = Vec::new();
+            File::from(memory).read_to_end(&mut copied).unwrap();
+            assert!(copied == expected);
+        }
+    }
+}

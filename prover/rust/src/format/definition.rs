@@ -1,0 +1,122 @@
+//! Encodes the body of a definition and the statement.
+
+use super::Put;
+use super::graph::{Node, NodeId};
+use super::scheme::{Hashing, Parameters, put_scheme};
+
+/// The dimensions and the trace of a table, which are known without evaluating its AIR.
+pub(crate) struct Shape<'a> {
+    pub log_height: u32,
+    pub width: usize,
+    pub preprocessed_width: usize,
+    /// The number of lookup messages in each row.
+    pub messages: usize,
+    pub rows: &'a [u32],
+    pub public_values: &'a [u32],
+}
+
+/// What is known of a call without evaluating an AIR.
+pub(crate) struct Outline<'a> {
+    pub parameters: Parameters,
+    pub shapes: Vec<Shape<'a>>,
+}
+
+/// The circuit of a table.
+pub(crate) struct Table {
+    pub name: String,
+    pub opens_next_main: bool,
+    pub opens_next_preprocessed: bool,
+    pub log_chunks: usize,
+    pub nodes: Vec<Node>,
+    pub constraints: Vec<NodeId>,
+    pub lookups: Vec<LookupColumn>,
+    pub periodic: Vec<Vec<u32>>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum LookupKind {
+    Local = 0,
+    Global = 1,
+    Exclusive = 2,
+}
+
+/// One column of the permutation trace.
+pub(crate) struct LookupColumn {
+    pub kind: LookupKind,
+    pub bus: String,
+    pub weight: u32,
+    pub messages: Vec<Message>,
+}
+
+pub(crate) struct Message {
+    pub flag: NodeId,
+    pub count: NodeId,
+    pub fields: Vec<NodeId>,
+}
+
+/// What the export adds to an outline.
+pub(crate) struct Circuit {
+    pub hashing: Hashing,
+    pub tables: Vec<Table>,
+    /// The encoded commitment to the preprocessed columns, or nothing.
+    pub commitment: Vec<u8>,
+}
+
+/// The public inputs of the engine.
+pub(crate) struct Encoded {
+    pub body: Vec<u8>,
+    pub statement: Vec<u8>,
+}
+
+pub(crate) fn encode(outline: &Outline<'_>, circuit: &Circuit) -> Encoded {
+    let tables: Vec<_> = outline.shapes.iter().zip(&circuit.tables).collect();
+
+    let mut body = b"RPPCIRC\x01".to_vec();
+    put_scheme(&mut body, &outline.parameters, &circuit.hashing);
+    body.list(&tables, |out, (shape, table)| put_table(out, shape, table));
+    body.bytes(&circuit.commitment);
+
+    let mut statement = b"RPPSTMT\x01".to_vec();
+    statement.list(&tables, |out, (shape, table)| {
+        out.word(shape.log_height);
+        out.words(shape.public_values);
+        out.list(&table.periodic, |out, column| out.words(column));
+    });
+    let start = &circuit.hashing.start;
+    statement.words(&start.state);
+    statement.bytes(&start.input);
+    statement.bytes(&start.output);
+
+    Encoded { body, statement }
+}
+
+fn put_table(out: &mut Vec<u8>, shape: &Shape<'_>, table: &Table) {
+    out.bytes(table.name.as_bytes());
+    out.size(shape.width);
+    out.size(shape.public_values.len());
+    out.size(table.periodic.len());
+    out.size(shape.preprocessed_width);
+    out.word(if shape.preprocessed_width > 0 {
+        shape.log_height
+    } else {
+        0
+    });
+    out.word(u32::from(table.opens_next_main) | u32::from(table.opens_next_preprocessed) << 1);
+    out.size(table.log_chunks);
+    out.list(&table.nodes, |out, &(operation, a, b)| {
+        out.word(operation as u32);
+        out.word(a);
+        out.word(b);
+    });
+    out.words(&table.constraints);
+    out.list(&table.lookups, |out, column| {
+        out.word(column.kind as u32);
+        out.bytes(column.bus.as_bytes());
+        out.word(column.weight);
+        out.list(&column.messages, |out, message| {
+            out.word(message.flag);
+            out.word(message.count);
+            out.words(&message.fields);
+        });
+    });
+}

@@ -1,0 +1,135 @@
+//! A call of batch-stark's prover.
+
+use p3::air::Air;
+use p3::air::symbolic::{AirLayout, SymbolicExpressionExt};
+use p3::batch_stark::symbolic::get_log_num_quotient_chunks;
+use p3::batch_stark::{ProverData, StarkInstance};
+use p3::field::Algebra;
+use p3::lookup::{InteractionSymbolicBuilder, LogUpGadget, LookupProtocol};
+use p3::matrix::Matrix;
+use p3::uni_stark::{StarkGenericConfig, Val};
+
+use super::table::{Arguments, Constraints, encode_commitment};
+use super::{config, p3};
+use crate::Error;
+use crate::call::Call;
+use crate::format::definition::{Circuit, Outline, Table};
+use crate::format::scheme::Kind;
+
+/// The arguments of `prove_batch`.
+pub(super) struct Batch<'a, SC: StarkGenericConfig, A> {
+    pub config: &'a SC,
+    pub instances: &'a [StarkInstance<'a, SC, A>],
+    pub prover_data: &'a ProverData<SC>,
+}
+
+impl<SC: StarkGenericConfig, A> Batch<'_, SC, A> {
+    /// Returns the AIRs and the public values as the verifier takes them.
+    pub(super) fn verifier_inputs(&self) -> (Vec<A>, Vec<Vec<Val<SC>>>)
+    where
+        A: Clone,
+    {
+        let instances = self.instances.iter();
+        instances
+            .map(|instance| (instance.air.clone(), instance.public_values.clone()))
+            .unzip()
+    }
+
+    fn check_prover_data(&self) -> Result<(), Error> {
+        let ProverData {
+            common,
+            prover_only,
+        } = self.prover_data;
+        let tables = self.instances.len();
+        if tables == 0 {
+            return Err(Error::invalid("the batch has no tables"));
+        }
+        let preprocessed_fits = common.preprocessed.as_ref().is_none_or(|global| {
+            global.instances.len() == tables && prover_only.preprocessed_prover_data.is_some()
+        });
+        if common.lookups.len() != tables || !preprocessed_fits {
+            return Err(Error::invalid(
+                "the prover's data does not belong to this batch",
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns one table. The prover's data must have passed its check.
+    fn table(&self, position: usize) -> Arguments<'_, Val<SC>, A> {
+        let (instance, common) = (&self.instances[position], &self.prover_data.common);
+        let global = common.preprocessed.as_ref();
+        let preprocessed = global.and_then(|global| global.instances[position].as_ref());
+        Arguments {
+            position,
+            air: instance.air,
+            trace: instance.trace,
+            public_values: &instance.public_values,
+            preprocessed: preprocessed.map(|meta| (meta.width, meta.degree_bits)),
+            lookups: &common.lookups[position],
+        }
+    }
+}
+
+impl<SC, A> Call for Batch<'_, SC, A>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    fn outline(&self) -> Result<Outline<'_>, Error> {
+        let parameters = config::parameters(self.config, Kind::Batch)?;
+        self.check_prover_data()?;
+        let shapes = (0..self.instances.len()).map(|i| self.table(i).shape(&parameters));
+        let shapes = shapes.collect::<Result<_, _>>()?;
+        Ok(Outline { parameters, shapes })
+    }
+
+    fn circuit(&self) -> Result<Circuit, Error> {
+        let tables = (0..self.instances.len()).map(|i| export::<SC, A>(&self.table(i)));
+        let preprocessed = self.prover_data.common.preprocessed.as_ref();
+        Ok(Circuit {
+            hashing: config::hashing(self.config)?,
+            tables: tables.collect::<Result<_, _>>()?,
+            commitment: encode_commitment(preprocessed.map(|global| &global.commitment))?,
+        })
+    }
+
+    fn preprocessed(&self, table: usize) -> Result<Option<(usize, Vec<u32>)>, Error> {
+        self.table(table).preprocessed_values()
+    }
+
+    fn pool_size(&self) -> Option<usize> {
+        config::pool_size()
+    }
+}
+
+fn export<SC, A>(table: &Arguments<'_, Val<SC>, A>) -> Result<Table, Error>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let (layout, lookups, gadget) = (table.layout(), table.lookups, LogUpGadget::new());
+    // An AIR that reads the permutation trace must find it, although it is then unsupported.
+    let accumulators = usize::from(!lookups.is_empty());
+    let mut builder = InteractionSymbolicBuilder::new(AirLayout {
+        permutation_width: lookups.len() + accumulators,
+        num_permutation_challenges: lookups.len() * gadget.num_challenges(),
+        num_permutation_values: accumulators,
+        ..layout
+    });
+    table.air.eval(&mut builder);
+    let constraints = Constraints {
+        base: builder.base_constraints(),
+        extension: builder.extension_constraints(),
+        order: builder.constraint_layout(),
+    };
+    drop(builder);
+    table.export(constraints, |air| {
+        let height = table.trace.height();
+        get_log_num_quotient_chunks::<_, SC::Challenge, _, _>(
+            air, layout, height, lookups, 0, &gadget,
+        )
+    })
+}

@@ -1,0 +1,233 @@
+//! Checks and exports one table. Both provers share this.
+
+use std::any::type_name;
+use std::borrow::Cow;
+
+use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
+use p3::air::{Air, BaseAir, ExtensionBuilder};
+use p3::field::{ExtensionField, Field};
+use p3::lookup::Lookup;
+use p3::matrix::Matrix;
+use p3::matrix::dense::RowMajorMatrix;
+use serde::Serialize;
+
+use super::api::has_boundary_io;
+use super::expressions::Walker;
+use super::known::words;
+use super::p3;
+use crate::format::definition::{Shape, Table};
+use crate::format::scheme::Parameters;
+use crate::{Error, type_names};
+
+/// The arguments that describe one table.
+pub(super) struct Arguments<'a, F: Field, A> {
+    pub position: usize,
+    pub air: &'a A,
+    pub trace: &'a RowMajorMatrix<F>,
+    pub public_values: &'a [F],
+    /// The width and the logarithm of the height of the committed preprocessed columns.
+    pub preprocessed: Option<(usize, usize)>,
+    pub lookups: &'a [Lookup<F>],
+}
+
+impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
+    /// Checks that the arguments fit together. If they do not, upstream gets to say so as well.
+    pub(super) fn shape(&self, parameters: &Parameters) -> Result<Shape<'a>, Error> {
+        let (air, width, height) = (self.air, self.trace.width(), self.trace.height());
+        if !height.is_power_of_two() {
+            return self.invalid(format!("has {height} rows, which is not a power of two"));
+        }
+        if width != air.width() {
+            return self.invalid(format!(
+                "has {width} columns, but its AIR has {}",
+                air.width()
+            ));
+        }
+        let (given, declared) = (self.public_values.len(), air.num_public_values());
+        if given != declared {
+            return self.invalid(format!(
+                "has {given} public values, but its AIR has {declared}"
+            ));
+        }
+        if has_boundary_io(air) {
+            return self.invalid("has boundary public values, which this prover does not bind");
+        }
+        let log_height = height.ilog2();
+        if parameters.log_final_poly_len > 0 && log_height <= parameters.log_final_poly_len {
+            return self.invalid("has no more rows than FRI's final polynomial has coefficients");
+        }
+        let preprocessed_width = match self.preprocessed {
+            None if air.preprocessed_width() == 0 => 0,
+            Some((width, bits)) if width > 0 && bits == log_height as usize => width,
+            None => return self.invalid("has preprocessed columns, but no data for them"),
+            Some(_) => return self.invalid("does not have the shape of its preprocessed data"),
+        };
+        Ok(Shape {
+            log_height,
+            width,
+            preprocessed_width,
+            messages: self
+                .lookups
+                .iter()
+                .map(|lookup| lookup.elements.len())
+                .sum(),
+            rows: words(&self.trace.values[..width * height])?,
+            public_values: words(self.public_values)?,
+        })
+    }
+
+    /// Returns the variables that upstream's prover offers to the AIR.
+    pub(super) fn layout(&self) -> AirLayout {
+        let preprocessed_width = self.preprocessed.map_or(0, |(width, _)| width);
+        AirLayout {
+            preprocessed_width,
+            ..AirLayout::from_air(self.air)
+        }
+    }
+
+    /// Exports the table. `log_chunks` is the prover's own rule for the size of the quotient.
+    pub(super) fn export<EF: ExtensionField<F>>(
+        &self,
+        constraints: Constraints<F, EF>,
+        log_chunks: impl FnOnce(&Replay<'_, F, EF>) -> usize,
+    ) -> Result<Table, Error> {
+        let air = self.air;
+        let periodic = air.periodic_columns();
+        if periodic.len() != air.num_periodic_columns() {
+            return self.invalid("does not have as many periodic columns as its AIR declares");
+        }
+        let fits = |period: usize| period.is_power_of_two() && period <= self.trace.height();
+        if !periodic.iter().all(|column| fits(column.len())) {
+            return self.invalid("has a period that is not a power of two up to its height");
+        }
+        if cfg!(debug_assertions)
+            && air
+                .num_constraints()
+                .is_some_and(|n| n != constraints.base.len())
+        {
+            return self.invalid("does not have as many constraints as its AIR declares");
+        }
+
+        let mut walker = Walker::default();
+        let Constraints {
+            base,
+            extension,
+            order,
+        } = &constraints;
+        let mut ids = vec![0; order.total_constraints()];
+        for (constraint, &position) in base.iter().zip(&order.base_indices) {
+            ids[position] = walker.base(constraint)?;
+        }
+        for (constraint, &position) in extension.iter().zip(&order.ext_indices) {
+            ids[position] = walker.lifted(constraint)?;
+        }
+        let lookups = self.lookups.iter().map(|lookup| walker.lookup(lookup));
+        let lookups = lookups.collect::<Result<_, _>>()?;
+
+        let replay = Replay {
+            layout: self.layout(),
+            degree_hint: air.max_constraint_degree(),
+            periodic: &periodic,
+            constraints: &constraints,
+        };
+        let columns = periodic
+            .iter()
+            .map(|column| words(column).map(<[u32]>::to_vec));
+        Ok(Table {
+            name: type_names::split(&type_names::short(type_name::<A>()))
+                .0
+                .to_owned(),
+            opens_next_main: !air.main_next_row_columns().is_empty(),
+            opens_next_preprocessed: !air.preprocessed_next_row_columns().is_empty(),
+            log_chunks: log_chunks(&replay),
+            nodes: walker.into_nodes(),
+            constraints: ids,
+            lookups,
+            periodic: columns.collect::<Result<_, _>>()?,
+        })
+    }
+
+    /// Has the AIR compute its preprocessed columns, and returns their width and rows.
+    pub(super) fn preprocessed_values(&self) -> Result<Option<(usize, Vec<u32>)>, Error> {
+        let convert =
+            |matrix: RowMajorMatrix<F>| Ok((matrix.width, words(&matrix.values)?.to_vec()));
+        self.air.preprocessed_trace().map(convert).transpose()
+    }
+
+    fn invalid<T>(&self, problem: impl AsRef<str>) -> Result<T, Error> {
+        Err(Error::invalid(format!(
+            "table {} {}",
+            self.position,
+            problem.as_ref()
+        )))
+    }
+}
+
+/// Encodes the commitment to the preprocessed columns, if there is one.
+pub(super) fn encode_commitment(commitment: Option<&impl Serialize>) -> Result<Vec<u8>, Error> {
+    commitment
+        .map_or(Ok(Vec::new()), postcard::to_allocvec)
+        .map_err(|error| {
+            Error::invalid(format!(
+                "the preprocessed commitment cannot be encoded: {error}"
+            ))
+        })
+}
+
+/// What an AIR asserted on a symbolic builder.
+pub(super) struct Constraints<F, EF> {
+    pub base: Vec<SymbolicExpression<F>>,
+    pub extension: Vec<SymbolicExpressionExt<F, EF>>,
+    pub order: ConstraintLayout,
+}
+
+/// An AIR that asserts recorded constraints.
+///
+/// Upstream derives the size of the quotient from an AIR, by rules that differ between releases.
+/// Giving it this one applies those rules without building every expression a second time.
+pub(super) struct Replay<'a, F, EF> {
+    layout: AirLayout,
+    degree_hint: Option<usize>,
+    periodic: &'a [Vec<F>],
+    constraints: &'a Constraints<F, EF>,
+}
+
+impl<F: Field, EF: ExtensionField<F>> BaseAir<F> for Replay<'_, F, EF> {
+    fn width(&self) -> usize {
+        self.layout.main_width
+    }
+
+    fn preprocessed_width(&self) -> usize {
+        self.layout.preprocessed_width
+    }
+
+    fn num_public_values(&self) -> usize {
+        self.layout.num_public_values
+    }
+
+    fn num_periodic_columns(&self) -> usize {
+        self.layout.num_periodic_columns
+    }
+
+    fn periodic_columns(&self) -> Cow<'_, [Vec<F>]> {
+        Cow::Borrowed(self.periodic)
+    }
+
+    fn max_constraint_degree(&self) -> Option<usize> {
+        self.degree_hint
+    }
+}
+
+impl<F: Field, EF: ExtensionField<F>, AB> Air<AB> for Replay<'_, F, EF>
+where
+    AB: ExtensionBuilder<F = F, Expr = SymbolicExpression<F>, ExprEF = SymbolicExpressionExt<F, EF>>,
+{
+    fn eval(&self, builder: &mut AB) {
+        for constraint in &self.constraints.base {
+            builder.assert_zero(constraint.clone());
+        }
+        for constraint in &self.constraints.extension {
+            builder.assert_zero_ext(constraint.clone());
+        }
+    }
+}

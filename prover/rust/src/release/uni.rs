@@ -1,0 +1,84 @@
+//! A call of uni-stark's prover.
+
+use p3::air::Air;
+use p3::air::symbolic::SymbolicAirBuilder;
+use p3::matrix::Matrix;
+use p3::matrix::dense::RowMajorMatrix;
+use p3::uni_stark::{
+    PreprocessedProverData, PreprocessedVerifierKey, StarkGenericConfig, Val,
+    get_log_num_quotient_chunks,
+};
+
+use super::table::{Arguments, Constraints, encode_commitment};
+use super::{config, p3};
+use crate::Error;
+use crate::call::Call;
+use crate::format::definition::{Circuit, Outline};
+use crate::format::scheme::Kind;
+
+/// The arguments of `prove_with_preprocessed`.
+pub(super) struct Uni<'a, SC: StarkGenericConfig, A> {
+    pub config: &'a SC,
+    pub air: &'a A,
+    pub trace: &'a RowMajorMatrix<Val<SC>>,
+    pub public_values: &'a [Val<SC>],
+    pub preprocessed: Option<&'a PreprocessedProverData<SC>>,
+}
+
+impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
+    pub(super) fn verifier_key(&self) -> Option<PreprocessedVerifierKey<SC>> {
+        self.preprocessed.map(|data| PreprocessedVerifierKey {
+            width: data.width,
+            degree_bits: data.degree_bits,
+            commitment: data.commitment.clone(),
+        })
+    }
+
+    fn table(&self) -> Arguments<'_, Val<SC>, A> {
+        Arguments {
+            position: 0,
+            air: self.air,
+            trace: self.trace,
+            public_values: self.public_values,
+            preprocessed: self.preprocessed.map(|data| (data.width, data.degree_bits)),
+            lookups: &[],
+        }
+    }
+}
+
+impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'_, SC, A> {
+    fn outline(&self) -> Result<Outline<'_>, Error> {
+        let parameters = config::parameters(self.config, Kind::Uni)?;
+        let shapes = vec![self.table().shape(&parameters)?];
+        Ok(Outline { parameters, shapes })
+    }
+
+    fn circuit(&self) -> Result<Circuit, Error> {
+        let table = self.table();
+        let layout = table.layout();
+        let mut builder = SymbolicAirBuilder::new(layout);
+        self.air.eval(&mut builder);
+        let constraints = Constraints {
+            base: builder.base_constraints(),
+            extension: builder.extension_constraints(),
+            order: builder.constraint_layout(),
+        };
+        drop(builder);
+        let table = table.export(constraints, |air| {
+            get_log_num_quotient_chunks::<Val<SC>, _>(air, layout, self.trace.height(), 0)
+        })?;
+        Ok(Circuit {
+            hashing: config::hashing(self.config)?,
+            tables: vec![table],
+            commitment: encode_commitment(self.preprocessed.map(|data| &data.commitment))?,
+        })
+    }
+
+    fn preprocessed(&self, _: usize) -> Result<Option<(usize, Vec<u32>)>, Error> {
+        self.table().preprocessed_values()
+    }
+
+    fn pool_size(&self) -> Option<usize> {
+        config::pool_size()
+    }
+}

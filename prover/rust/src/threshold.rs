@@ -1,0 +1,140 @@
+//! Estimates whether a proof is so small that upstream finishes it sooner.
+//!
+//! The engine does the same work in less time, but a call also pays for the export, the round trip
+//! and the verification, which hardly shrink with the height. The constants are nanoseconds on one
+//! Zen 4 core, for Plonky3 built with AVX-512. Only their ratios matter.
+
+use crate::format::definition::Outline;
+use crate::format::scheme::Suite;
+
+/// Upstream's work for each row of an extended trace: Merkle nodes, the quotient and FRI.
+const ROW: f64 = 1200.0;
+/// Upstream's work for each cell of an extended trace.
+const CELL: f64 = 12.0;
+/// Upstream's work for each lookup message in each row of an extended trace.
+const MESSAGE: f64 = 120.0;
+/// Upstream's work for one attempt at a proof of work.
+const ATTEMPT: f64 = 100.0;
+
+/// The engine's share of that work. It is smaller for large proofs, where it decides nothing.
+const ENGINE_SHARE: f64 = 0.85;
+/// The round trip to the engine, and the engine's own start on a proof.
+const ROUND_TRIP: f64 = 2_000_000.0;
+/// Exporting the constraints of a column, and evaluating them in the verifier.
+const EXPORT_COLUMN: f64 = 4000.0;
+/// Verifying one opened cell.
+const VERIFY_CELL: f64 = 100.0;
+/// Verifying one query, for each level of the tallest tree.
+const VERIFY_LEVEL: f64 = 3000.0;
+
+/// How many times slower upstream proves without vector instructions.
+const SCALAR_SLOWDOWN: f64 = 4.0;
+/// How many times slower upstream proves with Keccak over bytes, which it hardly vectorises.
+const BYTES_SLOWDOWN: f64 = 2.0;
+/// How many times slower all Rust code is in a debug build, at least.
+const DEBUG_SLOWDOWN: f64 = 10.0;
+/// Proofs near the threshold do not get faster with more threads than this.
+const USEFUL_THREADS: usize = 8;
+
+/// The properties of the user's program that decide how fast upstream is.
+pub(crate) struct Build {
+    vectors: bool,
+    debug: bool,
+    upstream_threads: usize,
+    engine_threads: usize,
+}
+
+impl Build {
+    pub(crate) fn current(upstream_threads: usize, engine_threads: usize) -> Self {
+        Self {
+            vectors: cfg!(any(target_feature = "avx2", target_feature = "neon")),
+            debug: cfg!(debug_assertions),
+            upstream_threads,
+            engine_threads,
+        }
+    }
+}
+
+/// Reports whether upstream is expected to finish before a call through the engine would.
+pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
+    let parameters = &outline.parameters;
+    let power = |exponent: u32| f64::from(exponent).exp2();
+    let (mut work, mut columns, mut levels) = (0.0, 0.0, 0.0f64);
+    for shape in &outline.shapes {
+        let log_rows = shape.log_height.saturating_add(parameters.log_blowup);
+        let (width, messages) = (shape.width as f64, shape.messages as f64);
+        work += power(log_rows) * (ROW + CELL * width + MESSAGE * messages);
+        columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
+        levels = levels.max(log_rows.into());
+    }
+    let bits = &parameters.grinding;
+    let once = [bits.lookup, bits.out_of_domain, bits.batching, bits.query].map(power);
+    let folds = levels / f64::from(parameters.max_log_arity.max(1));
+    work += ATTEMPT * (once.iter().sum::<f64>() + folds * power(bits.fold));
+
+    let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
+    let kernels = match (build.vectors, parameters.suite) {
+        (false, _) => SCALAR_SLOWDOWN,
+        (true, Suite::KeccakBytes) => BYTES_SLOWDOWN,
+        (true, _) => 1.0,
+    };
+    let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
+    let upstream = work * rust * kernels / threads(build.upstream_threads);
+
+    let query = VERIFY_CELL * columns + VERIFY_LEVEL * levels;
+    let checks = EXPORT_COLUMN * columns + f64::from(parameters.queries) * query;
+    let engine = ROUND_TRIP + work * ENGINE_SHARE / threads(build.engine_threads);
+    upstream <= engine + checks * rust
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::format::definition::Shape;
+    use crate::format::scheme::{Challenger, Grinding, Kind, Parameters, Prime};
+
+    fn is_small(log_height: u32, width: usize, query_bits: u32, vectors: bool) -> bool {
+        let parameters = Parameters {
+            format: 8,
+            kind: Kind::Uni,
+            prime: Prime::KoalaBear,
+            degree: 4,
+            suite: Suite::Poseidon2,
+            challenger: Challenger::Duplex24,
+            log_blowup: 1,
+            log_final_poly_len: 0,
+            max_log_arity: 3,
+            queries: 100,
+            grinding: Grinding {
+                query: query_bits,
+                ..Grinding::default()
+            },
+        };
+        let shapes = vec![Shape {
+            log_height,
+            width,
+            preprocessed_width: 0,
+            messages: 0,
+            rows: &[],
+            public_values: &[],
+        }];
+        let build = Build {
+            vectors,
+            debug: false,
+            upstream_threads: 2,
+            engine_threads: 2,
+        };
+        upstream_is_faster(&Outline { parameters, shapes }, &build)
+    }
+
+    #[test]
+    fn the_decision_follows_size_grinding_and_build() {
+        assert!(is_small(3, 2, 0, false));
+        assert!(is_small(5, 2633, 0, true));
+        assert!(!is_small(14, 2633, 0, true));
+        assert!(!is_small(20, 4, 0, true));
+        assert!(!is_small(3, 2, 24, false));
+        assert!(is_small(11, 50, 0, true));
+        assert!(!is_small(11, 50, 0, false));
+    }
+}
