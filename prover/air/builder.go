@@ -39,7 +39,7 @@ func NewBuilder(f *field.Field, name string, width, publics int) *Builder {
 func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
 	b := NewBuilder(f, t.Name, t.Width+columns, t.Publics+publics)
 	b.table.PrepWidth, b.table.Prep = t.PrepWidth, t.Prep
-	b.table.MainNext, b.table.PrepNext = t.MainNext, t.PrepNext
+	b.table.MainNext, b.table.PrepNext, b.table.Periodic = t.MainNext, t.PrepNext, t.Periodic
 	b.table.Nodes = slices.Clone(t.Nodes)
 	for i, n := range t.Nodes {
 		if _, ok := b.index[n]; !ok {
@@ -102,6 +102,12 @@ func (b *Builder) column(op Op, offset, col, width int) Expr {
 		panic(fmt.Sprintf("air: table %q has no column %d (width %d)", b.table.Name, col, width))
 	}
 	return b.node(Node{Op: op, A: int32(offset), B: int32(col)})
+}
+
+// NewPeriodic adds a periodic column to the table and returns it.
+func (b *Builder) NewPeriodic() Expr {
+	b.table.Periodic++
+	return b.node(Node{Op: OpPeriodic, A: int32(b.table.Periodic - 1)})
 }
 
 // Public is public value i of the table.

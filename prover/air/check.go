@@ -18,6 +18,7 @@ type ConstraintError struct {
 	Table      string
 	Constraint int // place in the table's assertion order
 	Row        int
+	TableIndex int // place of the table in the circuit
 }
 
 func (e *ConstraintError) Error() string {
@@ -29,11 +30,12 @@ func (e *ConstraintError) Unwrap() error { return ErrWitness }
 
 // BalanceError is a bus on which a message was not received as often as it was sent.
 type BalanceError struct {
-	Bus     string // or the table's name for a local lookup
-	Message []uint32
-	Excess  uint32 // sends minus receipts, modulo p
-	Table   string // where the message was first seen
-	Row     int
+	Bus        string // or the table's name for a local lookup
+	Message    []uint32
+	Excess     uint32 // sends minus receipts, modulo p
+	Table      string // where the message was first seen
+	Row        int
+	TableIndex int // place of that table in the circuit
 }
 
 func (e *BalanceError) Error() string {
@@ -50,12 +52,20 @@ const checkBlock = 256
 // of every bus exactly. It says where a wrong witness fails; that one does, the prover
 // finds out for less.
 func (c *Circuit) Check(traces []matrix.Matrix, publics [][]field.Elem) error {
+	return c.CheckWith(traces, publics, nil)
+}
+
+// CheckWith is Check for a circuit with periodic columns.
+func (c *Circuit) CheckWith(traces []matrix.Matrix, publics [][]field.Elem, periodic Periodic) error {
 	if err := c.CheckShape(traces, publics); err != nil {
+		return err
+	}
+	if err := c.CheckPeriodic(periodic, func(table int) int { return traces[table].Height() }); err != nil {
 		return err
 	}
 	buses := map[string]*busCount{}
 	for i := range c.Tables {
-		if err := c.checkTable(i, traces[i], publics[i], buses); err != nil {
+		if err := c.checkTable(i, traces[i], publics[i], periodic.Of(i), buses); err != nil {
 			return err
 		}
 	}
@@ -78,14 +88,15 @@ func (c *Circuit) CheckShape(traces []matrix.Matrix, publics [][]field.Elem) err
 	if len(traces) != len(c.Tables) || len(publics) != len(c.Tables) {
 		return fmt.Errorf("%w: %d traces and %d lists of public values for %d tables", ErrWitness, len(traces), len(publics), len(c.Tables))
 	}
+	limits := c.limits()
 	for i := range c.Tables {
 		t := &c.Tables[i]
 		h := traces[i].Height()
 		switch {
 		case traces[i].Width != t.Width || h*t.Width != len(traces[i].Values):
 			return fmt.Errorf("%w: table %q: trace width %d, want %d", ErrWitness, t.Name, traces[i].Width, t.Width)
-		case h == 0 || h&(h-1) != 0 || h > 1<<MaxLogHeight:
-			return fmt.Errorf("%w: table %q: %d rows, want a power of two up to 2^%d", ErrWitness, t.Name, h, MaxLogHeight)
+		case h == 0 || h&(h-1) != 0 || h > 1<<limits.LogHeight:
+			return fmt.Errorf("%w: table %q: %d rows, want a power of two up to 2^%d", ErrWitness, t.Name, h, limits.LogHeight)
 		case t.PrepWidth > 0 && h != t.PrepHeight():
 			return fmt.Errorf("%w: table %q: %d rows, but its preprocessed columns have %d", ErrWitness, t.Name, h, t.PrepHeight())
 		case len(publics[i]) != t.Publics:
@@ -95,7 +106,7 @@ func (c *Circuit) CheckShape(traces []matrix.Matrix, publics [][]field.Elem) err
 	return nil
 }
 
-func (c *Circuit) checkTable(table int, trace matrix.Matrix, publics []field.Elem, buses map[string]*busCount) error {
+func (c *Circuit) checkTable(table int, trace matrix.Matrix, publics []field.Elem, periodic [][]field.Elem, buses map[string]*busCount) error {
 	t := &c.Tables[table]
 	prog := Compile(c.Field, t, true, t.LookupNodes())
 	m := prog.NewMachine(publics, checkBlock)
@@ -105,11 +116,12 @@ func (c *Circuit) checkTable(table int, trace matrix.Matrix, publics []field.Ele
 		n := min(checkBlock, h-from)
 		var failed *ConstraintError
 		in.FillTrace(t, trace, from, n)
+		in.FillPeriodic(periodic, from)
 		in.selectRows(c.Field, from, h)
 		m.Run(in, func(k int, values []field.Elem) {
 			for r, v := range values {
 				if v != 0 && (failed == nil || from+r < failed.Row || from+r == failed.Row && k < failed.Constraint) {
-					failed = &ConstraintError{Table: t.Name, Constraint: k, Row: from + r}
+					failed = &ConstraintError{Table: t.Name, Constraint: k, Row: from + r, TableIndex: table}
 				}
 			}
 		})
@@ -178,14 +190,14 @@ func (t *Table) countMessages(f *field.Field, table int, m *Machine, from, n int
 					k = f.Mul(k, m.Pinned(tp.Flag)[r])
 				}
 				if k != 0 {
-					b.add(f, t.Name, from+r, tp.Fields, m, r, k)
+					b.add(f, t.Name, table, from+r, tp.Fields, m, r, k)
 				}
 			}
 		}
 	}
 }
 
-func (b *busCount) add(f *field.Field, table string, row int, fields []NodeID, m *Machine, r int, count field.Elem) {
+func (b *busCount) add(f *field.Field, name string, table, row int, fields []NodeID, m *Machine, r int, count field.Elem) {
 	key := make([]byte, 0, 4*len(fields))
 	for _, id := range fields {
 		key = binary.LittleEndian.AppendUint32(key, uint32(m.Pinned(id)[r]))
@@ -198,7 +210,7 @@ func (b *busCount) add(f *field.Field, table string, row int, fields []NodeID, m
 		for j, id := range fields {
 			msg[j] = f.Uint(m.Pinned(id)[r])
 		}
-		b.list = append(b.list, BalanceError{Bus: b.name, Message: msg, Table: table, Row: row})
+		b.list = append(b.list, BalanceError{Bus: b.name, Message: msg, Table: name, TableIndex: table, Row: row})
 		b.count = append(b.count, 0)
 	}
 	b.count[i] = f.Add(b.count[i], count)

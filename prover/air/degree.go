@@ -24,7 +24,7 @@ func (t *Table) Degrees(f *field.Field) []int {
 		switch n.Op {
 		case OpConst:
 			inf[i] = info{true, n.Value}
-		case OpMain, OpPrep, OpFirst, OpLast:
+		case OpMain, OpPrep, OpPeriodic, OpFirst, OpLast:
 			deg[i] = 1
 		case OpPublic, OpTrans:
 		case OpNeg:
@@ -66,4 +66,29 @@ func (t *Table) BaseDegree(deg []int) int {
 		d = max(d, deg[c])
 	}
 	return d
+}
+
+// PolynomialDegrees returns the degree of every node as a polynomial, for a table of the given
+// height whose periodic columns have the given periods. A column of period P has degree
+// rows − rows/P, so products of periodic columns can need fewer quotient chunks than Degrees
+// suggests. Constants are expected to be folded already.
+func (t *Table) PolynomialDegrees(rows int, periods []int) []int {
+	deg := make([]int, len(t.Nodes))
+	for i, n := range t.Nodes {
+		switch n.Op {
+		case OpMain, OpPrep, OpFirst, OpLast:
+			deg[i] = rows - 1
+		case OpPeriodic:
+			deg[i] = rows - rows/periods[n.A]
+		case OpTrans:
+			deg[i] = 1
+		case OpNeg:
+			deg[i] = deg[n.A]
+		case OpAdd, OpSub:
+			deg[i] = max(deg[n.A], deg[n.B])
+		case OpMul:
+			deg[i] = min(deg[n.A]+deg[n.B], DegreeLimit*rows)
+		}
+	}
+	return deg
 }

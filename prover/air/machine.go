@@ -12,12 +12,13 @@ type Block struct {
 	N                    int
 	Main, MainNext       [][]field.Elem
 	Prep, PrepNext       [][]field.Elem
+	Periodic             [][]field.Elem
 	First, Last, Transit []field.Elem
 }
 
 // NewBlock allocates the vectors that t has, each of up to capacity rows.
 func NewBlock(t *Table, capacity int) *Block {
-	b := &Block{Main: columns(t.Width, capacity), Prep: columns(t.PrepWidth, capacity)}
+	b := &Block{Main: columns(t.Width, capacity), Prep: columns(t.PrepWidth, capacity), Periodic: columns(t.Periodic, capacity)}
 	if t.MainNext {
 		b.MainNext = columns(t.Width, capacity)
 	}
@@ -63,6 +64,17 @@ func (b *Block) FillTrace(t *Table, trace matrix.Matrix, from, n int) {
 		func(i int) []field.Elem { return trace.Row((from + i + 1) % h) })
 	b.FillPrep(func(i int) []field.Elem { return prep(from + i) },
 		func(i int) []field.Elem { return prep(from + i + 1) })
+}
+
+// FillPeriodic sets the periodic vectors to the rows from row from on, given one period of each
+// column. FillMain has set the number of rows.
+func (b *Block) FillPeriodic(periods [][]field.Elem, from int) {
+	for c, period := range periods {
+		b.Periodic[c] = b.Periodic[c][:b.N]
+		for i := range b.Periodic[c] {
+			b.Periodic[c][i] = period[(from+i)%len(period)]
+		}
+	}
 }
 
 // transpose copies n rows into columns. Eight rows at a time, so that a column's part of a
@@ -141,6 +153,7 @@ func (m *Machine) Run(in *Block, emit func(constraint int, values []field.Elem))
 	copy(m.vecs[t.Width:], in.MainNext)
 	copy(m.vecs[2*t.Width:], in.Prep)
 	copy(m.vecs[2*t.Width+t.PrepWidth:], in.PrepNext)
+	copy(m.vecs[2*t.Width+2*t.PrepWidth:], in.Periodic)
 	s := t.sources()
 	m.vecs[s-3], m.vecs[s-2], m.vecs[s-1] = in.First, in.Last, in.Transit
 	for r := range m.p.regs {

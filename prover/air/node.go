@@ -8,7 +8,7 @@ type NodeID int32
 // Op is what a node computes.
 type Op uint8
 
-// The operations. Leaves first; A and B of the others name earlier nodes.
+// The operations. A and B of those that are not leaves name earlier nodes.
 const (
 	OpConst  Op = iota // Value
 	OpMain             // main column B of row A (0 this, 1 next)
@@ -21,7 +21,11 @@ const (
 	OpSub
 	OpMul
 	OpNeg
+	OpPeriodic // periodic column A
 )
+
+// Leaf reports whether the operation has no other node as an operand.
+func (o Op) Leaf() bool { return o < OpAdd || o == OpPeriodic }
 
 // Node is one node of the graph.
 type Node struct {
@@ -49,7 +53,8 @@ type Tuple struct {
 	Weight uint32
 }
 
-// Lookup is one interaction of a table. Global has one tuple, Exclusive one per branch.
+// Lookup is one interaction of a table. Exclusive has one tuple per branch. Global has one
+// tuple, unless the table is packed.
 type Lookup struct {
 	Kind   LookupKind
 	Bus    string // empty for Local
@@ -76,12 +81,27 @@ type Table struct {
 	Nodes       []Node
 	Constraints []NodeID // in assertion order
 	Lookups     []Lookup // in push order
+
+	// Periodic is the number of periodic columns. Their values belong to the statement.
+	Periodic int
+
+	// Packed says that the layout of the table has been decided: each lookup is one column of
+	// the permutation trace, and the quotient has 2^LogChunks chunks. Otherwise package lookup
+	// derives both from the degrees.
+	Packed    bool
+	LogChunks int
+	// PrepLogHeight gives the height of a packed table's preprocessed columns when Prep is nil.
+	// Such a table can be verified, but not proved.
+	PrepLogHeight int
 }
 
 // PrepHeight is the number of preprocessed rows, 0 if there are none.
 func (t *Table) PrepHeight() int {
 	if t.PrepWidth == 0 {
 		return 0
+	}
+	if t.Packed && t.Prep == nil {
+		return 1 << t.PrepLogHeight
 	}
 	return len(t.Prep) / t.PrepWidth
 }

@@ -11,6 +11,7 @@ import (
 type Point struct {
 	Main, MainNext []field.E
 	Prep, PrepNext []field.E
+	Periodic       []field.E
 	Publics        []field.Elem
 	First, Last    field.E
 	Trans          field.E
@@ -35,6 +36,8 @@ func (t *Table) EvalPoint(x *field.Ext, in *Point) []field.E {
 			if n.A == 1 {
 				v[i] = in.PrepNext[n.B]
 			}
+		case OpPeriodic:
+			v[i] = in.Periodic[n.A]
 		case OpPublic:
 			v[i] = x.FromBase(in.Publics[n.A])
 		case OpFirst:

@@ -40,7 +40,7 @@ type instr struct {
 }
 
 // Vector indices: the table's columns and selectors first, registers after them.
-func (t *Table) sources() int { return 2*t.Width + 2*t.PrepWidth + 3 }
+func (t *Table) sources() int { return 2*t.Width + 2*t.PrepWidth + t.Periodic + 3 }
 
 func (t *Table) sourceIndex(n Node) int32 {
 	switch n.Op {
@@ -48,8 +48,10 @@ func (t *Table) sourceIndex(n Node) int32 {
 		return n.A*int32(t.Width) + n.B
 	case OpPrep:
 		return int32(2*t.Width) + n.A*int32(t.PrepWidth) + n.B
+	case OpPeriodic:
+		return int32(2*t.Width+2*t.PrepWidth) + n.A
 	default:
-		return int32(2*t.Width+2*t.PrepWidth) + int32(n.Op-OpFirst)
+		return int32(2*t.Width+2*t.PrepWidth+t.Periodic) + int32(n.Op-OpFirst)
 	}
 }
 
@@ -87,7 +89,7 @@ func (c *compiler) markNeeded(constraints bool, pinned []NodeID) {
 	}
 	for i := len(t.Nodes) - 1; i >= 0; i-- {
 		n := t.Nodes[i]
-		if !c.needed[i] || n.Op < OpAdd {
+		if !c.needed[i] || n.Op.Leaf() {
 			continue
 		}
 		c.needed[n.A] = true
@@ -140,7 +142,7 @@ func (c *compiler) emit(constraints bool) {
 			if len(asserted[id]) > 0 || c.pinned[id] {
 				c.virtual[i] = push(vBroadcast, c.scalar[i], 0)
 			}
-		case n.Op < OpAdd:
+		case n.Op.Leaf():
 			c.virtual[i] = t.sourceIndex(n)
 		case n.Op == OpNeg:
 			c.virtual[i] = push(vNeg, c.virtual[n.A], 0)

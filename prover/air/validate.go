@@ -6,21 +6,6 @@ import (
 	"math/bits"
 )
 
-// Limits on what a circuit may be. They bound the work and memory of everything that
-// reads one.
-const (
-	MaxTables      = 64
-	MaxWidth       = 16384
-	MaxPublics     = 4096
-	MaxNodes       = 1 << 20
-	MaxConstraints = 1 << 20
-	MaxLookups     = 4096
-	MaxTuples      = 4096 // in one interaction
-	MaxTupleWidth  = 256
-	MaxLogHeight   = 24
-	maxHintDegree  = 1 << 10
-)
-
 // ErrCircuit is wrapped by every error of Validate.
 var ErrCircuit = errors.New("invalid circuit")
 
@@ -34,12 +19,13 @@ func (c *Circuit) Validate() error {
 	if c.Field == nil {
 		return bad("field: missing")
 	}
-	if n := len(c.Tables); n == 0 || n > MaxTables {
-		return bad("tables: %d, want 1 to %d", n, MaxTables)
+	limits := c.limits()
+	if n := len(c.Tables); n == 0 || n > limits.Tables {
+		return bad("tables: %d, want 1 to %d", n, limits.Tables)
 	}
 	busWidth := map[string]int{}
 	for i := range c.Tables {
-		if err := c.Tables[i].validate(uint32(c.Field.Modulus()), busWidth); err != nil {
+		if err := c.Tables[i].validate(&limits, uint32(c.Field.Modulus()), busWidth); err != nil {
 			return fmt.Errorf("%w (table %d, %q)", err, i, c.Tables[i].Name)
 		}
 	}
@@ -55,29 +41,35 @@ func Must(c *Circuit) *Circuit {
 	return c
 }
 
-func (t *Table) validate(p uint32, busWidth map[string]int) error {
+func (t *Table) validate(limits *Limits, p uint32, busWidth map[string]int) error {
 	switch {
-	case t.Width < 1 || t.Width > MaxWidth:
-		return bad("width: %d, want 1 to %d", t.Width, MaxWidth)
-	case t.Publics < 0 || t.Publics > MaxPublics:
-		return bad("publics: %d, want 0 to %d", t.Publics, MaxPublics)
-	case t.PrepWidth < 0 || t.PrepWidth > MaxWidth:
-		return bad("preprocessed.width: %d, want 1 to %d", t.PrepWidth, MaxWidth)
-	case len(t.Nodes) > MaxNodes:
-		return bad("nodes: %d, want at most %d", len(t.Nodes), MaxNodes)
-	case len(t.Constraints) > MaxConstraints:
-		return bad("constraints: %d, want at most %d", len(t.Constraints), MaxConstraints)
-	case len(t.Lookups) > MaxLookups:
-		return bad("lookups: %d, want at most %d", len(t.Lookups), MaxLookups)
+	case t.Width < 1 || t.Width > limits.Width:
+		return bad("width: %d, want 1 to %d", t.Width, limits.Width)
+	case t.Publics < 0 || t.Publics > limits.Publics:
+		return bad("publics: %d, want 0 to %d", t.Publics, limits.Publics)
+	case t.PrepWidth < 0 || t.PrepWidth > limits.Width:
+		return bad("preprocessed.width: %d, want 1 to %d", t.PrepWidth, limits.Width)
+	case t.Periodic < 0 || t.Periodic > limits.Width:
+		return bad("periodic columns: %d, want 0 to %d", t.Periodic, limits.Width)
+	case t.LogChunks < 0 || t.LogChunks > limits.LogHeight:
+		return bad("quotient chunks: 2^%d, want 2^0 to 2^%d", t.LogChunks, limits.LogHeight)
+	case t.PrepLogHeight < 0 || t.PrepLogHeight > limits.LogHeight:
+		return bad("preprocessed rows: 2^%d, want 2^0 to 2^%d", t.PrepLogHeight, limits.LogHeight)
+	case len(t.Nodes) > limits.Nodes:
+		return bad("nodes: %d, want at most %d", len(t.Nodes), limits.Nodes)
+	case len(t.Constraints) > limits.Constraints:
+		return bad("constraints: %d, want at most %d", len(t.Constraints), limits.Constraints)
+	case len(t.Lookups) > limits.Lookups:
+		return bad("lookups: %d, want at most %d", len(t.Lookups), limits.Lookups)
 	case t.MaxDegree != NoDegreeHint && (t.MaxDegree < 0 || t.MaxDegree > maxHintDegree):
 		return bad("max_degree: %d, want 0 to %d, or none", t.MaxDegree, maxHintDegree)
 	}
 	if t.PrepWidth == 0 && len(t.Prep) > 0 {
 		return bad("preprocessed.values: given without a width")
 	}
-	if t.PrepWidth > 0 {
+	if t.PrepWidth > 0 && (t.Prep != nil || !t.Packed) {
 		h := t.PrepHeight()
-		if h == 0 || h*t.PrepWidth != len(t.Prep) || h&(h-1) != 0 || bits.Len(uint(h))-1 > MaxLogHeight {
+		if h == 0 || h*t.PrepWidth != len(t.Prep) || h&(h-1) != 0 || bits.Len(uint(h))-1 > limits.LogHeight {
 			return bad("preprocessed.values: %d values for width %d, want width·2^h", len(t.Prep), t.PrepWidth)
 		}
 	}
@@ -90,7 +82,7 @@ func (t *Table) validate(p uint32, busWidth map[string]int) error {
 			return bad("constraints[%d]: no node %d", i, id)
 		}
 	}
-	return t.validateLookups(selector, busWidth)
+	return t.validateLookups(limits, selector, busWidth)
 }
 
 // validateNodes returns, for each node, whether a selector lies below it.
@@ -117,6 +109,10 @@ func (t *Table) validateNodes(p uint32) ([]bool, error) {
 			if n.A == 1 && !next {
 				return nil, bad("nodes[%d]: reads the next row; set main_next or preprocessed_next", i)
 			}
+		case OpPeriodic:
+			if n.A < 0 || int(n.A) >= t.Periodic {
+				return nil, bad("nodes[%d]: periodic column %d of %d", i, n.A, t.Periodic)
+			}
 		case OpPublic:
 			if n.A < 0 || int(n.A) >= t.Publics {
 				return nil, bad("nodes[%d]: public value %d of %d", i, n.A, t.Publics)
@@ -140,10 +136,10 @@ func (t *Table) validateNodes(p uint32) ([]bool, error) {
 	return selector, nil
 }
 
-func (t *Table) validateLookups(selector []bool, busWidth map[string]int) error {
+func (t *Table) validateLookups(limits *Limits, selector []bool, busWidth map[string]int) error {
 	for i, l := range t.Lookups {
-		if n := len(l.Tuples); n == 0 || n > MaxTuples {
-			return bad("lookups[%d]: %d messages, want 1 to %d", i, n, MaxTuples)
+		if n := len(l.Tuples); n == 0 || n > limits.Tuples {
+			return bad("lookups[%d]: %d messages, want 1 to %d", i, n, limits.Tuples)
 		}
 		switch l.Kind {
 		case Local:
@@ -151,7 +147,7 @@ func (t *Table) validateLookups(selector []bool, busWidth map[string]int) error 
 				return bad("lookups[%d]: a local lookup has no bus", i)
 			}
 		case Global, Exclusive:
-			if l.Kind == Global && len(l.Tuples) != 1 {
+			if l.Kind == Global && len(l.Tuples) != 1 && !t.Packed {
 				return bad("lookups[%d]: a global lookup has one message", i)
 			}
 			w, seen := busWidth[l.Bus]
@@ -168,8 +164,8 @@ func (t *Table) validateLookups(selector []bool, busWidth map[string]int) error 
 			return bad("lookups[%d]: unknown kind %d", i, l.Kind)
 		}
 		for j, tp := range l.Tuples {
-			if len(tp.Fields) == 0 || len(tp.Fields) > MaxTupleWidth {
-				return bad("lookups[%d].tuples[%d]: %d fields, want 1 to %d", i, j, len(tp.Fields), MaxTupleWidth)
+			if len(tp.Fields) < limits.MinTupleWidth || len(tp.Fields) > limits.TupleWidth {
+				return bad("lookups[%d].tuples[%d]: %d fields, want %d to %d", i, j, len(tp.Fields), limits.MinTupleWidth, limits.TupleWidth)
 			}
 			ids := append([]NodeID{tp.Count}, tp.Fields...)
 			if l.Kind == Exclusive {

@@ -15,5 +15,5 @@ func (d *duplex) awaiting() []field.Elem {
 	base.in[d.inLen] = 0
 	base.inLen++
 	base.absorb()
-	return base.state[:d.perm.Width()]
+	return base.sponge[:d.perm.Width()]
 }

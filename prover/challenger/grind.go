@@ -16,7 +16,7 @@ func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 		return 0
 	}
 	f := t.x.Base
-	found := smallest(t.s, bits, 0, uint64(f.Modulus()), workers)
+	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), workers)
 	if found == uint64(f.Modulus()) {
 		panic("challenger: no element of the field is a witness") // see MaxPoWBits
 	}

@@ -18,12 +18,20 @@ type Puzzle []uint32
 var ErrPuzzle = errors.New("challenger: malformed puzzle")
 
 // Puzzle returns what Grind would solve. The transcript stays as it is.
-func (t *Live) Puzzle() Puzzle { return t.s.puzzle() }
+func (t *Live) Puzzle() Puzzle { return t.awaitingWitness().puzzle() }
 
 // Solve returns the smallest witness in [from, to), as an integer, or to if there is none.
 func (p Puzzle) Solve(k merkle.Kind, f *field.Field, bits int, from, to uint32, workers int) (uint32, error) {
-	s := newSource(k, f)
-	if bits < 1 || bits > MaxPoWBits || from > to || to > f.Modulus() || !s.resume(p) {
+	if bits > MaxPoWBits {
+		return 0, ErrPuzzle
+	}
+	return Config{Kind: KindOf(k)}.Solve(p, f, bits, from, to, workers)
+}
+
+// Solve is Puzzle.Solve for a puzzle of any challenger, with up to MaxBits bits.
+func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, workers int) (uint32, error) {
+	s := c.newSource(f)
+	if bits < 1 || bits > MaxBits || from > to || to > f.Modulus() || !s.resume(p) {
 		return 0, ErrPuzzle
 	}
 	return uint32(smallest(s, bits, uint64(from), uint64(to), workers)), nil
@@ -53,15 +61,15 @@ func (p Puzzle) State(k merkle.Kind, f *field.Field) (words []uint32, at int, er
 	return words, at, nil
 }
 
-func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.state[:], d.in[:d.inLen])) }
+func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.sponge[:], d.in[:d.inLen])) }
 
 func (d *duplex) resume(p Puzzle) bool {
-	d.inLen = len(p) - len(d.state)
+	d.inLen = len(p) - len(d.sponge)
 	if d.inLen < 0 || d.inLen >= d.rate || slices.Max(p) >= d.perm.Field().Modulus() {
 		return false
 	}
-	copy(field.Words(d.state[:]), p)
-	copy(field.Words(d.in[:]), p[len(d.state):])
+	copy(field.Words(d.sponge[:]), p)
+	copy(field.Words(d.in[:]), p[len(d.sponge):])
 	return true
 }
 

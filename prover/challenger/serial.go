@@ -12,7 +12,6 @@ import (
 // the start of the next.
 type serial struct {
 	f    *field.Field
-	kind merkle.Kind
 	in   []byte
 	out  [32]byte
 	left int
@@ -47,15 +46,19 @@ func (s *serial) observeDigest(d *merkle.Digest) {
 func (s *serial) word() uint32 {
 	var b [4]byte
 	for i := range b {
-		if s.left == 0 {
-			s.out = keccak.Sum256(s.in)
-			s.in = append(s.in[:0], s.out[:]...)
-			s.left = len(s.out)
-		}
-		s.left--
-		b[i] = s.out[s.left]
+		b[i] = s.byte()
 	}
 	return binary.LittleEndian.Uint32(b[:])
+}
+
+func (s *serial) byte() byte {
+	if s.left == 0 {
+		s.out = keccak.Sum256(s.in)
+		s.in = append(s.in[:0], s.out[:]...)
+		s.left = len(s.out)
+	}
+	s.left--
+	return s.out[s.left]
 }
 
 // sample draws 31 bits until they are below p.

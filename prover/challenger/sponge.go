@@ -20,22 +20,15 @@ type source interface {
 	// puzzle is what search reads; resume gives it to a new source, if it is one.
 	puzzle() Puzzle
 	resume(Puzzle) bool
+	// start gives a new source the state of a challenger that has already been used.
+	start(*State) error
+	state() State
 	// copyFrom takes over the state of a source of the same kind.
 	copyFrom(source)
 	clone() source
 }
 
-func newSource(k merkle.Kind, f *field.Field) source {
-	switch k {
-	case merkle.Poseidon2:
-		return &duplex{perm: poseidon2.New(f, 24), rate: 16}
-	case merkle.Poseidon2W16:
-		return &duplex{perm: poseidon2.New(f, 16), rate: 8}
-	case merkle.Keccak, merkle.KeccakBytes:
-		return &serial{f: f, kind: k}
-	}
-	panic("challenger: unknown suite " + k.String())
-}
+func newSource(k merkle.Kind, f *field.Field) source { return Config{Kind: KindOf(k)}.newSource(f) }
 
 // duplex absorbs by overwriting the rate. The number of absorbed elements is added to
 // the first capacity element and the rest of the rate cleared, so that absorbing [5, 7]
@@ -43,7 +36,7 @@ func newSource(k merkle.Kind, f *field.Field) source {
 type duplex struct {
 	perm    *poseidon2.Perm
 	rate    int
-	state   [24]field.Elem
+	sponge  [24]field.Elem
 	in      [16]field.Elem
 	inLen   int
 	out     [16]field.Elem
@@ -57,17 +50,17 @@ func (d *duplex) copyFrom(o source) { *d = *o.(*duplex) }
 func (d *duplex) absorb() {
 	f := d.perm.Field()
 	if d.inLen > 0 {
-		copy(d.state[:d.inLen], d.in[:d.inLen])
-		clear(d.state[d.inLen:d.rate])
-		d.state[d.rate] = f.Add(d.state[d.rate], f.FromUint(uint64(d.inLen)))
+		copy(d.sponge[:d.inLen], d.in[:d.inLen])
+		clear(d.sponge[d.inLen:d.rate])
+		d.sponge[d.rate] = f.Add(d.sponge[d.rate], f.FromUint(uint64(d.inLen)))
 	}
 	d.inLen = 0
 }
 
 func (d *duplex) duplexing() {
 	d.absorb()
-	d.perm.PermuteOne(d.state[:d.perm.Width()])
-	copy(d.out[:], d.state[:d.rate])
+	d.perm.PermuteOne(d.sponge[:d.perm.Width()])
+	copy(d.out[:], d.sponge[:d.rate])
 	d.outLeft = d.rate
 }
 

@@ -38,6 +38,8 @@ type Transcript interface {
 type Live struct {
 	x *field.Ext
 	s source
+	// squeezes is Config.SqueezeBeforeGrinding.
+	squeezes bool
 }
 
 // New starts a transcript for challenges in x with the suite's hash.
@@ -81,6 +83,21 @@ func (t *Live) CheckWitness(_ string, bits int, w field.Elem) bool {
 	if bits == 0 {
 		return w == 0
 	}
+	t.beforeWitness(t.s)
 	t.s.observe(w)
 	return t.s.sampleBits(bits) == 0
+}
+
+// beforeWitness does to a source what precedes the observation of a proof-of-work witness.
+func (t *Live) beforeWitness(s source) {
+	if bytewise, ok := s.(*serial); ok && t.squeezes {
+		bytewise.byte()
+	}
+}
+
+// awaitingWitness returns a copy of the source that is about to observe a proof-of-work witness.
+func (t *Live) awaitingWitness() source {
+	s := t.s.clone()
+	t.beforeWitness(s)
+	return s
 }

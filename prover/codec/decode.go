@@ -34,6 +34,36 @@ func (c Format) DecodeIn(m *Memory, b []byte, limit int) (*Proof, error) {
 	m.reuse()
 	d := newDecoder(c, m, b)
 	p := &Proof{Main: d.cap()}
+	if c.Uni {
+		d.uniProof(p)
+	} else {
+		d.batchProof(p)
+	}
+	if c.V08 {
+		p.OODPoW = d.elem()
+	}
+	return p, d.end()
+}
+
+// DecodeCap reads a commitment alone.
+func (c Format) DecodeCap(b []byte) (Cap, error) {
+	d := newDecoder(c, &Memory{}, b)
+	commitment := d.cap()
+	return commitment, d.end()
+}
+
+// uniProof reads what follows the main commitment in uni-stark, as a batch of one table.
+func (d *decoder) uniProof(p *Proof) {
+	p.Quotient = d.cap()
+	d.noRandom()
+	p.Instances = []Opened{d.opened()}
+	p.FRI = d.fri()
+	p.Terminals = []*field.E{nil}
+	p.DegreeBits = []uint64{d.uvarint()}
+}
+
+// batchProof reads what follows the main commitment in batch-stark.
+func (d *decoder) batchProof(p *Proof) {
 	if d.option() {
 		p.Permutation = d.cap()
 	}
@@ -43,7 +73,9 @@ func (c Format) DecodeIn(m *Memory, b []byte, limit int) (*Proof, error) {
 	p.FRI = d.fri()
 	p.Terminals = list(d, 1, (*decoder).terminal)
 	p.DegreeBits = list(d, 1, (*decoder).uvarint)
-	return p, d.end()
+	if d.V08 && d.option() {
+		p.LookupPoW = new(d.elem())
+	}
 }
 
 // DecodeFRI reads the low-degree test's part alone.
@@ -72,16 +104,22 @@ func (d *decoder) opened() (o Opened) {
 	o.PrepNext = d.optionalExts()
 	o.Quotient = list(d, 1, (*decoder).exts)
 	d.noRandom()
-	o.PermLocal = d.exts()
-	o.PermNext = d.exts()
+	if !d.Uni {
+		o.PermLocal = d.exts()
+		o.PermNext = d.exts()
+	}
 	return o
 }
 
 func (d *decoder) fri() (p FRIProof) {
+	roundBytes := 3 // at least
+	if d.V08 {
+		p.BatchPoW, roundBytes = d.elem(), 2
+	}
 	p.Commits = list(d, 1, (*decoder).cap)
 	p.CommitPoW = d.elems()
 	p.Inputs = list(d, 2, (*decoder).batch)
-	p.Rounds = list(d, 3, (*decoder).round)
+	p.Rounds = list(d, roundBytes, (*decoder).round)
 	p.FinalPoly = d.exts()
 	p.QueryPoW = d.elem()
 	return p
@@ -94,7 +132,9 @@ func (d *decoder) batch() (in BatchOpening) {
 }
 
 func (d *decoder) round() (r RoundOpening) {
-	r.LogArity = d.u8()
+	if !d.V08 {
+		r.LogArity = d.u8()
+	}
 	r.Values = listIn(d, 1, (*decoder).exts, &d.valueLists, 0)
 	r.Siblings = d.digests()
 	return r

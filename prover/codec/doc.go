@@ -1,5 +1,5 @@
-// Package codec holds the proof as a value and its encoding: upstream's BatchProof in
-// postcard 1.x (docs/protocol.md §2 and §10), bit for bit.
+// Package codec holds the proof as a value and its encoding: upstream's BatchProof or
+// uni-stark Proof, of release 0.7 or 0.8, in postcard 1.x (docs/formats/proof.md), bit for bit.
 //
 // Decoding allocates only what the remaining input could hold, refuses field words that
 // are not reduced, over-long lengths and trailing bytes: an accepted input is the

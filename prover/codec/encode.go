@@ -11,11 +11,44 @@ import (
 type Format struct {
 	Ext  *field.Ext
 	Hash merkle.Kind
+	// Uni selects the layout of uni-stark, which has one table and no lookups.
+	Uni bool
+	// V08 selects the layout of Plonky3 0.8, which has three more proof-of-work witnesses and
+	// does not send the arities of the folds.
+	V08 bool
 }
 
 // Encode appends the proof's encoding to b.
 func (c Format) Encode(b []byte, p *Proof) []byte {
 	e := encoder{c, b}
+	if c.Uni {
+		e.uni(p)
+	} else {
+		e.batch(p)
+	}
+	if c.V08 {
+		e.b = field.AppendWord(e.b, p.OODPoW)
+	}
+	return e.b
+}
+
+// EncodeCap appends the encoding of a commitment alone.
+func (c Format) EncodeCap(b []byte, commitment Cap) []byte {
+	e := encoder{c, b}
+	e.cap(commitment)
+	return e.b
+}
+
+func (e *encoder) uni(p *Proof) {
+	e.cap(p.Main)
+	e.cap(p.Quotient)
+	e.option(false) // no random commitment: proofs are not hiding
+	e.opened(&p.Instances[0])
+	e.fri(&p.FRI)
+	e.b = binary.AppendUvarint(e.b, p.DegreeBits[0])
+}
+
+func (e *encoder) batch(p *Proof) {
 	e.cap(p.Main)
 	e.option(p.Permutation != nil)
 	if p.Permutation != nil {
@@ -39,7 +72,12 @@ func (c Format) Encode(b []byte, p *Proof) []byte {
 	for _, d := range p.DegreeBits {
 		e.b = binary.AppendUvarint(e.b, d)
 	}
-	return e.b
+	if e.V08 {
+		e.option(p.LookupPoW != nil)
+		if p.LookupPoW != nil {
+			e.b = field.AppendWord(e.b, *p.LookupPoW)
+		}
+	}
 }
 
 // EncodeFRI appends the encoding of the low-degree test's part alone.
@@ -117,11 +155,16 @@ func (e *encoder) opened(o *Opened) {
 		e.exts(q)
 	}
 	e.option(false)
-	e.exts(o.PermLocal)
-	e.exts(o.PermNext)
+	if !e.Uni {
+		e.exts(o.PermLocal)
+		e.exts(o.PermNext)
+	}
 }
 
 func (e *encoder) fri(p *FRIProof) {
+	if e.V08 {
+		e.b = field.AppendWord(e.b, p.BatchPoW)
+	}
 	e.length(len(p.Commits))
 	for _, c := range p.Commits {
 		e.cap(c)
@@ -142,7 +185,9 @@ func (e *encoder) fri(p *FRIProof) {
 	e.length(len(p.Rounds))
 	for i := range p.Rounds {
 		r := &p.Rounds[i]
-		e.b = append(e.b, r.LogArity)
+		if !e.V08 {
+			e.b = append(e.b, r.LogArity)
+		}
 		e.length(len(r.Values))
 		for _, v := range r.Values {
 			e.exts(v)

@@ -8,7 +8,7 @@ import (
 // Cap is a commitment: the layer of a tree that the proof shows.
 type Cap []merkle.Digest
 
-// Proof is a batch-STARK proof.
+// Proof is a batch-STARK proof. A uni-STARK proof is held as a batch of one table.
 type Proof struct {
 	Main        Cap
 	Permutation Cap // nil if no table has lookups
@@ -17,6 +17,10 @@ type Proof struct {
 	FRI         FRIProof
 	Terminals   []*field.E // one for each table, nil where it has no lookups
 	DegreeBits  []uint64
+
+	// Proof-of-work witnesses of format 0.8.
+	LookupPoW *field.Elem // before the lookup challenges; nil if no table has lookups
+	OODPoW    field.Elem  // before ζ
 }
 
 // Opened are the values of one table's columns at ζ and ζ·ω. Next-row and preprocessed
@@ -39,6 +43,7 @@ type FRIProof struct {
 	Rounds    []RoundOpening // one for each fold
 	FinalPoly []field.E
 	QueryPoW  field.Elem
+	BatchPoW  field.Elem // before the batching challenge, in format 0.8
 }
 
 // BatchOpening opens the rows of one commitment at every query.
@@ -50,7 +55,7 @@ type BatchOpening struct {
 // RoundOpening opens one round's codeword at every query: the other values of the
 // query's row.
 type RoundOpening struct {
-	LogArity uint8
+	LogArity uint8       // not encoded in format 0.8
 	Values   [][]field.E // query, sibling
 	Siblings []merkle.Digest
 }

@@ -5,14 +5,22 @@ import "rpp-node/prover/field"
 // foldPairs pairs of values are folded at a time, in the first level of cache.
 const foldPairs = 512
 
+// buffers returns room for the pairs of some rows, and the number of those rows. The room is the
+// given arrays, unless a single row has more pairs.
+func (d *Folder) buffers(values *[foldPairs]field.E, inverses *[foldPairs]field.Elem) ([]field.E, []field.Elem, int) {
+	pairs := 1 << (d.logArity - 1)
+	if pairs > foldPairs {
+		return make([]field.E, pairs), make([]field.Elem, pairs), 1
+	}
+	return values[:], inverses[:], foldPairs / pairs
+}
+
 // FoldRows sets dst[i] to row from+i folded, word being the values of these rows, which
 // stay. Rows are folded side by side by the vector kernels; from any part of a codeword
 // come the same bytes.
 func (d *Folder) FoldRows(dst, word []field.E, from int) {
 	f := d.x.Base
-	var buf [foldPairs]field.E
-	var inv [foldPairs]field.Elem
-	rows := foldPairs << 1 >> d.logArity
+	buf, inv, rows := d.buffers(new([foldPairs]field.E), new([foldPairs]field.Elem))
 	for len(dst) > 0 {
 		n := min(rows, len(dst))
 		src := word[:n<<d.logArity]
@@ -33,10 +41,8 @@ func (d *Folder) FoldRows(dst, word []field.E, from int) {
 // FoldRowsAt is FoldRows for rows that lie anywhere: dst[i] is row rows[i] folded.
 func (d *Folder) FoldRowsAt(dst, word []field.E, rows []int) {
 	f := d.x.Base
-	var buf [foldPairs]field.E
-	var inv [foldPairs]field.Elem
+	buf, inv, together := d.buffers(new([foldPairs]field.E), new([foldPairs]field.Elem))
 	var first [foldPairs]field.Elem // 1/x at the first point x of each row
-	together := foldPairs << 1 >> d.logArity
 	for len(dst) > 0 {
 		n := min(together, len(dst))
 		for i, row := range rows[:n] {

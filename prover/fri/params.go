@@ -36,18 +36,39 @@ var ErrParams = errors.New("invalid FRI parameters")
 // Validate refuses parameters under which a proof would mean nothing or that overflow
 // something.
 func (p *Params) Validate() error {
+	return p.within(&Params{
+		LogBlowup: MaxLogBlowup, LogFinalPolyLen: MaxFinalPoly, MaxLogArity: MaxArity, NumQueries: MaxQueries,
+		CommitPoWBits: challenger.MaxPoWBits, QueryPoWBits: challenger.MaxPoWBits, CapHeight: MaxCapHeight,
+	})
+}
+
+// MaxCustomLog bounds the logarithms among the parameters of a user's circuit. A larger arity or
+// cap height changes nothing, because the heights of the tables bound both.
+const MaxCustomLog = 64
+
+// ValidateCustom is Validate for a user's circuit, whose own verifier has fixed the parameters.
+// It allows whatever Plonky3 can prove with.
+func (p *Params) ValidateCustom() error {
+	const logDomain, queries = 27, 1 << 16
+	return p.within(&Params{
+		LogBlowup: logDomain, LogFinalPolyLen: logDomain, MaxLogArity: MaxCustomLog, NumQueries: queries,
+		CommitPoWBits: challenger.MaxBits, QueryPoWBits: challenger.MaxBits, CapHeight: MaxCustomLog,
+	})
+}
+
+func (p *Params) within(most *Params) error {
 	for _, c := range []struct {
 		name   string
 		v      int
 		lo, hi int
 	}{
-		{fieldLogBlowup, p.LogBlowup, 1, MaxLogBlowup},
-		{"fri.log_final_poly_len", p.LogFinalPolyLen, 0, MaxFinalPoly},
-		{"fri.max_log_arity", p.MaxLogArity, 1, MaxArity},
-		{"fri.num_queries", p.NumQueries, 1, MaxQueries},
-		{"fri.commit_pow_bits", p.CommitPoWBits, 0, challenger.MaxPoWBits},
-		{"fri.query_pow_bits", p.QueryPoWBits, 0, challenger.MaxPoWBits},
-		{"fri.cap_height", p.CapHeight, 0, MaxCapHeight},
+		{fieldLogBlowup, p.LogBlowup, 1, most.LogBlowup},
+		{"fri.log_final_poly_len", p.LogFinalPolyLen, 0, most.LogFinalPolyLen},
+		{"fri.max_log_arity", p.MaxLogArity, 1, most.MaxLogArity},
+		{"fri.num_queries", p.NumQueries, 1, most.NumQueries},
+		{"fri.commit_pow_bits", p.CommitPoWBits, 0, most.CommitPoWBits},
+		{"fri.query_pow_bits", p.QueryPoWBits, 0, most.QueryPoWBits},
+		{"fri.cap_height", p.CapHeight, 0, most.CapHeight},
 	} {
 		if c.v < c.lo || c.v > c.hi {
 			return fmt.Errorf("%w: %s: %d, want %d to %d", ErrParams, c.name, c.v, c.lo, c.hi)

@@ -17,7 +17,7 @@ func (s *session) fold() ([][]field.Elem, error) {
 		return nil, err
 	}
 	opened := make([][]field.Elem, len(s.arities))
-	word := s.exts.Take(n<<s.Params.MaxLogArity, 0)
+	word := s.exts.Take(n<<slices.Max(append([]int{0}, s.arities...)), 0)
 	cur, at, h := s.exts.Zeros(n), append(s.ints.Take(n, 0)[:0], s.indices...), s.logMax
 	copy(cur, inputs[h])
 	for i, a := range s.arities {
@@ -73,7 +73,7 @@ func (s *session) openRounds(opened [][]field.Elem) error {
 			rows[q] = row[q : q+1]
 		}
 		shape := merkle.Shape{LogHeights: []int{h}, Widths: []int{width}}
-		if err := s.checker.Verify(s.Suite, &shape, s.Params.CapHeight, s.p.Commits[i], at, rows, s.p.Rounds[i].Siblings); err != nil {
+		if err := s.checker.Verify(s.folds.Suite, &shape, s.folds.CapHeight, s.p.Commits[i], at, rows, s.p.Rounds[i].Siblings); err != nil {
 			return fmt.Errorf("%w: round %d: %w", ErrRoundOpening, i, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package fri
 
 import (
+	"cmp"
 	"fmt"
 
 	"rpp-node/prover/challenger"
@@ -30,12 +31,23 @@ type Round struct {
 	Mats []Mat
 }
 
+// Trees says how Merkle trees are hashed and where they end.
+type Trees struct {
+	Suite     merkle.Suite
+	CapHeight int
+}
+
 // Verifier checks openings against commitments. It keeps its memory from one Verify to the
 // next and belongs to one goroutine.
 type Verifier struct {
 	Ext    *field.Ext
 	Suite  merkle.Suite
 	Params Params
+	// V08 selects the transcript of format 0.8, which grinds BatchPoWBits before the batching challenge.
+	V08          bool
+	BatchPoWBits int
+	// Folds are the trees over the codewords. If it is nil, they are like the trees over the inputs.
+	Folds *Trees
 
 	ints    slab.Slab[int]
 	elems   slab.Slab[field.Elem]
@@ -56,6 +68,7 @@ func (v *Verifier) Verify(t challenger.Transcript, rounds []Round, p *codec.FRIP
 type session struct {
 	*Verifier
 	checks  checks
+	folds   Trees
 	t       challenger.Transcript
 	rounds  []Round
 	p       *codec.FRIProof
@@ -73,6 +86,7 @@ func (s *session) run() error {
 	s.exts.Reuse()
 	s.rows.Reuse()
 	s.queries.Reuse()
+	s.folds = *cmp.Or(s.Folds, &Trees{s.Suite, s.Params.CapHeight})
 	for _, r := range s.rounds {
 		for _, m := range r.Mats {
 			s.heights = append(s.heights, m.LogHeight)
@@ -119,18 +133,18 @@ func (s *session) checkShape() error {
 	for i := range p.Rounds {
 		r := &p.Rounds[i]
 		h -= s.arities[i]
-		if want := 1 << merkle.LogCap(s.Params.CapHeight, h); len(p.Commits[i]) != want {
+		if want := 1 << merkle.LogCap(s.folds.CapHeight, h); len(p.Commits[i]) != want {
 			return fmt.Errorf("%w: round %d: %d, want %d", merkle.ErrCapLength, i, len(p.Commits[i]), want)
 		}
-		if int(r.LogArity) != s.arities[i] {
+		if !s.V08 && int(r.LogArity) != s.arities[i] {
 			return fmt.Errorf("%w: round %d: %d, want %d", ErrArity, i, r.LogArity, s.arities[i])
 		}
 		if len(r.Values) != s.Params.NumQueries {
 			return fmt.Errorf("%w: round %d: %d, want %d", ErrQueryCount, i, len(r.Values), s.Params.NumQueries)
 		}
 		for q, v := range r.Values {
-			if len(v) != 1<<r.LogArity-1 {
-				return fmt.Errorf("%w: round %d query %d: %d, want %d", ErrSiblingValues, i, q, len(v), 1<<r.LogArity-1)
+			if len(v) != 1<<s.arities[i]-1 {
+				return fmt.Errorf("%w: round %d query %d: %d, want %d", ErrSiblingValues, i, q, len(v), 1<<s.arities[i]-1)
 			}
 		}
 	}
@@ -158,14 +172,12 @@ func (s *session) checkRowCounts() error {
 
 // replay absorbs the proof in the prover's order and draws every challenge.
 func (s *session) replay() error {
-	for _, r := range s.rounds {
-		for _, m := range r.Mats {
-			for _, o := range m.Openings {
-				s.t.ObserveExt("opened", o.Values...)
-			}
-		}
+	messages := Messages{Ext: s.Ext, Params: s.Params, V08: s.V08, BatchPoWBits: s.BatchPoWBits}
+	messages.Claims(s.t, s.claimed())
+	if s.V08 && !s.t.CheckWitness("batch-pow", s.BatchPoWBits, s.p.BatchPoW) {
+		return fmt.Errorf("%w: batching", ErrPoW)
 	}
-	s.alpha = s.t.SampleExt("fri-alpha")
+	s.alpha = messages.Alpha(s.t, s.arities, s.logMax)
 	for i, c := range s.p.Commits {
 		s.t.ObserveCap("fri-commit", c)
 		if !s.t.CheckWitness("commit-pow", s.Params.CommitPoWBits, s.p.CommitPoW[i]) {
@@ -173,10 +185,7 @@ func (s *session) replay() error {
 		}
 		s.betas = append(s.betas, s.t.SampleExt("beta"))
 	}
-	s.t.ObserveExt("final-poly", s.p.FinalPoly...)
-	for _, a := range s.arities {
-		s.t.Observe("log-arity", s.Ext.Base.FromUint(uint64(a)))
-	}
+	messages.FinalPoly(s.t, s.p.FinalPoly, s.arities)
 	if !s.t.CheckWitness("query-pow", s.Params.QueryPoWBits, s.p.QueryPoW) {
 		return fmt.Errorf("%w: queries", ErrPoW)
 	}
@@ -185,6 +194,23 @@ func (s *session) replay() error {
 		s.indices = append(s.indices, s.t.SampleBits("query", s.logMax))
 	}
 	return nil
+}
+
+// claimed lists the claimed values by commitment, matrix and point.
+func (s *session) claimed() [][][][]field.E {
+	out := make([][][][]field.E, len(s.rounds))
+	for i, r := range s.rounds {
+		out[i] = make([][][]field.E, len(r.Mats))
+		points := make([][]field.E, 0, 2*len(r.Mats))
+		for j, m := range r.Mats {
+			from := len(points)
+			for _, o := range m.Openings {
+				points = append(points, o.Values)
+			}
+			out[i][j] = points[from:]
+		}
+	}
+	return out
 }
 
 func (s *session) openInputs() error {

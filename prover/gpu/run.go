@@ -46,6 +46,9 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	if need > Room(d.Info) {
 		d.err = fmt.Errorf("the proof needs %d MiB, %s has %d", need>>20+1, d.Name, Room(d.Info)>>20)
 	}
+	if j.Sys.Custom != nil {
+		d.err = errors.New("the GPU kernels do not support users' circuits")
+	}
 	f, log := r.x.Base, j.LogMax()
 	r.twiddles, r.inverses = r.powers(1<<log, f.One(), f.Root(log), log), r.powers(1<<log, f.One(), f.RootInv(log), log)
 	return r

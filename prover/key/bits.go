@@ -1,6 +1,8 @@
 package key
 
 import (
+	"slices"
+
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
 )
@@ -13,6 +15,12 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 		CommitPoWBits: s.FRI.CommitPoWBits, MaxLogArity: s.FRI.MaxLogArity, LogFinalPolyLen: s.FRI.LogFinalPolyLen,
 		DigestBits: soundness.ClaimCap,
 	}
+	if c := s.Custom; c != nil {
+		p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits = c.LookupPoWBits, c.OODPoWBits, c.BatchPoWBits
+		// No fold is wider than the tallest table. Further queries would only add bits.
+		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)))
+		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)
+	}
 	return soundness.Analyse(p, shape(s, logHeights))
 }
 
@@ -24,6 +32,9 @@ func shape(s *system.System, logHeights []int) soundness.Shape {
 		sh.LogHeight = max(sh.LogHeight, logHeights[i])
 		count := len(t.Constraints)
 		degree := t.BaseDegree(t.Degrees(s.Circuit.Field))
+		if t.Packed { // the prover may choose any quotient that the chunks hold
+			degree = max(degree, 1<<l.LogChunks)
+		}
 		if l.Width() > 0 {
 			count += len(l.Columns) + 3
 			sh.MessageWidth = max(sh.MessageWidth, s.Layout.MaxWidth)

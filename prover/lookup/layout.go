@@ -48,9 +48,7 @@ func New(c *air.Circuit) *Layout {
 	for i := range c.Tables {
 		t := &c.Tables[i]
 		deg := t.Degrees(c.Field)
-		cols, busNames := arrange(t, deg)
-		chunks := logChunks(constraintDegree(t, deg, cols))
-		cols, busNames = pack(t, deg, cols, busNames, 1<<chunks+1)
+		cols, busNames, chunks := columnsOf(t, deg)
 		for k := range cols {
 			cols[k].Bus = len(l.BusNames)
 			if name := busNames[k]; name == "" {
@@ -70,6 +68,35 @@ func New(c *air.Circuit) *Layout {
 	return l
 }
 
+// columnsOf returns the columns of a table, the name of each one's bus, and the log of the number
+// of quotient chunks: as a packed table gives them, and otherwise by the rules of format 0.7.
+func columnsOf(t *air.Table, deg []int) (cols []Column, names []string, chunks int) {
+	if t.Packed {
+		for _, l := range t.Lookups {
+			c, name := columnOf(l, deg)
+			cols, names = append(cols, c), append(names, name)
+		}
+		return cols, names, t.LogChunks
+	}
+	cols, names = arrange(t, deg)
+	chunks = logChunks(constraintDegree(t, deg, cols))
+	cols, names = pack(deg, cols, names, 1<<chunks+1)
+	return cols, names, chunks
+}
+
+// globalPrefix sets the names of global buses apart from those that are made up for local lookups.
+const globalPrefix = "global:"
+
+// columnOf returns the column of one lookup and the name of its bus, which is empty for a local one.
+func columnOf(l air.Lookup, deg []int) (c Column, name string) {
+	c = Column{Exclusive: l.Kind == air.Exclusive, Tuples: l.Tuples}
+	c.Degree = fractionDegree(&c, deg, 1)
+	if l.Kind != air.Local {
+		name = globalPrefix + l.Bus
+	}
+	return c, name
+}
+
 // arrange makes one column of each interaction: locals, then globals, then exclusives.
 // It names the bus of each; only a local's name is empty.
 func arrange(t *air.Table, deg []int) ([]Column, []string) {
@@ -80,12 +107,7 @@ func arrange(t *air.Table, deg []int) ([]Column, []string) {
 			if l.Kind != kind {
 				continue
 			}
-			c := Column{Exclusive: kind == air.Exclusive, Tuples: l.Tuples}
-			c.Degree = fractionDegree(&c, deg)
-			name := ""
-			if kind != air.Local {
-				name = "global:" + l.Bus
-			}
+			c, name := columnOf(l, deg)
 			cols, names = append(cols, c), append(names, name)
 		}
 	}
@@ -95,7 +117,7 @@ func arrange(t *air.Table, deg []int) ([]Column, []string) {
 // pack folds the global messages of one bus into shared columns while their degree stays
 // within budget. Locals and exclusives keep their own and come first; they are told from
 // globals by their kind, which arrange has put in that order.
-func pack(t *air.Table, deg []int, cols []Column, names []string, budget int) ([]Column, []string) {
+func pack(deg []int, cols []Column, names []string, budget int) ([]Column, []string) {
 	var out []Column
 	var outNames []string
 	var order []string
@@ -111,7 +133,7 @@ func pack(t *air.Table, deg []int, cols []Column, names []string, budget int) ([
 		}
 		if n := len(bus); n > 0 {
 			merged := Column{Tuples: append(append([]air.Tuple(nil), bus[n-1].Tuples...), c.Tuples...)}
-			if merged.Degree = fractionDegree(&merged, deg); merged.Degree <= budget {
+			if merged.Degree = fractionDegree(&merged, deg, 1); merged.Degree <= budget {
 				bus[n-1] = merged
 				folded[names[k]] = bus
 				continue
@@ -127,8 +149,8 @@ func pack(t *air.Table, deg []int, cols []Column, names []string, budget int) ([
 	return out, outNames
 }
 
-// fractionDegree is the degree of a column's constraint U·f - V.
-func fractionDegree(c *Column, deg []int) int {
+// fractionDegree is the degree of a column's constraint U·f - V, where f has degree unit.
+func fractionDegree(c *Column, deg []int, unit int) int {
 	field := func(tp *air.Tuple) int {
 		d := 0
 		for _, id := range tp.Fields {
@@ -143,13 +165,13 @@ func fractionDegree(c *Column, deg []int) int {
 			u = max(u, deg[tp.Flag]+field(tp), deg[tp.Flag])
 			v = max(v, deg[tp.Flag]+deg[tp.Count])
 		}
-		return max(1+u, v)
+		return max(unit+u, v)
 	}
 	sum := 0
 	for i := range c.Tuples {
 		sum += field(&c.Tuples[i])
 	}
-	d := 1 + sum
+	d := unit + sum
 	for i := range c.Tuples {
 		tp := &c.Tuples[i]
 		d = max(d, deg[tp.Count]+sum-field(tp))

@@ -16,7 +16,7 @@ type Digest [8]uint32
 // Kind names a pair of hash functions and, with it, a challenger.
 type Kind uint8
 
-// The suites of the protocol's vectors. Proofs for users come in Poseidon2 and Keccak.
+// The suites. The built-in families use Poseidon2 and Keccak; users' circuits may use all four.
 const (
 	Poseidon2    Kind = iota // leaves: width 24, rate 16; nodes: width 16
 	Keccak                   // Keccak-f[1600] sponges over 64-bit lanes, no padding
@@ -33,7 +33,21 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
 
-// KindByName finds a suite among those that users may choose.
+// Algebraic reports whether the suite hashes with Poseidon2.
+func (k Kind) Algebraic() bool { return k == Poseidon2 || k == Poseidon2W16 }
+
+// LeafWidth is the width of the permutation that hashes the leaves of an algebraic suite.
+func (k Kind) LeafWidth() int {
+	if k == Poseidon2W16 {
+		return 16
+	}
+	return 24
+}
+
+// NodeWidth is the width of the permutation that hashes the nodes of every algebraic suite.
+const NodeWidth = 16
+
+// KindByName finds a suite among those that the built-in families may use.
 func KindByName(name string) (Kind, bool) {
 	for _, k := range []Kind{Poseidon2, Keccak} {
 		if k.String() == name {
@@ -68,16 +82,24 @@ type Rows struct {
 // NewSuite returns the suite of that kind over f.
 func NewSuite(k Kind, f *field.Field) Suite {
 	switch k {
-	case Poseidon2:
-		return &algebraic{k, poseidon2.New(f, 24), 16, poseidon2.New(f, 16)}
-	case Poseidon2W16:
-		return &algebraic{k, poseidon2.New(f, 16), 8, poseidon2.New(f, 16)}
+	case Poseidon2, Poseidon2W16:
+		return NewPoseidon2Suite(poseidon2.New(f, k.LeafWidth()), poseidon2.New(f, NodeWidth))
 	case Keccak:
 		return lanes{}
 	case KeccakBytes:
 		return bytewise{}
 	}
 	panic("merkle: unknown suite " + k.String())
+}
+
+// NewPoseidon2Suite returns the algebraic suite with the given permutations, which may have any
+// round constants. The leaf permutation has width 16 or 24, and the node permutation NodeWidth.
+func NewPoseidon2Suite(leaf, node *poseidon2.Perm) Suite {
+	kind := Poseidon2
+	if leaf.Width() == Poseidon2W16.LeafWidth() {
+		kind = Poseidon2W16
+	}
+	return &algebraic{kind, leaf, leaf.Width() - len(Digest{}), node}
 }
 
 // algebraic is a Poseidon2 sponge over the leaves and a truncated permutation over the

@@ -7,7 +7,6 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -199,7 +198,7 @@ func (p *Prepared) conduct(k *Keys, chainID uint64, w *stark.Witness, want [][]f
 		File: &container.File{
 			Family: k.VK.Family, Variant: k.VK.Variant, Profile: k.VK.Profile.Name, Hash: k.VK.Hash.String(), Field: k.VK.Field,
 			ChainID: chainID, Fingerprint: k.VK.Fingerprint(), LogHeights: heights, Publics: publics,
-			Proof: codec.Format{Ext: k.PK.Sys.Ext, Hash: k.PK.Sys.Hash}.Encode(nil, proof),
+			Proof: k.PK.Sys.Codec().Encode(nil, proof),
 		},
 		Report: report, Cells: cells,
 	}, nil

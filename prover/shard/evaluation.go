@@ -36,7 +36,7 @@ func (j *Job) Fractions(table int, c *Challenges) Evaluation {
 // multiplied by before they are added up: a power of α over the value that the vanishing
 // polynomial has there, for a coefficient i of a lookup constraint also times X^i.
 func (j *Job) coefficients(table int, alpha field.E) [][]field.Elem {
-	x, l, domain := j.Sys.Ext, &j.Sys.Layout.Tables[table], newQuotientDomain(j.Sys, j.LogHeights[table])
+	x, l, domain := j.Sys.Ext, &j.Sys.Layout.Tables[table], j.quotientDomain(table)
 	constraints, columns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)
 	count := constraints
 	if columns > 0 {

@@ -3,7 +3,9 @@ package shard
 import (
 	"slices"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -19,6 +21,9 @@ type Job struct {
 	Suite      merkle.Suite
 	Rounds     []system.Round
 	Arities    []int // of the rounds of folding, as logs
+	Folds      fri.Trees
+	// Periodic is set by whoever makes the job, if the circuit has periodic columns.
+	Periodic air.Periodic
 
 	logCrown int
 	cutFolds int // rounds that the shards make
@@ -28,9 +33,10 @@ type Job struct {
 func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights []int, publics [][]field.Elem, plan Plan) *Job {
 	j := &Job{
 		Sys: s, Prep: prep, Programs: programs, LogHeights: logHeights, Publics: publics, Plan: plan,
-		Suite:    merkle.NewSuite(s.Hash, s.Ext.Base),
+		Suite:    s.Suite(),
+		Folds:    s.Folds(),
 		Rounds:   s.Rounds(logHeights),
-		logCrown: plan.CrownLog(s.FRI.CapHeight),
+		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
 	}
 	var heights []int
 	for _, h := range logHeights {
@@ -56,6 +62,20 @@ func (j *Job) Cut(id TreeID) bool {
 	}
 	r := j.Round(id.Round)
 	return r != nil && r.Kind != system.Preprocessed && j.ShardedRound(r)
+}
+
+// Trees says how a tree is hashed and where it ends.
+func (j *Job) Trees(id TreeID) fri.Trees {
+	if id.Folding {
+		return j.Folds
+	}
+	return fri.Trees{Suite: j.Suite, CapHeight: j.Sys.FRI.CapHeight}
+}
+
+// EvaluatedByShards reports whether the shards evaluate a table's quotient. The conductor evaluates
+// those of the tables that are not cut, and those whose domain is larger than the committed one.
+func (j *Job) EvaluatedByShards(table int) bool {
+	return j.Sharded(&j.Round(system.Main).Mats[table]) && j.Sys.LogExtension(table) == j.Sys.FRI.LogBlowup
 }
 
 // LogLeaves is the log width of a tree's widest level.

@@ -64,9 +64,10 @@ func (p *Participant) permutation(i int) (matrix.Matrix, field.E, error) {
 	log, d := p.job.LogHeights[i], s.Ext.D
 	columns := matrix.GetWithin(1<<log, 1<<(log+s.FRI.LogBlowup), l.Width()*d)
 	e := p.job.Fractions(i, &p.ch)
+	periodic := p.job.periodicMatrix(i)
 	var failed atomic.Bool
 	p.dev.For((1<<log+fractionRows-1)/fractionRows, func(from, to int) {
-		w := &fractionWorker{p: p, table: i, machine: e.Program.NewMachine(e.Publics), columns: columns}
+		w := &fractionWorker{p: p, table: i, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
 		if !w.rows(from*fractionRows, min(to*fractionRows, 1<<log)) {
 			failed.Store(true)
 		}
@@ -93,10 +94,11 @@ const fractionRows = 1 << 10
 // fractionWorker fills the fraction columns of one table, and each row's sum of them in
 // column 0. It belongs to one goroutine.
 type fractionWorker struct {
-	p       *Participant
-	table   int
-	machine *packet.Machine
-	columns matrix.Matrix
+	p        *Participant
+	table    int
+	machine  *packet.Machine
+	columns  matrix.Matrix
+	periodic matrix.Matrix
 }
 
 // rows fills rows [from, to) and reports whether every denominator that counts had an
@@ -109,6 +111,9 @@ func (w *fractionWorker) rows(from, to int) bool {
 		for offset := range 2 {
 			fillTrace(w.machine.Rows(0, offset), trace, from+offset, n)
 			fillTrace(w.machine.Rows(2, offset), prep, from+offset, n)
+		}
+		if w.periodic.Width > 0 {
+			fillTrace(w.machine.Rows(3, 0), w.periodic, from, n)
 		}
 		if !w.packet(from, n) {
 			return false

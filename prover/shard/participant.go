@@ -186,7 +186,7 @@ func (p *Participant) do(s *Step, shard int) (r Result, err error) {
 		r = p.query(s, shard)
 	case Grind:
 		from, to := j.Nonces(s.Batch, shard)
-		r.Nonce, err = s.Puzzle.Solve(j.Sys.Hash, j.Sys.Ext.Base, j.Sys.FRI.QueryPoWBits, from, to, p.dev.Workers())
+		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, j.Sys.FRI.QueryPoWBits, from, to, p.dev.Workers())
 	default:
 		err = fmt.Errorf("shard: unknown task %d", s.Kind)
 	}

@@ -41,6 +41,6 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		p.LDE = append(p.LDE, lde)
 	}
 	dev.Extend(f, list)
-	p.Tree = dev.Tree(merkle.NewSuite(s.Hash, f), nil, p.LDE, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
+	p.Tree = dev.Tree(s.Suite(), nil, p.LDE, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	return p
 }

@@ -16,7 +16,7 @@ func (p *Participant) evaluate(shard int) Result {
 	out := Result{Values: map[int][]field.E{}}
 	for i := range j.Sys.Circuit.Tables {
 		m := &j.Round(system.Main).Mats[i]
-		if from, to := j.Among(m, m.LogHeight+j.Sys.Layout.Tables[i].LogChunks, shard); from < to {
+		if from, to := j.Among(m, m.LogHeight+j.Sys.Layout.Tables[i].LogChunks, shard); from < to && j.EvaluatedByShards(i) {
 			out.Values[i] = p.Quotient(i, from, to)
 		}
 	}
@@ -27,6 +27,7 @@ func (p *Participant) evaluate(shard int) Result {
 // committed rows [from, to).
 func (p *Participant) Quotient(table, from, to int) []field.E {
 	q := p.newQuotient(table)
+	defer q.close()
 	q.prefetch(from, to)
 	out := make([]field.E, to-from)
 	one := q.worker()
@@ -44,14 +45,15 @@ func (p *Participant) Quotient(table, from, to int) []field.E {
 
 // quotientJob is what the workers of one table share.
 type quotientJob struct {
-	p      *Participant
-	domain *quotientDomain
-	prog   *packet.Program
-	values []field.Elem // public values and what stands for the challenges
-	coefs  [][]field.Elem
-	main   *source
-	perm   *source
-	prep   *source
+	p        *Participant
+	domain   *quotientDomain
+	prog     *packet.Program
+	values   []field.Elem // public values and what stands for the challenges
+	coefs    [][]field.Elem
+	main     *source
+	perm     *source
+	prep     *source
+	periodic periodicRows
 
 	mu   sync.Mutex
 	idle []*quotientWorker
@@ -64,9 +66,18 @@ func (p *Participant) newQuotient(table int) *quotientJob {
 	}
 	e := p.job.Constraints(table, &p.ch, terminal)
 	return &quotientJob{
-		p: p, domain: newQuotientDomain(p.job.Sys, p.job.LogHeights[table]), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
+		p: p, domain: p.job.quotientDomain(table), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
 		main: p.newSource(system.Main, table), perm: p.newSource(system.Permutation, table), prep: p.newSource(system.Preprocessed, table),
+		periodic: p.extendPeriodic(table),
 	}
+}
+
+// close gives back the rows that were made only for this quotient.
+func (q *quotientJob) close() {
+	for _, s := range q.sources() {
+		s.wider.Put()
+	}
+	q.periodic.Put()
 }
 
 // quotientProgram compiles a table's constraints and those of its lookups. The
@@ -167,6 +178,14 @@ func (w *quotientWorker) packet(from int, out []field.E) {
 		if next := w.machine.Rows(m, 1); next != nil {
 			s.fillNext(next, w.domain, from, len(out))
 		}
+	}
+	if w.periodic.Width > 0 {
+		// The program counts the preprocessed matrix even where the table has none.
+		matrix := 2
+		if w.perm != nil {
+			matrix++
+		}
+		w.periodic.fill(w.machine.Rows(matrix, 0), from, len(out))
 	}
 	w.setSelectors(from, len(out))
 	d := w.p.job.Sys.Ext.D

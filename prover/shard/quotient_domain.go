@@ -3,12 +3,12 @@ package shard
 import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/system"
 )
 
 // quotientDomain is the coset of a table's committed rows. Row r is the point g·w^rev(r),
 // w of order B·N; the first N of them are one coset of the trace domain, the next N
-// another, and the vanishing polynomial is constant on each.
+// another, and the vanishing polynomial is constant on each. If the quotient has more chunks than
+// the blow-up, B is the number of chunks, and the committed rows are the first of the domain.
 type quotientDomain struct {
 	f        *field.Field
 	log      int // of the committed height
@@ -17,9 +17,12 @@ type quotientDomain struct {
 	roots    []field.Elem // roots[k] is w^(2^k)
 }
 
-func newQuotientDomain(s *system.System, logTrace int) *quotientDomain {
-	f := s.Ext.Base
-	d := &quotientDomain{f: f, log: logTrace + s.FRI.LogBlowup, logTrace: logTrace, last: f.RootInv(logTrace)}
+func (j *Job) quotientDomain(table int) *quotientDomain {
+	return newQuotientDomain(j.Sys.Ext.Base, j.LogHeights[table], j.Sys.LogExtension(table))
+}
+
+func newQuotientDomain(f *field.Field, logTrace, logCosets int) *quotientDomain {
+	d := &quotientDomain{f: f, log: logTrace + logCosets, logTrace: logTrace, last: f.RootInv(logTrace)}
 	for k := range d.log {
 		d.roots = append(d.roots, f.Root(d.log-k))
 	}

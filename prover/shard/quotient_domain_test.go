@@ -5,8 +5,6 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
-	"rpp-node/prover/system"
 )
 
 // TestQuotientDomain compares points, successors, the vanishing polynomial and selectors
@@ -16,7 +14,7 @@ func TestQuotientDomain(t *testing.T) {
 		f := x.Base
 		for n := range 6 {
 			for blowup := range 4 {
-				d := newQuotientDomain(&system.System{Ext: x, FRI: fri.Params{LogBlowup: blowup}}, n)
+				d := newQuotientDomain(f, n, blowup)
 				w := f.Root(n + blowup)
 				point := func(r int) field.Elem {
 					return f.Mul(f.Generator(), f.Exp(w, uint64(field.ReverseBits(r, n+blowup))))

@@ -1,8 +1,10 @@
 package shard
 
 import (
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
 
@@ -14,6 +16,8 @@ type source struct {
 	cut   bool
 	shift int // log of a shard's rows
 	parts map[int]matrix.Matrix
+	// wider holds the rows of the whole quotient domain, where that exceeds the committed one.
+	wider matrix.Matrix
 }
 
 // newSource returns the rows of a table in a commitment, or nil if it has none there.
@@ -25,13 +29,27 @@ func (p *Participant) newSource(k system.RoundKind, table int) *source {
 	}
 	for i := range r.Mats {
 		if m := &r.Mats[i]; m.Table == table {
-			return &source{
+			s := &source{
 				p: p, kind: k, mat: i, cut: p.job.Sharded(m),
 				shift: p.job.LDELog(m) - p.job.Plan.LogShards, parts: map[int]matrix.Matrix{},
 			}
+			if log := p.job.Sys.LogExtension(table); log > p.job.Sys.FRI.LogBlowup {
+				s.widen(m, log)
+			}
+			return s
 		}
 	}
 	return nil
+}
+
+// widen extends the first coset of the committed rows to 2^log cosets.
+func (s *source) widen(m *system.Mat, log int) {
+	f := s.p.job.Sys.Ext.Base
+	s.wider = matrix.Get(1<<(m.LogHeight+log), m.Width)
+	s.p.dev.Extend(f, []device.Extension{{
+		Rows: s.wider, Values: s.p.firstCoset(s.kind, s.mat), Order: ntt.Reversed, From: f.Generator(), Shift: f.Generator(),
+	}})
+	s.cut, s.parts[whole] = false, s.wider
 }
 
 // prefetch makes the shard of a row available.

@@ -23,6 +23,15 @@ func (p *Participant) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, whole)
 }
 
+// firstCoset returns as many committed rows of a matrix as its trace has.
+func (p *Participant) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
+	shard := whole
+	if p.frugal(k, mat) {
+		shard = 0
+	}
+	return p.shardRows(k, mat, shard).Rows(0, 1<<p.job.Round(k).Mats[mat].LogHeight)
+}
+
 // shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
 // coset that the shard is.
 func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {

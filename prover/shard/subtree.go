@@ -34,7 +34,7 @@ func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
 	} else {
 		mats = slices.DeleteFunc(p.cutRows(id, shard), func(m matrix.Matrix) bool { return m.Width == 0 })
 	}
-	p.trees[key] = p.dev.Tree(j.Suite, nil, mats, stop)
+	p.trees[key] = p.dev.Tree(j.Trees(id).Suite, nil, mats, stop)
 	p.made.LeavesHashed += int64(p.trees[key].Width())
 	return p.trees[key]
 }

@@ -19,6 +19,8 @@
 //	LogUp   b − log2(denominators) − log2(width + 2)      ePrint 2022/1530
 //	digest  half the digest, at most 123
 //
+// Grinding before a challenge adds its bits to the term of that challenge.
+//
 // α is the agreement that a query must detect and L the number of codewords that close
 // to a committed word; together they are the regime:
 //

@@ -29,7 +29,7 @@ func (c *conductor) checkClaim(p *codec.Proof) error {
 	}
 	return contradiction(s.CheckClaim(&system.Claim{
 		Lookups: c.seen.Lookups, Alpha: c.seen.Alpha, Point: point,
-		Publics: c.job.Publics, Opened: p.Instances, Terminals: p.Terminals,
+		Publics: c.job.Publics, Opened: p.Instances, Terminals: p.Terminals, Periodic: c.job.Periodic,
 	}))
 }
 

@@ -1,5 +1,5 @@
-// Package stark makes proofs: Plonky3's batch-STARK, bit for bit (batch-stark upstream;
-// docs/formats/circuit.md). Prove is the one prove function: it conducts
+// Package stark makes proofs: Plonky3's batch-STARK and uni-STARK in the formats of 0.7 and
+// 0.8, bit for bit (docs/protocol.md). Prove is the one prove function: it conducts
 // the stages of a proof (commit, lookup, quotient, open, reduce, fold, grind, query) over
 // shards, through a shard.Runner that may be this process or many, and makes what is too
 // small to cut, the crown, itself.

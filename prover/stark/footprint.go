@@ -163,18 +163,23 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		held += tree(perm)
 	}
 	var values, longest int64 // quotient values; all codewords
+	var wider int64           // the most rows that are made for a quotient with more chunks than the blow-up
 	top := 0
 	words := map[int]bool{}
 	for i, h := range logHeights {
 		top = max(top, h)
 		values += elementBytes << (h + s.Layout.Tables[i].LogChunks)
+		if log := s.LogExtension(i); log > b {
+			t := &s.Circuit.Tables[i]
+			wider = max(wider, memory.Size((t.Width+t.PrepWidth+s.Layout.Tables[i].Width()*s.Ext.D)<<(h+log)))
+		}
 		if !words[h] {
 			words[h] = true
 			longest += elementBytes << (h + b)
 		}
 	}
 	chunks := rounds[system.Quotient]
-	at(StageQuotient, held+size(chunks, b), values)
+	at(StageQuotient, held+max(wider, size(chunks, b)), values)
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
 	at(StageOpen, held, longest>>(b-1)) // barycentric weights at two points
@@ -185,7 +190,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, b-1, 1)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
-	a := s.FRI.MaxLogArity
+	a := min(s.FRI.MaxLogArity, max(top, 1))
 	longest = longest << a / (1<<a - 1)
 	rows := longest * int64(s.Ext.D) / field.MaxDegree
 	if s.Ext.D == field.MaxDegree {

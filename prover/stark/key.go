@@ -3,6 +3,8 @@ package stark
 import (
 	"slices"
 
+	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -39,4 +41,7 @@ func (k *Key) Release() {
 type Witness struct {
 	Traces  []matrix.Matrix
 	Publics [][]field.Elem
+	// Users' circuits may also have periodic columns, and a transcript that has been used before.
+	Periodic air.Periodic
+	Start    challenger.State
 }

@@ -24,15 +24,13 @@ type foldRound struct {
 
 // lowDegree runs the low-degree test on the opened values: reduce, fold, grind, query.
 func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
-	j := c.job
-	for r := range opened {
-		for m := range opened[r] {
-			for _, v := range opened[r][m] {
-				c.t.ObserveExt("opened", v...)
-			}
-		}
+	j, messages := c.job, c.job.Sys.Opening()
+	messages.Claims(c.t, opened)
+	var batchPoW field.Elem
+	if messages.V08 {
+		batchPoW = c.t.Grind("batch-pow", messages.BatchPoWBits, c.dev.Workers())
 	}
-	alpha := c.t.SampleExt("fri-alpha")
+	alpha := messages.Alpha(c.t, j.Arities, j.LogMax())
 	c.begin(StageReduce)
 	c.seen.Claims = shard.NewClaims(j, alpha, opened)
 	words, err := c.reduce()
@@ -40,7 +38,7 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 		return nil, err
 	}
 	c.begin(StageFold)
-	f := &folding{conductor: c, words: words}
+	f := &folding{conductor: c, words: words, proof: codec.FRIProof{BatchPoW: batchPoW}}
 	defer func() {
 		for _, r := range f.rounds {
 			r.crown.Release()
@@ -162,7 +160,7 @@ func (f *folding) round(a int) error {
 		r.word = f.words[f.cur]
 		mats = []matrix.Matrix{shard.CodewordRows(x, r.word, a)}
 	}
-	r.crown = f.dev.Tree(j.Suite, base, mats, 1<<merkle.LogCap(j.Sys.FRI.CapHeight, r.logMax))
+	r.crown = f.dev.Tree(j.Folds.Suite, base, mats, 1<<merkle.LogCap(j.Folds.CapHeight, r.logMax))
 	f.rounds = append(f.rounds, r)
 	f.proof.Commits = append(f.proof.Commits, r.cap())
 	f.t.ObserveCap("fri-commit", r.cap())
@@ -188,7 +186,7 @@ func (f *folding) round(a int) error {
 	return nil
 }
 
-// finish sends the final polynomial and the arities.
+// finish sends the final polynomial.
 func (f *folding) finish(arities []int) {
 	x, p := f.job.Sys.Ext, f.job.Sys.FRI
 	n := 1 << p.LogFinalPolyLen
@@ -205,10 +203,7 @@ func (f *folding) finish(arities []int) {
 		}
 	}
 	f.proof.FinalPoly = final
-	f.t.ObserveExt("final-poly", final...)
-	for _, a := range arities {
-		f.t.Observe("log-arity", x.Base.FromUint(uint64(a)))
-	}
+	f.job.Sys.Opening().FinalPoly(f.t, final, arities)
 }
 
 // answer opens every tree at the queries.
@@ -281,7 +276,7 @@ func (c *conductor) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int][]
 	frontier := slices.Compact(slices.Sorted(slices.Values(at)))
 	query := shard.Step{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
 	var nodes, inCrown []tree.Node
-	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax), func(level, index int) {
+	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(j.Trees(id).CapHeight, ct.logMax), func(level, index int) {
 		n := tree.Node{Width: 1 << (ct.logMax - level), Index: index}
 		if nodes = append(nodes, n); n.Width <= ct.crown.Width() {
 			inCrown = append(inCrown, n)

@@ -61,6 +61,8 @@ type Options struct {
 	Force bool
 	// Begin, if set, is told when a stage begins.
 	Begin func(Stage)
+	// Stop, if set, is asked before every step. An error from it ends the proof with that error.
+	Stop func() error
 	// Transcript, if set, wraps the transcript, for tapes.
 	Transcript func(challenger.Transcript) challenger.Transcript
 	// Ran, if set, receives how many tasks of each kind ran on shards.
@@ -90,7 +92,14 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	for i, t := range w.Traces {
 		heights[i] = ntt.Log(t.Height())
 	}
-	if err := s.CheckHeights(heights); err != nil {
+	if err := s.CheckProvable(heights); err != nil {
+		return nil, err
+	}
+	if err := s.CheckPeriodic(w.Periodic, heights); err != nil {
+		return nil, err
+	}
+	transcript, err := s.Challenger().Start(s.Ext, &w.Start)
+	if err != nil {
 		return nil, err
 	}
 	if o.Begin == nil {
@@ -101,6 +110,7 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
+	job.Periodic = w.Periodic
 	o.Begin(StagePrepare)
 	parts := make([]*shard.Participant, max(1, o.Participants))
 	part := shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal, Accelerator: o.Accelerator}
@@ -114,7 +124,7 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 		clear(kept) // they are the participant's: whoever holds the list would keep them in the heap
 	}
 	c := &conductor{
-		job: job, dev: o.Device, runner: local, own: parts[0], t: challenger.New(s.Hash, s.Ext), begin: o.Begin, force: o.Force,
+		job: job, dev: o.Device, runner: local, own: parts[0], t: transcript, begin: o.Begin, force: o.Force, stop: o.Stop,
 		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil || o.Accelerator != nil,
 	}
 	if o.Transcript != nil {
@@ -146,6 +156,7 @@ type conductor struct {
 	t      challenger.Transcript
 	begin  func(Stage)
 	force  bool
+	stop   func() error
 
 	seen  shard.Seen
 	trees map[system.RoundKind]*cutTree
@@ -172,6 +183,7 @@ func (c *cutTree) cap() []merkle.Digest { return slices.Clone(c.crown.Top()) }
 
 func (c *conductor) prove() (*codec.Proof, error) {
 	s, j := c.job.Sys, c.job
+	protocol := s.Protocol()
 	p := &codec.Proof{Instances: make([]codec.Opened, len(j.LogHeights))}
 	for _, h := range j.LogHeights {
 		p.DegreeBits = append(p.DegreeBits, uint64(h))
@@ -189,6 +201,9 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	p.Terminals = make([]*field.E, len(j.LogHeights))
 	if s.Circuit.HasLookups() {
 		c.begin(StageLookup)
+		if protocol.Format == system.Format08 {
+			p.LookupPoW = new(c.t.Grind("lookup-pow", protocol.LookupPoWBits, c.dev.Workers()))
+		}
 		c.seen.Lookups = s.Lookup(c.t)
 		if err := c.commit(system.Permutation); err != nil {
 			return nil, contradiction(err)
@@ -210,7 +225,11 @@ func (c *conductor) prove() (*codec.Proof, error) {
 		return nil, err
 	}
 	p.Quotient = c.trees[system.Quotient].cap()
-	c.seen.Zeta = s.Zeta(c.t, p.Quotient)
+	s.Quotient(c.t, p.Quotient)
+	if protocol.Format == system.Format08 {
+		p.OODPoW = c.t.Grind("ood-pow", protocol.OODPoWBits, c.dev.Workers())
+	}
+	c.seen.Zeta = s.OutOfDomain(c.t)
 	c.begin(StageOpen)
 	opened, err := c.open()
 	if err != nil {
@@ -233,6 +252,11 @@ func (c *conductor) prove() (*codec.Proof, error) {
 // step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
 // participant is ready for the rest: not before, or the others would wait for its lookup columns.
 func (c *conductor) step(cut bool, s shard.Step) (results []shard.Result, err error) {
+	if c.stop != nil {
+		if err := c.stop(); err != nil {
+			return nil, err
+		}
+	}
 	s.Seen = c.seen
 	if cut {
 		if results, err = c.runner.RunStep(&s); err != nil {
@@ -274,7 +298,7 @@ func (c *conductor) commit(k system.RoundKind) error {
 	return nil
 }
 
-// quotient collects the quotient values of every table: those of the shards, then those that are not cut.
+// quotient collects the quotient values of every table: those of the shards, then the others.
 func (c *conductor) quotient() ([]shard.Result, error) {
 	j := c.job
 	results, err := c.step(c.cut(), shard.Step{Kind: shard.Evaluate})
@@ -287,7 +311,7 @@ func (c *conductor) quotient() ([]shard.Result, error) {
 		for _, res := range results {
 			got += len(res.Values[i])
 		}
-		if !j.Sharded(&m) {
+		if !j.EvaluatedByShards(i) {
 			own.Values[i], n = c.own.Quotient(i, 0, n), 0
 		}
 		if got != n {

@@ -28,6 +28,7 @@ type Claim struct {
 	Publics   [][]field.Elem
 	Opened    []codec.Opened // as long as the circuit says
 	Terminals []*field.E     // nil where a table has no lookups
+	Periodic  air.Periodic
 }
 
 // ZetaPoint is ζ as the tables of a proof see it.
@@ -85,8 +86,8 @@ func (s *System) Defect(c *Claim, table int) field.E {
 	nodes := t.EvalPoint(x, &air.Point{
 		Main: o.MainLocal, MainNext: o.MainNext,
 		Prep: o.PrepLocal, PrepNext: o.PrepNext,
-		Publics: c.Publics[table],
-		First:   sel.First, Last: sel.Last, Trans: sel.Trans,
+		Publics: c.Publics[table], Periodic: s.periodicAt(c.Point, table, c.Periodic.Of(table)),
+		First: sel.First, Last: sel.Last, Trans: sel.Trans,
 		Memory: *memory,
 	})
 	*memory = nodes

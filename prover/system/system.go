@@ -36,16 +36,17 @@ type System struct {
 	// PrepCap is the commitment to the preprocessed columns of all tables, nil if there
 	// are none. It belongs to the key.
 	PrepCap []merkle.Digest
+
+	// Custom is the protocol of a user's circuit. It is nil for the protocol of the built-in
+	// families: batch-stark in format 0.7 with the default constants.
+	Custom *Protocol
 }
 
 // New validates the parts and lays out the lookups. The preprocessed commitment is
 // added by the key.
 func New(c *air.Circuit, x *field.Ext, hash merkle.Kind, p fri.Params, seed []field.Elem) (*System, error) {
-	if err := c.Validate(); err != nil {
+	if err := validateCircuit(c, x); err != nil {
 		return nil, err
-	}
-	if x == nil || x.Base != c.Field {
-		return nil, fmt.Errorf("%w: degree: no such extension of the circuit's field", air.ErrCircuit)
 	}
 	if err := p.Validate(); err != nil {
 		return nil, err
@@ -63,6 +64,44 @@ func New(c *air.Circuit, x *field.Ext, hash merkle.Kind, p fri.Params, seed []fi
 	return s, nil
 }
 
+// NewCustom is New for a user's circuit, whose tables are packed (lookup.Pack). The limits are
+// Plonky3's own, and the quotient may have more chunks than the blow-up.
+func NewCustom(c *air.Circuit, x *field.Ext, hash merkle.Kind, p fri.Params, protocol Protocol) (*System, error) {
+	if err := validateCircuit(c, x); err != nil {
+		return nil, err
+	}
+	if !c.Packed() {
+		return nil, fmt.Errorf("%w: the tables of a user's circuit must be packed", air.ErrCircuit)
+	}
+	s := &System{Circuit: c, Ext: x, Hash: hash, FRI: p, Custom: &protocol}
+	if err := s.ValidateParameters(); err != nil {
+		return nil, err
+	}
+	s.Layout = lookup.New(c)
+	return s, nil
+}
+
+func validateCircuit(c *air.Circuit, x *field.Ext) error {
+	if err := c.Validate(); err != nil {
+		return err
+	}
+	if x == nil || x.Base != c.Field {
+		return fmt.Errorf("%w: degree: no such extension of the circuit's field", air.ErrCircuit)
+	}
+	return nil
+}
+
+// ValidateParameters refuses FRI parameters, or a protocol, that are out of range.
+func (s *System) ValidateParameters() error {
+	if s.Custom == nil {
+		return s.FRI.Validate()
+	}
+	if err := s.FRI.ValidateCustom(); err != nil {
+		return err
+	}
+	return s.Custom.validate(s.Circuit, s.Hash)
+}
+
 // HasPreprocessed reports whether any table has preprocessed columns.
 func (s *System) HasPreprocessed() bool {
 	for i := range s.Circuit.Tables {
@@ -75,20 +114,32 @@ func (s *System) HasPreprocessed() bool {
 
 // CheckHeights refuses heights that the circuit, the parameters or the field rule out,
 // before anything is hashed.
-func (s *System) CheckHeights(logHeights []int) error {
+func (s *System) CheckHeights(logHeights []int) error { return s.checkHeights(logHeights, true) }
+
+// CheckProvable is CheckHeights for the prover. It lets a user's circuit have tables that are
+// shorter than the Merkle cap, as Plonky3 does. Nothing binds the rows of such a table, so our
+// verifier refuses the proof.
+func (s *System) CheckProvable(logHeights []int) error {
+	return s.checkHeights(logHeights, s.Custom == nil)
+}
+
+func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 	if len(logHeights) != len(s.Circuit.Tables) {
 		return fmt.Errorf("%w: %d for %d tables", ErrHeights, len(logHeights), len(s.Circuit.Tables))
 	}
-	top := min(fri.MaxLogHeight, s.Ext.Base.TwoAdicity()) - s.FRI.LogBlowup
+	logDomain := s.Ext.Base.TwoAdicity()
+	if s.Custom == nil {
+		logDomain = min(logDomain, fri.MaxLogHeight)
+	}
 	// A matrix with fewer rows than a cap has digests would join the tree above the cap,
 	// where nobody looks: its rows would be anybody's choice.
 	least := min(s.FRI.CapHeight-s.FRI.LogBlowup, slices.Max(logHeights))
 	for i, h := range logHeights {
-		t := &s.Circuit.Tables[i]
+		t, top := &s.Circuit.Tables[i], logDomain-s.LogExtension(i)
 		switch {
 		case h < 0 || h > top:
 			return fmt.Errorf("%w: table %q: 2^%d rows, at most 2^%d", ErrHeights, t.Name, h, top)
-		case h < least:
+		case belowCap && h < least:
 			return fmt.Errorf("%w: table %q: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, t.Name, h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
 			return fmt.Errorf("%w: table %q: 2^%d rows, its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())
@@ -97,6 +148,17 @@ func (s *System) CheckHeights(logHeights []int) error {
 		}
 	}
 	return s.Layout.CheckHeights(s.Circuit.Field, logHeights)
+}
+
+// LogExtension is the log of the largest factor by which the columns of a table are extended: the
+// blow-up, or the number of quotient chunks if that is larger.
+func (s *System) LogExtension(table int) int {
+	return max(s.FRI.LogBlowup, s.Layout.Tables[table].LogChunks)
+}
+
+// CheckPeriodic refuses periodic columns that do not fit the tables, whose heights have been checked.
+func (s *System) CheckPeriodic(periodic air.Periodic, logHeights []int) error {
+	return s.Circuit.CheckPeriodic(periodic, func(table int) int { return 1 << logHeights[table] })
 }
 
 // CheckPublics refuses lists of public values of the wrong lengths.

@@ -12,33 +12,41 @@ import (
 
 // observeSize absorbs an integer as an extension element, as batch-stark does.
 func (s *System) observeSize(t challenger.Transcript, label string, n int) {
-	t.ObserveExt(label, s.Ext.FromBase(s.Ext.Base.FromUint(uint64(n))))
+	t.ObserveExt(label, s.Ext.FromBase(s.integer(n)))
 }
 
 // Begin absorbs the seed, the shapes, the main commitment, the public values and the
 // preprocessed commitment.
 func (s *System) Begin(t challenger.Transcript, logHeights []int, main []merkle.Digest, publics [][]field.Elem) {
 	t.Observe("seed", s.Seed...)
-	s.observeSize(t, "tables", len(s.Circuit.Tables))
-	for i := range s.Circuit.Tables {
-		s.observeSize(t, "log-height", logHeights[i])
-		s.observeSize(t, "log-height", logHeights[i])
-		s.observeSize(t, "width", s.Circuit.Tables[i].Width)
-		s.observeSize(t, "chunks", 1<<s.Layout.Tables[i].LogChunks)
+	switch p := s.Protocol(); {
+	case p.Format == Format07 && p.Kind == Batch:
+		s.beginBatch07(t, logHeights, main, publics)
+	case p.Format == Format07:
+		s.beginUni07(t, logHeights[0], main, publics[0])
+	case p.Kind == Batch:
+		s.beginBatch08(t, logHeights, main, publics)
+	default:
+		s.beginUni08(t, logHeights[0], main, publics[0])
 	}
-	t.ObserveCap("main", main)
-	for _, p := range publics {
-		t.Observe("public", p...)
-	}
-	for i := range s.Circuit.Tables {
-		s.observeSize(t, "preprocessed-width", s.Circuit.Tables[i].PrepWidth)
-	}
+}
+
+// observePreprocessed absorbs the preprocessed commitment, if there is one.
+func (s *System) observePreprocessed(t challenger.Transcript) {
 	if s.HasPreprocessed() {
 		t.ObserveCap("preprocessed", s.PrepCap)
 	}
 }
 
-// Lookup draws the lookup challenges. Only for circuits with lookups.
+// observeUni absorbs the commitments and the public values in the order of uni-stark.
+func (s *System) observeUni(t challenger.Transcript, main []merkle.Digest, publics []field.Elem) {
+	t.ObserveCap("main", main)
+	s.observePreprocessed(t)
+	t.Observe("public", publics...)
+}
+
+// Lookup draws the lookup challenges. Only for circuits with lookups. In format 0.8, the proof
+// of work of Protocol.LookupPoWBits comes first.
 func (s *System) Lookup(t challenger.Transcript) *lookup.Challenges {
 	alpha := t.SampleExt("lookup-alpha")
 	beta := t.SampleExt("lookup-beta")
@@ -58,8 +66,17 @@ func (s *System) Permutation(t challenger.Transcript, cap []merkle.Digest, termi
 // Alpha draws the challenge that folds constraints.
 func (s *System) Alpha(t challenger.Transcript) field.E { return t.SampleExt("alpha") }
 
-// Zeta absorbs the quotient commitment and draws the out-of-domain point.
-func (s *System) Zeta(t challenger.Transcript, quotient []merkle.Digest) field.E {
+// Quotient absorbs the quotient commitment. In format 0.8, the proof of work of
+// Protocol.OODPoWBits follows.
+func (s *System) Quotient(t challenger.Transcript, quotient []merkle.Digest) {
 	t.ObserveCap("quotient", quotient)
-	return t.SampleExt("zeta")
+}
+
+// OutOfDomain draws the out-of-domain point ζ.
+func (s *System) OutOfDomain(t challenger.Transcript) field.E { return t.SampleExt("zeta") }
+
+// Zeta is Quotient followed by OutOfDomain, for a protocol that does not grind between them.
+func (s *System) Zeta(t challenger.Transcript, quotient []merkle.Digest) field.E {
+	s.Quotient(t, quotient)
+	return s.OutOfDomain(t)
 }

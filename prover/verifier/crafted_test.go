@@ -50,6 +50,24 @@ func craftedCases() []crafted {
 				return enc
 			}, codec.MaxProofBytes)
 		}},
+		{"a protocol that does not fit the circuit", "V015-protocol", func(tb testing.TB) error {
+			f := loadFixture(tb, mixed)
+			s := *f.sys
+			s.Custom = &system.Protocol{Kind: system.Uni}
+			return verifier.Verify(&s, f.st, f.proof)
+		}},
+		{"a periodic column that the circuit lacks", "V016-periodic-columns", func(tb testing.TB) error {
+			f := loadFixture(tb, mixed)
+			st := *f.st
+			st.Periodic = slices.Repeat([][][]field.Elem{{{0}}}, len(st.LogHeights))
+			return verifier.Verify(f.sys, &st, f.proof)
+		}},
+		{"a sponge of the wrong width", "V017-transcript-start", func(tb testing.TB) error {
+			f := loadFixture(tb, mixed)
+			st := *f.st
+			st.Start.Sponge = make([]field.Elem, 16)
+			return verifier.Verify(f.sys, &st, f.proof)
+		}},
 		{"a height more", "V010-heights", func(tb testing.TB) error {
 			f := loadFixture(tb, mixed)
 			st := *f.st

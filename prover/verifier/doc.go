@@ -4,7 +4,7 @@
 // it hashes anything. Every rejection is an *Error with a stable code; no input makes it
 // panic.
 //
-// It accepts exactly the proofs that upstream's verify_batch accepts for the same system
+// It accepts exactly the proofs that upstream's verifier accepts for the same system
 // and that are also canonical: the honest folding schedule, shortest lengths, unused
 // proof-of-work witnesses zero, the heights that the caller expects, no matrix shorter
 // than its commitment's cap (docs/protocol.md lists where we are stricter).

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
@@ -38,6 +40,9 @@ var codes = []struct {
 	{system.ErrPreprocessed, "V012-preprocessed"},
 	{lookup.ErrMultiplicity, "V013-multiplicity"},
 	{fri.ErrParams, "V014-parameters"},
+	{system.ErrProtocol, "V015-protocol"},
+	{air.ErrPeriodic, "V016-periodic-columns"},
+	{challenger.ErrState, "V017-transcript-start"},
 	{ErrInstanceCount, "V020-instances"},
 	{ErrDegreeBits, "V021-degree-bits"},
 	{ErrCapPresence, "V022-permutation"},

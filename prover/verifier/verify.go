@@ -1,8 +1,10 @@
 package verifier
 
 import (
+	"cmp"
 	"fmt"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
@@ -16,12 +18,15 @@ import (
 type Statement struct {
 	LogHeights []int
 	Publics    [][]field.Elem
+	// Users' circuits may also have periodic columns, and a transcript that has been used before.
+	Periodic air.Periodic
+	Start    challenger.State
 }
 
 // VerifyBytes decodes a proof of at most limit bytes and verifies it.
 func VerifyBytes(s *system.System, st *Statement, b []byte, limit int) error {
 	m := memories.Get().(*memory)
-	p, err := codec.Format{Ext: s.Ext, Hash: s.Hash}.DecodeIn(&m.proof, b, limit)
+	p, err := s.Codec().DecodeIn(&m.proof, b, limit)
 	if err != nil {
 		return reject(err)
 	}
@@ -45,23 +50,30 @@ type verification struct {
 	t   challenger.Transcript
 	fri *fri.Verifier
 
-	rounds []system.Round // once the shape is checked
+	invalidStart error          // why there is no transcript
+	rounds       []system.Round // once the shape is checked
 }
 
 // newVerification prepares one in the memory of another low-degree test.
 func newVerification(s *system.System, st *Statement, p *codec.Proof, f *fri.Verifier) *verification {
-	f.Ext, f.Suite, f.Params = s.Ext, merkle.NewSuite(s.Hash, s.Ext.Base), s.FRI
-	return &verification{System: s, st: st, p: p, t: challenger.New(s.Hash, s.Ext), fri: f}
+	protocol := s.Protocol()
+	f.Ext, f.Suite, f.Params, f.Folds = s.Ext, s.Suite(), s.FRI, new(s.Folds())
+	f.V08, f.BatchPoWBits = protocol.Format == system.Format08, protocol.BatchPoWBits
+	t, err := s.Challenger().Start(s.Ext, &st.Start)
+	return &verification{System: s, st: st, p: p, t: t, fri: f, invalidStart: err}
 }
 
 func (v *verification) run() error {
-	if err := v.FRI.Validate(); err != nil {
+	if err := cmp.Or(v.ValidateParameters(), v.invalidStart); err != nil {
 		return err
 	}
 	if err := v.CheckHeights(v.st.LogHeights); err != nil {
 		return err
 	}
 	if err := v.CheckPublics(v.st.Publics); err != nil {
+		return err
+	}
+	if err := v.CheckPeriodic(v.st.Periodic, v.st.LogHeights); err != nil {
 		return err
 	}
 	if err := v.checkShape(); err != nil {
@@ -80,15 +92,22 @@ func (v *verification) run() error {
 // replay absorbs the proof up to ζ and draws the challenges.
 func (v *verification) replay() (*system.Claim, error) {
 	p, hs := v.p, v.st.LogHeights
-	claim := &system.Claim{Publics: v.st.Publics, Opened: p.Instances, Terminals: p.Terminals}
+	claim := &system.Claim{Publics: v.st.Publics, Opened: p.Instances, Terminals: p.Terminals, Periodic: v.st.Periodic}
 	v.Begin(v.t, hs, p.Main, v.st.Publics)
 	if v.Circuit.HasLookups() {
+		if v.fri.V08 && !v.t.CheckWitness("lookup-pow", v.Custom.LookupPoWBits, *p.LookupPoW) {
+			return nil, fmt.Errorf("%w: lookups", fri.ErrPoW)
+		}
 		claim.Lookups = v.Lookup(v.t)
 		v.Permutation(v.t, p.Permutation, p.Terminals)
 	}
 	claim.Alpha = v.Alpha(v.t)
+	v.Quotient(v.t, p.Quotient)
+	if v.fri.V08 && !v.t.CheckWitness("ood-pow", v.Custom.OODPoWBits, p.OODPoW) {
+		return nil, fmt.Errorf("%w: out-of-domain point", fri.ErrPoW)
+	}
 	var err error
-	claim.Point, err = v.PointAt(v.Zeta(v.t, p.Quotient), hs)
+	claim.Point, err = v.PointAt(v.OutOfDomain(v.t), hs)
 	return claim, err
 }
 
@@ -105,6 +124,9 @@ func (v *verification) checkShape() error {
 	}
 	if (p.Permutation != nil) != v.Circuit.HasLookups() {
 		return ErrCapPresence
+	}
+	if (p.LookupPoW != nil) != (v.fri.V08 && v.Circuit.HasLookups()) {
+		return fmt.Errorf("%w: the witness for the lookups is present or absent against the circuit", fri.ErrPoW)
 	}
 	if err := v.checkCaps(); err != nil {
 		return err

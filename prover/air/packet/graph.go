@@ -76,7 +76,7 @@ func neededNodes(t *air.Table) []bool {
 	}
 	for i := len(t.Nodes) - 1; i >= 0; i-- {
 		n := t.Nodes[i]
-		if !needed[i] || n.Op < air.OpAdd {
+		if !needed[i] || n.Op.Leaf() {
 			continue
 		}
 		needed[n.A] = true
@@ -101,6 +101,8 @@ func (g *graph) node(n air.Node, nodes []node, widths []int) node {
 		return vector(g.value(value{kind: column, a: source(m, int(n.A)), b: col}))
 	case air.OpPrep:
 		return vector(g.value(value{kind: column, a: source(len(widths), int(n.A)), b: n.B}))
+	case air.OpPeriodic:
+		return vector(g.value(value{kind: column, a: source(len(widths)+1, 0), b: n.A}))
 	case air.OpFirst, air.OpLast, air.OpTrans:
 		return vector(g.value(value{kind: selector, a: int32(n.Op - air.OpFirst)}))
 	}

@@ -73,8 +73,8 @@ func (m *Machine) setScalars(publics []field.Elem) {
 func (m *Machine) Lanes() int { return m.lanes }
 
 // Rows is where the caller puts the rows of a matrix, main matrices first, then the
-// preprocessed one: this row (0) or the next (1) of each row of the packet. It is nil if
-// nothing reads them.
+// preprocessed one, then the periodic columns if the table has any: this row (0) or the next (1)
+// of each row of the packet. It is nil if nothing reads them.
 func (m *Machine) Rows(matrix, offset int) [][]field.Elem { return m.rows[source(matrix, offset)] }
 
 // Selector is where the caller puts the values of First, Last or Transition.

@@ -49,6 +49,9 @@ func Compile(f *field.Field, t *air.Table, widths ...int) *Program {
 	for _, w := range append(widths[:len(widths):len(widths)], t.PrepWidth) {
 		p.widths = append(p.widths, w, w)
 	}
+	if t.Periodic > 0 {
+		p.widths = append(p.widths, t.Periodic, t.Periodic)
+	}
 	p.reads = make([]bool, len(p.widths))
 	newAllocator(newSchedule(g), p).run()
 	return p

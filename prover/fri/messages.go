@@ -1,0 +1,91 @@
+package fri
+
+import (
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/separator"
+)
+
+// Messages are the parts of an opening's transcript that differ between the formats. The prover
+// and the verifier both make these calls.
+type Messages struct {
+	Ext          *field.Ext
+	Params       Params
+	V08          bool // format 0.8 instead of 0.7
+	BatchPoWBits int
+}
+
+// Claims absorbs the claimed values, given by commitment, matrix and point. In format 0.8, the
+// proof of work of BatchPoWBits follows.
+func (m *Messages) Claims(t challenger.Transcript, claimed [][][][]field.E) {
+	if m.V08 {
+		m.openingSeparator(claimed).Absorb(t)
+	}
+	for _, commitment := range claimed {
+		for _, matrix := range commitment {
+			for _, values := range matrix {
+				t.ObserveExt("opened", values...)
+			}
+		}
+	}
+}
+
+// Alpha draws the challenge that batches the claims, and begins the low-degree test of a codeword
+// of 2^logHeight values that is folded with the given log arities.
+func (m *Messages) Alpha(t challenger.Transcript, arities []int, logHeight int) field.E {
+	alpha := t.SampleExt("fri-alpha")
+	if m.V08 {
+		m.foldingSeparator(arities, logHeight).Absorb(t)
+	}
+	return alpha
+}
+
+// FinalPoly absorbs the final polynomial. Format 0.7 then absorbs the arities.
+func (m *Messages) FinalPoly(t challenger.Transcript, coefficients []field.E, arities []int) {
+	t.ObserveExt("final-poly", coefficients...)
+	if m.V08 {
+		return
+	}
+	for _, a := range arities {
+		t.Observe("log-arity", m.Ext.Base.FromUint(uint64(a)))
+	}
+}
+
+func (m *Messages) openingSeparator(claimed [][][][]field.E) *separator.Separator {
+	s := separator.New("p3-fri-pcs", m.Ext)
+	s.Label(len(claimed))
+	for _, commitment := range claimed {
+		s.Label(len(commitment))
+		for _, matrix := range commitment {
+			s.Label(len(matrix))
+			for _, values := range matrix {
+				s.Elements("claimed_evaluations", len(values))
+			}
+		}
+	}
+	if m.BatchPoWBits > 0 {
+		s.ProofOfWork("batch_pow", m.BatchPoWBits)
+	}
+	s.Challenge("alpha")
+	s.Protocol("low_degree_test")
+	return s
+}
+
+func (m *Messages) foldingSeparator(arities []int, logHeight int) *separator.Separator {
+	p, s := &m.Params, separator.New("p3-fri", m.Ext)
+	s.Label(p.LogBlowup, p.MaxLogArity)
+	s.Label(arities...)
+	for range arities {
+		s.Commitment("commit_phase_commitment")
+		if p.CommitPoWBits > 0 {
+			s.ProofOfWork("commit_pow", p.CommitPoWBits)
+		}
+		s.Challenge("fold_challenge")
+	}
+	s.Elements("final_poly", 1<<p.LogFinalPolyLen)
+	if p.QueryPoWBits > 0 {
+		s.ProofOfWork("query_pow", p.QueryPoWBits)
+	}
+	s.Indices("query_indices", p.NumQueries, logHeight)
+	return s
+}

@@ -1,0 +1,102 @@
+package separator
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/field"
+	"rpp-node/prover/keccak"
+)
+
+// Separator collects the steps and the label of one protocol.
+type Separator struct {
+	name      string
+	f         *field.Field
+	base, ext string // the types of base and extension elements
+	steps     []string
+	label     []byte
+}
+
+// New begins the separator of a protocol whose challenges lie in x.
+func New(name string, x *field.Ext) *Separator {
+	polynomial := "X^5+X^2-1"
+	if x.D == 4 {
+		polynomial = fmt.Sprintf("X^4-%d", x.Base.Uint(x.Square(x.Monomial(2))[0]))
+	}
+	algebra := func(degree int, basis string) string {
+		return fmt.Sprintf("Algebra(%d^%d;%x)", x.Base.Modulus(), degree, keccak.Sum256([]byte(basis)))
+	}
+	return &Separator{name: name, f: x.Base, base: algebra(1, "p3-scalar-basis-v1"), ext: algebra(x.D, "p3-power-basis-v1:"+polynomial)}
+}
+
+// Label appends numbers to the label.
+func (s *Separator) Label(numbers ...int) {
+	for _, n := range numbers {
+		s.label = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(s.label, 8), uint64(n))
+	}
+}
+
+func (s *Separator) step(kind, name, size, of string) {
+	s.steps = append(s.steps, fmt.Sprintf("%s %d %s %s %s", kind, len(name), name, size, of))
+}
+
+func fixed(n int) string { return fmt.Sprintf("Fixed(%d)", n) }
+
+// Commitment adds the step in which the prover sends a Merkle cap.
+func (s *Separator) Commitment(name string) { s.step("Atomic Message", name, "Scalar", "Opaque") }
+
+// Element adds the step in which the prover sends one extension element.
+func (s *Separator) Element(name string) { s.step("Atomic Message", name, "Scalar", s.ext) }
+
+// Elements adds the step in which the prover sends n extension elements.
+func (s *Separator) Elements(name string, n int) { s.step("Atomic Message", name, fixed(n), s.ext) }
+
+// Publics adds the step in which both sides observe n public values.
+func (s *Separator) Publics(n int) { s.step("Atomic Public", "public_values", fixed(n), s.base) }
+
+// ProofOfWork adds the step in which the prover grinds.
+func (s *Separator) ProofOfWork(name string, bits int) {
+	s.step("Atomic Pow", name, fixed(bits), s.base)
+}
+
+// Challenge adds the step in which one extension element is drawn.
+func (s *Separator) Challenge(name string) { s.step("Atomic Challenge", name, "Scalar", s.ext) }
+
+// Indices adds the step in which n integers of the given number of bits are drawn.
+func (s *Separator) Indices(name string, n, bits int) {
+	s.step("Atomic Challenge", name, fixed(n), fmt.Sprintf("Bits(%d)", bits))
+}
+
+// Protocol adds the two steps between which another protocol runs, with a separator of its own.
+func (s *Separator) Protocol(name string) {
+	s.step("Begin Protocol", name, "None", "Marker")
+	s.step("End Protocol", name, "None", "Marker")
+}
+
+// bytes encodes the separator: the protocol's name, the digest of its steps, and its label.
+func (s *Separator) bytes() []byte {
+	pattern := fmt.Appendf(nil, "Plonky3 Fiat-Shamir Transcript (%d interactions)\n", len(s.steps))
+	digits := len(strconv.Itoa(len(s.steps) - 1))
+	for i, step := range s.steps {
+		pattern = fmt.Appendf(pattern, "%0*d %s\n", digits, i, step)
+	}
+	id := [64]byte{0: 1, 63: byte(len(s.name))}
+	copy(id[1:], s.name)
+	digest := keccak.Sum256(pattern)
+	return slices.Concat(id[:], digest[:], binary.BigEndian.AppendUint32(nil, uint32(len(s.label))), s.label, []byte{0x80})
+}
+
+// Absorb has the transcript observe the separator: its length, and then its bytes in groups of three.
+func (s *Separator) Absorb(t challenger.Transcript) {
+	encoded := s.bytes()
+	elements := []field.Elem{s.f.FromUint(uint64(len(encoded)))}
+	for group := range slices.Chunk(encoded, 3) {
+		var word [4]byte
+		copy(word[:], group)
+		elements = append(elements, s.f.FromUint(uint64(binary.LittleEndian.Uint32(word[:]))))
+	}
+	t.Observe("separator", elements...)
+}

@@ -1,0 +1,58 @@
+package shard
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+)
+
+// periodicMatrix lays the periodic columns of a table side by side, over the longest period.
+func (j *Job) periodicMatrix(table int) matrix.Matrix {
+	columns, longest := j.Periodic.Of(table), 0
+	for _, column := range columns {
+		longest = max(longest, len(column))
+	}
+	m := matrix.New(longest, len(columns))
+	for c, column := range columns {
+		for r := range longest {
+			m.Values[r*m.Width+c] = column[r&(len(column)-1)]
+		}
+	}
+	return m
+}
+
+// periodicRows are the periodic columns of a table on its quotient domain. With N rows and a
+// longest period P, the columns are polynomials in X^(N/P). That power is the same on N/P
+// consecutive committed rows, so only one period is extended.
+type periodicRows struct {
+	matrix.Matrix
+	shift int // log of N/P
+}
+
+// extendPeriodic returns the periodic rows of a table, which are empty if it has no such columns.
+func (p *Participant) extendPeriodic(table int) periodicRows {
+	j, f := p.job, p.job.Sys.Ext.Base
+	period := j.periodicMatrix(table)
+	if period.Width == 0 {
+		return periodicRows{}
+	}
+	rows := periodicRows{
+		Matrix: matrix.Get(period.Height()<<j.Sys.Layout.Tables[table].LogChunks, period.Width),
+		shift:  j.LogHeights[table] - ntt.Log(period.Height()),
+	}
+	p.dev.Extend(f, []device.Extension{{
+		Rows: rows.Matrix, Values: period, Order: ntt.Natural, From: f.One(), Shift: f.Exp2(f.Generator(), rows.shift),
+	}})
+	return rows
+}
+
+// fill sets rows, unless it is nil, to the periodic values of n committed rows.
+func (r periodicRows) fill(rows [][]field.Elem, from, n int) {
+	if rows == nil {
+		return
+	}
+	for i := range n {
+		rows[i] = r.Row((from + i) >> r.shift)
+	}
+}

@@ -1,0 +1,163 @@
+package system
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/poseidon2"
+)
+
+// Format is a release of Plonky3 whose transcript and encoding a proof has.
+type Format uint8
+
+// The formats. Release 0.9.0-rc.2 has the bytes of 0.8.
+const (
+	Format07 Format = iota
+	Format08
+)
+
+func (f Format) String() string { return fmt.Sprintf("0.%d", 7+int(f)) }
+
+// Kind is the STARK that a proof is.
+type Kind uint8
+
+// The kinds. Uni-stark is a batch of one table without lookups, with its own transcript and encoding.
+const (
+	Batch Kind = iota
+	Uni
+)
+
+func (k Kind) String() string {
+	if k == Uni {
+		return "uni-stark"
+	}
+	return "batch-stark"
+}
+
+// Protocol is what a user's configuration decides besides the field, the hash suite and the FRI
+// parameters.
+type Protocol struct {
+	Format     Format
+	Kind       Kind
+	Challenger challenger.Kind
+	// Permutations is nil for Keccak, and for Poseidon2 with the default round constants.
+	Permutations *Permutations
+	// FoldCapHeight is the cap height of FRI's own trees. That of the other trees is fri.Params.CapHeight.
+	FoldCapHeight int
+	// Format 0.8 also grinds before the lookup challenges, before ζ, and before the batching challenge.
+	LookupPoWBits, OODPoWBits, BatchPoWBits int
+}
+
+// Permutations are the five instances of Poseidon2 in a configuration.
+type Permutations struct {
+	Leaf, Node         *poseidon2.Perm // of the trees over traces
+	FoldLeaf, FoldNode *poseidon2.Perm // of FRI's own trees
+	Challenger         *poseidon2.Perm
+}
+
+// All lists the permutations in the order of their fields.
+func (p *Permutations) All() [5]*poseidon2.Perm {
+	return [...]*poseidon2.Perm{p.Leaf, p.Node, p.FoldLeaf, p.FoldNode, p.Challenger}
+}
+
+// PermutationWidths lists the widths that the permutations of an algebraic suite must have, in
+// the order of Permutations.All.
+func PermutationWidths(hash merkle.Kind, transcript challenger.Kind) [5]int {
+	return [...]int{hash.LeafWidth(), merkle.NodeWidth, hash.LeafWidth(), merkle.NodeWidth, transcript.Width()}
+}
+
+// ErrProtocol is wrapped by the errors for a Protocol that is inconsistent or out of range.
+var ErrProtocol = errors.New("system: invalid protocol")
+
+// DefaultProtocol is the protocol of the built-in families, for a hash suite and FRI parameters.
+func DefaultProtocol(hash merkle.Kind, p fri.Params) Protocol {
+	return Protocol{Challenger: challenger.KindOf(hash), FoldCapHeight: p.CapHeight}
+}
+
+func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
+	invalid := func(format string, a ...any) error {
+		return fmt.Errorf("%w: %s", ErrProtocol, fmt.Sprintf(format, a...))
+	}
+	most, least := max(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits), min(p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits)
+	switch {
+	case p.Format > Format08 || p.Kind > Uni || hash > merkle.KeccakBytes || p.Challenger > challenger.Duplex16:
+		return invalid("the format, the kind, the hash suite or the challenger is unknown")
+	case hash.Algebraic() == (p.Challenger == challenger.Keccak256):
+		return invalid("the hash suite %s does not go with the challenger %s", hash, p.Challenger)
+	case p.Kind == Uni && (len(c.Tables) != 1 || c.HasLookups() || p.LookupPoWBits != 0):
+		return invalid("uni-stark has one table, no lookups and no grinding for lookups")
+	case p.FoldCapHeight < 0 || p.FoldCapHeight > fri.MaxCustomLog:
+		return invalid("the cap height of FRI's trees is %d, want 0 to %d", p.FoldCapHeight, fri.MaxCustomLog)
+	case least < 0 || most > challenger.MaxBits:
+		return invalid("proof-of-work bits must be between 0 and %d", challenger.MaxBits)
+	case p.Format == Format07 && most > 0:
+		return invalid("format 0.7 grinds only before the folds and the queries")
+	case p.Permutations == nil:
+		return nil
+	case !hash.Algebraic():
+		return invalid("the hash suite %s takes no Poseidon2 constants", hash)
+	}
+	widths := PermutationWidths(hash, p.Challenger)
+	for i, perm := range p.Permutations.All() {
+		if perm == nil || perm.Width() != widths[i] || perm.Field() != c.Field {
+			return invalid("permutation %d must have width %d over %s", i, widths[i], c.Field.Name())
+		}
+	}
+	return nil
+}
+
+// Protocol returns the protocol of the system: Custom, or else that of the built-in families.
+func (s *System) Protocol() Protocol {
+	if s.Custom != nil {
+		return *s.Custom
+	}
+	return DefaultProtocol(s.Hash, s.FRI)
+}
+
+// Codec returns the encoding of the system's proofs.
+func (s *System) Codec() codec.Format {
+	p := s.Protocol()
+	return codec.Format{Ext: s.Ext, Hash: s.Hash, Uni: p.Kind == Uni, V08: p.Format == Format08}
+}
+
+// Suite returns the hash suite of the trees over traces.
+func (s *System) Suite() merkle.Suite {
+	if p := s.Protocol().Permutations; p != nil {
+		return merkle.NewPoseidon2Suite(p.Leaf, p.Node)
+	}
+	return merkle.NewSuite(s.Hash, s.Ext.Base)
+}
+
+// Folds describes FRI's own trees.
+func (s *System) Folds() fri.Trees {
+	p := s.Protocol()
+	if p.Permutations != nil {
+		return fri.Trees{Suite: merkle.NewPoseidon2Suite(p.Permutations.FoldLeaf, p.Permutations.FoldNode), CapHeight: p.FoldCapHeight}
+	}
+	return fri.Trees{Suite: s.Suite(), CapHeight: p.FoldCapHeight}
+}
+
+// Challenger describes the challenger of the system's transcripts.
+func (s *System) Challenger() challenger.Config {
+	p := s.Protocol()
+	c := challenger.Config{Kind: p.Challenger, SqueezeBeforeGrinding: p.Format == Format08}
+	if p.Permutations != nil {
+		c.Perm = p.Permutations.Challenger
+	}
+	return c
+}
+
+// Opening returns the messages of the transcript from the opened values on.
+func (s *System) Opening() *fri.Messages {
+	p := s.Protocol()
+	return &fri.Messages{Ext: s.Ext, Params: s.FRI, V08: p.Format == Format08, BatchPoWBits: p.BatchPoWBits}
+}
+
+// integer embeds a size in the base field.
+func (s *System) integer(n int) field.Elem { return s.Ext.Base.FromUint(uint64(n)) }
