@@ -47,9 +47,13 @@ func GetZero(height, width int) Matrix {
 // GetWithin returns a matrix with unspecified contents whose buffer has room for capacity
 // rows: a trace that is to be extended where it lies.
 func GetWithin(height, capacity, width int) Matrix {
-	words := memory.Get(capacity * width)
-	all := unsafe.Slice((*field.Elem)(unsafe.SliceData(words)), len(words))
-	return Matrix{Width: width, Values: all[:height*width]}
+	return Over(memory.Get(capacity * width)[:height*width], width)
+}
+
+// Over returns the matrix whose elements are the given words. It keeps their capacity as room.
+func Over(words []uint32, width int) Matrix {
+	all := unsafe.Slice((*field.Elem)(unsafe.SliceData(words)), cap(words))
+	return Matrix{Width: width, Values: all[:len(words)]}
 }
 
 // Grow returns the same buffer as a matrix of height rows, and whether it has room.

@@ -41,16 +41,27 @@ type region struct {
 	words []uint32
 	raw   []byte // what the system gave
 	ready int    // words whose pages have been brought in
+	// shared words at its start belong to a file (GetShared). Such a region is never used again.
+	shared int
 }
 
-var pool = struct {
+var pool = regions{used: map[*uint32]region{}}
+
+// regions are all mappings of the process.
+type regions struct {
 	sync.Mutex
 	used    map[*uint32]region // by first word
 	free    []region
 	mapped  int64
 	largest int64 // of mapped, so far
 	kept    int64 // see Keep
-}{used: map[*uint32]region{}}
+}
+
+// add counts a new mapping.
+func (p *regions) add(r region) {
+	p.mapped += r.size()
+	p.largest = max(p.largest, p.mapped)
+}
 
 // Get returns n words with unspecified contents.
 func Get(n int) []uint32 {
@@ -80,8 +91,7 @@ func get(n int) (b []uint32, used bool) {
 			trim()
 		}
 		r = mapRegion(n)
-		pool.mapped += r.size()
-		pool.largest = max(pool.largest, pool.mapped)
+		pool.add(r)
 	}
 	pool.used[unsafe.SliceData(r.words)] = r
 	return r.words[:n:n], used
@@ -130,7 +140,7 @@ func Size(n int) int64 {
 func takeFree(n int) (region, bool) {
 	best := -1
 	for i, r := range pool.free {
-		if c := len(r.words); c >= n && c <= n+n/4 && (best < 0 || c < len(pool.free[best].words)) {
+		if c := len(r.words); r.shared == 0 && c >= n && c <= n+n/4 && (best < 0 || c < len(pool.free[best].words)) {
 			best = i
 		}
 	}
@@ -186,6 +196,7 @@ func Shed() {
 func trim() {
 	for _, r := range pool.free {
 		pool.mapped -= r.size()
+		freeShared(r)
 		unmapRegion(r)
 	}
 	pool.free = nil

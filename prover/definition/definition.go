@@ -1,0 +1,197 @@
+package definition
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+	"rpp-node/prover/system"
+)
+
+// Encode returns the definition file of a system that system.NewCustom has made. The file has
+// the preprocessed values if the system has them.
+func Encode(s *system.System) []byte {
+	w := &writer{EncodeBody(s)}
+	if !HasValues(s) {
+		w.words(0)
+		return w.b
+	}
+	w.words(1)
+	for i := range s.Circuit.Tables {
+		w.b = append(w.b, asBytes(s.Circuit.Tables[i].Prep)...)
+	}
+	return w.b
+}
+
+// EncodeBody returns the body of a definition, which lacks the preprocessed values.
+func EncodeBody(s *system.System) []byte {
+	w := newWriter(definitionMagic)
+	w.scheme(s)
+	w.words(len(s.Circuit.Tables))
+	for i := range s.Circuit.Tables {
+		w.table(&s.Circuit.Tables[i])
+	}
+	var commitment []byte
+	if len(s.PrepCap) > 0 {
+		commitment = s.Codec().EncodeCap(nil, s.PrepCap)
+	}
+	w.bytes(commitment)
+	return w.b
+}
+
+// Decode reads a definition file from memory.
+func Decode(file []byte) (*system.System, error) {
+	return Read(bytes.NewReader(file), int64(len(file)))
+}
+
+// Read reads a definition file of the given size. If the file has both a preprocessed commitment
+// and the values, Read does not compare them: proving.NewCustom does.
+func Read(file io.ReaderAt, size int64) (*system.System, error) {
+	if size > MaxBytes {
+		return nil, fmt.Errorf("%w: the definition has %d bytes, but the limit is %d", ErrTooLarge, size, int64(MaxBytes))
+	}
+	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+wordBytes)
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{rest: head}
+	s, err := r.body()
+	if err != nil {
+		if r.truncated && size > int64(len(head)) {
+			err = fmt.Errorf("%w: the body of the definition exceeds the limit of %d bytes", ErrTooLarge, MaxBodyBytes)
+		}
+		return nil, err
+	}
+	hasValues := r.choice("the flag of the preprocessed values", 1) == 1
+	at := int64(len(head) - len(r.rest))
+	switch {
+	case r.err != nil:
+		return nil, r.err
+	case hasValues && !s.HasPreprocessed():
+		return nil, fmt.Errorf("%w: the definition announces preprocessed values, but no table has preprocessed columns", ErrFile)
+	case hasValues:
+		if err := ReadValues(io.NewSectionReader(file, at, size-at), size-at, s); err != nil {
+			return nil, err
+		}
+	case at != size:
+		return nil, fmt.Errorf("%w: %d bytes follow the last field", ErrFile, size-at)
+	case s.HasPreprocessed() && s.PrepCap == nil:
+		return nil, fmt.Errorf("%w: the definition has neither the preprocessed commitment nor the values", ErrFile)
+	}
+	return s, nil
+}
+
+// readHead returns at most so many bytes from the start of a file. It reads nothing more of a
+// file that does not begin with the magic string.
+func readHead(file io.ReaderAt, size int64, magic string, most int) (head []byte, err error) {
+	const sample = 64 // enough to recognise JSON
+	for _, n := range []int{sample, most} {
+		head = make([]byte, min(size, int64(n)))
+		if got, err := file.ReadAt(head, 0); got < len(head) {
+			return nil, err
+		}
+		r := reader{rest: head}
+		if r.magic(magic); r.err != nil {
+			return nil, r.err
+		}
+	}
+	return head, nil
+}
+
+// DecodeBody reads the body of a definition. ReadValues adds the preprocessed values.
+func DecodeBody(body []byte) (*system.System, error) {
+	if len(body) > MaxBodyBytes {
+		return nil, fmt.Errorf("%w: the body of the definition has %d bytes, but the limit is %d", ErrTooLarge, len(body), MaxBodyBytes)
+	}
+	r := &reader{rest: body}
+	s, err := r.body()
+	if err == nil {
+		err = r.end()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (r *reader) body() (*system.System, error) {
+	r.magic(definitionMagic)
+	scheme := r.scheme()
+	if r.err != nil {
+		return nil, r.err
+	}
+	limits := air.PackedLimits()
+	c := &air.Circuit{Field: scheme.ext.Base}
+	for range r.count("the tables", limits.Tables, tableBytes) {
+		c.Tables = append(c.Tables, r.table(&limits))
+	}
+	commitment := r.bytes("the preprocessed commitment", MaxBodyBytes)
+	if r.err != nil {
+		return nil, r.err
+	}
+	s, err := system.NewCustom(c, scheme.ext, scheme.hash, scheme.fri, scheme.protocol)
+	if err != nil {
+		return nil, err
+	}
+	if n := ValuesBytes(s); n > MaxValuesBytes {
+		return nil, fmt.Errorf("%w: the preprocessed values have %d bytes, but the limit is %d", ErrTooLarge, n, int64(MaxValuesBytes))
+	}
+	for i := range c.Tables {
+		if t := &c.Tables[i]; t.PrepLogHeight+s.LogExtension(i) > c.Field.TwoAdicity() {
+			return nil, fmt.Errorf("%w: table %q: its extension has more than the 2^%d rows that %s allows", ErrTooLarge, t.Name, c.Field.TwoAdicity(), c.Field.Name())
+		}
+	}
+	if len(commitment) == 0 {
+		return s, nil
+	}
+	if s.PrepCap, err = s.Codec().DecodeCap(commitment); err != nil || len(s.PrepCap) == 0 || !s.HasPreprocessed() {
+		return nil, fmt.Errorf("%w: the preprocessed commitment is malformed, or no table has preprocessed columns", ErrFile)
+	}
+	return s, nil
+}
+
+// ValuesBytes is the size of a system's preprocessed values.
+func ValuesBytes(s *system.System) (n int64) {
+	for i := range s.Circuit.Tables {
+		t := &s.Circuit.Tables[i]
+		n += wordBytes * int64(t.PrepWidth) * int64(t.PrepHeight())
+	}
+	return n
+}
+
+// HasValues reports whether a system has preprocessed columns together with their values.
+func HasValues(s *system.System) bool {
+	for i := range s.Circuit.Tables {
+		if s.Circuit.Tables[i].Prep != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// ReadValues gives a system from DecodeBody its preprocessed values, of which src has size bytes.
+func ReadValues(src io.Reader, size int64, s *system.System) error {
+	if want := ValuesBytes(s); size != want {
+		return fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", ErrFile, size, want)
+	}
+	for i := range s.Circuit.Tables {
+		t := &s.Circuit.Tables[i]
+		if t.PrepWidth == 0 {
+			continue
+		}
+		values := make([]field.Elem, t.PrepWidth*t.PrepHeight())
+		if _, err := io.ReadFull(src, asBytes(values)); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+			return fmt.Errorf("%w: the preprocessed values end early", ErrFile)
+		} else if err != nil {
+			return err
+		}
+		if !reduced(s.Ext.Base, values) {
+			return fmt.Errorf("%w: table %q: a preprocessed word is not below the modulus", ErrFile, t.Name)
+		}
+		t.Prep = values
+	}
+	return nil
+}

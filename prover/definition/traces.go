@@ -1,0 +1,148 @@
+package definition
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"math/bits"
+	"sync"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+const (
+	// Alignment bounds the padding around a table. A table that begins at a multiple of it, and is
+	// padded to the next, can be mapped into memory by itself.
+	Alignment = 1 << 16
+	// placeBytes is the size of a table's entry in the header.
+	placeBytes = 2*wordBytes + 8
+	// pieceWords words are read and checked at a time, while they are in the cache.
+	pieceWords = 1 << 16
+)
+
+// WriteTraces writes a traces file without padding.
+func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
+	w := newWriter(tracesMagic)
+	w.words(len(traces))
+	offset := len(w.b) + placeBytes*len(traces)
+	for _, t := range traces {
+		w.words(bits.Len(uint(t.Height()))-1, t.Width)
+		w.b = binary.LittleEndian.AppendUint64(w.b, uint64(offset))
+		offset += wordBytes * len(t.Values)
+	}
+	_, err := dst.Write(w.b)
+	for i := 0; i < len(traces) && err == nil; i++ {
+		_, err = dst.Write(asBytes(traces[i].Values))
+	}
+	return err
+}
+
+// TraceFile is a traces file to be read.
+type TraceFile struct {
+	Data io.ReaderAt
+	Size int64
+	// Map, if set, is offered every table that can be mapped by itself. It returns the table's
+	// words in a buffer of package memory with the given capacity, or nil to have them copied.
+	Map func(offset int64, words, capacity int) []uint32
+}
+
+// Read returns the traces of a statement with the given heights, which have been checked. Their
+// buffers have room to be extended in place where the prover can do that (stark.Options.Consume).
+// each calls its function over ranges that cover [0, n), perhaps concurrently.
+func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, body func(from, to int))) ([]matrix.Matrix, error) {
+	offsets, err := f.offsets(s, logHeights)
+	if err != nil {
+		return nil, err
+	}
+	room := s.FRI.LogBlowup
+	if s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
+		room = 0
+	}
+	var traces []matrix.Matrix
+	for i, h := range logHeights {
+		t := &s.Circuit.Tables[i]
+		trace, mapped := f.buffer(offsets[i], offsets[i+1], 1<<h, 1<<(h+room), t.Width)
+		traces = append(traces, trace)
+		if err := f.fill(s.Ext.Base, trace.Values, offsets[i], mapped, each); err != nil {
+			for _, trace := range traces {
+				trace.Put()
+			}
+			return nil, fmt.Errorf("table %q: %w", t.Name, err)
+		}
+	}
+	return traces, nil
+}
+
+// offsets reads the header. It returns where each table begins, followed by the size of the file.
+func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) {
+	if f.Size > MaxTracesBytes {
+		return nil, fmt.Errorf("%w: the traces have %d bytes, but the limit is %d", ErrTooLarge, f.Size, int64(MaxTracesBytes))
+	}
+	headerBytes := magicBytes + wordBytes + placeBytes*len(logHeights)
+	head, err := readHead(f.Data, f.Size, tracesMagic, headerBytes)
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{rest: head}
+	r.magic(tracesMagic)
+	r.tableCount("traces file", s)
+	var offsets []int64
+	end := uint64(headerBytes)
+	for i, h := range logHeights {
+		const what = "the header"
+		t := &s.Circuit.Tables[i]
+		logHeight, width := r.word(what), r.word(what)
+		offset := uint64(r.word(what))
+		offset |= uint64(r.word(what)) << 32
+		switch {
+		case r.err != nil:
+		case logHeight != uint32(h) || width != uint32(t.Width):
+			r.fail(ErrMismatch, "table %q has 2^%d rows of %d columns in the traces, but 2^%d of %d in the statement and the definition", t.Name, logHeight, width, h, t.Width)
+		case offset%wordBytes != 0 || offset < end || offset-end >= Alignment:
+			r.fail(ErrFile, "table %q has offset %d, want a multiple of 4 from %d to %d", t.Name, offset, end, end+Alignment-1)
+		}
+		offsets, end = append(offsets, int64(offset)), offset+uint64(wordBytes*t.Width)<<h
+	}
+	switch size := uint64(f.Size); {
+	case size < end:
+		r.fail(ErrFile, "the traces have %d bytes, but the tables end at %d; the file may have been truncated", size, end)
+	case size-end >= Alignment:
+		r.fail(ErrFile, "%d bytes follow the last table", size-end)
+	}
+	return append(offsets, f.Size), r.err
+}
+
+// buffer returns the matrix for a table that lies between offset and next, and whether the
+// matrix is a mapping of the file.
+func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m matrix.Matrix, mapped bool) {
+	padded := (int64(wordBytes*height*width) + Alignment - 1) &^ (Alignment - 1)
+	if f.Map != nil && offset%Alignment == 0 && offset+padded <= next {
+		if words := f.Map(offset, height*width, capacity*width); words != nil {
+			return matrix.Over(words, width), true
+		}
+	}
+	return matrix.GetWithin(height, capacity, width), false
+}
+
+// fill reads the words at an offset, unless they are mapped, and checks them.
+func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, mapped bool, each func(n int, body func(from, to int))) (err error) {
+	var first sync.Once
+	each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
+		for at := from * pieceWords; at < min(to*pieceWords, len(words)); at += pieceWords {
+			piece := words[at:min(at+pieceWords, len(words))]
+			if !mapped {
+				if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(wordBytes*at)); n < wordBytes*len(piece) {
+					first.Do(func() { err = failure })
+					return
+				}
+			}
+			if !reduced(base, piece) {
+				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus", ErrFile) })
+				return
+			}
+		}
+	})
+	return err
+}

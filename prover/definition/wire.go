@@ -1,0 +1,189 @@
+package definition
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"unicode/utf8"
+	"unsafe"
+
+	"rpp-node/prover/field"
+)
+
+const (
+	wordBytes = 4
+	// version is that of all three formats.
+	version = 1
+	// A file begins with one of these names and the version.
+	definitionMagic = "RPPCIRC"
+	statementMagic  = "RPPSTMT"
+	tracesMagic     = "RPPTRCS"
+	magicBytes      = len(definitionMagic) + 1
+)
+
+// kindOfFile names the file that begins with a magic string, for the user who has mixed them up.
+var kindOfFile = map[string]string{definitionMagic: "a circuit definition", statementMagic: "a statement", tracesMagic: "a traces file"}
+
+// reader keeps the first error. After an error, every read returns zero values and every list is
+// empty, so callers need to look only at the end.
+type reader struct {
+	rest []byte
+	err  error
+	// truncated says that the error is an early end of the bytes.
+	truncated bool
+}
+
+func (r *reader) fail(kind error, format string, a ...any) {
+	if r.err == nil {
+		r.err = fmt.Errorf("%w: %s", kind, fmt.Sprintf(format, a...))
+	}
+	r.rest = nil
+}
+
+func (r *reader) endsInside(what string) {
+	r.truncated = r.truncated || r.err == nil
+	r.fail(ErrFile, "the file ends inside %s; it may have been truncated", what)
+}
+
+// magic reads the first bytes of a file of the given kind.
+func (r *reader) magic(want string) {
+	found := string(r.rest[:min(len(r.rest), len(want))])
+	switch {
+	case len(r.rest) == 0:
+		r.fail(ErrFile, "the file is empty, but should be %s", kindOfFile[want])
+	case found == want:
+		if b := r.take("version", magicBytes); b != nil && b[len(want)] != version {
+			r.fail(ErrFile, "the file has format version %d, but this release reads version %d; use a newer rpp-node", b[len(want)], version)
+		}
+	case kindOfFile[found] != "":
+		r.fail(ErrFile, "the file is %s, but should be %s", kindOfFile[found], kindOfFile[want])
+	case bytes.HasPrefix(bytes.TrimLeft(r.rest, "\ufeff \t\r\n"), []byte("{")):
+		r.fail(ErrFile, "the file looks like JSON, but should be %s in the binary format; 'rpp-node interop' reads JSON circuits", kindOfFile[want])
+	default:
+		r.fail(ErrFile, "the file is not %s: it does not begin with %s", kindOfFile[want], want)
+	}
+}
+
+func (r *reader) take(what string, n int) []byte {
+	if n > len(r.rest) {
+		r.endsInside(what)
+		return nil
+	}
+	b := r.rest[:n]
+	r.rest = r.rest[n:]
+	return b
+}
+
+func (r *reader) word(what string) uint32 {
+	if b := r.take(what, wordBytes); b != nil {
+		return binary.LittleEndian.Uint32(b)
+	}
+	return 0
+}
+
+// number reads a size, which exceeds a limit if it is above most.
+func (r *reader) number(what string, most int) int {
+	n := r.word(what)
+	if uint64(n) > uint64(most) {
+		r.fail(ErrTooLarge, "%s: %d, but the limit is %d", what, n, most)
+		return 0
+	}
+	return int(n)
+}
+
+// choice reads a number that has a meaning only up to last.
+func (r *reader) choice(what string, last int) int {
+	n := r.word(what)
+	if uint64(n) > uint64(last) {
+		r.fail(ErrFile, "%s: %d is not between 0 and %d", what, n, last)
+		return 0
+	}
+	return int(n)
+}
+
+// count reads the length of a list whose items take at least size bytes each.
+func (r *reader) count(what string, most, size int) int {
+	n := r.number(what, most)
+	if n > len(r.rest)/size {
+		r.endsInside(what)
+		return 0
+	}
+	return n
+}
+
+func (r *reader) bytes(what string, most int) []byte { return r.take(what, r.count(what, most, 1)) }
+
+func (r *reader) name(what string) string {
+	b := r.bytes(what, MaxNameBytes)
+	if !utf8.Valid(b) {
+		r.fail(ErrFile, "%s is not UTF-8", what)
+	}
+	return string(b)
+}
+
+// elems reads a list of at most so many elements of f. An empty list is nil.
+func (r *reader) elems(f *field.Field, what string, most int) []field.Elem {
+	n := r.count(what, most, wordBytes)
+	if n == 0 {
+		return nil
+	}
+	out := make([]field.Elem, n)
+	copy(asBytes(out), r.take(what, n*wordBytes))
+	if !reduced(f, out) {
+		r.fail(ErrFile, "%s: a word is not below the modulus %d", what, f.Modulus())
+	}
+	return out
+}
+
+// end returns the first error, or refuses bytes that are left.
+func (r *reader) end() error {
+	if len(r.rest) > 0 {
+		r.fail(ErrFile, "%d bytes follow the last field", len(r.rest))
+	}
+	return r.err
+}
+
+// asBytes lends elements as the bytes of their words. Every supported processor is little-endian.
+func asBytes(v []field.Elem) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), wordBytes*len(v))
+}
+
+// reduced reports whether every word is below the modulus. Whole traces pass through here.
+func reduced(f *field.Field, v []field.Elem) bool {
+	// The modulus is below 2^31. So a word that is not below it has its highest bit set, either
+	// as it is or after gap is added. Only a word of the first kind can carry into its neighbour.
+	gap := 1<<31 - uint64(f.Modulus())
+	gap |= gap << 32
+	var seen uint64
+	b := asBytes(v)
+	for ; len(b) >= 32; b = b[32:] {
+		w, x := binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
+		y, z := binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])
+		seen |= (w | x | y | z) | (w + gap) | (x + gap) | (y + gap) | (z + gap)
+	}
+	for _, e := range v[len(v)-len(b)/wordBytes:] {
+		seen |= uint64(e) | (uint64(e) + gap)
+	}
+	return seen&(1<<63|1<<31) == 0
+}
+
+// writer appends the fields of a file.
+type writer struct{ b []byte }
+
+func newWriter(magic string) *writer { return &writer{append([]byte(magic), version)} }
+
+func (w *writer) words(numbers ...int) {
+	for _, n := range numbers {
+		w.b = binary.LittleEndian.AppendUint32(w.b, uint32(n))
+	}
+}
+
+func (w *writer) bytes(b []byte) {
+	w.words(len(b))
+	w.b = append(w.b, b...)
+}
+
+func (w *writer) elems(v []field.Elem) {
+	w.words(len(v))
+	w.b = append(w.b, asBytes(v)...)
+}

@@ -1,0 +1,100 @@
+package proving
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// Custom proves statements about a user's own circuit. It is safe for concurrent use.
+type Custom struct{ *stark.Key }
+
+var (
+	// ErrNoValues refuses to prove with a definition that lacks its preprocessed values.
+	ErrNoValues = errors.New("the definition lacks the values of its preprocessed columns, so it serves only for verifying")
+	// ErrCommitment refuses a definition whose preprocessed values contradict its commitment.
+	ErrCommitment = errors.New("the preprocessed values do not match the preprocessed commitment")
+)
+
+// NewCustom prepares to prove with a system that package definition has read. It commits to the
+// preprocessed values. A system without a commitment receives the result, and one with another
+// commitment is refused. The caller calls Release after the last proof.
+func NewCustom(s *system.System, dev device.Device) (*Custom, error) {
+	if s.HasPreprocessed() && !definition.HasValues(s) {
+		return nil, ErrNoValues
+	}
+	stated := s.PrepCap
+	k := stark.NewKey(s, dev)
+	if stated != nil && !slices.Equal(stated, s.PrepCap) {
+		k.Release()
+		s.PrepCap = stated
+		return nil, ErrCommitment
+	}
+	return &Custom{k}, nil
+}
+
+// Prove returns the encoded proof of a statement. It uses the traces up, also when it fails. For
+// traces that break the circuit the error wraps stark.ErrContradiction, and Diagnose can then
+// find the cause in a new copy of the traces.
+func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.Options) ([]byte, error) {
+	o.Consume = true
+	p, err := stark.Prove(c.Key, &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}, o)
+	if err != nil {
+		return nil, err
+	}
+	return c.Sys.Codec().Encode(nil, p), nil
+}
+
+// Diagnose checks traces row by row and returns the first reason why they have no valid proof, or
+// nil if it finds none. The reason is an *air.ConstraintError, a *BusError, or an error that wraps
+// ErrTooFewChunks. None of them contains the value of a cell. The traces are put back.
+func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix) error {
+	defer putAll(traces)
+	s := c.Sys
+	err := s.Circuit.CheckWith(traces, st.Publics, st.Periodic)
+	if unbalanced, ok := errors.AsType[*air.BalanceError](err); ok {
+		return &BusError{Bus: unbalanced.Bus, Table: unbalanced.Table, TableIndex: unbalanced.TableIndex, Row: unbalanced.Row}
+	}
+	if err != nil {
+		return err
+	}
+	for i := range s.Circuit.Tables {
+		t, layout := &s.Circuit.Tables[i], &s.Layout.Tables[i]
+		var periods []int
+		for _, column := range st.Periodic.Of(i) {
+			periods = append(periods, len(column))
+		}
+		if least := layout.LeastLogChunks(t, st.LogHeights[i], periods); least > layout.LogChunks {
+			return fmt.Errorf("%w: table %q has %d quotient chunks, but its constraints need %d; raise or remove its degree hint",
+				ErrTooFewChunks, t.Name, 1<<layout.LogChunks, 1<<least)
+		}
+	}
+	return nil
+}
+
+// ErrTooFewChunks is wrapped by Diagnose's error for valid traces whose quotient does not fit.
+var ErrTooFewChunks = errors.New("the constraints have a higher degree than the circuit declares")
+
+// BusError is an unbalanced bus. Unlike air.BalanceError it omits the message, whose fields are
+// cells of the witness.
+type BusError struct {
+	Bus        string // or the table's name for a local lookup
+	Table      string // where the unbalanced message first occurs
+	TableIndex int
+	Row        int
+}
+
+func (e *BusError) Error() string {
+	return fmt.Sprintf("%v: bus %q is not balanced: the message of table %q, row %d, is not received as often as it is sent", air.ErrWitness, e.Bus, e.Table, e.Row)
+}
+
+// Unwrap makes errors.Is(err, air.ErrWitness) hold.
+func (e *BusError) Unwrap() error { return air.ErrWitness }
