@@ -23,10 +23,11 @@ func familyFlag(name string) (*circuit.Family, error) {
 	return f, nil
 }
 
-// circuitsCmd shows the circuits that the binary has.
+// circuitsCmd shows the circuits that the binary has, and those of users.
 type circuitsCmd struct {
-	List   circuitsListCmd   `cmd:"" help:"List families, variants and benchmark circuits."`
-	Export circuitsExportCmd `cmd:"" help:"Write a circuit as an rpp-circuit-1 file."`
+	List    circuitsListCmd    `cmd:"" help:"List families, variants and benchmark circuits."`
+	Export  circuitsExportCmd  `cmd:"" help:"Write a circuit as an rpp-circuit-1 file."`
+	Inspect circuitsInspectCmd `cmd:"" help:"Show the tables, lookups, security bits, expected time and memory of your own circuit."`
 }
 
 type circuitsListCmd struct {

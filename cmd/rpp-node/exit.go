@@ -15,8 +15,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/prover/air"
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
@@ -26,6 +28,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 	"rpp-node/store/keydir"
@@ -77,7 +80,7 @@ var kinds = []struct {
 	matches func(error) bool
 }{
 	{"E101-constraint", exitRejected, as[*air.ConstraintError]},
-	{"E102-balance", exitRejected, as[*air.BalanceError]},
+	{"E102-balance", exitRejected, func(err error) bool { return as[*air.BalanceError](err) || as[*proving.BusError](err) }},
 	{"E103-witness", exitRejected, is(air.ErrWitness)},
 	{"E104-key-mismatch", exitRejected, is(key.ErrMismatch)},
 	{"E105-key-heights", exitRejected, is(key.ErrHeights)},
@@ -92,6 +95,10 @@ var kinds = []struct {
 	{"E112-bundle-file", exitRejected, is(bundle.ErrFile)},
 	{"E113-bundle-link", exitRejected, is(bundle.ErrLink)},
 	{"E114-wrong-result", exitRejected, is(shard.ErrWrong)},
+	{"E115-contradiction", exitRejected, func(err error) bool {
+		return errors.Is(err, stark.ErrContradiction) && !errors.Is(err, proving.ErrFault)
+	}},
+	{"E116-degree-hint", exitRejected, is(proving.ErrTooFewChunks)},
 	{"E120-target-missed", exitRejected, is(errTargetMissed)},
 	{"E100-rejected", exitRejected, is(errRejected)},
 	{"E215-configuration", exitUsage, as[*config.Error]},
@@ -116,6 +123,15 @@ var kinds = []struct {
 	{"E213-public-values", exitUsage, is(system.ErrPublics)},
 	{"E214-memory-limit", exitUsage, as[*proving.MemoryError]},
 	{"E217-no-gpu", exitUsage, is(gpu.ErrAbsent)},
+	{"E230-definition-file", exitUsage, is(definition.ErrFile)},
+	{"E231-too-large", exitUsage, is(definition.ErrTooLarge)},
+	{"E232-files-mismatch", exitUsage, is(definition.ErrMismatch)},
+	{"E233-protocol", exitUsage, is(system.ErrProtocol)},
+	{"E234-periodic-columns", exitUsage, is(air.ErrPeriodic)},
+	{"E235-transcript-start", exitUsage, is(challenger.ErrState)},
+	{"E236-preprocessed-values", exitUsage, func(err error) bool {
+		return errors.Is(err, proving.ErrNoValues) || errors.Is(err, proving.ErrCommitment)
+	}},
 	{"E200-usage", exitUsage, as[usageError]},
 	{"E402-interrupted", exitRuntime, is(context.Canceled)},
 	{"E401-key-directory", exitRuntime, func(err error) bool {

@@ -46,12 +46,13 @@ type cli struct {
 	Root      rootCmd      `cmd:"" help:"Use the sealed root: look at it, sign issuers anew, replace it."`
 
 	Demo     demoCmd     `cmd:"" help:"Prove and verify a sample of every family, from nothing but a seed."`
-	Prove    proveCmd    `cmd:"" help:"Prove a witness."`
+	Prove    proveCmd    `cmd:"" help:"Prove a witness of a built-in family, or the traces of your own circuit."`
 	Verify   verifyCmd   `cmd:"" help:"Verify a proof file, offline."`
 	Witness  witnessCmd  `cmd:"" help:"Make and check witnesses."`
-	Circuits circuitsCmd `cmd:"" help:"List and export circuits."`
+	Circuits circuitsCmd `cmd:"" help:"List, export and inspect circuits."`
 	Keys     keysCmd     `cmd:"" help:"Derive, list, show, verify and clean keys."`
 	Interop  interopCmd  `cmd:"" help:"Prove and verify rpp-circuit-1 files, ours or upstream's."`
+	Pipe     pipeCmd     `cmd:"" help:"Prove for the program that starts this command: the engine behind the Rust crate."`
 	Bench    benchCmd    `cmd:"" help:"Measure the prover on a benchmark circuit."`
 	GPU      gpuCmd      `cmd:"" name:"gpu" help:"List and check the GPUs of this machine."`
 	Version  versionCmd  `cmd:"" help:"Print version, features and devices."`

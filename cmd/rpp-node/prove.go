@@ -7,6 +7,8 @@ import (
 	"io"
 	"log/slog"
 
+	"github.com/alecthomas/kong"
+
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/gpu"
@@ -20,11 +22,11 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// proveCmd proves a witness of a family.
+// proveCmd proves a witness of a family, or the traces of a user's own circuit.
 type proveCmd struct {
-	Family   string   `help:"Circuit family; see 'circuits list'." required:""`
-	Witness  string   `help:"Witness file, JSON or binary." required:"" type:"path"`
-	Out      string   `short:"o" help:"Proof file to write." required:"" type:"output"`
+	Family   string   `help:"Circuit family; see 'circuits list'. Required without --circuit."`
+	Witness  string   `help:"Witness file, JSON or binary. Required without --circuit." type:"path"`
+	Out      string   `short:"o" help:"Proof file to write. Required." type:"output"`
 	Upstream string   `name:"upstream-out" help:"Also write the bare proof in upstream's encoding, and FILE.instance.json." type:"output"`
 	Profile  string   `help:"production, production-fast, fast or bench." default:"production"`
 	Hash     string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
@@ -38,6 +40,10 @@ type proveCmd struct {
 	JSON     bool     `help:"Print the result as JSON."`
 
 	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
+
+	Circuit   string `help:"Prove your own circuit instead of a family: its definition file. The output is a bare Plonky3 proof, and no security floor applies unless one is given." type:"path"`
+	Statement string `help:"With --circuit: the statement file." type:"path"`
+	Traces    string `help:"With --circuit: the traces file." type:"path"`
 }
 
 func (c *proveCmd) Help() string {
@@ -46,7 +52,8 @@ func (c *proveCmd) Help() string {
 		"  rpp-node prove --family pruning --witness block.json -o block.proof\n" +
 		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof\n" +
 		"  rpp-node prove --family pruning --witness block.json --participants 2 -o same.proof\n" +
-		"  rpp-node prove --family pruning --witness block.json --device cuda -o same.proof"
+		"  rpp-node prove --family pruning --witness block.json --device cuda -o same.proof\n" +
+		"  rpp-node prove --circuit mine.circuit --statement mine.statement --traces mine.traces -o mine.proof"
 }
 
 // proveResult is what the command prints.
@@ -144,7 +151,20 @@ func profileAndHash(profile, hash string) (soundness.Profile, merkle.Kind, error
 	return p, k, nil
 }
 
-func (c *proveCmd) Run(e *env) error {
+func (c *proveCmd) Run(e *env, ctx *kong.Context) error {
+	if c.Circuit != "" {
+		if err := c.checkCircuitFlags(ctx, e); err != nil {
+			return err
+		}
+		return c.proveCircuit(e)
+	}
+	if err := cmp.Or(refuseFlags(ctx, "this flag needs --circuit", "statement", "traces"), requireFlags(ctx, "family", "witness", "out")); err != nil {
+		return err
+	}
+	return c.proveFamily(e)
+}
+
+func (c *proveCmd) proveFamily(e *env) error {
 	profile, hash, err := profileAndHash(c.Profile, c.Hash)
 	if err != nil {
 		return err

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/alecthomas/kong"
 
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
@@ -25,10 +28,14 @@ type verifyCmd struct {
 	Profile string   `help:"Profile that the proof must have. Naming a development profile (fast, bench) accepts its few bits."`
 	Floor   *float64 `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse."`
 	JSON    bool     `help:"Print the result as JSON."`
+
+	Circuit   string `help:"Verify a bare Plonky3 proof of your own circuit: its definition file." type:"path"`
+	Statement string `help:"With --circuit: the statement file." type:"path"`
 }
 
 func (c *verifyCmd) Help() string {
-	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json"
+	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
+		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
 }
 
 // verifyResult is what the command prints.
@@ -89,7 +96,21 @@ func (c *verifyCmd) keep(vk *key.Verifying) error {
 	return err
 }
 
-func (c *verifyCmd) Run(e *env) error {
+func (c *verifyCmd) Run(e *env, ctx *kong.Context) error {
+	if c.Circuit == "" {
+		if err := refuseFlags(ctx, "this flag needs --circuit", "statement"); err != nil {
+			return err
+		}
+		return c.verifyFamily(e)
+	}
+	familyFlags := refuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile")
+	if err := cmp.Or(familyFlags, requireFlags(ctx, "statement")); err != nil {
+		return err
+	}
+	return c.verifyCircuit(e)
+}
+
+func (c *verifyCmd) verifyFamily(e *env) error {
 	b, err := readFileBy(c.Proof, func(first []byte) int64 {
 		if bundle.Is(first) {
 			return bundle.MaxBytes
@@ -164,13 +185,18 @@ func (c *verifyCmd) judge(e *env, own *derive.Keeper, f *container.File) (*verif
 	}
 	e.log.Info("verified", "family", r.Family, "variant", r.Variant, "profile", r.Profile, "hash", r.Hash, "chain_id", r.ChainID,
 		"fingerprint", r.Fingerprint, "ms", r.VerifyMS, "bytes", r.ProofBytes)
-	base := field.ByName(f.Field)
-	for _, p := range f.Publics {
+	r.Publics = canonical(field.ByName(f.Field), f.Publics)
+	return &r, nil
+}
+
+// canonical returns public values as the integers that they stand for.
+func canonical(base *field.Field, publics [][]field.Elem) (out [][]uint32) {
+	for _, p := range publics {
 		list := []uint32{}
 		for _, x := range p {
 			list = append(list, base.Uint(x))
 		}
-		r.Publics = append(r.Publics, list)
+		out = append(out, list)
 	}
-	return &r, nil
+	return out
 }

@@ -1,0 +1,140 @@
+package estimate
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+const (
+	// trialCells bounds the committed cells of the trial proof, so that it takes under a second.
+	trialCells = 1 << 25
+	// rowCells is the work that a committed row causes apart from its cells, counted in cells.
+	rowCells = 32
+	// transformShare is about the part of a proof that grows with the log of the height.
+	transformShare = 0.3
+	// grindSample is how many witnesses each worker tries to measure the rate of grinding.
+	grindSample = 1 << 15
+)
+
+// errTooWide refuses a circuit whose shortest tables are already too large for a trial.
+var errTooWide = errors.New("the circuit is too large for a trial proof, even with one row in each table")
+
+// ProofTime estimates the time of one proof with the given heights, once the proving key exists.
+func ProofTime(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (time.Duration, error) {
+	short := slices.Clone(logHeights)
+	for cells(s, short) > trialCells {
+		if slices.Max(short) == 0 {
+			return 0, errTooWide
+		}
+		for i := range short {
+			short[i] = max(short[i]-1, 0)
+		}
+	}
+	stages, err := trial(s, short, dev, now)
+	if err != nil {
+		return 0, err
+	}
+	logs := float64(slices.Max(logHeights)+1) / float64(slices.Max(short)+1)
+	scale := cells(s, logHeights) / cells(s, short) * (1 - transformShare + transformShare*logs)
+	var total float64
+	for stage, took := range stages {
+		if stage == stark.StagePrepare || stage == stark.StageQuery { // their work hardly depends on the heights
+			total += float64(took)
+		} else {
+			total += float64(took) * scale
+		}
+	}
+	try, err := grindingTry(s, dev, now)
+	return time.Duration(total + try*grindingTries(s, logHeights)), err
+}
+
+// cells measures the work of a proof by the size of its commitments and quotient domains.
+func cells(s *system.System, logHeights []int) (n float64) {
+	for _, r := range s.Rounds(logHeights) {
+		for _, m := range r.Mats {
+			width, log := m.Width, s.FRI.LogBlowup
+			if r.Kind != system.Quotient {
+				log = s.LogExtension(m.Table)
+			}
+			if r.Kind == system.Main {
+				width += rowCells + s.Circuit.Tables[m.Table].Periodic
+			}
+			n += math.Ldexp(float64(width), m.LogHeight+log)
+		}
+	}
+	return n
+}
+
+// trial proves tables of zeros without grinding, and returns the time of each stage.
+func trial(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (map[stark.Stage]time.Duration, error) {
+	c := &air.Circuit{Field: s.Circuit.Field, Tables: slices.Clone(s.Circuit.Tables)}
+	params, protocol := s.FRI, s.Protocol()
+	params.CommitPoWBits, params.QueryPoWBits = 0, 0
+	params.LogFinalPolyLen = min(params.LogFinalPolyLen, max(slices.Min(logHeights)-1, 0))
+	protocol.LookupPoWBits, protocol.OODPoWBits, protocol.BatchPoWBits = 0, 0, 0
+	var w stark.Witness
+	for i, h := range logHeights {
+		t := &c.Tables[i]
+		if t.PrepWidth > 0 {
+			t.Prep = make([]field.Elem, t.PrepWidth<<h)
+		}
+		trace := matrix.GetWithin(1<<h, 1<<(h+params.LogBlowup), t.Width)
+		clear(trace.Values)
+		w.Traces, w.Publics = append(w.Traces, trace), append(w.Publics, make([]field.Elem, t.Publics))
+		w.Periodic = append(w.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
+	}
+	short, err := system.NewCustom(c, s.Ext, s.Hash, params, protocol)
+	if err != nil {
+		return nil, err
+	}
+	k := stark.NewKey(short, dev)
+	defer k.Release()
+	k.Programs.Compile()
+	stages, current, since := map[stark.Stage]time.Duration{}, stark.StagePrepare, now()
+	_, err = stark.Prove(k, &w, stark.Options{Device: dev, Plan: shard.DefaultPlan(), Consume: true, Force: true, Begin: func(next stark.Stage) {
+		at := now()
+		stages[current] += at.Sub(since)
+		current, since = next, at
+	}})
+	return stages, err
+}
+
+// grindingTries is the expected number of witnesses that a proof tries.
+func grindingTries(s *system.System, logHeights []int) float64 {
+	var committed []int
+	for _, h := range logHeights {
+		committed = append(committed, h+s.FRI.LogBlowup)
+	}
+	p := s.Protocol()
+	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.FRI.Schedule(committed))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
+	if s.Circuit.HasLookups() {
+		bits = append(bits, p.LookupPoWBits)
+	}
+	var tries float64
+	for _, b := range bits {
+		tries += math.Ldexp(1, b)
+	}
+	return tries
+}
+
+// grindingTry measures the nanoseconds that the device takes for one witness.
+func grindingTry(s *system.System, dev device.Device, now func() time.Time) (float64, error) {
+	t, err := s.Challenger().Start(s.Ext, &challenger.State{})
+	if err != nil {
+		return 0, err
+	}
+	began := now()
+	tried, err := s.Challenger().Solve(t.Puzzle(), s.Ext.Base, challenger.MaxBits, 0, uint32(dev.Workers())*grindSample, dev.Workers())
+	return float64(now().Sub(began)) / float64(max(tried, 1)), err
+}

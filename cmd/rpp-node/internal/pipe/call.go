@@ -1,0 +1,185 @@
+package pipe
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"runtime"
+	"runtime/debug"
+
+	"golang.org/x/sys/unix"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// The engine runs beside its caller, so it holds on to little memory. A proof that maps more than
+// largeBytes gives back whatever it can, between its stages and afterwards. Smaller proofs would
+// spend a good part of their time on that, and leave up to keptBytes mapped for the next one.
+const (
+	largeBytes = 64 << 20
+	keptBytes  = 16 << 20
+)
+
+// call is one proof or check. It belongs to one goroutine.
+type call struct {
+	keys   *keyCache
+	socket *net.UnixConn
+	traces *os.File
+
+	dev    *device.CPU
+	shared bool // a table is a mapping of the traces file
+	large  bool
+}
+
+// serveCall answers one call. Memory is given back after the answer, so that the client need not wait.
+func (s *Server) serveCall(socket *net.UnixConn, traces *os.File) {
+	c := &call{keys: &s.keys, socket: socket, traces: traces}
+	defer c.close()
+	t := frameProof
+	answer, err := c.run()
+	if err != nil {
+		t, answer = frameError, encodeFailure(err, s.Code(err))
+	}
+	_ = writeFrame(socket, t, answer) // it fails only if the client has gone
+}
+
+func (c *call) close() {
+	_ = c.socket.Close() // nothing is buffered
+	_ = c.traces.Close() // it was only read and mapped
+	if c.shared || c.large {
+		memory.Trim()
+	}
+	memory.Shed()
+	if c.large {
+		debug.FreeOSMemory()
+	}
+}
+
+func (c *call) run() (proof []byte, err error) {
+	defer func() {
+		// The prover panics if the system refuses it memory, or if no proof of work exists.
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("the engine failed: %v", cause)
+		}
+	}()
+	q, err := readRequest(c.socket)
+	if err != nil {
+		return nil, err
+	}
+	c.report(stageSetUp)
+	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
+	key, err := c.keys.acquire(q.body, func() (*proving.Custom, error) { return c.newKey(q.body) })
+	if err != nil {
+		return nil, err
+	}
+	defer c.keys.release(key)
+	st, err := definition.DecodeStatement(q.statement, key.Sys)
+	if err != nil {
+		return nil, err
+	}
+	tidy, err := c.admit(key.Footprint(st.LogHeights, c.dev.Workers(), true, true))
+	if err != nil {
+		return nil, err
+	}
+	traces, err := c.readTraces(key.Sys, st)
+	if err != nil {
+		return nil, err
+	}
+	if q.action == actionCheck {
+		return nil, key.Diagnose(st, traces)
+	}
+	return key.Prove(st, traces, stark.Options{
+		Device: c.dev, Plan: shard.DefaultPlan(), Stop: c.watchClient().Err,
+		Begin: func(stage stark.Stage) {
+			if stage != stark.StageDone {
+				c.report(stage)
+			}
+			tidy(stage)
+		},
+	})
+}
+
+// stageSetUp precedes the prover's stages. The definition, the statement and the traces are read in it.
+const stageSetUp stark.Stage = "set-up"
+
+// report tells the client that a stage begins.
+func (c *call) report(stage stark.Stage) {
+	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
+}
+
+// newKey decodes a definition, asks the client for the preprocessed values, and commits to them.
+func (c *call) newKey(body []byte) (*proving.Custom, error) {
+	s, err := definition.DecodeBody(body)
+	if err != nil {
+		return nil, err
+	}
+	if s.HasPreprocessed() {
+		if err := writeFrame(c.socket, frameNeedValues, nil); err != nil {
+			return nil, err
+		}
+		size, err := readHeader(c.socket, frameValues, definition.MaxValuesBytes)
+		if err != nil {
+			return nil, err
+		}
+		if err := definition.ReadValues(c.socket, size, s); err != nil {
+			return nil, err
+		}
+	}
+	return proving.NewCustom(s, c.dev)
+}
+
+// admit prepares the process for a proof, and returns a function to be told when a stage begins.
+func (c *call) admit(f stark.Footprint) (tidy func(stark.Stage), err error) {
+	for _, mapped := range f.Mapped {
+		c.large = c.large || mapped > largeBytes
+	}
+	if c.large {
+		return proving.Admit(f, 0)
+	}
+	memory.Keep(keptBytes)
+	return func(stark.Stage) {}, nil
+}
+
+// readTraces maps the large tables of the shared memory and copies the others.
+func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Matrix, error) {
+	info, err := c.traces.Stat()
+	if err != nil {
+		return nil, err
+	}
+	// Some systems can map shared memory, but not read it.
+	fd := int(c.traces.Fd())
+	whole, err := unix.Mmap(fd, 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
+	if err != nil {
+		return nil, fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
+	}
+	defer unix.Munmap(whole)
+	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: info.Size(), Map: func(offset int64, words, capacity int) []uint32 {
+		buffer := memory.GetShared(fd, offset, words, capacity)
+		c.shared = c.shared || buffer != nil
+		return buffer
+	}}
+	return file.Read(s, st.LogHeights, c.dev.For)
+}
+
+// watchClient returns a context that ends when either side closes the call socket. Nothing else
+// may read the socket afterwards.
+func (c *call) watchClient() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		defer cancel()
+		_, _ = io.Copy(io.Discard, c.socket) // any error means that the call is over
+	}()
+	return ctx
+}

@@ -1,0 +1,83 @@
+package pipe
+
+import (
+	"encoding/binary"
+	"errors"
+	"math"
+	"slices"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// class tells the client which of its typed errors a failure is.
+type class uint32
+
+const (
+	classUnsupported class = 1 + iota
+	classUnsatisfied
+	classTooLarge
+	classInvalid
+	classInternal
+)
+
+// classes gives errors their class and their remedy. The first entry that matches counts.
+var classes = []struct {
+	causes []error
+	class  class
+	remedy string
+}{
+	{[]error{air.ErrWitness, stark.ErrContradiction}, classUnsatisfied, "Correct the trace, the public values or the AIR."},
+	{[]error{proving.ErrTooFewChunks}, classUnsatisfied, "Raise or remove the AIR's max_constraint_degree."},
+	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit."},
+	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
+	{[]error{proving.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
+	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},
+	{[]error{air.ErrCircuit, fri.ErrParams, system.ErrProtocol, challenger.ErrState}, classUnsupported, "See docs/plonky3.md for the circuits and configurations that the engine supports."},
+	{[]error{definition.ErrFile, errProtocol}, classInvalid, "Use matching releases of rpp-p3 and rpp-node."},
+}
+
+const (
+	internalRemedy = "Check that the machine has enough memory. If it has, report the failure with the files that RPP_DUMP writes."
+	// unknown stands for a table, row or constraint that an error does not name.
+	unknown = math.MaxUint32
+	// maxMessageBytes bounds a message, which may repeat the names in a definition.
+	maxMessageBytes = 4 << 10
+)
+
+// encodeFailure returns the contents of the error frame for an error with the given code.
+func encodeFailure(err error, code string) []byte {
+	class, remedy := classInternal, internalRemedy
+	for _, c := range classes {
+		if slices.ContainsFunc(c.causes, func(cause error) bool { return errors.Is(err, cause) }) {
+			class, remedy = c.class, c.remedy
+			break
+		}
+	}
+	place, bus := []int{unknown, unknown, unknown, 0}, ""
+	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
+		place = []int{e.TableIndex, e.Row, e.Constraint, 0}
+	}
+	if e, ok := errors.AsType[*proving.BusError](err); ok {
+		place, bus = []int{e.TableIndex, e.Row, unknown, 1}, e.Bus
+	}
+	b := binary.LittleEndian.AppendUint32(nil, uint32(class))
+	for _, text := range []string{code, plaintext.Screen(err.Error(), maxMessageBytes), remedy} {
+		b = appendString(b, text)
+	}
+	for _, n := range place {
+		b = binary.LittleEndian.AppendUint32(b, uint32(n))
+	}
+	return appendString(b, bus)
+}
+
+func appendString(b []byte, s string) []byte {
+	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
+}

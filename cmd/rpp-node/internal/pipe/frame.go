@@ -1,0 +1,102 @@
+package pipe
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+
+	"rpp-node/prover/definition"
+)
+
+// frameType says what a frame on a call socket holds.
+type frameType uint32
+
+const (
+	frameRequest frameType = 1 + iota
+	frameNeedValues
+	frameValues
+	frameStage
+	frameProof
+	frameError
+)
+
+const (
+	headerBytes = 12
+	// maxRequestBytes bounds a request: its four numbers, the definition's body and the statement.
+	maxRequestBytes = 16 + definition.MaxBodyBytes + definition.MaxStatementBytes
+	// maxThreads is far above any machine's cores.
+	maxThreads = 4096
+)
+
+// errProtocol is wrapped by the errors for frames that break the protocol.
+var errProtocol = errors.New("invalid request")
+
+func writeFrame(w io.Writer, t frameType, payload []byte) error {
+	header := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(nil, uint32(t)), uint64(len(payload)))
+	buffers := net.Buffers{header, payload}
+	_, err := buffers.WriteTo(w)
+	return err
+}
+
+// readHeader reads the header of a frame of the wanted type, and returns the frame's length.
+func readHeader(r io.Reader, want frameType, most int64) (int64, error) {
+	var header [headerBytes]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
+		return 0, err
+	}
+	t, length := frameType(binary.LittleEndian.Uint32(header[:])), binary.LittleEndian.Uint64(header[4:])
+	if t != want {
+		return 0, fmt.Errorf("%w: a frame has type %d, want %d", errProtocol, t, want)
+	}
+	if length > uint64(most) {
+		return 0, fmt.Errorf("%w: a frame has %d bytes, but the limit is %d", definition.ErrTooLarge, length, most)
+	}
+	return int64(length), nil
+}
+
+// The actions of a request.
+const (
+	actionProve = iota
+	actionCheck
+)
+
+// request is the first frame of a call.
+type request struct {
+	action          uint32
+	threads         int // 0 for all cores
+	body, statement []byte
+}
+
+func readRequest(r io.Reader) (*request, error) {
+	length, err := readHeader(r, frameRequest, maxRequestBytes)
+	if err != nil {
+		return nil, err
+	}
+	payload := make([]byte, length)
+	if _, err := io.ReadFull(r, payload); err != nil {
+		return nil, err
+	}
+	return decodeRequest(payload)
+}
+
+func decodeRequest(b []byte) (*request, error) {
+	malformed := fmt.Errorf("%w: the request frame is malformed", errProtocol)
+	if len(b) < 8 {
+		return nil, malformed
+	}
+	q := &request{action: binary.LittleEndian.Uint32(b), threads: int(min(binary.LittleEndian.Uint32(b[4:]), maxThreads))}
+	b = b[8:]
+	for _, part := range []*[]byte{&q.body, &q.statement} {
+		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) > uint64(len(b)-4) {
+			return nil, malformed
+		}
+		end := 4 + int(binary.LittleEndian.Uint32(b))
+		*part, b = b[4:end], b[end:]
+	}
+	if len(b) > 0 || q.action > actionCheck {
+		return nil, malformed
+	}
+	return q, nil
+}

@@ -1,0 +1,97 @@
+package pipe
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// version is the only version of the protocol.
+const version = 1
+
+// greeting names the protocol, and the lowest and highest version that the engine speaks.
+var greeting = append([]byte("RPPPIPE"), version, version)
+
+// ErrNoSocket is returned when the control connection is not a Unix socket.
+var ErrNoSocket = errors.New("standard input is not a Unix socket; 'rpp-node pipe' is started by the Rust crate rpp-p3, not by hand")
+
+// Server serves the calls of one client.
+type Server struct {
+	// Code returns the stable code of an error.
+	Code func(error) string
+
+	keys keyCache
+}
+
+// Serve accepts calls on the control socket until the client closes it. Serve does not wait for
+// running calls, because the process is expected to exit.
+func (s *Server) Serve(control *os.File) error {
+	conn, err := unixConn(control)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if _, err := conn.Write(greeting); err != nil {
+		return clientGone(err)
+	}
+	for {
+		socket, traces, err := accept(conn)
+		if err != nil {
+			return clientGone(err)
+		}
+		go s.serveCall(socket, traces)
+	}
+}
+
+// clientGone returns nil for the errors that only say that the client has ended.
+func clientGone(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, unix.EPIPE) || errors.Is(err, unix.ECONNRESET) {
+		return nil
+	}
+	return err
+}
+
+// unixConn returns a connection over a copy of the file's descriptor.
+func unixConn(f *os.File) (*net.UnixConn, error) {
+	conn, err := net.FileConn(f)
+	if err != nil {
+		return nil, ErrNoSocket
+	}
+	socket, ok := conn.(*net.UnixConn)
+	if !ok {
+		return nil, errors.Join(ErrNoSocket, conn.Close())
+	}
+	return socket, nil
+}
+
+// accept waits for the next call, and returns its socket and its shared memory.
+func accept(control *net.UnixConn) (socket *net.UnixConn, traces *os.File, err error) {
+	const descriptors, descriptorBytes = 2, 4
+	var spoken [1]byte
+	rights := make([]byte, unix.CmsgSpace(descriptors*descriptorBytes))
+	n, rightsLen, _, _, err := control.ReadMsgUnix(spoken[:], rights)
+	if err != nil {
+		return nil, nil, err
+	}
+	if n == 0 {
+		return nil, nil, io.EOF
+	}
+	var fds []int
+	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
+		fds, _ = unix.ParseUnixRights(&messages[0]) // the count below refuses anything else
+	}
+	if spoken[0] != version || len(fds) != descriptors {
+		return nil, nil, fmt.Errorf("a call of version %d came with %d descriptors, want version %d with %d; use matching releases of rpp-p3 and rpp-node, and check the limit on open files",
+			spoken[0], len(fds), version, descriptors)
+	}
+	file := os.NewFile(uintptr(fds[0]), "call socket")
+	defer file.Close()
+	if socket, err = unixConn(file); err != nil {
+		return nil, nil, err
+	}
+	return socket, os.NewFile(uintptr(fds[1]), "traces"), nil
+}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/key"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitVerifyResult is what 'verify --circuit' prints.
+type circuitVerifyResult struct {
+	Verdict    string           `json:"verdict"`
+	Format     string           `json:"format"`
+	Kind       string           `json:"kind"`
+	Hash       string           `json:"hash"`
+	LogHeights []int            `json:"log_heights"`
+	Publics    [][]uint32       `json:"public_values"`
+	ProofBytes int              `json:"proof_bytes"`
+	VerifyMS   float64          `json:"verify_ms"`
+	Soundness  soundness.Report `json:"soundness"`
+}
+
+// verifyCircuit verifies a bare proof of a statement about a user's own circuit.
+func (c *verifyCmd) verifyCircuit(e *env) error {
+	s, err := readDefinition(c.Circuit)
+	if err != nil {
+		return err
+	}
+	st, err := readStatement(c.Statement, s)
+	if errors.Is(err, system.ErrHeights) || errors.Is(err, system.ErrPublics) {
+		return fmt.Errorf("%w: %w", errRejected, err) // such a statement has no proof
+	}
+	if err != nil {
+		return err
+	}
+	report, err := key.Analyse(s, st.LogHeights)
+	if err == nil {
+		err = soundness.CheckFloor(report, floorFor(c.Floor, ""))
+	}
+	if as[*soundness.BelowFloorError](err) {
+		return fmt.Errorf("%w: %w", errRejected, lowerFloor(err))
+	}
+	if err != nil {
+		return err
+	}
+	proof, err := readSized(c.Proof, "", definition.MaxProofBytes, readBareProof)
+	if err != nil {
+		return err
+	}
+	if err := commitToValues(s); err != nil {
+		return fmt.Errorf("%s: %w", c.Circuit, err)
+	}
+	start := time.Now()
+	if err := verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes); err != nil {
+		return err
+	}
+	r := circuitVerifyResult{
+		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
+		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: millis(start), Soundness: report,
+	}
+	e.log.Info("verified", "circuit", c.Circuit, "ms", r.VerifyMS, "bytes", r.ProofBytes)
+	if c.JSON {
+		return writeJSON(e.out, &r)
+	}
+	fmt.Fprintf(e.out, "verified %s: %.1f ms, %d bytes\n%s", describeProtocol(s), r.VerifyMS, r.ProofBytes, report)
+	return nil
+}
+
+func readBareProof(f io.ReaderAt, size int64) ([]byte, error) {
+	if size > definition.MaxProofBytes {
+		return nil, fmt.Errorf("%w: %w: %d bytes, but the limit is %d", errRejected, codec.ErrTooLarge, size, definition.MaxProofBytes)
+	}
+	proof := make([]byte, size)
+	_, err := io.ReadFull(io.NewSectionReader(f, 0, size), proof)
+	return proof, err
+}
+
+// commitToValues computes the preprocessed commitment of a definition that has the values, and
+// compares it with the definition's own if there is one.
+func commitToValues(s *system.System) error {
+	if !definition.HasValues(s) {
+		return nil
+	}
+	dev, err := threads(0)
+	if err != nil {
+		return err
+	}
+	custom, err := proving.NewCustom(s, dev)
+	if err == nil {
+		custom.Release()
+	}
+	return err
+}
