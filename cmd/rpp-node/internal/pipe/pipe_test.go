@@ -1,0 +1,257 @@
+package pipe
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func socketPair() (ours *net.UnixConn, theirs *os.File) {
+	fds := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))
+	file := os.NewFile(uintptr(fds[0]), "ours")
+	defer file.Close()
+	return must(unixConn(file)), os.NewFile(uintptr(fds[1]), "theirs")
+}
+
+// client is the other side of the protocol.
+type client struct {
+	t       *testing.T
+	control *net.UnixConn
+	server  *Server
+	ended   chan error
+}
+
+func start(t *testing.T) *client {
+	control, theirs := socketPair()
+	c := &client{t, control, &Server{Code: func(error) string { return "E000-test" }}, make(chan error, 1)}
+	go func() {
+		defer theirs.Close()
+		c.ended <- c.server.Serve(theirs)
+	}()
+	t.Cleanup(func() { control.Close() })
+	hello := make([]byte, 9)
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x01" {
+		t.Fatalf("the greeting is %q", hello)
+	}
+	return c
+}
+
+// job is a table of counters, whose first column equals a preprocessed column plus a constant.
+type job struct {
+	sys    *system.System
+	st     *verifier.Statement
+	trace  matrix.Matrix
+	values []byte
+}
+
+func newJob(logRows, width int, constant uint64) *job {
+	f := field.BabyBear
+	j := &job{st: &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}, trace: matrix.New(1<<logRows, width)}
+	var prep []field.Elem
+	for r := range 1 << logRows {
+		prep = append(prep, f.FromUint(uint64(r)))
+		j.values = field.AppendWord(j.values, prep[r])
+		for c := range width {
+			j.trace.Row(r)[c] = f.FromUint(uint64(r+c) + constant)
+		}
+	}
+	b := air.NewBuilder(f, "counters", width, 0)
+	b.SetPreprocessed(1, prep)
+	b.AssertEqual(b.Main(0), b.Prep(0).AddConst(constant))
+	b.AssertEqual(b.Main(width-1), b.Main(0).AddConst(uint64(width-1)))
+	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 8}
+	protocol := system.DefaultProtocol(merkle.Keccak, params)
+	protocol.Format, protocol.Kind = system.Format08, system.Uni
+	c := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}, make([]lookup.Rules, 1))
+	j.sys = must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, protocol))
+	must(proving.NewCustom(j.sys, device.NewCPU(1))).Release()
+	return j
+}
+
+func (j *job) request(action uint32) []byte {
+	b := binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint32(nil, action), 2)
+	return appendString(appendString(b, string(definition.EncodeBody(j.sys))), string(definition.EncodeStatement(j.st)))
+}
+
+// open begins a call with the job's trace at an aligned offset, so that a large one is mapped.
+func (c *client) open(j *job, request []byte) *net.UnixConn {
+	var packed bytes.Buffer
+	must(0, definition.WriteTraces(&packed, []matrix.Matrix{j.trace}))
+	const header = 28
+	head, rows := packed.Bytes()[:header], packed.Bytes()[header:]
+	binary.LittleEndian.PutUint64(head[header-8:], definition.Alignment)
+	shared := must(os.CreateTemp(c.t.TempDir(), "traces"))
+	defer shared.Close()
+	must(shared.Write(head))
+	must(shared.WriteAt(rows, definition.Alignment))
+	socket, theirs := socketPair()
+	defer theirs.Close()
+	if _, _, err := c.control.WriteMsgUnix([]byte{version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
+		c.t.Error(err)
+	}
+	must(0, writeFrame(socket, frameRequest, request))
+	return socket
+}
+
+// answer is what a call has received.
+type answer struct {
+	stages       []string
+	neededValues bool
+	last         frameType
+	payload      []byte
+}
+
+func (c *client) call(j *job, request []byte) (a answer) {
+	socket := c.open(j, request)
+	defer socket.Close()
+	for a.last != frameProof && a.last != frameError {
+		var header [headerBytes]byte
+		must(io.ReadFull(socket, header[:]))
+		a.last, a.payload = frameType(binary.LittleEndian.Uint32(header[:])), make([]byte, binary.LittleEndian.Uint64(header[4:]))
+		must(io.ReadFull(socket, a.payload))
+		switch a.last {
+		case frameStage:
+			a.stages = append(a.stages, string(a.payload))
+		case frameNeedValues:
+			a.neededValues = true
+			must(0, writeFrame(socket, frameValues, j.values))
+		}
+	}
+	return a
+}
+
+func (c *client) prove(j *job) answer {
+	a := c.call(j, j.request(actionProve))
+	if a.last != frameProof {
+		c.t.Errorf("the engine answers %q", a.payload)
+	} else if err := verifier.VerifyBytes(j.sys, j.st, a.payload, definition.MaxProofBytes); err != nil {
+		c.t.Error(err)
+	}
+	return a
+}
+
+func TestValuesAreAskedForOnce(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	first, second := c.prove(j), c.prove(j)
+	if !first.neededValues || second.neededValues {
+		t.Errorf("the engine asked for the values: first %v, then %v", first.neededValues, second.neededValues)
+	}
+	if first.stages[0] != "set-up" || first.stages[len(first.stages)-1] != "query" {
+		t.Errorf("the stages are %q", first.stages)
+	}
+}
+
+// More circuits than the cache holds are proved at once, some of them from mapped traces.
+func TestConcurrentCalls(t *testing.T) {
+	c := start(t)
+	var calls sync.WaitGroup
+	for i := range maxKeys + 8 {
+		j := newJob(3, 2, uint64(i))
+		if i%16 == 0 {
+			j = newJob(13, 40, uint64(i))
+		}
+		calls.Go(func() { c.prove(j) })
+	}
+	calls.Wait()
+	c.server.keys.mu.Lock()
+	defer c.server.keys.mu.Unlock()
+	if n := len(c.server.keys.recent); n != maxKeys {
+		t.Errorf("the cache holds %d keys, want %d", n, maxKeys)
+	}
+}
+
+// These are the golden bytes of an error frame.
+func TestBrokenTrace(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	j.trace.Row(5)[2] = field.BabyBear.FromUint(123456)
+	if a := c.call(j, j.request(actionProve)); a.last != frameError || class(a.payload[0]) != classUnsatisfied {
+		t.Errorf("proving: frame %d, %q", a.last, a.payload)
+	}
+	const want = "\x02\x00\x00\x00" + "\x09\x00\x00\x00E000-test" +
+		"\x5d\x00\x00\x00witness does not satisfy the circuit: table \"counters\": constraint 1 does not vanish on row 5" +
+		"\x30\x00\x00\x00Correct the trace, the public values or the AIR." +
+		"\x00\x00\x00\x00\x05\x00\x00\x00\x01\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00"
+	if a := c.call(j, j.request(actionCheck)); a.last != frameError || string(a.payload) != want {
+		t.Errorf("checking: frame %d, %q", a.last, a.payload)
+	}
+	valid := newJob(4, 3, 0)
+	if a := c.call(valid, valid.request(actionCheck)); a.last != frameProof || len(a.payload) != 0 {
+		t.Errorf("checking valid traces: frame %d, %q", a.last, a.payload)
+	}
+}
+
+// A bad or abandoned call fails alone, and the engine serves the next one.
+func TestBadCalls(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	good := j.request(actionProve)
+	wrongValues, taller := *j, *j
+	wrongValues.values = make([]byte, len(j.values))
+	taller.trace = newJob(5, 3, 0).trace
+	for name, a := range map[string]answer{
+		"an unknown action":   c.call(j, j.request(7)),
+		"a truncated request": c.call(j, good[:len(good)-1]),
+		"other values":        c.call(&wrongValues, good),
+		"other traces":        c.call(&taller, good),
+	} {
+		if a.last != frameError || class(a.payload[0]) != classInvalid {
+			t.Errorf("%s: frame %d, %q", name, a.last, a.payload)
+		}
+	}
+	c.open(j, good).Close()
+	c.prove(j)
+}
+
+func TestServeEnds(t *testing.T) {
+	c := start(t)
+	c.control.Close()
+	if err := <-c.ended; err != nil {
+		t.Errorf("after the client has gone: %v", err)
+	}
+	c = start(t)
+	must(c.control.Write([]byte{version + 1}))
+	if err := <-c.ended; err == nil {
+		t.Error("a call of another version is accepted")
+	}
+	file := must(os.Open(os.DevNull))
+	defer file.Close()
+	if err := new(Server).Serve(file); !errors.Is(err, ErrNoSocket) {
+		t.Errorf("without a socket: %v", err)
+	}
+}
+
+func FuzzRequest(f *testing.F) {
+	f.Add(newJob(1, 2, 0).request(actionCheck))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		q, err := decodeRequest(b)
+		if err == nil && !slices.Equal(b[8:], appendString(appendString(nil, string(q.body)), string(q.statement))) {
+			t.Error("an accepted request is written back differently")
+		}
+	})
+}
