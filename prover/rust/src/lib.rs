@@ -1,9 +1,123 @@
-// The examples of the README use the default release.
-#![cfg_attr(feature = "v08", doc = include_str!("../README.md"))]
-#![cfg_attr(
-    not(feature = "v08"),
-    doc = "Faster Plonky3 proofs by changing one import."
-)]
+//! Faster [Plonky3] proofs by changing one import.
+//!
+//! ```text
+//! use rpp_p3::v08::prove;   // was: use p3_uni_stark::prove;
+//! ```
+//!
+//! The functions of this crate have the signatures of Plonky3's. They hand the circuit and the
+//! traces to the engine, a child process running `rpp-node pipe`, and return an ordinary Plonky3
+//! proof. Plonky3's own verifier checks each proof with your configuration before you get it.
+//! These pages call Plonky3 "upstream".
+//!
+//! | feature and module | Plonky3 |
+//! |---|---|
+//! | `v07` | 0.7 |
+//! | `v08`, the default | 0.8 |
+//! | `v09` | 0.9, from 0.9.0-rc.2 |
+//!
+//! Each module has `prove`, `prove_with_preprocessed`, `prove_batch` and `Prover`. They add no
+//! bound on the configuration, and one on the AIR: upstream's verifier must be able to evaluate it.
+//! The README lists the supported configurations and the environment variables.
+//!
+//! # Example
+//!
+//! ```
+//! # #[cfg(not(feature = "v08"))] fn main() {}
+//! # #[cfg(feature = "v08")] fn main() {
+//! # use {p3_air_08 as p3_air, p3_challenger_08 as p3_challenger, p3_commit_08 as p3_commit};
+//! # use {p3_dft_08 as p3_dft, p3_field_08 as p3_field, p3_fri_08 as p3_fri};
+//! # use {p3_koala_bear_08 as p3_koala_bear, p3_matrix_08 as p3_matrix};
+//! # use {p3_merkle_tree_08 as p3_merkle_tree, p3_symmetric_08 as p3_symmetric};
+//! # use p3_uni_stark_08 as p3_uni_stark;
+//! use p3_air::{Air, AirBuilder, BaseAir, WindowAccess};
+//! use p3_challenger::DuplexChallenger;
+//! use p3_commit::ExtensionMmcs;
+//! use p3_dft::Radix2DitParallel;
+//! use p3_field::extension::BinomialExtensionField;
+//! use p3_field::{Field, PrimeCharacteristicRing};
+//! use p3_fri::{FriParameters, TwoAdicFriPcs};
+//! use p3_koala_bear::{KoalaBear as F, default_koalabear_poseidon2_16};
+//! use p3_matrix::dense::RowMajorMatrix;
+//! use p3_merkle_tree::MerkleTreeMmcs;
+//! use p3_symmetric::{PaddingFreeSponge, TruncatedPermutation};
+//! use p3_uni_stark::{StarkConfig, verify};
+//! use rpp_p3::v08::prove; // This is the only line that differs.
+//!
+//! /// One column that counts up.
+//! struct Counter;
+//!
+//! impl BaseAir<F> for Counter {
+//!     fn width(&self) -> usize {
+//!         1
+//!     }
+//! }
+//!
+//! impl<AB: AirBuilder<F = F>> Air<AB> for Counter {
+//!     fn eval(&self, builder: &mut AB) {
+//!         let main = builder.main();
+//!         let (this, next) = (main.current_slice()[0], main.next_slice()[0]);
+//!         builder.when_transition().assert_eq(next, this + F::ONE);
+//!     }
+//! }
+//!
+//! type Packed = <F as Field>::Packing;
+//! type Challenge = BinomialExtensionField<F, 4>;
+//! let perm = default_koalabear_poseidon2_16();
+//! let leaves = PaddingFreeSponge::<_, 16, 8, 8>::new(perm.clone());
+//! let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(perm.clone());
+//! let trees = MerkleTreeMmcs::<Packed, Packed, _, _, 2, 8>::new(leaves, nodes, 0);
+//! let fri = FriParameters::new_testing(ExtensionMmcs::<F, Challenge, _>::new(trees.clone()), 0);
+//! let pcs = TwoAdicFriPcs::new(Radix2DitParallel::<F>::default(), trees, fri);
+//! let challenger = DuplexChallenger::<F, _, 16, 8>::new(perm);
+//! let config = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
+//!
+//! let trace = RowMajorMatrix::new_col((0..256).map(F::from_u32).collect());
+//! let proof = prove(&config, &Counter, trace, &[]).unwrap();
+//! verify(&config, &Counter, &proof, &[]).unwrap();
+//! # }
+//! ```
+//!
+//! # Fallback
+//!
+//! When the engine makes no proof, a free function prints one warning with the cause and the
+//! remedy, and calls upstream's prover, which then behaves as it always does. [`statistics()`]
+//! counts the outcomes. `RPP_FALLBACK` selects the policy:
+//!
+//! | value | small proofs | failures |
+//! |---|---|---|
+//! | `on`, the default | go to upstream silently | fall back |
+//! | `unsupported` | go to the engine | fall back |
+//! | `off` | go to the engine | panic |
+//!
+//! # Typed errors
+//!
+//! The methods of `Prover` never fall back, and return an [`Error`] instead.
+//!
+//! ```
+//! # #[cfg(feature = "v08")] mod example {
+//! # use p3_air_08::{Air, DebugConstraintBuilder};
+//! # use p3_challenger_08::GrindingChallenger;
+//! # use p3_matrix_08::dense::RowMajorMatrix;
+//! # use p3_uni_stark_08::{QuotientAir, StarkGenericConfig, Val, VerifierConstraintFolder};
+//! use rpp_p3::Error;
+//! use rpp_p3::v08::Prover;
+//!
+//! # fn run<SC, A>(config: SC, air: A, trace: RowMajorMatrix<Val<SC>>) -> Result<(), Error>
+//! # where
+//! #     SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+//! #     A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
+//! #     A: for<'a> Air<DebugConstraintBuilder<'a, Val<SC>>>,
+//! # {
+//! match Prover::local()?.prove(&config, &air, trace, &[]) {
+//!     Ok(proof) => println!("proved 2^{} rows", proof.degree_bits),
+//!     Err(Error::Unsatisfied { row: Some(row), .. }) => println!("row {row} is wrong"),
+//!     Err(error) => println!("{}: {error}. {}", error.code(), error.remedy()),
+//! }
+//! # Ok(()) } }
+//! ```
+//!
+//! [Plonky3]: https://github.com/Plonky3/Plonky3
+
 #![deny(missing_docs, unsafe_op_in_unsafe_fn)]
 #![warn(clippy::undocumented_unsafe_blocks)]
 // The modules in `release` are compiled once for each enabled release of Plonky3.

@@ -20,6 +20,8 @@ const ATTEMPT: f64 = 100.0;
 const ENGINE_SHARE: f64 = 0.85;
 /// The round trip to the engine, and the engine's own start on a proof.
 const ROUND_TRIP: f64 = 2_000_000.0;
+/// Starting the engine. A proof that takes less time is never worth a second process.
+const START: f64 = 10_000_000.0;
 /// Exporting the constraints of a column, and evaluating them in the verifier.
 const EXPORT_COLUMN: f64 = 4000.0;
 /// Verifying one opened cell.
@@ -84,7 +86,7 @@ pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
     let query = VERIFY_CELL * columns + VERIFY_LEVEL * levels;
     let checks = EXPORT_COLUMN * columns + f64::from(parameters.queries) * query;
     let engine = ROUND_TRIP + work * ENGINE_SHARE / threads(build.engine_threads);
-    upstream <= engine + checks * rust
+    upstream <= START.max(engine + checks * rust)
 }
 
 #[cfg(test)]

@@ -1,0 +1,205 @@
+//! A small configuration and two small circuits.
+
+use std::borrow::Cow;
+use std::cell::Cell;
+
+use super::p3_air::{Air, AirBuilder, BaseAir, ExtensionBuilder, WindowAccess};
+use super::p3_batch_stark::{ProverData, StarkInstance};
+use super::p3_challenger::{HashChallenger, SerializingChallenger32};
+use super::p3_commit::ExtensionMmcs;
+use super::p3_dft::Radix2Bowers;
+use super::p3_field::PrimeCharacteristicRing;
+use super::p3_field::extension::BinomialExtensionField;
+use super::p3_fri::{FriParameters, TwoAdicFriPcs};
+use super::p3_keccak::Keccak256Hash;
+use super::p3_lookup::InteractionBuilder;
+use super::p3_matrix::dense::RowMajorMatrix;
+use super::p3_merkle_tree::MerkleTreeMmcs;
+use super::p3_symmetric::{CompressionFunctionFromHasher, SerializingHasher};
+use super::p3_uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
+
+pub type F = super::p3_koala_bear::KoalaBear;
+type Trees<V> = MerkleTreeMmcs<
+    V,
+    u8,
+    SerializingHasher<Keccak256Hash>,
+    CompressionFunctionFromHasher<Keccak256Hash, 2, 32>,
+    2,
+    32,
+>;
+type Pcs<V, E> = TwoAdicFriPcs<V, Radix2Bowers, Trees<V>, ExtensionMmcs<V, E, Trees<V>>>;
+type Challenge = BinomialExtensionField<F, 4>;
+type Challenger = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+pub type Config = StarkConfig<Pcs<F, Challenge>, Challenge, Challenger>;
+
+pub const ROWS: usize = 16;
+
+/// Returns a PCS without grinding, so that a statement has exactly one proof.
+pub fn pcs<V, E>() -> Pcs<V, E> {
+    let trees = |cap_height| {
+        let nodes = CompressionFunctionFromHasher::new(Keccak256Hash);
+        Trees::new(SerializingHasher::new(Keccak256Hash), nodes, cap_height)
+    };
+    let mut fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0)), 0);
+    (fri.commit_proof_of_work_bits, fri.query_proof_of_work_bits) = (0, 0);
+    TwoAdicFriPcs::new(Radix2Bowers, trees(1), fri)
+}
+
+pub fn config() -> Config {
+    Config::new(
+        pcs(),
+        Challenger::from_hasher(b"tests".to_vec(), Keccak256Hash),
+    )
+}
+
+/// Gives the results of Plonky3 0.7, which cannot fail, and those of later releases one form.
+pub trait Done<T> {
+    fn done(self) -> T;
+}
+
+impl<T> Done<T> for T {
+    fn done(self) -> T {
+        self
+    }
+}
+
+impl<T, E: std::fmt::Debug> Done<T> for Result<T, E> {
+    fn done(self) -> T {
+        self.unwrap()
+    }
+}
+
+thread_local! {
+    /// Runs when a `Counter` is next asked for its preprocessed column. The engine is then waiting
+    /// in the middle of a call.
+    pub static ON_PREPROCESSED: Cell<Option<fn()>> = const { Cell::new(None) };
+}
+
+/// Counts up from the public value in column 0, and has the squares in column 1.
+///
+/// Constraint 0 is the start, 1 the square, 2 the step, and 3 the preprocessed column if there is one.
+pub struct Counter {
+    pub preprocessed: bool,
+}
+
+pub const PLAIN: Counter = Counter {
+    preprocessed: false,
+};
+pub const PREPROCESSED: Counter = Counter { preprocessed: true };
+
+impl Counter {
+    pub fn trace<V: PrimeCharacteristicRing + Send + Sync>() -> RowMajorMatrix<V> {
+        RowMajorMatrix::new(
+            (0..ROWS)
+                .flat_map(|i| [i, i * i])
+                .map(V::from_usize)
+                .collect(),
+            2,
+        )
+    }
+
+    pub fn setup(config: &Config) -> PreprocessedProverData<Config> {
+        let data: Option<_> =
+            setup_preprocessed(config, &PREPROCESSED, ROWS.ilog2() as usize).done();
+        data.unwrap().0
+    }
+}
+
+impl<V: PrimeCharacteristicRing + Send + Sync> BaseAir<V> for Counter {
+    fn width(&self) -> usize {
+        2
+    }
+
+    fn num_public_values(&self) -> usize {
+        1
+    }
+
+    fn num_periodic_columns(&self) -> usize {
+        1
+    }
+
+    fn periodic_columns(&self) -> Cow<'_, [Vec<V>]> {
+        vec![vec![V::ONE; 2]].into()
+    }
+
+    fn preprocessed_width(&self) -> usize {
+        self.preprocessed.into()
+    }
+
+    fn preprocessed_trace(&self) -> Option<RowMajorMatrix<V>> {
+        if let Some(hook) = ON_PREPROCESSED.take() {
+            hook();
+        }
+        self.preprocessed
+            .then(|| RowMajorMatrix::new_col((0..ROWS).map(V::from_usize).collect()))
+    }
+}
+
+impl<AB: AirBuilder<F: Send>> Air<AB> for Counter {
+    fn eval(&self, builder: &mut AB) {
+        let main = builder.main();
+        let (this, next) = (main.current_slice(), main.next_slice());
+        let (start, step) = (builder.public_values()[0], builder.periodic_values()[0]);
+        builder.when_first_row().assert_eq(this[0], start);
+        builder.assert_eq(this[1], this[0] * this[0]);
+        builder
+            .when_transition()
+            .assert_eq(next[0], this[0] + step.into());
+        if self.preprocessed {
+            let fixed = builder.preprocessed().current_slice()[0];
+            builder.assert_eq(this[0], fixed);
+        }
+    }
+}
+
+/// Sends or receives its first column on a bus. The other columns hold twice and three times that.
+#[derive(Clone)]
+pub struct Port {
+    count: i32,
+}
+
+pub const PORTS: [Port; 2] = [Port { count: 1 }, Port { count: -1 }];
+
+impl Port {
+    pub fn trace(values: impl Iterator<Item = usize>) -> RowMajorMatrix<F> {
+        RowMajorMatrix::new(
+            values
+                .flat_map(|i| [i, 2 * i, 3 * i])
+                .map(F::from_usize)
+                .collect(),
+            3,
+        )
+    }
+
+    pub fn batch<'a>(
+        config: &Config,
+        traces: &'a [RowMajorMatrix<F>; 2],
+    ) -> (Vec<StarkInstance<'a, Config, Self>>, ProverData<Config>) {
+        let instance = |(air, trace)| StarkInstance {
+            air,
+            trace,
+            public_values: Vec::new(),
+        };
+        let instances: Vec<_> = PORTS.iter().zip(traces).map(instance).collect();
+        let data = ProverData::from_instances(config, &instances).done();
+        (instances, data)
+    }
+}
+
+impl BaseAir<F> for Port {
+    fn width(&self) -> usize {
+        3
+    }
+}
+
+impl<AB: ExtensionBuilder<F = F> + InteractionBuilder> Air<AB> for Port {
+    fn eval(&self, builder: &mut AB) {
+        let main = builder.main();
+        let row = main.current_slice();
+        // A lifted constraint stands before a plain one, so the export must keep their order.
+        let lift = |expression: AB::Expr| AB::ExprEF::from(expression);
+        builder.assert_zero_ext(lift(row[0] + row[0]) - lift(row[1].into()));
+        builder.assert_eq(row[2], row[0] + row[1]);
+        builder.push_interaction("wire", [row[0]], self.count);
+    }
+}

@@ -1,0 +1,90 @@
+//! The files that `RPP_DUMP` writes.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use p3_field_08::PrimeCharacteristicRing;
+use rpp_p3::v08::prove_with_preprocessed;
+
+use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
+use crate::v08::circuits::{Counter, F, PREPROCESSED, config};
+
+const WITNESS: &str = "contain the witness";
+
+/// Returns the paths of the dumps without their extensions. Each must have four private files.
+fn dumps(directory: &Path) -> Vec<PathBuf> {
+    let files = fs::read_dir(directory).unwrap();
+    let mut stems: Vec<_> = files
+        .map(|file| file.unwrap().path().with_extension(""))
+        .collect();
+    stems.sort();
+    stems.dedup();
+    for stem in &stems {
+        for extension in ["circuit", "statement", "traces", "proof"] {
+            let metadata = fs::metadata(stem.with_extension(extension)).unwrap();
+            assert_eq!(metadata.permissions().mode() & 0o777, 0o600);
+        }
+    }
+    stems
+}
+
+#[test]
+fn the_engine_reproduces_a_small_proof_from_its_files() {
+    let directory = scratch().join("new");
+    Isolated::new()
+        .env("RPP_DUMP", &directory)
+        .warns(&[WITNESS], || {
+            let config = config();
+            let data = Counter::setup(&config);
+            prove_with_preprocessed(
+                &config,
+                &PREPROCESSED,
+                Counter::trace(),
+                &[F::ZERO],
+                Some(&data),
+            )
+            .unwrap();
+            prove_tiny();
+            assert_outcomes([0, 2, 0]);
+        });
+    let stems = dumps(&directory);
+    assert_eq!(stems.len(), 2);
+    for stem in stems {
+        let mut command = Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()));
+        command.arg("prove");
+        for part in ["circuit", "statement", "traces", "out"] {
+            command
+                .arg(format!("--{part}"))
+                .arg(stem.with_extension(part));
+        }
+        let output = command.output().unwrap();
+        assert!(
+            output.status.success(),
+            "{}",
+            String::from_utf8_lossy(&output.stderr)
+        );
+        let read = |extension| fs::read(stem.with_extension(extension)).unwrap();
+        assert!(read("out") == read("proof"));
+    }
+}
+
+#[test]
+fn files_are_written_without_an_engine() {
+    let directory = scratch();
+    let test = Isolated::new()
+        .env("RPP_DUMP", &directory)
+        .env("RPP_FALLBACK", "unsupported");
+    test.env("RPP_NODE", directory.join("absent"))
+        .warns(&[WITNESS, "was not found"], prove_tiny);
+    assert_eq!(dumps(&directory).len(), 1);
+}
+
+#[test]
+fn an_unwritable_directory_costs_only_a_warning() {
+    let test = Isolated::new()
+        .env("RPP_DUMP", "/dev/null/dumps")
+        .env("RPP_FALLBACK", "off");
+    test.warns(&["RPP_DUMP cannot write a call"], prove_tiny);
+}

@@ -1,0 +1,156 @@
+//! The modes of `RPP_FALLBACK`, and the warnings about binaries and configurations.
+
+use std::fs;
+use std::panic::catch_unwind;
+use std::path::PathBuf;
+use std::process::Command;
+
+use p3_challenger_08::SerializingChallenger64;
+use p3_field_08::PrimeCharacteristicRing;
+use p3_field_08::extension::BinomialExtensionField;
+use p3_goldilocks_08::Goldilocks;
+use p3_keccak_08::Keccak256Hash;
+use p3_uni_stark_08::{StarkConfig, verify};
+use rpp_p3::v08::{Prover, prove};
+
+use crate::isolation::{Isolated, assert_outcomes, children, is_inside, prove_tiny, scratch};
+use crate::v08::circuits::{Counter, PLAIN, pcs};
+
+#[test]
+fn a_small_proof_starts_no_engine() {
+    let report = scratch().join("report");
+    Isolated::new().env("RPP_REPORT", &report).warns(&[], || {
+        prove_tiny();
+        assert_outcomes([0, 1, 0]);
+        assert_eq!(children(), []);
+    });
+    assert_eq!(fs::read_to_string(report).unwrap(), "small\n");
+}
+
+#[test]
+fn an_unknown_mode_is_reported_once() {
+    let warning = "RPP_FALLBACK has the unknown value \"never\"";
+    Isolated::new()
+        .env("RPP_FALLBACK", "never")
+        .warns(&[warning], || {
+            prove_tiny();
+            prove_tiny();
+            assert_outcomes([0, 2, 0]);
+        });
+}
+
+#[test]
+fn an_unsupported_field_falls_back_with_one_warning() {
+    let (report, cause) = (
+        scratch().join("report"),
+        "the field Goldilocks is not supported",
+    );
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_REPORT", &report);
+    test.warns(&[cause], || {
+        type Challenge = BinomialExtensionField<Goldilocks, 2>;
+        let challenger =
+            SerializingChallenger64::<Goldilocks, _>::from_hasher(Vec::new(), Keccak256Hash);
+        let config =
+            StarkConfig::<_, Challenge, _>::new(pcs::<Goldilocks, Challenge>(), challenger);
+        let publics = [Goldilocks::ZERO];
+        for _ in 0..2 {
+            let proof = prove(&config, &PLAIN, Counter::trace(), &publics).unwrap();
+            verify(&config, &PLAIN, &proof, &publics).unwrap();
+        }
+        prove_tiny();
+        assert_outcomes([1, 0, 2]);
+    });
+    let expected = format!("fallback\tunsupported\t{cause}\n").repeat(2) + "engine\n";
+    assert_eq!(fs::read_to_string(report).unwrap(), expected);
+}
+
+#[test]
+fn a_missing_binary_falls_back_with_one_warning() {
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_NODE", "");
+    let stderr = test
+        .env("PATH", scratch())
+        .warns(&["rpp-node was not found on PATH"], || {
+            prove_tiny();
+            prove_tiny();
+            assert_outcomes([0, 0, 2]);
+            assert_eq!(Prover::local().unwrap_err().code(), "unavailable");
+        });
+    assert!(stderr.contains("put it on PATH or name it in RPP_NODE"));
+}
+
+#[test]
+fn without_fallback_a_failure_is_a_panic() {
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "off")
+        .env("RPP_NODE", scratch().join("absent"));
+    test.warns(&[], || {
+        let message = *catch_unwind(prove_tiny)
+            .unwrap_err()
+            .downcast::<String>()
+            .unwrap();
+        assert!(message.contains("absent, which was not found"), "{message}");
+        assert_outcomes([0, 0, 0]);
+    });
+}
+
+/// Returns a shell script that stands in for the engine.
+fn impostor(script: &str) -> PathBuf {
+    let path = scratch().join("rpp-node");
+    if !is_inside() {
+        // A file that this process wrote could still be open in a child that another test forked,
+        // and could then not be executed.
+        let write = "printf '#!/bin/sh\\n%s\\n' \"$1\" >\"$2\" && chmod +x \"$2\"";
+        let status = Command::new("sh")
+            .args(["-c", write, "sh", script])
+            .arg(&path)
+            .status();
+        assert!(status.unwrap().success());
+    }
+    path
+}
+
+fn assert_mismatch(script: &str, cause: &str) -> String {
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_NODE", impostor(script));
+    test.warns(&[&format!("is a mismatched binary: {cause}")], || {
+        prove_tiny();
+        prove_tiny();
+        assert_outcomes([0, 0, 2]);
+        assert_eq!(children(), []);
+    })
+}
+
+#[test]
+fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
+    let stderr = assert_mismatch("echo usage >&2; exit 2", "its command `pipe` is missing");
+    assert!(!stderr.contains("usage"), "{stderr}");
+}
+
+#[test]
+fn a_newer_protocol_is_a_mismatch() {
+    assert_mismatch(r"printf 'RPPPIPE\002\003' >&0", "it speaks versions 2 to 3");
+}
+
+#[test]
+fn an_engine_that_dies_before_every_answer_is_tried_only_twice() {
+    let binary = impostor(r#"echo started >>"$0.log"; printf 'RPPPIPE\001\001' >&0"#);
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_NODE", &binary);
+    test.warns(&["[engine]"], || {
+        prove_tiny();
+        assert_outcomes([0, 0, 1]);
+    });
+    assert_eq!(
+        fs::read_to_string(binary.with_extension("log"))
+            .unwrap()
+            .lines()
+            .count(),
+        2
+    );
+}

@@ -1,0 +1,107 @@
+//! Runs the body of a test in a process of its own, because the crate's state is global.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use p3_field_08::PrimeCharacteristicRing;
+
+use crate::v08::circuits::{Counter, F, PLAIN, config};
+
+const INSIDE: &str = "RPP_TEST_INSIDE";
+
+/// The test binary, set up to run only the current test.
+pub struct Isolated(Command);
+
+impl Isolated {
+    pub fn new() -> Self {
+        let mut command = Command::new(std::env::current_exe().unwrap());
+        command
+            .args([&test_name(), "--exact", "--nocapture"])
+            .env(INSIDE, "1");
+        command.env("RUST_BACKTRACE", "0");
+        for name in ["RPP_FALLBACK", "RPP_REPORT", "RPP_DUMP"] {
+            command.env_remove(name);
+        }
+        Self(command)
+    }
+
+    pub fn env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
+        self.0.env(name, value);
+        self
+    }
+
+    /// Runs the body in the new process. Only the outer process returns.
+    pub fn output(mut self, body: impl FnOnce()) -> Output {
+        if is_inside() {
+            body();
+            eprintln!("{INSIDE} done");
+            std::process::exit(0);
+        }
+        self.0.output().unwrap()
+    }
+
+    /// Requires that the body succeeds with one warning for each given text, in that order.
+    /// Returns all of standard error.
+    pub fn warns(self, expected: &[&str], body: impl FnOnce()) -> String {
+        let stderr = String::from_utf8(self.output(body).stderr).unwrap();
+        assert!(stderr.contains(&format!("{INSIDE} done")), "{stderr}");
+        let warnings: Vec<_> = stderr
+            .lines()
+            .filter(|line| line.starts_with("rpp-p3: warning: "))
+            .collect();
+        assert_eq!(warnings.len(), expected.len(), "{stderr}");
+        for (warning, text) in warnings.iter().zip(expected) {
+            assert!(warning.contains(text), "{warning:?} lacks {text:?}");
+        }
+        stderr
+    }
+}
+
+pub fn is_inside() -> bool {
+    std::env::var_os(INSIDE).is_some()
+}
+
+fn test_name() -> String {
+    std::thread::current().name().unwrap().to_owned()
+}
+
+/// Returns a directory for the current test, which the outer process empties.
+pub fn scratch() -> PathBuf {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(test_name().replace("::", "-"));
+    if !is_inside() {
+        let _ = fs::remove_dir_all(&path);
+        fs::create_dir_all(&path).unwrap();
+    }
+    path
+}
+
+/// Requires these numbers of proofs by the engine, small proofs and fallbacks.
+#[track_caller]
+pub fn assert_outcomes(expected: [u64; 3]) {
+    let calls = rpp_p3::statistics();
+    assert_eq!([calls.engine, calls.small, calls.fallbacks], expected);
+}
+
+/// Proves a tiny valid trace with the free function.
+pub fn prove_tiny() {
+    rpp_p3::v08::prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO]).unwrap();
+}
+
+/// Returns a field of `/proc/PID/status` without its unit, if the process exists.
+pub fn status(pid: u32, field: &str) -> Option<String> {
+    let text = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let value = text
+        .lines()
+        .find_map(|line| line.strip_prefix(field)?.strip_prefix(':'))?;
+    value.split_whitespace().next().map(str::to_owned)
+}
+
+/// Returns the children of this process, including zombies.
+pub fn children() -> Vec<u32> {
+    let me = Some(std::process::id().to_string());
+    let entries = fs::read_dir("/proc").unwrap();
+    let pids = entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
+    pids.filter(|&pid| status(pid, "PPid") == me).collect()
+}

@@ -1,0 +1,156 @@
+//! The engine's process: sharing it, losing it, and leaving nothing behind.
+
+use std::fs;
+use std::thread;
+use std::time::Duration;
+
+use p3_field_08::PrimeCharacteristicRing;
+use rpp_p3::v08::prove_with_preprocessed;
+use rustix::process::{Pid, Resource, Rlimit, Signal, getrlimit, kill_process, setrlimit};
+
+use crate::isolation::{Isolated, assert_outcomes, children, prove_tiny, scratch, status};
+use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PREPROCESSED, config};
+
+/// Returns the only child of this process.
+fn engine() -> u32 {
+    let [pid] = children()[..] else {
+        panic!(
+            "there must be exactly one child, but there are {:?}",
+            children()
+        );
+    };
+    pid
+}
+
+fn kill(pid: u32) {
+    kill_process(Pid::from_raw(pid as i32).unwrap(), Signal::KILL).unwrap();
+}
+
+/// Waits for a condition that must come true. The limit only keeps a failing test from hanging.
+#[track_caller]
+fn eventually(condition: impl Fn() -> bool) {
+    for _ in 0..12_000 {
+        if condition() {
+            return;
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    panic!("the condition never came true");
+}
+
+/// Makes a proof, and runs a function while the engine is in the middle of it.
+fn prove_and_interrupt(interruption: fn()) {
+    let config = config();
+    let data = Counter::setup(&config);
+    ON_PREPROCESSED.set(Some(interruption));
+    prove_with_preprocessed(
+        &config,
+        &PREPROCESSED,
+        Counter::trace(),
+        &[F::ZERO],
+        Some(&data),
+    )
+    .unwrap();
+}
+
+#[test]
+fn threads_share_one_engine() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        thread::scope(|scope| {
+            for _ in 0..8 {
+                scope.spawn(|| (0..20).for_each(|_| prove_tiny()));
+            }
+        });
+        // The engine outlives the thread that started it.
+        let pid = engine();
+        prove_tiny();
+        assert_eq!(engine(), pid);
+        assert_outcomes([161, 0, 0]);
+    });
+}
+
+#[test]
+fn killing_the_engine_during_a_proof_costs_one_fallback() {
+    let cause = "the engine ended during the call (signal: 9";
+    Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .warns(&[cause], || {
+            prove_and_interrupt(|| kill(engine()));
+            prove_tiny();
+            prove_and_interrupt(|| {});
+            assert_outcomes([2, 0, 1]);
+        });
+}
+
+#[test]
+fn killing_an_idle_engine_costs_nothing() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        prove_tiny();
+        for reaped_first in [true, false, false, false] {
+            eventually(|| children().len() == 1);
+            kill(engine());
+            if reaped_first {
+                eventually(|| children().is_empty());
+            }
+            prove_tiny();
+        }
+        assert_outcomes([5, 0, 0]);
+    });
+}
+
+#[test]
+fn killing_the_parent_leaves_nothing() {
+    let directory = scratch();
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "off")
+        .env("TMPDIR", &directory);
+    let output = test.output(|| {
+        prove_and_interrupt(|| {
+            eprint!("{}", engine());
+            kill(std::process::id());
+        });
+    });
+    let pid = String::from_utf8(output.stderr).unwrap().parse().unwrap();
+    // The first process of a container need not reap orphans.
+    eventually(|| status(pid, "State").is_none_or(|state| state == "Z"));
+    assert_eq!(fs::read_dir(directory).unwrap().count(), 0);
+}
+
+#[test]
+fn a_refused_allocation_is_a_fallback() {
+    let cause = "bytes of shared memory cannot be allocated";
+    Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .warns(&[cause], || {
+            prove_tiny();
+            let limit = Rlimit {
+                current: Some(64),
+                ..getrlimit(Resource::Fsize)
+            };
+            setrlimit(Resource::Fsize, limit).unwrap();
+            prove_tiny();
+            assert_outcomes([1, 0, 1]);
+        });
+}
+
+#[test]
+fn many_calls_leak_nothing() {
+    let descriptors = |pid: u32| fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count();
+    let resident_kib = |pid| status(pid, "VmRSS").unwrap().parse::<u64>().unwrap();
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        (0..2_000).for_each(|_| prove_tiny());
+        // The engine's heap swings between collections, but one page for each call would show.
+        let before = [(std::process::id(), 1 << 10), (engine(), 24 << 10)]
+            .map(|(pid, slack)| (pid, descriptors(pid), resident_kib(pid) + slack));
+        (0..8_000).for_each(|_| prove_tiny());
+        for (pid, open, limit) in before {
+            eventually(|| descriptors(pid) <= open);
+            let resident = resident_kib(pid);
+            assert!(
+                resident <= limit,
+                "process {pid} has {resident} KiB, more than {limit}"
+            );
+        }
+        assert_outcomes([10_000, 0, 0]);
+    });
+}
