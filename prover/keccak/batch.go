@@ -47,6 +47,7 @@ func (m mode) hashLeaves(dst []uint32, segments []Segment) {
 		width += s.Width
 	}
 	st := states{set: kernels.Active(), mode: m}
+	st.align()
 	for from := 0; from < leaves; from += st.count() {
 		st.clear()
 		st.leaves(segments, from, min(st.count(), leaves-from))
@@ -80,6 +81,7 @@ func (m mode) hashPairs(dst, src []uint32) {
 		panic(fmt.Sprintf("keccak: %d words are not pairs for %d digests", len(src), pairs))
 	}
 	st := states{set: kernels.Active(), mode: m}
+	st.align()
 	n := st.count()
 	const most = 64 // groups a call
 	whole := pairs / n * n

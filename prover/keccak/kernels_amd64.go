@@ -44,9 +44,9 @@ func compress256AVX2(dst, src *uint32, groups int, state *uint64)
 func (s *states) permute() {
 	switch s.set {
 	case kernels.AVX512:
-		permuteAVX512(&s.words[0], &s.words[0])
+		permuteAVX512(&s.words()[0], &s.words()[0])
 	case kernels.AVX2:
-		permuteAVX2(&s.words[0])
+		permuteAVX2(&s.words()[0])
 	default:
 		Permute(s.one())
 	}
@@ -59,13 +59,13 @@ func (s *states) absorb(rows []uint32, stride, words int) {
 	rows = rows[:(s.count()-1)*stride+words]
 	switch {
 	case s.set == kernels.AVX512 && s.mode == keccak256:
-		absorb256AVX512(&s.words[0], &rows[0], stride, words)
+		absorb256AVX512(&s.words()[0], &rows[0], stride, words)
 	case s.set == kernels.AVX512:
-		absorbAVX512(&s.words[0], &rows[0], stride, words)
+		absorbAVX512(&s.words()[0], &rows[0], stride, words)
 	case s.set == kernels.AVX2 && s.mode == keccak256:
-		absorb256AVX2(&s.words[0], &rows[0], stride, words)
+		absorb256AVX2(&s.words()[0], &rows[0], stride, words)
 	case s.set == kernels.AVX2:
-		absorbAVX2(&s.words[0], &rows[0], stride, words)
+		absorbAVX2(&s.words()[0], &rows[0], stride, words)
 	default:
 		s.mode.absorbOne(s.one(), rows)
 	}
@@ -76,9 +76,9 @@ func (s *states) squeeze(dst []uint32) {
 	dst = dst[:s.count()*DigestWords]
 	switch s.set {
 	case kernels.AVX512:
-		squeezeAVX512(&dst[0], &s.words[0])
+		squeezeAVX512(&dst[0], &s.words()[0])
 	case kernels.AVX2:
-		squeezeAVX2(&dst[0], &s.words[0])
+		squeezeAVX2(&dst[0], &s.words()[0])
 	default:
 		squeezeOne(dst, s.one())
 	}
@@ -94,9 +94,9 @@ func (s *states) compress(dst, src []uint32) {
 	case s.set == kernels.AVX512:
 		compressAVX512(&dst[0], &src[0], groups)
 	case s.set == kernels.AVX2 && s.mode == keccak256:
-		compress256AVX2(&dst[0], &src[0], groups, &s.words[0])
+		compress256AVX2(&dst[0], &src[0], groups, &s.words()[0])
 	case s.set == kernels.AVX2:
-		compressAVX2(&dst[0], &src[0], groups, &s.words[0])
+		compressAVX2(&dst[0], &src[0], groups, &s.words()[0])
 	default:
 		s.mode.compressEach(dst, src)
 	}

@@ -1,6 +1,10 @@
 package keccak
 
-import "rpp-node/prover/kernels"
+import (
+	"unsafe"
+
+	"rpp-node/prover/kernels"
+)
 
 // maxStates is the largest number of states that a kernel takes at once.
 const maxStates = 8
@@ -27,20 +31,33 @@ const (
 type states struct {
 	set  kernels.Set
 	mode mode
-	// words is in the kernels' own layout: lane after lane, each with one element for
-	// every state; AVX2, which cannot keep four states in registers, has room for
-	// another four behind them.
-	words [25 * maxStates]uint64
+	// room holds the words of the states, from index skip on.
+	room [stateWords + lineWords - 1]uint64
+	skip int
 	// block holds a block of each leaf, one leaf after the other.
 	block [maxStates * blockWords]uint32
 }
+
+// The sizes of the largest number of states and of a cache line, in 64-bit words.
+const (
+	stateWords = 25 * maxStates
+	lineWords  = 8
+)
+
+// align makes the words begin on a cache line, so that no vector straddles two lines. It
+// is called before the first use, and only affects speed.
+func (s *states) align() { s.skip = int(-uintptr(unsafe.Pointer(&s.room)) / 8 % lineWords) }
+
+// words are the states in the kernels' layout: lane after lane, each with one element for
+// every state. AVX2 cannot keep four states in registers, and uses the second half as scratch.
+func (s *states) words() *[stateWords]uint64 { return (*[stateWords]uint64)(s.room[s.skip:]) }
 
 // count is the number of states.
 func (s *states) count() int {
 	return [...]int{kernels.Portable: 1, kernels.AVX2: 4, kernels.AVX512: 8, kernels.NEON: 1}[s.set]
 }
 
-func (s *states) clear() { s.words = [25 * maxStates]uint64{} }
+func (s *states) clear() { clear(s.words()[:25*s.count()]) }
 
 // mostWords bounds what a call of a kernel absorbs of a leaf: such a call cannot be
 // preempted.
@@ -90,8 +107,8 @@ func (s *states) leaves(segments []Segment, from, n int) {
 func (s *states) absorbPadding() {
 	n := s.count()
 	for k := range n {
-		s.words[k] ^= firstPadding
-		s.words[(SpongeRate-1)*n+k] ^= lastPadding
+		s.words()[k] ^= firstPadding
+		s.words()[(SpongeRate-1)*n+k] ^= lastPadding
 	}
 	s.permute()
 }
@@ -108,7 +125,7 @@ func (s *states) digests(dst []uint32) {
 }
 
 // one is the only state of the portable set.
-func (s *states) one() *[25]uint64 { return (*[25]uint64)(s.words[:25]) }
+func (s *states) one() *[25]uint64 { return (*[25]uint64)(s.words()[:25]) }
 
 // absorbOne is absorb for one state.
 func (m mode) absorbOne(a *[25]uint64, row []uint32) {
