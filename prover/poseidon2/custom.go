@@ -32,9 +32,10 @@ type Constants struct {
 // the given round constants, which it copies. If they are the default constants, it
 // returns the instance that New returns. All errors wrap ErrConstants.
 //
-// The vector kernels serve any constants with the default numbers of rounds, which are also
-// the numbers that Plonky3 chooses for 128 bits of security. Other numbers of rounds use
-// the portable code, which is several times slower.
+// All kernels serve any constants with the default numbers of rounds, which are also the
+// numbers that Plonky3 chooses for 128 bits of security. Other numbers of rounds run on the
+// AVX2 or NEON kernels, even where the processor has AVX-512. A permutation without partial
+// rounds runs on the portable code.
 func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
 	standard := lookup(f, width)
 	if standard == nil {

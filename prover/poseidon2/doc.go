@@ -1,7 +1,8 @@
 // Package poseidon2 is the Poseidon2 permutation (Grassi, Khovratovich and
 // Schofnegger, eprint 2023/323) with Plonky3's parameters: KoalaBear and BabyBear,
 // widths 16 and 24, Grain round constants, and the sponge without padding that hashes
-// rows with it.
+// rows with it. FromConstants makes a permutation with other round constants or other
+// numbers of rounds.
 //
 // gnark-crypto's Poseidon2 over the same fields has the same matrices but other round
 // numbers and constants: it is another function.
@@ -13,6 +14,6 @@
 //
 // Called by the transcript, the Merkle commitments and the circuits whose rows are
 // Poseidon2 rounds; the last read the constants and linear layers through accessors.
-// No goroutines. A Perm is made once for each field and width and never written
-// afterwards, so all callers share it; permuting allocates nothing.
+// No goroutines. A Perm is never written after it is made, so callers may share
+// it, and all share the default ones; permuting allocates nothing.
 package poseidon2

@@ -44,8 +44,12 @@ func TestEstimatedConstants(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	for name, perm := range instances {
 		p := int64(perm.f.Modulus())
-		for range 1000 {
+		edges := []int64{0, 1, p / 2, p/2 + 1, p - 1}
+		for i := range 1000 {
 			c, sum := rng.Int64N(p), []int64{-49 * p, 49 * p, rng.Int64N(98*p) - 49*p}[rng.IntN(3)]
+			if i%4 == 0 {
+				c = edges[rng.IntN(len(edges))]
+			}
 			word, estimate := perm.arranged.Estimated(uint32(c))
 			for _, off := range []int64{-worst - 1, worst + 1} {
 				q := uint16(sum*unit/p+off+int64(estimate)) / unit

@@ -21,29 +21,34 @@ func vectorised() bool { return kernels.Active() != kernels.Portable }
 // usable reports whether the set has kernels and they run.
 func (k *kernelSet) usable() bool { return k.narrow != nil && vectorised() }
 
+// wide reports whether the set has AVX-512 kernels and they run.
+func (k *kernelSet) wide() bool { return k.avx512 != nil && ifma() }
+
 // permute permutes at least count states of s, or reports that there is no kernel.
 func (k *kernelSet) permute(s *states, p *Perm, count int, w wanted) bool {
 	switch {
 	case !k.usable():
 		return false
-	case ifma():
+	case k.wide():
 		k.avx512(&s[0], &p.table[0], uint64(w))
 	default:
-		k.narrow(&s[0], &p.flat[0], count, uint64(w))
+		k.narrow(&s[0], &p.flat[0], count, uint64(w), p.FullRoundsHalf(), p.PartialRounds())
 	}
 	return true
 }
 
 // draws reports whether draw has a kernel.
-func (k *kernelSet) draws(p *Perm) bool { return k.usable() && p.arranged.Degree == 3 }
+func (k *kernelSet) draws(p *Perm) bool {
+	return k.usable() && p.arranged.Degree == 3 && p.FullRoundsHalf() > 1
+}
 
 // draw permutes the states that s has come to, draws from them, and takes s to the next.
 func (k *kernelSet) draw(s *searchBuffer, p *Perm) {
-	if ifma() {
+	if k.wide() {
 		k.avx512(&s[0], &p.table[0], plan.Sampled)
 		return
 	}
-	k.narrow(&s[0], &p.flat[0], Lanes, plan.Sampled)
+	k.narrow(&s[0], &p.flat[0], Lanes, plan.Sampled, p.FullRoundsHalf(), p.PartialRounds())
 	drawn := s.row(plan.DrawnRow)
 	for l, v := range s.row(p.width - plan.Capacity - 1) {
 		drawn[l] = p.f.Uint(field.Elem(v))
@@ -51,7 +56,7 @@ func (k *kernelSet) draw(s *searchBuffer, p *Perm) {
 }
 
 // hasFew reports whether permuteFew has a kernel.
-func (k *kernelSet) hasFew() bool { return k.few != nil && ifma() }
+func (k *kernelSet) hasFew() bool { return k.wide() }
 
 // permuteFew permutes the states of even numbers. It may write anything to the others.
 func (k *kernelSet) permuteFew(s *states, p *Perm) { k.few(&s[0], &p.table[0], 0) }

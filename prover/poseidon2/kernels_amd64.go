@@ -27,25 +27,25 @@ func kernelsOf(name plan.Name) kernelSet {
 }
 
 //go:noescape
-func permuteKB16AVX2(words, constants *uint32, count int, want uint64)
+func permuteKB16AVX2(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
 func permuteKB16AVX512(words *uint32, table *uint64, want uint64)
 
 //go:noescape
-func permuteKB24AVX2(words, constants *uint32, count int, want uint64)
+func permuteKB24AVX2(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
 func permuteKB24AVX512(words *uint32, table *uint64, want uint64)
 
 //go:noescape
-func permuteBB16AVX2(words, constants *uint32, count int, want uint64)
+func permuteBB16AVX2(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
 func permuteBB16AVX512(words *uint32, table *uint64, want uint64)
 
 //go:noescape
-func permuteBB24AVX2(words, constants *uint32, count int, want uint64)
+func permuteBB24AVX2(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
 func permuteBB24AVX512(words *uint32, table *uint64, want uint64)

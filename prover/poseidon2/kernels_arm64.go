@@ -12,16 +12,16 @@ func kernelsOf(name plan.Name) kernelSet {
 }
 
 //go:noescape
-func permuteKB16NEON(words, constants *uint32, count int, want uint64)
+func permuteKB16NEON(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
-func permuteKB24NEON(words, constants *uint32, count int, want uint64)
+func permuteKB24NEON(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
-func permuteBB16NEON(words, constants *uint32, count int, want uint64)
+func permuteBB16NEON(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
-func permuteBB24NEON(words, constants *uint32, count int, want uint64)
+func permuteBB24NEON(words, constants *uint32, count int, want uint64, full, partial int)
 
 //go:noescape
 func transposeNEON(dst, src *uint32, dstStride, srcStride int)

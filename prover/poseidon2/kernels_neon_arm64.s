@@ -558,7 +558,7 @@ TEXT ·transposeNEON(SB), NOSPLIT, $0-32
 	RET
 
 // func permuteBB16NEON
-TEXT ·permuteBB16NEON(SB), NOSPLIT, $0-32
+TEXT ·permuteBB16NEON(SB), NOSPLIT, $0-48
 	MOVD $fixedBB16NEON<>(SB), R2
 	FMOVQ 0(R2), F0
 	FMOVQ 16(R2), F1
@@ -799,7 +799,7 @@ loop1_2:
 	SUBS $4, R3
 	BGT loop1_2
 half_2:
-	MOVD $4, R4
+	MOVD full+32(FP), R4
 full_2:
 loop2_2:
 	MOVD words+0(FP), R0
@@ -1693,11 +1693,13 @@ loop4_2:
 	SUBS $4, R3
 	BGT loop4_2
 	ADD $32, R1
-	MOVD $6, R4
-loop5_2:
+	MOVD partial+40(FP), R4
+partial_2:
+	CMP $1, R4
+	BEQ odd_2
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop6_2:
+loop5_2:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -1878,11 +1880,14 @@ loop6_2:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop6_2
+	BGT loop5_2
 	ADD $32, R1
+	ADD $-1, R4
+	CMP $1, R4
+	BEQ even_2
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop7_2:
+loop6_2:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -2063,13 +2068,14 @@ loop7_2:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop7_2
+	BGT loop6_2
 	ADD $32, R1
-	SUBS $1, R4
-	BGT loop5_2
+	ADD $-1, R4
+	JMP partial_2
+odd_2:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop8_2:
+loop7_2:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
 	WORD $0x4ebf87fd // add v29, v31, v31
@@ -2321,7 +2327,265 @@ loop8_2:
 	FMOVQ F29, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
+	BGT loop7_2
+	JMP left_2
+even_2:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop8_2:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 112(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 128(R2), F30
+	FMOVQ 256(R2), F26
+	FMOVQ 384(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 256(R0), F28
+	FMOVQ 256(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 448(R0), F21
+	FMOVQ 272(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 320(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 256(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 512(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 256(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 576(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 144(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 160(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 256(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 320(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 832(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 288(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 112(R2), F19
+	FMOVQ F30, 576(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 128(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $2, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 704(R0), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 176(R2), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	FMOVQ 192(R2), F26
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487f4 // add v20, v31, v20
+	WORD $0x4e781e10 // bic v16, v16, v24
+	WORD $0x4ea086fe // add v30, v23, v0
+	WORD $0x6ea08692 // sub v18, v20, v0
+	WORD $0x4eba9e10 // mul v16, v16, v26
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	VUSHR $3, V24.S4, V24.S4
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	FMOVQ 768(R0), F20
+	WORD $0x4ea0863c // add v28, v17, v0
+	FMOVQ 208(R2), F18
+	FMOVQ 256(R2), F30
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4eb08718 // add v24, v24, v16
+	FMOVQ 960(R0), F16
+	WORD $0x4eb186fc // add v28, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4eb887f8 // add v24, v31, v24
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4ea086fa // add v26, v23, v0
+	WORD $0x6ea08715 // sub v21, v24, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6eba6ef7 // umin v23, v23, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	FMOVQ F28, 576(R0)
+	FMOVQ F23, 832(R0)
+	FMOVQ F24, 704(R0)
+	WORD $0x4ea19e58 // mul v24, v18, v1
+	FMOVQ 304(R2), F23
+	FMOVQ 896(R0), F28
+	WORD $0x4eb2b692 // sqdmulh v18, v20, v18
+	FMOVQ 224(R2), F21
+	FMOVQ 240(R2), F26
+	WORD $0x4ea19fd1 // mul v17, v30, v1
+	FMOVQ 320(R2), F19
+	WORD $0x4ea19efb // mul v27, v23, v1
+	VUSHR $4, V28.S4, V15.S4
+	WORD $0x4eb89e94 // mul v20, v20, v24
+	WORD $0x4e7c1eb5 // bic v21, v21, v28
+	WORD $0x4eb7b617 // sqdmulh v23, v16, v23
+	FMOVQ F19, 1536(R0)
+	FMOVQ F19, 1600(R0)
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	FMOVQ F19, 1664(R0)
+	FMOVQ F19, 1728(R0)
+	WORD $0x4ebb9e10 // mul v16, v16, v27
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
+	WORD $0x4eb585ef // add v15, v15, v21
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x6eaf87ff // sub v31, v31, v15
+	WORD $0x4eb42652 // shsub v18, v18, v20
+	WORD $0x4ea087f4 // add v20, v31, v0
+	WORD $0x4ea0864f // add v15, v18, v0
+	WORD $0x6eb46fff // umin v31, v31, v20
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ F31, 896(R0)
+	WORD $0x4eb287bd // add v29, v29, v18
+	WORD $0x4eb026f7 // shsub v23, v23, v16
+	WORD $0x6ea087b0 // sub v16, v29, v0
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6eb06fbd // umin v29, v29, v16
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	FMOVQ F29, 768(R0)
+	WORD $0x4eb19fb1 // mul v17, v29, v17
+	WORD $0x4ebeb7bd // sqdmulh v29, v29, v30
+	WORD $0x4ea0b631 // sqdmulh v17, v17, v0
+	WORD $0x4eb127bd // shsub v29, v29, v17
+	WORD $0x4ea087b1 // add v17, v29, v0
+	WORD $0x6eb16fbd // umin v29, v29, v17
+	WORD $0x4eb787b1 // add v17, v29, v23
+	WORD $0x6eb787bd // sub v29, v29, v23
+	WORD $0x6ea08637 // sub v23, v17, v0
+	WORD $0x4ea087be // add v30, v29, v0
+	WORD $0x6eb76e31 // umin v17, v17, v23
+	WORD $0x6ebe6fbd // umin v29, v29, v30
+	FMOVQ F17, 768(R0)
+	FMOVQ F29, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
 	BGT loop8_2
+left_2:
 	MOVD $1, R5
 	JMP half_2
 end_2:
@@ -2456,7 +2720,7 @@ loop11_2:
 	RET
 
 // func permuteBB24NEON
-TEXT ·permuteBB24NEON(SB), NOSPLIT, $0-32
+TEXT ·permuteBB24NEON(SB), NOSPLIT, $0-48
 	MOVD $fixedBB24NEON<>(SB), R2
 	FMOVQ 0(R2), F0
 	FMOVQ 16(R2), F1
@@ -2819,7 +3083,7 @@ loop12_3:
 	SUBS $4, R3
 	BGT loop12_3
 half_3:
-	MOVD $4, R4
+	MOVD full+32(FP), R4
 full_3:
 loop13_3:
 	MOVD words+0(FP), R0
@@ -4159,11 +4423,13 @@ loop15_3:
 	SUBS $4, R3
 	BGT loop15_3
 	ADD $32, R1
-	MOVD $10, R4
-loop16_3:
+	MOVD partial+40(FP), R4
+partial_3:
+	CMP $1, R4
+	BEQ odd_3
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop17_3:
+loop16_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -4400,11 +4666,14 @@ loop17_3:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop17_3
+	BGT loop16_3
 	ADD $32, R1
+	ADD $-1, R4
+	CMP $1, R4
+	BEQ even_3
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop18_3:
+loop17_3:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -4641,13 +4910,14 @@ loop18_3:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop18_3
+	BGT loop17_3
 	ADD $32, R1
-	SUBS $1, R4
-	BGT loop16_3
+	ADD $-1, R4
+	JMP partial_3
+odd_3:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop19_3:
+loop18_3:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
 	WORD $0x4ebf87fd // add v29, v31, v31
@@ -5043,7 +5313,409 @@ loop19_3:
 	FMOVQ F29, 1472(R0)
 	ADD $16, R0
 	SUBS $4, R3
+	BGT loop18_3
+	JMP left_3
+even_3:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop19_3:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 176(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 192(R2), F30
+	FMOVQ 448(R2), F26
+	FMOVQ 384(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 256(R0), F28
+	FMOVQ 448(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 448(R0), F21
+	FMOVQ 464(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 320(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 448(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 512(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 256(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 576(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 208(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 224(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 448(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 320(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 1024(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 480(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 240(R2), F19
+	FMOVQ F30, 576(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 256(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $4, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 448(R2), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 1088(R0), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487b4 // add v20, v29, v20
+	FMOVQ 496(R2), F30
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6ea08695 // sub v21, v20, v0
+	FMOVQ 704(R0), F19
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	FMOVQ 272(R2), F21
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	WORD $0x4eba9e9a // mul v26, v20, v26
+	WORD $0x4ea0863c // add v28, v17, v0
+	WORD $0x4eb8b694 // sqdmulh v20, v20, v24
+	FMOVQ 288(R2), F24
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4ea19fdc // mul v28, v30, v1
+	WORD $0x4e731eb5 // bic v21, v21, v19
+	WORD $0x4eb186f2 // add v18, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4ebeb61e // sqdmulh v30, v16, v30
+	WORD $0x6ea08651 // sub v17, v18, v0
+	WORD $0x4ea086fb // add v27, v23, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb16e52 // umin v18, v18, v17
+	WORD $0x6ebb6ef7 // umin v23, v23, v27
+	WORD $0x4eb89eb5 // mul v21, v21, v24
+	FMOVQ F18, 576(R0)
+	FMOVQ F23, 1024(R0)
+	WORD $0x4ebc9e10 // mul v16, v16, v28
+	VUSHR $6, V19.S4, V19.S4
+	FMOVQ 448(R2), F28
+	FMOVQ 1152(R0), F23
+	WORD $0x4eba2694 // shsub v20, v20, v26
+	FMOVQ 512(R2), F26
+	FMOVQ 768(R0), F18
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb58673 // add v19, v19, v21
+	FMOVQ 304(R2), F21
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08678 // sub v24, v19, v0
+	WORD $0x4ea19f9b // mul v27, v28, v1
+	FMOVQ 320(R2), F17
+	WORD $0x6eb86e73 // umin v19, v19, v24
+	WORD $0x4ea19f58 // mul v24, v26, v1
+	WORD $0x4e721eb5 // bic v21, v21, v18
+	FMOVQ F19, 704(R0)
+	WORD $0x4ebcb67c // sqdmulh v28, v19, v28
+	VUSHR $8, V18.S4, V18.S4
+	WORD $0x4eb027de // shsub v30, v30, v16
+	WORD $0x4ebab6fa // sqdmulh v26, v23, v26
+	FMOVQ 448(R2), F16
+	WORD $0x4ea087cf // add v15, v30, v0
+	WORD $0x4ebb9e73 // mul v19, v19, v27
+	FMOVQ 1216(R0), F27
+	WORD $0x6eaf6fde // umin v30, v30, v15
+	WORD $0x4eb89ef7 // mul v23, v23, v24
+	FMOVQ 528(R2), F24
+	WORD $0x4ebe868f // add v15, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4eb19eb5 // mul v21, v21, v17
+	WORD $0x6ea085f1 // sub v17, v15, v0
+	WORD $0x4ea0869e // add v30, v20, v0
+	WORD $0x4ea19e19 // mul v25, v16, v1
+	WORD $0x6eb16def // umin v15, v15, v17
+	WORD $0x6ebe6e94 // umin v20, v20, v30
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ F15, 640(R0)
+	FMOVQ F20, 1088(R0)
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb58652 // add v18, v18, v21
+	WORD $0x4ea19f15 // mul v21, v24, v1
+	FMOVQ 832(R0), F20
+	WORD $0x4eb287b2 // add v18, v29, v18
+	WORD $0x4eb8b778 // sqdmulh v24, v27, v24
+	FMOVQ 336(R2), F15
+	WORD $0x4eb3279c // shsub v28, v28, v19
+	WORD $0x6ea08653 // sub v19, v18, v0
+	FMOVQ 352(R2), F30
+	WORD $0x4ea08791 // add v17, v28, v0
+	WORD $0x4eb7275a // shsub v26, v26, v23
+	WORD $0x6eb36e52 // umin v18, v18, v19
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x4ea08751 // add v17, v26, v0
+	FMOVQ F18, 768(R0)
+	WORD $0x6eb16f5a // umin v26, v26, v17
+	WORD $0x4eb99e59 // mul v25, v18, v25
+	WORD $0x4e741def // bic v15, v15, v20
+	WORD $0x4eba8791 // add v17, v28, v26
+	WORD $0x6eba879c // sub v28, v28, v26
+	WORD $0x4eb0b652 // sqdmulh v18, v18, v16
+	WORD $0x6ea08630 // sub v16, v17, v0
+	WORD $0x4ea0879a // add v26, v28, v0
+	WORD $0x4eb59f7b // mul v27, v27, v21
+	WORD $0x6eb06e31 // umin v17, v17, v16
+	WORD $0x6eba6f9c // umin v28, v28, v26
+	WORD $0x4ebe9def // mul v15, v15, v30
+	FMOVQ F17, 704(R0)
+	FMOVQ F28, 1152(R0)
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	VUSHR $14, V20.S4, V20.S4
+	FMOVQ 448(R2), F28
+	FMOVQ 1408(R0), F17
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	FMOVQ 544(R2), F30
+	FMOVQ 896(R0), F26
+	WORD $0x4eaf8694 // add v20, v20, v15
+	FMOVQ 368(R2), F15
+	FMOVQ 384(R2), F16
+	WORD $0x4eb92652 // shsub v18, v18, v25
+	WORD $0x4eb487b4 // add v20, v29, v20
+	WORD $0x4ea19f99 // mul v25, v28, v1
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x6ea08693 // sub v19, v20, v0
+	WORD $0x4ea19fd7 // mul v23, v30, v1
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4ebb2718 // shsub v24, v24, v27
+	WORD $0x6eb36e94 // umin v20, v20, v19
+	WORD $0x4ea08713 // add v19, v24, v0
+	FMOVQ F20, 832(R0)
+	WORD $0x4ebcb69c // sqdmulh v28, v20, v28
+	WORD $0x6eb36f18 // umin v24, v24, v19
+	WORD $0x4eb99e94 // mul v20, v20, v25
+	WORD $0x4e7a1def // bic v15, v15, v26
+	WORD $0x4eb88659 // add v25, v18, v24
+	WORD $0x6eb88652 // sub v18, v18, v24
+	WORD $0x4eb79e37 // mul v23, v17, v23
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea08653 // add v19, v18, v0
+	WORD $0x4ebeb631 // sqdmulh v17, v17, v30
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eb36e52 // umin v18, v18, v19
+	WORD $0x4eb09def // mul v15, v15, v16
+	FMOVQ F25, 768(R0)
+	FMOVQ F18, 1216(R0)
+	WORD $0x4ea0b694 // sqdmulh v20, v20, v0
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	VUSHR $9, V26.S4, V26.S4
+	FMOVQ 960(R0), F18
+	FMOVQ 400(R2), F25
+	FMOVQ 448(R2), F16
+	FMOVQ 1472(R0), F19
+	WORD $0x4eaf875a // add v26, v26, v15
+	FMOVQ 560(R2), F15
+	FMOVQ 1280(R0), F24
+	WORD $0x4eb4279c // shsub v28, v28, v20
+	WORD $0x4eba87fa // add v26, v31, v26
+	FMOVQ 416(R2), F20
+	WORD $0x4ea0879e // add v30, v28, v0
+	WORD $0x4eb72631 // shsub v17, v17, v23
+	WORD $0x6ea08757 // sub v23, v26, v0
+	WORD $0x6ebe6f9c // umin v28, v28, v30
+	WORD $0x4ea0863e // add v30, v17, v0
+	WORD $0x6eb76f5a // umin v26, v26, v23
+	WORD $0x6ebe6e31 // umin v17, v17, v30
+	FMOVQ F26, 896(R0)
+	WORD $0x4ea19f3a // mul v26, v25, v1
+	WORD $0x4eb1879e // add v30, v28, v17
+	WORD $0x6eb1879c // sub v28, v28, v17
+	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
+	WORD $0x6ea087d1 // sub v17, v30, v0
+	WORD $0x4ea08797 // add v23, v28, v0
+	WORD $0x4ea19e1b // mul v27, v16, v1
+	WORD $0x6eb16fde // umin v30, v30, v17
+	WORD $0x6eb76f9c // umin v28, v28, v23
+	WORD $0x4ea19df7 // mul v23, v15, v1
+	FMOVQ F30, 832(R0)
+	FMOVQ F28, 1408(R0)
+	WORD $0x4eba9e52 // mul v18, v18, v26
+	WORD $0x4eafb66f // sqdmulh v15, v19, v15
+	WORD $0x4e781e94 // bic v20, v20, v24
+	FMOVQ 432(R2), F26
+	VUSHR $5, V24.S4, V24.S4
+	FMOVQ 1344(R0), F28
+	FMOVQ 272(R2), F30
+	WORD $0x4eb79e73 // mul v19, v19, v23
+	FMOVQ 288(R2), F23
+	FMOVQ 576(R2), F17
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4eba9e94 // mul v20, v20, v26
+	WORD $0x4e7c1fde // bic v30, v30, v28
+	VUSHR $6, V28.S4, V28.S4
+	WORD $0x4eb79fde // mul v30, v30, v23
+	FMOVQ F17, 1536(R0)
+	FMOVQ F17, 1600(R0)
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	FMOVQ F17, 1664(R0)
+	FMOVQ F17, 1728(R0)
+	WORD $0x4eb22739 // shsub v25, v25, v18
+	WORD $0x4ea08732 // add v18, v25, v0
+	WORD $0x4eb48718 // add v24, v24, v20
+	WORD $0x6eb26f39 // umin v25, v25, v18
+	WORD $0x6eb887f8 // sub v24, v31, v24
+	WORD $0x4ebe879c // add v28, v28, v30
+	WORD $0x4eb987bd // add v29, v29, v25
+	WORD $0x4eb325ef // shsub v15, v15, v19
+	WORD $0x4ea08713 // add v19, v24, v0
+	WORD $0x6ea087b9 // sub v25, v29, v0
+	WORD $0x4ea085fe // add v30, v15, v0
+	WORD $0x6eb36f18 // umin v24, v24, v19
+	WORD $0x6eb96fbd // umin v29, v29, v25
+	WORD $0x6ebe6def // umin v15, v15, v30
+	FMOVQ F24, 1280(R0)
+	FMOVQ F29, 960(R0)
+	WORD $0x4ebb9fbb // mul v27, v29, v27
+	WORD $0x6ebc87ff // sub v31, v31, v28
+	WORD $0x4eb0b7bd // sqdmulh v29, v29, v16
+	WORD $0x4ea087f0 // add v16, v31, v0
+	WORD $0x6eb06fff // umin v31, v31, v16
+	FMOVQ F31, 1344(R0)
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x4ebb27bd // shsub v29, v29, v27
+	WORD $0x4ea087bb // add v27, v29, v0
+	WORD $0x6ebb6fbd // umin v29, v29, v27
+	WORD $0x4eaf87bb // add v27, v29, v15
+	WORD $0x6eaf87bd // sub v29, v29, v15
+	WORD $0x6ea0876f // sub v15, v27, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6eaf6f7b // umin v27, v27, v15
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F27, 960(R0)
+	FMOVQ F29, 1472(R0)
+	ADD $16, R0
+	SUBS $4, R3
 	BGT loop19_3
+left_3:
 	MOVD $1, R5
 	JMP half_3
 end_3:
@@ -5226,7 +5898,7 @@ loop22_3:
 	RET
 
 // func permuteKB16NEON
-TEXT ·permuteKB16NEON(SB), NOSPLIT, $0-32
+TEXT ·permuteKB16NEON(SB), NOSPLIT, $0-48
 	MOVD $fixedKB16NEON<>(SB), R2
 	FMOVQ 0(R2), F0
 	FMOVQ 16(R2), F1
@@ -5470,7 +6142,7 @@ loop23_4:
 	SUBS $4, R3
 	BGT loop23_4
 half_4:
-	MOVD $4, R4
+	MOVD full+32(FP), R4
 full_4:
 loop24_4:
 	MOVD words+0(FP), R0
@@ -6203,11 +6875,13 @@ loop26_4:
 	SUBS $4, R3
 	BGT loop26_4
 	ADD $32, R1
-	MOVD $9, R4
-loop27_4:
+	MOVD partial+40(FP), R4
+partial_4:
+	CMP $1, R4
+	BEQ odd_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop28_4:
+loop27_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -6364,11 +7038,14 @@ loop28_4:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop28_4
+	BGT loop27_4
 	ADD $32, R1
+	ADD $-1, R4
+	CMP $1, R4
+	BEQ even_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop29_4:
+loop28_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -6525,174 +7202,285 @@ loop29_4:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop29_4
+	BGT loop28_4
 	ADD $32, R1
-	SUBS $1, R4
-	BGT loop27_4
+	ADD $-1, R4
+	JMP partial_4
+odd_4:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop29_4:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 384(R0), F27
+	FMOVQ 128(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 144(R2), F30
+	FMOVQ 272(R2), F26
+	FMOVQ 192(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 448(R0), F28
+	FMOVQ 272(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 256(R0), F21
+	FMOVQ 288(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 384(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 512(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 272(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 320(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 768(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 160(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 176(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 272(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 512(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 576(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 304(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 832(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 192(R2), F19
+	FMOVQ F30, 768(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 208(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $6, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 272(R2), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 640(R0), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487b4 // add v20, v29, v20
+	FMOVQ 320(R2), F30
+	WORD $0x4ea086f2 // add v18, v23, v0
+	WORD $0x6ea08695 // sub v21, v20, v0
+	FMOVQ 960(R0), F19
+	WORD $0x6eb26ef7 // umin v23, v23, v18
+	WORD $0x6eb56e94 // umin v20, v20, v21
+	FMOVQ 224(R2), F21
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 832(R0)
+	WORD $0x4eba9e9a // mul v26, v20, v26
+	WORD $0x4ea0863c // add v28, v17, v0
+	WORD $0x4eb8b694 // sqdmulh v20, v20, v24
+	FMOVQ 272(R2), F24
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4ea19fdc // mul v28, v30, v1
+	FMOVQ 704(R0), F18
+	WORD $0x4eb186fb // add v27, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4ebeb61e // sqdmulh v30, v16, v30
+	WORD $0x6ea08771 // sub v17, v27, v0
+	WORD $0x4ea086ef // add v15, v23, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6eb16f7b // umin v27, v27, v17
+	WORD $0x6eaf6ef7 // umin v23, v23, v15
+	WORD $0x4ea19eaf // mul v15, v21, v1
+	FMOVQ F27, 576(R0)
+	FMOVQ F23, 768(R0)
+	WORD $0x4ebc9e10 // mul v16, v16, v28
+	WORD $0x4eb5b675 // sqdmulh v21, v19, v21
+	FMOVQ 336(R2), F28
+	FMOVQ 896(R0), F23
+	WORD $0x4eba2694 // shsub v20, v20, v26
+	WORD $0x4ea19f1a // mul v26, v24, v1
+	FMOVQ 240(R2), F27
+	WORD $0x4ea08691 // add v17, v20, v0
+	WORD $0x4eaf9e73 // mul v19, v19, v15
+	FMOVQ 256(R2), F15
+	WORD $0x6eb16e94 // umin v20, v20, v17
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	VUSHR $4, V23.S4, V17.S4
+	WORD $0x4ea19f99 // mul v25, v28, v1
+	WORD $0x4e771f7b // bic v27, v27, v23
+	FMOVQ 352(R2), F23
+	WORD $0x4ebcb65c // sqdmulh v28, v18, v28
+	WORD $0x4ea0b673 // sqdmulh v19, v19, v0
+	WORD $0x4eb027de // shsub v30, v30, v16
+	WORD $0x4eaf9f7b // mul v27, v27, v15
+	FMOVQ F23, 1536(R0)
+	WORD $0x4ea087cf // add v15, v30, v0
+	WORD $0x4eb99e52 // mul v18, v18, v25
+	FMOVQ F23, 1600(R0)
+	WORD $0x6eaf6fde // umin v30, v30, v15
+	FMOVQ F23, 1664(R0)
+	FMOVQ F23, 1728(R0)
+	WORD $0x4ebe8697 // add v23, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4eb326b5 // shsub v21, v21, v19
+	WORD $0x6ea086f3 // sub v19, v23, v0
+	WORD $0x4ea0869e // add v30, v20, v0
+	WORD $0x4ea086af // add v15, v21, v0
+	WORD $0x6eb36ef7 // umin v23, v23, v19
+	WORD $0x6ebe6e94 // umin v20, v20, v30
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	FMOVQ F23, 640(R0)
+	FMOVQ F20, 832(R0)
+	WORD $0x4eb587bd // add v29, v29, v21
+	WORD $0x6ea087b5 // sub v21, v29, v0
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4ebb8631 // add v17, v17, v27
+	WORD $0x6eb56fbd // umin v29, v29, v21
+	WORD $0x6eb187ff // sub v31, v31, v17
+	FMOVQ F29, 960(R0)
+	WORD $0x4eba9fba // mul v26, v29, v26
+	WORD $0x4ea087f1 // add v17, v31, v0
+	WORD $0x4eb8b7bd // sqdmulh v29, v29, v24
+	WORD $0x6eb16fff // umin v31, v31, v17
+	WORD $0x4eb2279c // shsub v28, v28, v18
+	FMOVQ F31, 896(R0)
+	WORD $0x4ea0879f // add v31, v28, v0
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	WORD $0x6ebf6f9c // umin v28, v28, v31
+	WORD $0x4eba27bd // shsub v29, v29, v26
+	WORD $0x4ea087ba // add v26, v29, v0
+	WORD $0x6eba6fbd // umin v29, v29, v26
+	WORD $0x4ebc87ba // add v26, v29, v28
+	WORD $0x6ebc87bd // sub v29, v29, v28
+	WORD $0x6ea0875c // sub v28, v26, v0
+	WORD $0x4ea087bf // add v31, v29, v0
+	WORD $0x6ebc6f5a // umin v26, v26, v28
+	WORD $0x6ebf6fbd // umin v29, v29, v31
+	FMOVQ F26, 704(R0)
+	FMOVQ F29, 960(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop29_4
+	JMP left_4
+even_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
 loop30_4:
-	FMOVQ 0(R0), F31
-	FMOVQ 0(R1), F30
-	FMOVQ 2048(R0), F29
-	FMOVQ 64(R0), F28
-	FMOVQ 128(R0), F27
-	WORD $0x4ebe87ff // add v31, v31, v30
-	WORD $0x4ebd87be // add v30, v29, v29
-	WORD $0x4ea19ffa // mul v26, v31, v1
-	WORD $0x6ea087d9 // sub v25, v30, v0
-	WORD $0x4ebc87bc // add v28, v29, v28
-	WORD $0x4ebfb7f8 // sqdmulh v24, v31, v31
-	WORD $0x6eb96fde // umin v30, v30, v25
-	WORD $0x6ea08799 // sub v25, v28, v0
-	WORD $0x6eb96f9c // umin v28, v28, v25
-	WORD $0x4ebb877b // add v27, v27, v27
-	FMOVQ 384(R0), F25
-	FMOVQ F28, 64(R0)
-	WORD $0x6ea08777 // sub v23, v27, v0
-	FMOVQ 128(R2), F22
-	WORD $0x4eba9ff5 // mul v21, v31, v26
-	WORD $0x6eb76f7b // umin v27, v27, v23
-	FMOVQ 144(R2), F23
-	WORD $0x4ebb87bb // add v27, v29, v27
-	VUSHR $2, V25.S4, V20.S4
-	FMOVQ 448(R0), F19
-	WORD $0x6ea08772 // sub v18, v27, v0
-	WORD $0x4e791ed6 // bic v22, v22, v25
-	FMOVQ 512(R0), F25
-	WORD $0x6eb26f7b // umin v27, v27, v18
-	WORD $0x4eb79ed6 // mul v22, v22, v23
-	FMOVQ 768(R0), F23
-	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
-	FMOVQ F27, 128(R0)
-	WORD $0x4ebb879c // add v28, v28, v27
-	WORD $0x6ea0879b // sub v27, v28, v0
-	WORD $0x4eb38672 // add v18, v19, v19
-	WORD $0x4eb98739 // add v25, v25, v25
-	WORD $0x6ebb6f9c // umin v28, v28, v27
-	WORD $0x6ea0865b // sub v27, v18, v0
-	WORD $0x6ea08731 // sub v17, v25, v0
-	WORD $0x4eb68694 // add v20, v20, v22
-	WORD $0x6ebb6e52 // umin v18, v18, v27
-	WORD $0x6eb16f39 // umin v25, v25, v17
-	WORD $0x4eb52718 // shsub v24, v24, v21
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x4eba9f1a // mul v26, v24, v26
-	WORD $0x6ea08695 // sub v21, v20, v0
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x4ebfb718 // sqdmulh v24, v24, v31
-	WORD $0x6eb56e94 // umin v20, v20, v21
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	FMOVQ F20, 384(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	WORD $0x4eb28652 // add v18, v18, v18
-	WORD $0x6ea08794 // sub v20, v28, v0
-	WORD $0x6ea08651 // sub v17, v18, v0
-	WORD $0x4eb98739 // add v25, v25, v25
-	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
-	WORD $0x6eb46f9c // umin v28, v28, v20
-	WORD $0x6eb16e52 // umin v18, v18, v17
-	WORD $0x4eb38652 // add v18, v18, v19
-	WORD $0x6ea08733 // sub v19, v25, v0
-	FMOVQ 160(R2), F17
-	WORD $0x6ea08654 // sub v20, v18, v0
-	WORD $0x6eb36f39 // umin v25, v25, v19
-	FMOVQ 176(R2), F19
-	WORD $0x6eb46e52 // umin v18, v18, v20
-	WORD $0x4eb98739 // add v25, v25, v25
-	VUSHR $16, V23.S4, V20.S4
-	WORD $0x4eba2718 // shsub v24, v24, v26
-	WORD $0x4eb287d2 // add v18, v30, v18
-	WORD $0x6ea0873a // sub v26, v25, v0
-	WORD $0x4ea08715 // add v21, v24, v0
-	WORD $0x6ea0865f // sub v31, v18, v0
-	WORD $0x6eba6f39 // umin v25, v25, v26
-	WORD $0x6eb56f18 // umin v24, v24, v21
-	WORD $0x6ebf6e52 // umin v18, v18, v31
-	WORD $0x4eb98739 // add v25, v25, v25
-	FMOVQ F18, 448(R0)
-	WORD $0x4eb2879c // add v28, v28, v18
-	WORD $0x6ea08732 // sub v18, v25, v0
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x6eb26f39 // umin v25, v25, v18
-	WORD $0x4e771e31 // bic v17, v17, v23
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb987d9 // add v25, v30, v25
-	WORD $0x4eb39e31 // mul v17, v17, v19
-	WORD $0x6ea08733 // sub v19, v25, v0
-	FMOVQ 832(R0), F31
-	FMOVQ 192(R2), F23
-	WORD $0x6eb36f39 // umin v25, v25, v19
-	FMOVQ 208(R2), F19
-	FMOVQ 960(R0), F18
-	FMOVQ F25, 512(R0)
-	WORD $0x4eb9879c // add v28, v28, v25
-	FMOVQ 224(R2), F25
-	WORD $0x6ea08795 // sub v21, v28, v0
-	WORD $0x4eb18694 // add v20, v20, v17
-	WORD $0x4e7f1ef7 // bic v23, v23, v31
-	WORD $0x6eb56f9c // umin v28, v28, v21
-	WORD $0x4eb487d4 // add v20, v30, v20
-	WORD $0x4eb39ef7 // mul v23, v23, v19
-	WORD $0x6ea08693 // sub v19, v20, v0
-	VUSHR $6, V31.S4, V31.S4
-	WORD $0x4ea19f35 // mul v21, v25, v1
-	WORD $0x6eb36e94 // umin v20, v20, v19
-	WORD $0x4eb9b659 // sqdmulh v25, v18, v25
-	FMOVQ 896(R0), F19
-	FMOVQ F20, 768(R0)
-	WORD $0x4eb4879c // add v28, v28, v20
-	FMOVQ 240(R2), F20
-	WORD $0x6ea08791 // sub v17, v28, v0
-	WORD $0x4eb787ff // add v31, v31, v23
-	FMOVQ 256(R2), F23
-	WORD $0x6eb16f9c // umin v28, v28, v17
-	WORD $0x4ebf87df // add v31, v30, v31
-	WORD $0x4eb59e52 // mul v18, v18, v21
-	WORD $0x6ea087f5 // sub v21, v31, v0
-	WORD $0x4e731e94 // bic v20, v20, v19
-	VUSHR $4, V19.S4, V19.S4
-	WORD $0x6eb56fff // umin v31, v31, v21
-	WORD $0x4eb79e94 // mul v20, v20, v23
-	FMOVQ F31, 832(R0)
-	WORD $0x4ebf879c // add v28, v28, v31
-	WORD $0x6ea0879f // sub v31, v28, v0
-	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
-	WORD $0x6ebf6f9c // umin v28, v28, v31
-	WORD $0x4eb48673 // add v19, v19, v20
-	WORD $0x6eb387bd // sub v29, v29, v19
-	WORD $0x4eb22739 // shsub v25, v25, v18
-	WORD $0x4ea087b2 // add v18, v29, v0
-	WORD $0x4ea08733 // add v19, v25, v0
-	WORD $0x6eb26fbd // umin v29, v29, v18
-	WORD $0x6eb36f39 // umin v25, v25, v19
-	FMOVQ F29, 896(R0)
-	WORD $0x4eb987de // add v30, v30, v25
-	WORD $0x6ea087d9 // sub v25, v30, v0
-	WORD $0x6eb96fde // umin v30, v30, v25
-	FMOVQ F30, 960(R0)
-	WORD $0x4ebe879c // add v28, v28, v30
-	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6ebe6f9c // umin v28, v28, v30
-	WORD $0x4ebd879c // add v28, v28, v29
-	WORD $0x6ea0879d // sub v29, v28, v0
-	WORD $0x6ebd6f9c // umin v28, v28, v29
-	WORD $0x6eb8879d // sub v29, v28, v24
-	WORD $0x4eb8879c // add v28, v28, v24
-	WORD $0x4ea087b8 // add v24, v29, v0
-	WORD $0x6ea0879e // sub v30, v28, v0
-	WORD $0x6eb86fbd // umin v29, v29, v24
-	WORD $0x6ebe6f9c // umin v28, v28, v30
-	FMOVQ F29, 0(R0)
-	FMOVQ F28, 2048(R0)
-	ADD $16, R0
-	SUBS $4, R3
-	BGT loop30_4
-	ADD $32, R1
-	MOVD words+0(FP), R0
-	MOVD count+16(FP), R3
-loop31_4:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
 	WORD $0x4ebf87fd // add v29, v31, v31
@@ -6958,13 +7746,14 @@ loop31_4:
 	FMOVQ F29, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop31_4
+	BGT loop30_4
+left_4:
 	MOVD $1, R5
 	JMP half_4
 search_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop32_4:
+loop31_4:
 	MOVD words+0(FP), R6
 	FMOVQ 5120(R0), F31
 	FMOVQ 5120(R0), F30
@@ -7277,9 +8066,10 @@ loop32_4:
 	FMOVQ F30, 8128(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop32_4
+	BGT loop31_4
 	ADD $512, R1
-	MOVD $3, R4
+	MOVD full+32(FP), R4
+	ADD $-1, R4
 	JMP full_4
 end_4:
 	MOVD want+24(FP), R4
@@ -7289,7 +8079,7 @@ end_4:
 	BEQ sampled_4
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop33_4:
+loop32_4:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -7340,11 +8130,11 @@ loop33_4:
 	FMOVQ F30, 448(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop33_4
+	BGT loop32_4
 capacity_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop34_4:
+loop33_4:
 	FMOVQ 512(R0), F31
 	FMOVQ 1536(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -7395,12 +8185,12 @@ loop34_4:
 	FMOVQ F30, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop34_4
+	BGT loop33_4
 	RET
 sampled_4:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop35_4:
+loop34_4:
 	FMOVQ 448(R0), F31
 	FMOVQ 1728(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -7409,11 +8199,11 @@ loop35_4:
 	FMOVQ F31, 448(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop35_4
+	BGT loop34_4
 	RET
 
 // func permuteKB24NEON
-TEXT ·permuteKB24NEON(SB), NOSPLIT, $0-32
+TEXT ·permuteKB24NEON(SB), NOSPLIT, $0-48
 	MOVD $fixedKB24NEON<>(SB), R2
 	FMOVQ 0(R2), F0
 	FMOVQ 16(R2), F1
@@ -7424,7 +8214,7 @@ TEXT ·permuteKB24NEON(SB), NOSPLIT, $0-32
 	BEQ search_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop36_5:
+loop35_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 64(R0), F30
 	FMOVQ 128(R0), F29
@@ -7777,14 +8567,14 @@ loop36_5:
 	FMOVQ F20, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop36_5
+	BGT loop35_5
 half_5:
-	MOVD $4, R4
+	MOVD full+32(FP), R4
 full_5:
-loop37_5:
+loop36_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop38_5:
+loop37_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
@@ -8545,15 +9335,15 @@ loop38_5:
 	FMOVQ F28, 1728(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop38_5
+	BGT loop37_5
 	ADD $768, R1
 	SUBS $1, R4
-	BGT loop37_5
+	BGT loop36_5
 	CMP $1, R5
 	BEQ end_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop39_5:
+loop38_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	FMOVQ 0(R1), F29
@@ -8867,13 +9657,15 @@ loop39_5:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop39_5
+	BGT loop38_5
 	ADD $32, R1
-	MOVD $11, R4
-loop40_5:
+	MOVD partial+40(FP), R4
+partial_5:
+	CMP $1, R4
+	BEQ odd_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop41_5:
+loop39_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -9100,11 +9892,14 @@ loop41_5:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop41_5
+	BGT loop39_5
 	ADD $32, R1
+	ADD $-1, R4
+	CMP $1, R4
+	BEQ even_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop42_5:
+loop40_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 0(R1), F30
 	FMOVQ 2048(R0), F29
@@ -9331,13 +10126,14 @@ loop42_5:
 	FMOVQ F28, 2048(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop42_5
-	ADD $32, R1
-	SUBS $1, R4
 	BGT loop40_5
+	ADD $32, R1
+	ADD $-1, R4
+	JMP partial_5
+odd_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop43_5:
+loop41_5:
 	FMOVQ 2048(R0), F31
 	FMOVQ 64(R0), F30
 	WORD $0x4ebf87fd // add v29, v31, v31
@@ -9733,13 +10529,415 @@ loop43_5:
 	FMOVQ F31, 1408(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop43_5
+	BGT loop41_5
+	JMP left_5
+even_5:
+	MOVD words+0(FP), R0
+	MOVD count+16(FP), R3
+loop42_5:
+	FMOVQ 2048(R0), F31
+	FMOVQ 64(R0), F30
+	WORD $0x4ebf87fd // add v29, v31, v31
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087bc // sub v28, v29, v0
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebc6fbd // umin v29, v29, v28
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ F30, 64(R0)
+	FMOVQ 128(R0), F30
+	WORD $0x4ebe87de // add v30, v30, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	WORD $0x4ebe87fe // add v30, v31, v30
+	WORD $0x6ea087db // sub v27, v30, v0
+	WORD $0x6ebb6fde // umin v30, v30, v27
+	FMOVQ 192(R0), F27
+	FMOVQ 176(R2), F28
+	FMOVQ F30, 128(R0)
+	FMOVQ 192(R2), F30
+	FMOVQ 448(R2), F26
+	FMOVQ 384(R0), F25
+	FMOVQ 64(R2), F24
+	WORD $0x4e7b1f9c // bic v28, v28, v27
+	VUSHR $2, V27.S4, V27.S4
+	WORD $0x4ebe9f9c // mul v28, v28, v30
+	WORD $0x4ea19f5e // mul v30, v26, v1
+	WORD $0x4ea19f17 // mul v23, v24, v1
+	WORD $0x4eb8b738 // sqdmulh v24, v25, v24
+	WORD $0x4ebc877b // add v27, v27, v28
+	FMOVQ 256(R0), F28
+	FMOVQ 448(R2), F22
+	WORD $0x4ebb87bb // add v27, v29, v27
+	FMOVQ 448(R0), F21
+	FMOVQ 464(R2), F20
+	WORD $0x6ea08773 // sub v19, v27, v0
+	WORD $0x4eb79f39 // mul v25, v25, v23
+	WORD $0x6eb36f7b // umin v27, v27, v19
+	WORD $0x4ebc8793 // add v19, v28, v28
+	WORD $0x4ea19ed7 // mul v23, v22, v1
+	FMOVQ F27, 192(R0)
+	WORD $0x4ebe9f7e // mul v30, v27, v30
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ebab77b // sqdmulh v27, v27, v26
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	WORD $0x4ea0b739 // sqdmulh v25, v25, v0
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x6ea08672 // sub v18, v19, v0
+	WORD $0x4ea19e9a // mul v26, v20, v1
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6eb26e73 // umin v19, v19, v18
+	FMOVQ 320(R0), F18
+	WORD $0x4eb38673 // add v19, v19, v19
+	WORD $0x4eb4b6b4 // sqdmulh v20, v21, v20
+	FMOVQ 448(R2), F17
+	WORD $0x4eb92718 // shsub v24, v24, v25
+	WORD $0x6ea08679 // sub v25, v19, v0
+	FMOVQ 512(R0), F16
+	WORD $0x4ea0870f // add v15, v24, v0
+	WORD $0x6eb96e73 // umin v19, v19, v25
+	WORD $0x4eba9eb5 // mul v21, v21, v26
+	WORD $0x4ebe277b // shsub v27, v27, v30
+	WORD $0x6eaf6f18 // umin v24, v24, v15
+	WORD $0x4ebc8673 // add v19, v19, v28
+	WORD $0x4ea0877c // add v28, v27, v0
+	WORD $0x6ea0866f // sub v15, v19, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x6ebc6f7b // umin v27, v27, v28
+	WORD $0x6eaf6e73 // umin v19, v19, v15
+	WORD $0x6ea0864f // sub v15, v18, v0
+	WORD $0x4eb8877c // add v28, v27, v24
+	WORD $0x6eb8877b // sub v27, v27, v24
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ea08798 // sub v24, v28, v0
+	WORD $0x4ea0877e // add v30, v27, v0
+	WORD $0x6ea0867a // sub v26, v19, v0
+	WORD $0x6eb86f9c // umin v28, v28, v24
+	WORD $0x6ebe6f7b // umin v27, v27, v30
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F28, 192(R0)
+	FMOVQ F27, 384(R0)
+	FMOVQ F19, 256(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6eaf6e52 // umin v18, v18, v15
+	FMOVQ 32(R2), F15
+	WORD $0x4eb6b673 // sqdmulh v19, v19, v22
+	WORD $0x4eb28652 // add v18, v18, v18
+	FMOVQ 576(R0), F22
+	WORD $0x4ea0b6b5 // sqdmulh v21, v21, v0
+	WORD $0x6ea0865b // sub v27, v18, v0
+	FMOVQ 208(R2), F28
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4ea19e3b // mul v27, v17, v1
+	FMOVQ 224(R2), F26
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	VUSHR $16, V22.S4, V30.S4
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea19df9 // mul v25, v15, v1
+	WORD $0x4e761f9c // bic v28, v28, v22
+	WORD $0x4eb52694 // shsub v20, v20, v21
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eafb60f // sqdmulh v15, v16, v15
+	WORD $0x4ea08698 // add v24, v20, v0
+	WORD $0x4eb28652 // add v18, v18, v18
+	WORD $0x4eba9f9c // mul v28, v28, v26
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x6eb86e94 // umin v20, v20, v24
+	WORD $0x6ea08658 // sub v24, v18, v0
+	WORD $0x4ea08677 // add v23, v19, v0
+	WORD $0x6eb86e52 // umin v18, v18, v24
+	WORD $0x4eb99e10 // mul v16, v16, v25
+	WORD $0x6eb76e73 // umin v19, v19, v23
+	WORD $0x4eb287b2 // add v18, v29, v18
+	FMOVQ 448(R2), F23
+	WORD $0x4eb48679 // add v25, v19, v20
+	WORD $0x6eb48673 // sub v19, v19, v20
+	WORD $0x6ea08654 // sub v20, v18, v0
+	WORD $0x6ea08738 // sub v24, v25, v0
+	WORD $0x4ea0867a // add v26, v19, v0
+	WORD $0x6eb46e52 // umin v18, v18, v20
+	WORD $0x6eb86f39 // umin v25, v25, v24
+	WORD $0x6eba6e73 // umin v19, v19, v26
+	FMOVQ F18, 320(R0)
+	FMOVQ F25, 256(R0)
+	FMOVQ F19, 448(R0)
+	WORD $0x4ebb9e5b // mul v27, v18, v27
+	WORD $0x4eb1b652 // sqdmulh v18, v18, v17
+	WORD $0x4ebc87de // add v30, v30, v28
+	FMOVQ 1024(R0), F28
+	WORD $0x4ea0b610 // sqdmulh v16, v16, v0
+	WORD $0x4ebe87be // add v30, v29, v30
+	FMOVQ 480(R2), F17
+	WORD $0x6ea087d3 // sub v19, v30, v0
+	WORD $0x4ea19ef9 // mul v25, v23, v1
+	FMOVQ 640(R0), F26
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	WORD $0x6eb36fde // umin v30, v30, v19
+	FMOVQ 176(R2), F19
+	FMOVQ F30, 576(R0)
+	WORD $0x4eb7b7d7 // sqdmulh v23, v30, v23
+	FMOVQ 192(R2), F24
+	WORD $0x4eb025ef // shsub v15, v15, v16
+	WORD $0x4ea19e30 // mul v16, v17, v1
+	VUSHR $2, V26.S4, V20.S4
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eb99fde // mul v30, v30, v25
+	WORD $0x4e7a1e73 // bic v19, v19, v26
+	WORD $0x4ebb2652 // shsub v18, v18, v27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb1b791 // sqdmulh v17, v28, v17
+	WORD $0x4ea08655 // add v21, v18, v0
+	WORD $0x4eb89e73 // mul v19, v19, v24
+	FMOVQ 704(R0), F24
+	WORD $0x6eb56e52 // umin v18, v18, v21
+	WORD $0x4eb09f9c // mul v28, v28, v16
+	FMOVQ 240(R2), F16
+	WORD $0x4eaf8655 // add v21, v18, v15
+	WORD $0x6eaf8652 // sub v18, v18, v15
+	WORD $0x4ea0b7de // sqdmulh v30, v30, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0865b // add v27, v18, v0
+	FMOVQ 256(R2), F26
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ebb6e52 // umin v18, v18, v27
+	WORD $0x4eb38694 // add v20, v20, v19
+	FMOVQ F21, 320(R0)
+	FMOVQ F18, 512(R0)
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4ebe26f7 // shsub v23, v23, v30
+	WORD $0x4eb487f4 // add v20, v31, v20
+	WORD $0x4e781e10 // bic v16, v16, v24
+	WORD $0x4ea086fe // add v30, v23, v0
+	WORD $0x6ea08692 // sub v18, v20, v0
+	WORD $0x4eba9e10 // mul v16, v16, v26
+	WORD $0x6ebe6ef7 // umin v23, v23, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	VUSHR $6, V24.S4, V24.S4
+	WORD $0x4ebc2631 // shsub v17, v17, v28
+	FMOVQ F20, 640(R0)
+	FMOVQ 448(R2), F20
+	WORD $0x4ea0863c // add v28, v17, v0
+	FMOVQ 1088(R0), F18
+	FMOVQ 496(R2), F30
+	WORD $0x6ebc6e31 // umin v17, v17, v28
+	WORD $0x4eb08718 // add v24, v24, v16
+	FMOVQ 768(R0), F16
+	WORD $0x4eb186fc // add v28, v23, v17
+	WORD $0x6eb186f7 // sub v23, v23, v17
+	WORD $0x4eb887b8 // add v24, v29, v24
+	WORD $0x6ea08791 // sub v17, v28, v0
+	WORD $0x4ea086fa // add v26, v23, v0
+	WORD $0x6ea08715 // sub v21, v24, v0
+	WORD $0x6eb16f9c // umin v28, v28, v17
+	WORD $0x6eba6ef7 // umin v23, v23, v26
+	WORD $0x6eb56f18 // umin v24, v24, v21
+	FMOVQ F28, 576(R0)
+	FMOVQ F23, 1024(R0)
+	FMOVQ F24, 704(R0)
+	WORD $0x4ea19e97 // mul v23, v20, v1
+	FMOVQ 272(R2), F28
+	FMOVQ 288(R2), F21
+	WORD $0x4eb4b714 // sqdmulh v20, v24, v20
+	VUSHR $8, V16.S4, V26.S4
+	FMOVQ 448(R2), F17
+	WORD $0x4ea19fd3 // mul v19, v30, v1
+	FMOVQ 1152(R0), F27
+	FMOVQ 512(R2), F15
+	WORD $0x4ebeb65e // sqdmulh v30, v18, v30
+	WORD $0x4e701f9c // bic v28, v28, v16
+	FMOVQ 832(R0), F16
+	WORD $0x4eb79f18 // mul v24, v24, v23
+	FMOVQ 304(R2), F23
+	FMOVQ 320(R2), F25
+	WORD $0x4eb59f9c // mul v28, v28, v21
+	FMOVQ 448(R2), F21
+	FMOVQ 1216(R0), F22
+	WORD $0x4eb39e52 // mul v18, v18, v19
+	VUSHR $10, V16.S4, V19.S4
+	FMOVQ 528(R2), F14
+	WORD $0x4ea19e2d // mul v13, v17, v1
+	WORD $0x4e701ef7 // bic v23, v23, v16
+	FMOVQ 896(R0), F16
+	WORD $0x4ea0b718 // sqdmulh v24, v24, v0
+	FMOVQ 336(R2), F12
+	FMOVQ 352(R2), F11
+	WORD $0x4ebc875a // add v26, v26, v28
+	WORD $0x4ea19dfc // mul v28, v15, v1
+	FMOVQ 448(R2), F10
+	WORD $0x4ea0b652 // sqdmulh v18, v18, v0
+	WORD $0x4eba87ba // add v26, v29, v26
+	VUSHR $12, V16.S4, V9.S4
+	WORD $0x6ea08748 // sub v8, v26, v0
+	WORD $0x4eafb76f // sqdmulh v15, v27, v15
+	WORD $0x4e701d8c // bic v12, v12, v16
+	WORD $0x4eb82694 // shsub v20, v20, v24
+	WORD $0x6ea86f5a // umin v26, v26, v8
+	WORD $0x4eb99ef7 // mul v23, v23, v25
+	WORD $0x4ea08699 // add v25, v20, v0
+	FMOVQ F26, 768(R0)
+	WORD $0x4ead9f4d // mul v13, v26, v13
+	WORD $0x6eb96e94 // umin v20, v20, v25
+	WORD $0x4eb227de // shsub v30, v30, v18
+	WORD $0x4eb1b75a // sqdmulh v26, v26, v17
+	WORD $0x4ea087d1 // add v17, v30, v0
+	WORD $0x4ebc9f7b // mul v27, v27, v28
+	FMOVQ 1280(R0), F28
+	WORD $0x6eb16fde // umin v30, v30, v17
+	WORD $0x4eb78673 // add v19, v19, v23
+	WORD $0x4ea19eb7 // mul v23, v21, v1
+	WORD $0x4ebe8691 // add v17, v20, v30
+	WORD $0x6ebe8694 // sub v20, v20, v30
+	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
+	WORD $0x6ea0863e // sub v30, v17, v0
+	WORD $0x4ea08692 // add v18, v20, v0
+	WORD $0x4eb387b3 // add v19, v29, v19
+	WORD $0x6ebe6e31 // umin v17, v17, v30
+	WORD $0x6eb26e94 // umin v20, v20, v18
+	WORD $0x4ea0b77b // sqdmulh v27, v27, v0
+	FMOVQ F17, 704(R0)
+	FMOVQ F20, 1088(R0)
+	WORD $0x6ea08674 // sub v20, v19, v0
+	WORD $0x4ead275a // shsub v26, v26, v13
+	WORD $0x6eb46e73 // umin v19, v19, v20
+	WORD $0x4ea19dd4 // mul v20, v14, v1
+	WORD $0x4ea0874d // add v13, v26, v0
+	FMOVQ F19, 832(R0)
+	WORD $0x4eb79e77 // mul v23, v19, v23
+	WORD $0x6ead6f5a // umin v26, v26, v13
+	WORD $0x4ebb25ef // shsub v15, v15, v27
+	WORD $0x4eb5b673 // sqdmulh v19, v19, v21
+	WORD $0x4ea085f5 // add v21, v15, v0
+	WORD $0x4eaeb6ce // sqdmulh v14, v22, v14
+	FMOVQ 544(R2), F27
+	WORD $0x6eb56def // umin v15, v15, v21
+	WORD $0x4eb49ed6 // mul v22, v22, v20
+	FMOVQ 960(R0), F20
+	WORD $0x4eaf8755 // add v21, v26, v15
+	WORD $0x6eaf875a // sub v26, v26, v15
+	WORD $0x4ea0b6f7 // sqdmulh v23, v23, v0
+	WORD $0x6ea086af // sub v15, v21, v0
+	WORD $0x4ea0874d // add v13, v26, v0
+	WORD $0x4eab9d8c // mul v12, v12, v11
+	WORD $0x6eaf6eb5 // umin v21, v21, v15
+	WORD $0x6ead6f5a // umin v26, v26, v13
+	WORD $0x4ea19d4d // mul v13, v10, v1
+	FMOVQ F21, 768(R0)
+	FMOVQ F26, 1152(R0)
+	WORD $0x4ea0b6d6 // sqdmulh v22, v22, v0
+	WORD $0x4eb72673 // shsub v19, v19, v23
+	WORD $0x4ea19f77 // mul v23, v27, v1
+	FMOVQ 368(R2), F26
+	WORD $0x4ea08675 // add v21, v19, v0
+	WORD $0x4eac8529 // add v9, v9, v12
+	WORD $0x4ebbb79b // sqdmulh v27, v28, v27
+	WORD $0x6eb56e73 // umin v19, v19, v21
+	WORD $0x4ea987a9 // add v9, v29, v9
+	FMOVQ 448(R2), F21
+	WORD $0x4eb625ce // shsub v14, v14, v22
+	WORD $0x6ea08536 // sub v22, v9, v0
+	WORD $0x4ea19f4c // mul v12, v26, v1
+	WORD $0x4ea085cf // add v15, v14, v0
+	WORD $0x6eb66d29 // umin v9, v9, v22
+	WORD $0x4eb79f9c // mul v28, v28, v23
+	WORD $0x6eaf6dce // umin v14, v14, v15
+	FMOVQ F9, 896(R0)
+	WORD $0x4ead9d2d // mul v13, v9, v13
+	WORD $0x4eae866f // add v15, v19, v14
+	WORD $0x6eae8673 // sub v19, v19, v14
+	WORD $0x4eaab529 // sqdmulh v9, v9, v10
+	WORD $0x6ea085ea // sub v10, v15, v0
+	WORD $0x4ea0866e // add v14, v19, v0
+	WORD $0x4eac9e8c // mul v12, v20, v12
+	WORD $0x6eaa6def // umin v15, v15, v10
+	WORD $0x6eae6e73 // umin v19, v19, v14
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	FMOVQ F15, 832(R0)
+	FMOVQ F19, 1216(R0)
+	WORD $0x4ea0b5ad // sqdmulh v13, v13, v0
+	WORD $0x4ebab694 // sqdmulh v20, v20, v26
+	FMOVQ 1472(R0), F26
+	FMOVQ 560(R2), F19
+	WORD $0x4ea0b58c // sqdmulh v12, v12, v0
+	FMOVQ 1344(R0), F15
+	FMOVQ 384(R2), F14
+	WORD $0x4ebc277b // shsub v27, v27, v28
+	WORD $0x4ea19ebc // mul v28, v21, v1
+	FMOVQ 400(R2), F10
+	WORD $0x4ead2529 // shsub v9, v9, v13
+	WORD $0x4ea0876d // add v13, v27, v0
+	WORD $0x4ea19e77 // mul v23, v19, v1
+	WORD $0x4ea08536 // add v22, v9, v0
+	WORD $0x6ead6f7b // umin v27, v27, v13
+	WORD $0x4eb3b753 // sqdmulh v19, v26, v19
+	WORD $0x6eb66d29 // umin v9, v9, v22
+	WORD $0x4eac2694 // shsub v20, v20, v12
+	WORD $0x4e6f1dce // bic v14, v14, v15
+	WORD $0x4ebb852c // add v12, v9, v27
+	WORD $0x6ebb8529 // sub v9, v9, v27
+	WORD $0x4ea0869b // add v27, v20, v0
+	WORD $0x6ea08596 // sub v22, v12, v0
+	WORD $0x4ea0852d // add v13, v9, v0
+	WORD $0x6ebb6e94 // umin v20, v20, v27
+	WORD $0x6eb66d8c // umin v12, v12, v22
+	WORD $0x6ead6d29 // umin v9, v9, v13
+	WORD $0x4eb487bd // add v29, v29, v20
+	FMOVQ F12, 896(R0)
+	FMOVQ F9, 1280(R0)
+	WORD $0x6ea087a9 // sub v9, v29, v0
+	WORD $0x6ea96fbd // umin v29, v29, v9
+	WORD $0x4eb79f5a // mul v26, v26, v23
+	VUSHR $7, V15.S4, V15.S4
+	FMOVQ F29, 960(R0)
+	WORD $0x4ebc9fbc // mul v28, v29, v28
+	FMOVQ 1408(R0), F23
+	WORD $0x4eb5b7bd // sqdmulh v29, v29, v21
+	FMOVQ 416(R2), F21
+	FMOVQ 432(R2), F9
+	WORD $0x4eaa9dce // mul v14, v14, v10
+	FMOVQ 576(R2), F10
+	WORD $0x4ea0b75a // sqdmulh v26, v26, v0
+	VUSHR $9, V23.S4, V12.S4
+	WORD $0x4ea0b79c // sqdmulh v28, v28, v0
+	WORD $0x4e771eb5 // bic v21, v21, v23
+	WORD $0x4ea99eb5 // mul v21, v21, v9
+	FMOVQ F10, 1536(R0)
+	FMOVQ F10, 1600(R0)
+	WORD $0x4eae85ef // add v15, v15, v14
+	FMOVQ F10, 1664(R0)
+	FMOVQ F10, 1728(R0)
+	WORD $0x4eba2673 // shsub v19, v19, v26
+	WORD $0x6eaf87ef // sub v15, v31, v15
+	WORD $0x4ebc27bd // shsub v29, v29, v28
+	WORD $0x4ea0867c // add v28, v19, v0
+	WORD $0x4ea085fa // add v26, v15, v0
+	WORD $0x4ea087aa // add v10, v29, v0
+	WORD $0x6ebc6e73 // umin v19, v19, v28
+	WORD $0x6eba6def // umin v15, v15, v26
+	WORD $0x6eaa6fbd // umin v29, v29, v10
+	FMOVQ F15, 1344(R0)
+	WORD $0x4eb5858c // add v12, v12, v21
+	WORD $0x4eb387b5 // add v21, v29, v19
+	WORD $0x6eb387bd // sub v29, v29, v19
+	WORD $0x6eac87ff // sub v31, v31, v12
+	WORD $0x6ea086ac // sub v12, v21, v0
+	WORD $0x4ea087b3 // add v19, v29, v0
+	WORD $0x4ea087ef // add v15, v31, v0
+	WORD $0x6eac6eb5 // umin v21, v21, v12
+	WORD $0x6eb36fbd // umin v29, v29, v19
+	WORD $0x6eaf6fff // umin v31, v31, v15
+	FMOVQ F21, 960(R0)
+	FMOVQ F29, 1472(R0)
+	FMOVQ F31, 1408(R0)
+	ADD $16, R0
+	SUBS $4, R3
+	BGT loop42_5
+left_5:
 	MOVD $1, R5
 	JMP half_5
 search_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop44_5:
+loop43_5:
 	MOVD words+0(FP), R6
 	FMOVQ 5120(R0), F31
 	FMOVQ 5120(R0), F30
@@ -10204,9 +11402,10 @@ loop44_5:
 	FMOVQ F25, 9664(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop44_5
+	BGT loop43_5
 	ADD $768, R1
-	MOVD $3, R4
+	MOVD full+32(FP), R4
+	ADD $-1, R4
 	JMP full_5
 end_5:
 	MOVD want+24(FP), R4
@@ -10216,7 +11415,7 @@ end_5:
 	BEQ sampled_5
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop45_5:
+loop44_5:
 	FMOVQ 0(R0), F31
 	FMOVQ 1536(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -10315,11 +11514,11 @@ loop45_5:
 	FMOVQ F30, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop45_5
+	BGT loop44_5
 capacity_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop46_5:
+loop45_5:
 	FMOVQ 1024(R0), F31
 	FMOVQ 1536(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -10370,12 +11569,12 @@ loop46_5:
 	FMOVQ F30, 1472(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop46_5
+	BGT loop45_5
 	RET
 sampled_5:
 	MOVD words+0(FP), R0
 	MOVD count+16(FP), R3
-loop47_5:
+loop46_5:
 	FMOVQ 960(R0), F31
 	FMOVQ 1728(R0), F30
 	WORD $0x4ebe87ff // add v31, v31, v30
@@ -10384,5 +11583,5 @@ loop47_5:
 	FMOVQ F31, 960(R0)
 	ADD $16, R0
 	SUBS $4, R3
-	BGT loop47_5
+	BGT loop46_5
 	RET

@@ -70,59 +70,68 @@ func TestLazyOperations(t *testing.T) {
 
 // TestBounds follows the largest sizes that lanes can have through a permutation, by
 // the bounds that TestLazyOperations checks, and finds every folded S-box input below
-// 2^31 and every fold's input below 2^40, the ranges which that test covers.
+// 2^31 and every fold's input below 2^40, the ranges which that test covers. A round constant counts
+// as the modulus, so the bounds hold for any constants, and every number of rounds is tried.
 func TestBounds(t *testing.T) {
 	for name, p := range instances {
-		l := lazies[0]
-		if p.f == field.BabyBear {
-			l = lazies[1]
-		}
-		modulus := float64(p.f.Modulus())
-		fold := func(x float64) float64 {
-			if x > 1<<40 {
-				t.Fatalf("%s: fold of %g", name, x)
-			}
-			return l.foldBase + x*l.foldFactor
-		}
-		sbox := func(x float64) float64 {
-			if fold(x+modulus) > 1<<31 {
-				t.Fatalf("%s: S-box of %g", name, fold(x+modulus))
-			}
-			return 1 << 31
-		}
-		growth := float64(7 * (p.width/4 + 1)) // a row's sum in the external matrix
-		lane := growth * modulus
-		for range fullRoundsHalf {
-			lane = growth * sbox(lane)
-		}
-		lanes := make([]float64, p.width)
-		for i := range lanes {
-			lanes[i] = fold(lane)
-		}
-		for range p.PartialRounds() {
-			rest := 0.
-			for _, x := range lanes[1:] {
-				rest += x
-			}
-			x := sbox(lanes[0])
-			sum := fold(rest + x)
-			lanes[0] = rest + x
-			for i, v := range p.arranged.Diagonal[1:] {
-				if v.Shift > 0 {
-					lanes[i+1] = sum + lanes[i+1]/float64(int64(1)<<v.Shift) + modulus
-				} else {
-					lanes[i+1] = fold(sum + math.Abs(float64(v.Num))*lanes[i+1])
-				}
+		for full := 1; full <= MaxFullRounds/2; full++ {
+			for partial := range MaxPartialRounds + 1 {
+				checkBounds(t, name, p, full, partial)
 			}
 		}
-		for _, x := range lanes {
-			lane = max(lane, x)
+	}
+}
+
+func checkBounds(t *testing.T, name string, p *Perm, full, partial int) {
+	l := lazies[0]
+	if p.f == field.BabyBear {
+		l = lazies[1]
+	}
+	modulus := float64(p.f.Modulus())
+	fold := func(x float64) float64 {
+		if x > 1<<40 {
+			t.Fatalf("%s: fold of %g", name, x)
 		}
-		for range fullRoundsHalf {
-			lane = growth * sbox(lane)
+		return l.foldBase + x*l.foldFactor
+	}
+	sbox := func(x float64) float64 {
+		if fold(x+modulus) > 1<<31 {
+			t.Fatalf("%s: S-box of %g", name, fold(x+modulus))
 		}
-		if fold(lane) >= modulus {
-			t.Errorf("%s: the last fold leaves %g, which one addition of p does not reduce", name, fold(lane))
+		return 1 << 31
+	}
+	growth := float64(7 * (p.width/4 + 1)) // a row's sum in the external matrix
+	lane := growth * modulus
+	for range full {
+		lane = growth * sbox(lane)
+	}
+	lanes := make([]float64, p.width)
+	for i := range lanes {
+		lanes[i] = fold(lane)
+	}
+	for range partial {
+		rest := 0.
+		for _, x := range lanes[1:] {
+			rest += x
 		}
+		x := sbox(lanes[0])
+		sum := fold(rest + x)
+		lanes[0] = rest + x
+		for i, v := range p.arranged.Diagonal[1:] {
+			if v.Shift > 0 {
+				lanes[i+1] = sum + lanes[i+1]/float64(int64(1)<<v.Shift) + modulus
+			} else {
+				lanes[i+1] = fold(sum + math.Abs(float64(v.Num))*lanes[i+1])
+			}
+		}
+	}
+	for _, x := range lanes {
+		lane = max(lane, x)
+	}
+	for range full {
+		lane = growth * sbox(lane)
+	}
+	if fold(lane) >= modulus {
+		t.Errorf("%s: the last fold leaves %g, which one addition of p does not reduce", name, fold(lane))
 	}
 }

@@ -9,7 +9,9 @@ import (
 )
 
 // A narrowKernel permutes at least the first count states, on words of 32 bits: by AVX2 or NEON.
-type narrowKernel func(words, constants *uint32, count int, want uint64)
+// full is the number of full rounds on each side, and partial is the number of partial rounds.
+// Neither may be zero.
+type narrowKernel func(words, constants *uint32, count int, want uint64, full, partial int)
 
 // narrowConstants are the round constants of such a kernel, in the order of the rounds: each
 // in all lanes, and less p unless it is of a full round that estimates. What its shifts add in the
@@ -17,7 +19,8 @@ type narrowKernel func(words, constants *uint32, count int, want uint64)
 // and taken from the constants.
 func narrowConstants(p *Perm) []uint32 {
 	f, lanes := p.f, p.arranged.Lanes
-	var words []uint32
+	// A full round has at most one and a half rows for each element.
+	words := make([]uint32, 0, (3*len(p.constants.Initial)+len(p.internal))*plan.ConstantBytes/4)
 	for _, round := range p.external[0] {
 		words = appendFull(words, p, round)
 	}

@@ -33,7 +33,7 @@ type Perm struct {
 	arranged  *plan.Plan
 	table     []uint64  // constants of the AVX-512 kernel
 	flat      []uint32  // constants of the narrow kernel
-	kernels   kernelSet // empty unless the numbers of rounds are the default ones
+	kernels   kernelSet // those that support the numbers of rounds
 }
 
 var perms = []*Perm{
@@ -80,10 +80,13 @@ func build(f *field.Field, arranged *plan.Plan, k kernelSet, c Constants) *Perm 
 	for i, v := range arranged.Diagonal {
 		p.diagonal[i] = ratio(f, v)
 	}
+	if p.PartialRounds() > 0 {
+		p.kernels.narrow, p.flat = k.narrow, narrowConstants(p)
+	}
+	// The AVX-512 kernels leave some sums unreduced through all partial rounds, so their
+	// bounds only hold for the default numbers of rounds.
 	if p.FullRoundsHalf() == fullRoundsHalf && p.PartialRounds() == arranged.Rounds {
-		p.kernels = k
-		p.table = newTable(p)
-		p.flat = narrowConstants(p)
+		p.kernels, p.table = k, newTable(p)
 	}
 	p.digest = p.computeDigest()
 	return p

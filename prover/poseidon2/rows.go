@@ -36,7 +36,7 @@ func (p *Perm) SpongeRows(dst []field.Elem, rate int, segments []Segment) {
 		if count < Lanes && n > Lanes && p.kernels.loads(rate) {
 			at, count = n-Lanes, Lanes // some rows once more: whole blocks are loaded faster
 		}
-		if count == 1 && ifma() { // costs less than sixteen states side by side
+		if count == 1 && p.kernels.wide() { // costs less than sixteen states side by side
 			p.spongeEach(dst, rate, segments, at, n)
 			break
 		}

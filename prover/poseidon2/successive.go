@@ -64,7 +64,7 @@ func (p *Perm) afterFirstRound(state []field.Elem, at int) (q [4][]field.Elem) {
 	}
 	for i := range q {
 		p.ExternalLinear(q[i])
-		if !ifma() {
+		if !p.kernels.wide() {
 			continue
 		}
 		if i == 3 {

@@ -19,7 +19,8 @@ func (s span) within(lo, hi float64) bool { return lo <= s.lo && s.hi <= hi }
 
 // TestKernelBounds follows the sizes of all numbers of the AVX-512 kernel through the
 // rounds, as internal/gen computes them: no factor of a product is negative or needs more
-// than its 52, or 32, bits.
+// than its 52, or 32, bits. Every word that comes from a round constant stands for its whole
+// range, so the bounds hold for any constants.
 func TestKernelBounds(t *testing.T) {
 	for name, perm := range instances {
 		k := &kernelBounds{T: t, name: name, Plan: perm.arranged, table: perm.table, p: float64(perm.f.Modulus())}
@@ -27,6 +28,28 @@ func TestKernelBounds(t *testing.T) {
 		x := k.full(span{0, 4 * k.p}, true) // doubled words and constants
 		k.full(k.partial(x), false)
 	}
+}
+
+// partialWords returns the ranges, over all round constants, of the two words that
+// tableBuilder.partial places for round j. It also checks that the table's words lie in them.
+func (k *kernelBounds) partialWords(j int) (recover, nextSum span) {
+	constant := span{0, k.p - 1}
+	switch {
+	case j == 0:
+		recover = exactly(4 * k.P()).add(constant)
+	case j%2 == 0:
+		recover = exactly(4 * k.P()).sub(constant)
+	default:
+		recover = exactly(8 * k.P()).sub(constant)
+	}
+	nextSum = recover.times(float64(k.Width - 1)).add(constant)
+	if j%2 == 0 {
+		nextSum = exactly(k.table[plan.Complement]).sub(nextSum)
+	}
+	row := k.table[k.Partial+plan.PartialWords*j:]
+	k.require(exactly(row[plan.Recover]).within(recover.lo, recover.hi), "the constant of e", exactly(row[plan.Recover]))
+	k.require(exactly(row[plan.NextSum]).within(nextSum.lo, nextSum.hi), "the constant of b", exactly(row[plan.NextSum]))
+	return recover, nextSum
 }
 
 type kernelBounds struct {
@@ -89,7 +112,7 @@ func (k *kernelBounds) partial(in span) span {
 	}
 	n := float64(k.Width - 1)
 	update := func(j int) (u span) { // gives U
-		recover := exactly(k.table[k.Partial+plan.PartialWords*j+plan.Recover])
+		recover, _ := k.partialWords(j)
 		sigma := recover.add(y.times(2)).sub(k.folded)
 		if j%2 == 1 {
 			sigma = recover.sub(y.times(2)).add(k.folded)
@@ -115,7 +138,8 @@ func (k *kernelBounds) partial(in span) span {
 		h := x.hi * x.hi / radix
 		k.require(x.lo >= 0 && h <= p, "the first element", x)
 		u := update(j)
-		b := exactly(k.table[k.Partial+plan.PartialWords*j+plan.NextSum]).sub(y.times(2 * n)).add(k.folded.times(n))
+		_, nextSum := k.partialWords(j)
+		b := nextSum.sub(y.times(2 * n)).add(k.folded.times(n))
 		if j%2 == 0 {
 			b = b.sub(u)
 		} else {

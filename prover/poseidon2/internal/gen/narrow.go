@@ -48,14 +48,17 @@ func primeOf(p *plan.Plan) asm.Prime {
 
 // permuteNarrow writes
 //
-//	func permute…(words, constants *uint32, count int, want uint64)
+//	func permute…(words, constants *uint32, count int, want uint64, full, partial int)
+//
+// full is the number of full rounds on each side of the partial rounds, and partial is the
+// number of partial rounds. Both are at least 1, and a search needs a value of full above 1.
 func permuteNarrow(f *asm.File, name plan.Name) {
 	n := &narrow{Plan: plan.Instances[name], f: f, at: f.R(0), constants: f.R(1), lanes: f.R(3), count: f.R(4), half: f.R(5)}
 	n.rounds = reduced{n}
 	if f.ISA == asm.AVX2 {
 		n.rounds = wrapped{n}
 	}
-	f.Text("permute"+string(name), 0, 32)
+	f.Text("permute"+string(name), 0, 48)
 	f.Pool("fixed"+string(name), f.R(2), func(p *asm.Pool) {
 		prime := primeOf(n.Plan)
 		n.fixed, n.m.P, n.m.MU = p, p.Keep(prime.P, 0), p.Keep(prime.MU, 1)
@@ -73,7 +76,7 @@ func (n *narrow) permute() {
 	}
 	n.each(n.rounds.first)
 	f.Label("half")
-	f.Set(n.count, fmt.Sprint("$", plan.HalfRounds))
+	f.Set(n.count, "full+32(FP)")
 	f.Label("full")
 	f.Loop(n.count, 1, func() {
 		n.each(n.rounds.full)
@@ -87,7 +90,8 @@ func (n *narrow) permute() {
 		f.Label("search")
 		n.each(n.enterSearch)
 		f.Advance(n.constants, n.rounds.constantRows()*plan.ConstantBytes)
-		f.Set(n.count, fmt.Sprint("$", plan.HalfRounds-1))
+		f.Set(n.count, "full+32(FP)")
+		f.Advance(n.count, -1)
 		f.I("JMP %s", f.L("full"))
 	}
 	f.Label("end")

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"math/big"
 	"math/bits"
 
@@ -15,16 +14,23 @@ import (
 func (n *narrow) partialRounds() {
 	f := n.f
 	n.round(n.rounds.element, n.enter, 8)
-	later := func(parity int) { n.round(n.load, func() laneFunc { return n.update(parity) }, 2) }
-	f.Set(n.count, fmt.Sprint("$", (n.Rounds-1)/2))
-	f.Loop(n.count, 1, func() {
-		later(1)
-		later(0)
-	})
-	if n.Rounds%2 == 0 {
-		later(1)
+	// The count is the number of updates that remain, of which leave makes the last.
+	later := func(parity int, last string) {
+		f.JumpIf(n.count, 1, last)
+		n.round(n.load, func() laneFunc { return n.update(parity) }, 2)
+		f.Advance(n.count, -1)
 	}
-	n.each(n.leave)
+	f.Set(n.count, "partial+40(FP)")
+	f.Label("partial")
+	later(1, "odd")
+	later(0, "even")
+	f.I("JMP %s", f.L("partial"))
+	f.Label("odd")
+	n.each(func() { n.leave(1) })
+	f.I("JMP %s", f.L("left"))
+	f.Label("even")
+	n.each(func() { n.leave(0) })
+	f.Label("left")
 }
 
 // A laneFunc stores what a lane adds to a round's sum, and returns it.
@@ -97,9 +103,9 @@ func (n *narrow) update(parity int) laneFunc {
 	}
 }
 
-// leave is the last update; a pair's difference is D times its earlier sum.
-func (n *narrow) leave() {
-	parity := n.Rounds % 2
+// leave is the last update, after a number of rounds with the given parity. A pair's difference
+// is D times its earlier sum.
+func (n *narrow) leave(parity int) {
 	lane := n.update(parity)
 	for i := range n.Lanes {
 		l := &n.Lanes[i]

@@ -99,7 +99,11 @@ func (w wrapped) first() { w.external(w.load, 3) }
 // full exchanges the two middle lanes of every four: see asm.Modular.Crossed.
 func (w wrapped) full() {
 	element := w.elements(w.roundConstant)
-	w.external(func(i int) *asm.Value { return w.m.Crossed(element(i), w.power) }, 9)
+	pace := 9
+	if w.Degree == 7 {
+		pace = 11 // This S-box has twice as many products, so its chains begin further apart.
+	}
+	w.external(func(i int) *asm.Value { return w.m.Crossed(element(i), w.power) }, pace)
 }
 
 func (w wrapped) element(i int) *asm.Value { return w.m.Canonical(w.elements(w.noConstant)(i)) }
