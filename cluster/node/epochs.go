@@ -41,7 +41,14 @@ func (s keyService) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Ro
 	n.record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "grace", grace.String())
 	n.endEpochs(ctx)
 	for _, id := range keys.Wanted(f, n.commands()) {
-		if _, err := n.ensureKey(ctx, id); err != nil {
+		_, err := n.ensureKey(ctx, id)
+		if err != nil && fault.KindOf(fault.Of(err).Code) == fault.Unavailable {
+			// The rotation is committed. A client would answer this error by calling again, and
+			// so begin yet another epoch. The keys are derived at their first use instead.
+			n.log.Warn("the keys of the new epoch are not derived yet", "family", f.Name, "epoch", now.Epoch, "error", err)
+			break
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
