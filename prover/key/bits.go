@@ -15,13 +15,14 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 		CommitPoWBits: s.FRI.CommitPoWBits, MaxLogArity: s.FRI.MaxLogArity, LogFinalPolyLen: s.FRI.LogFinalPolyLen,
 		DigestBits: soundness.ClaimCap,
 	}
+	var g soundness.Grinding
 	if c := s.Custom; c != nil {
-		p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits = c.LookupPoWBits, c.OODPoWBits, c.BatchPoWBits
+		g = soundness.Grinding{LookupBits: c.LookupPoWBits, OODBits: c.OODPoWBits, BatchBits: c.BatchPoWBits}
 		// No fold is wider than the tallest table. Further queries would only add bits.
 		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)))
 		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)
 	}
-	return soundness.Analyse(p, shape(s, logHeights))
+	return soundness.AnalyseWith(p, shape(s, logHeights), g)
 }
 
 // shape counts what the bits depend on.

@@ -1,6 +1,9 @@
 package soundness
 
-import "math"
+import (
+	"cmp"
+	"math"
+)
 
 // The range in which m is sought. BCHKS25 takes m ≥ 3; beyond 1000 a query gains
 // less than a thousandth of a bit.
@@ -21,6 +24,8 @@ type Report struct {
 	// UpstreamReport is the figure that Plonky3's proven_security_report gives: the better
 	// of unique decoding and of Johnson at the m that is best for commit and query alone.
 	UpstreamReport Bound
+
+	Grinding Grinding
 }
 
 // Proven is the better of the two proven bounds: the figure to state, and the one that
@@ -28,17 +33,19 @@ type Report struct {
 func (r Report) Proven() Bound { return better(r.UniqueDecoding, r.Johnson) }
 
 // Analyse bounds every source of error in every regime. The error is an *InputError.
-func Analyse(p Params, s Shape) (Report, error) {
-	if err := p.check(); err != nil {
-		return Report{}, err
-	}
-	if err := s.check(p); err != nil {
+func Analyse(p Params, s Shape) (Report, error) { return AnalyseWith(p, s, Grinding{}) }
+
+// AnalyseWith is Analyse for a protocol that grinds at more places.
+func AnalyseWith(p Params, s Shape, g Grinding) (Report, error) {
+	if err := cmp.Or(p.check(), s.check(p), g.check()); err != nil {
 		return Report{}, err
 	}
 	in := newInstance(p, s)
+	in.g = g
 	r := Report{
 		Params:         p,
 		Shape:          s,
+		Grinding:       g,
 		UniqueDecoding: in.uniqueDecoding(),
 		Johnson:        in.bestJohnson(Bound.Bits),
 		Conjectured:    in.conjectured(),

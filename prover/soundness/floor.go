@@ -45,7 +45,7 @@ func remedy(r Report, floor float64) string {
 	proven := func(queries int) Bound {
 		p := r.Params
 		p.NumQueries = queries
-		more, err := Analyse(p, r.Shape)
+		more, err := AnalyseWith(p, r.Shape, r.Grinding)
 		if err != nil { // r was not made by Analyse
 			return void(UniqueDecoding)
 		}

@@ -7,6 +7,7 @@ import "math"
 type instance struct {
 	p Params
 	s Shape
+	g Grinding
 
 	b       float64 // log2|F|
 	k       float64 // rows of the tallest table
@@ -40,7 +41,7 @@ func (in *instance) ali(logList float64) float64 {
 // and holds falsely at no more out-of-domain points than that, for each codeword.
 func (in *instance) deep(logList float64) float64 {
 	degree := float64(in.s.Degree)*(in.k+float64(in.s.OpeningPoints)-1) + in.k - 1
-	return in.b - logList - math.Log2(max(degree, 1)) + float64(in.p.OODPoWBits)
+	return in.b - logList - math.Log2(max(degree, 1)) + float64(in.g.OODBits)
 }
 
 // query: every query must hit the agreement set, whose density is agreement.
@@ -54,7 +55,7 @@ func (in *instance) logUp() float64 {
 	if in.s.Interactions == 0 {
 		return none
 	}
-	return in.b - math.Log2(float64(in.s.Interactions)) - math.Log2(float64(in.s.MessageWidth)+2) + float64(in.p.LookupPoWBits)
+	return in.b - math.Log2(float64(in.s.Interactions)) - math.Log2(float64(in.s.MessageWidth)+2) + float64(in.g.LookupBits)
 }
 
 // batch: the proximity gap of a line, gap = log2 of its exceptional challenges, once for
@@ -63,7 +64,7 @@ func (in *instance) batch(gap float64) float64 {
 	if in.s.Functions < 2 {
 		return none
 	}
-	return in.b - gap - math.Log2(float64(in.s.Functions)-1) + float64(in.p.BatchPoWBits)
+	return in.b - gap - math.Log2(float64(in.s.Functions)-1) + float64(in.g.BatchBits)
 }
 
 // commitUnique bounds the folding round of the largest domain by n+1 exceptional

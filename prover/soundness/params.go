@@ -16,10 +16,18 @@ type Params struct {
 	MaxLogArity     int     // a folding round divides the domain by up to 2^MaxLogArity
 	LogFinalPolyLen int     // folding stops at 2^LogFinalPolyLen coefficients
 	DigestBits      float64 // bits to a collision of the commitment; see CollisionBits
+}
 
-	// Format 0.8 can also grind before the lookup challenges, the out-of-domain point and the
-	// batching challenge.
-	LookupPoWBits, OODPoWBits, BatchPoWBits int
+// Grinding is the proof of work that format 0.8 can add before the lookup challenges, the
+// out-of-domain point and the batching challenge.
+type Grinding struct{ LookupBits, OODBits, BatchBits int }
+
+func (g Grinding) check() error {
+	return checkInts([]intRange{
+		{"lookup_pow_bits", g.LookupBits, 0, MaxPoWBits},
+		{"ood_pow_bits", g.OODBits, 0, MaxPoWBits},
+		{"batch_pow_bits", g.BatchBits, 0, MaxPoWBits},
+	})
 }
 
 // Shape is what the bits depend on in a circuit. For a batch of tables take the largest
@@ -79,9 +87,6 @@ func (p Params) check() error {
 		{"num_queries", p.NumQueries, 1, MaxNumQueries},
 		{"query_pow_bits", p.QueryPoWBits, 0, MaxPoWBits},
 		{"commit_pow_bits", p.CommitPoWBits, 0, MaxPoWBits},
-		{"lookup_pow_bits", p.LookupPoWBits, 0, MaxPoWBits},
-		{"ood_pow_bits", p.OODPoWBits, 0, MaxPoWBits},
-		{"batch_pow_bits", p.BatchPoWBits, 0, MaxPoWBits},
 		{"max_log_arity", p.MaxLogArity, 1, maxLogArity},
 		{"log_final_poly_len", p.LogFinalPolyLen, 0, maxLogHeight},
 	})

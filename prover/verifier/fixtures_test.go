@@ -3,6 +3,7 @@ package verifier_test
 import (
 	"errors"
 	"path"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/codec"
@@ -24,7 +25,7 @@ type fixture struct {
 	proof *codec.Proof
 }
 
-func (f *fixture) format() codec.Format { return codec.Format{Ext: f.sys.Ext, Hash: f.sys.Hash} }
+func (f *fixture) format() codec.Format { return f.sys.Codec() }
 
 // decode returns a fresh proof that a test may change.
 func (f *fixture) decode(tb testing.TB) *codec.Proof {
@@ -52,11 +53,19 @@ func openSystem(tb testing.TB, name string) *stark.Key {
 	return stark.NewKey(s, device.NewCPU(1))
 }
 
+// format08 begins the name of a fixture in format 0.8, whose circuit is that of batch2.
+const format08 = "format08/"
+
 // loadFixture reads a vector of batch2 by name; the verifier must accept it.
-func loadFixture(tb testing.TB, name string) *fixture {
+func loadFixture(tb testing.TB, fullName string) *fixture {
 	tb.Helper()
-	f := &fixture{name: name, key: openSystem(tb, name), bin: vectors.Bytes(tb, "batch2/"+name+".bin")}
+	name, is08 := strings.CutPrefix(fullName, format08)
+	f := &fixture{name: fullName, key: openSystem(tb, name), bin: vectors.Bytes(tb, "batch2/"+name+".bin")}
 	f.sys = f.key.Sys
+	if is08 {
+		f.sys.Custom = new(f.sys.Protocol())
+		f.sys.Custom.Format, f.bin = system.Format08, vectors.Bytes(tb, fullName+".bin")
+	}
 	var index []struct{ Name, Instance string }
 	vectors.JSON(tb, "batch2/index.json", &index)
 	for _, v := range index {

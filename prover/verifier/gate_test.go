@@ -17,7 +17,7 @@ import (
 
 // The full gate has at least mutantsMin mutants; scaleVar divides its work.
 const (
-	mutantsMin = 40_000
+	mutantsMin = 50_000
 	scaleVar   = "SCALE"
 	gateVar    = "GATE"
 )
@@ -25,7 +25,7 @@ const (
 // gateFixtures are the proofs that are mutated, each with another valid proof of the same
 // encoding to splice it with: both hashes, both extensions, one table and several, lookups
 // and preprocessed columns, seeds, caps, a final polynomial of degree 1, a table of one
-// row.
+// row, and both formats.
 var gateFixtures = [][2]string{
 	{"fib6_p2_d4_small", "fib6_p2_d4_seeded"},
 	{"fib6_kk_d5_seeded", "fib6_kk_d5_small"},
@@ -35,6 +35,8 @@ var gateFixtures = [][2]string{
 	{"mixed_kk_d5_seeded", "mixed_kk_d5_small"},
 	{"range_p2_d4_small", "local4_p2_d4_small"},
 	{"range_kk_d5_small", "fib3_kk_d5_small"},
+	{format08 + "mixed_p2_d5_odd", format08 + "mixed_p2_d5_seeded"},
+	{format08 + "mixed_kk_d4_odd", format08 + "fib6_kk_d4_small"},
 }
 
 // tally counts what became of the mutants.

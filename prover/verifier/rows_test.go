@@ -262,7 +262,7 @@ func TestWeakerParameters(t *testing.T) {
 // TestUnreducedWords is FR15: each word of a proof that is a field element, with the
 // modulus added, is refused when it is read.
 func TestUnreducedWords(t *testing.T) {
-	for _, name := range []string{"fib6_kk_d5_small", "range_p2_d4_small"} {
+	for _, name := range []string{"fib6_kk_d5_small", "range_p2_d4_small", format08 + "local4_p2_d4_small"} {
 		f := loadFixture(t, name)
 		p := f.decode(t)
 		add := field.Elem(f.sys.Ext.Base.Modulus())
@@ -291,7 +291,9 @@ func TestUnreducedWords(t *testing.T) {
 				try(v)
 			case v.Kind() == reflect.Struct:
 				for i := range v.NumField() {
-					walk(v.Field(i))
+					if f.format().V08 || !slices.Contains([]string{"OODPoW", "BatchPoW"}, v.Type().Field(i).Name) { // format 0.7 lacks them
+						walk(v.Field(i))
+					}
 				}
 			case v.Kind() == reflect.Slice:
 				for i := range v.Len() {

@@ -79,6 +79,9 @@ var bindings = map[string]binding{
 	"FRI.Rounds.Siblings":  {},
 	"FRI.FinalPoly":        {"final-poly", "query", false},
 	"FRI.QueryPoW":         {"query-pow", "query", false},
+	"FRI.BatchPoW":         {"batch-pow", "fri-alpha", false},
+	"LookupPoW":            {"lookup-pow", "lookup-alpha", false},
+	"OODPoW":               {"ood-pow", "zeta", false},
 	"Terminals":            {"terminal", "alpha", false},
 	"DegreeBits":           {"log-height", first, false},
 	"(statement) publics":  {"public", first, false},
@@ -89,6 +92,13 @@ var bindings = map[string]binding{
 	"(circuit) tables":     {"tables", first, false},
 	"(circuit) prep width": {"preprocessed-width", first, false},
 }
+
+// Only one of the two formats has the messages with these labels. Format 0.8 puts the shapes and
+// the arities into its separators, which the vectors pin down.
+var (
+	only07 = []string{"log-arity", "width", "chunks", "tables", "preprocessed-width"}
+	only08 = []string{"lookup-pow", "ood-pow", "batch-pow"}
+)
 
 // structFields lists the paths of the fields that hold no further struct of the codec.
 func structFields(t reflect.Type, path string) []string {
@@ -135,8 +145,12 @@ func TestTapeBindsEveryField(t *testing.T) {
 			t.Errorf("codec.Proof.%s has no row in bindings: say which challenge depends on it", path)
 		}
 	}
-	for _, name := range []string{"mixed_p2_d4_odd", "mixed_kk_d5_seeded", "fib6_p2_d5_seeded"} {
+	for _, name := range []string{"mixed_p2_d4_odd", "mixed_kk_d5_seeded", "fib6_p2_d5_seeded", format08 + "mixed_kk_d4_odd"} {
 		f := loadFixture(t, name)
+		absent := only08
+		if f.format().V08 {
+			absent = only07
+		}
 		tape := record(t, f, f.proof)
 		where := func(label string, sample bool) (at []int) {
 			for i, e := range tape {
@@ -147,7 +161,7 @@ func TestTapeBindsEveryField(t *testing.T) {
 			return at
 		}
 		for path, b := range bindings {
-			if b.label == "" {
+			if b.label == "" || slices.Contains(absent, b.label) {
 				continue
 			}
 			said, drawn := where(b.label, false), where(b.before, true)
