@@ -1,6 +1,10 @@
 //! Proves Plonky3's Keccak AIR with Plonky3's prover and with the engine, and prints both times.
 //!
-//! Usage: `cargo run --release --example keccak [-- PERMUTATIONS]`
+//! The feature lets Plonky3 use all cores, as the engine does:
+//!
+//! ```sh
+//! cargo run --release --features p3-maybe-rayon-08/parallel --example keccak [-- PERMUTATIONS]
+//! ```
 
 use std::error::Error;
 use std::io::Write;
