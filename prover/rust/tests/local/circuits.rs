@@ -77,7 +77,7 @@ thread_local! {
 
 /// Counts up from the public value in column 0, and has the squares in column 1.
 ///
-/// Constraint 0 is the start, 1 the square, 2 the step, and 3 the preprocessed column if there is one.
+/// Constraint 0 is the start, 1 the square, 2 the step, and 3 the preprocessed column.
 pub struct Counter {
     pub preprocessed: bool,
 }

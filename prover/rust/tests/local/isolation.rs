@@ -101,7 +101,13 @@ pub fn status(pid: u32, field: &str) -> Option<String> {
 /// Returns the children of this process, including zombies.
 pub fn children() -> Vec<u32> {
     let me = Some(std::process::id().to_string());
-    let entries = fs::read_dir("/proc").unwrap();
-    let pids = entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
-    pids.filter(|&pid| status(pid, "PPid") == me).collect()
+    numbered("/proc")
+        .filter(|&pid| status(pid, "PPid") == me)
+        .collect()
+}
+
+/// Returns the entries of a directory whose names are numbers.
+pub fn numbered(directory: &str) -> impl Iterator<Item = u32> {
+    let entries = fs::read_dir(directory).unwrap();
+    entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
 }

@@ -1,14 +1,19 @@
 //! The engine's process: sharing it, losing it, and leaving nothing behind.
 
 use std::fs;
+use std::panic::catch_unwind;
 use std::thread;
 use std::time::Duration;
 
 use p3_field_08::PrimeCharacteristicRing;
 use rpp_p3::v08::prove_with_preprocessed;
-use rustix::process::{Pid, Resource, Rlimit, Signal, getrlimit, kill_process, setrlimit};
+use rustix::process::{
+    Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, kill_process, setrlimit, waitpid,
+};
 
-use crate::isolation::{Isolated, assert_outcomes, children, prove_tiny, scratch, status};
+use crate::isolation::{
+    Isolated, assert_outcomes, children, numbered, prove_tiny, scratch, status,
+};
 use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PREPROCESSED, config};
 
 /// Returns the only child of this process.
@@ -85,6 +90,8 @@ fn killing_the_engine_during_a_proof_costs_one_fallback() {
 #[test]
 fn killing_an_idle_engine_costs_nothing() {
     Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        // SAFETY: The default action is always valid. Writing to a dead engine must not trigger it.
+        unsafe { libc::signal(libc::SIGPIPE, libc::SIG_DFL) };
         prove_tiny();
         for reaped_first in [true, false, false, false] {
             eventually(|| children().len() == 1);
@@ -114,6 +121,37 @@ fn killing_the_parent_leaves_nothing() {
     // The first process of a container need not reap orphans.
     eventually(|| status(pid, "State").is_none_or(|state| state == "Z"));
     assert_eq!(fs::read_dir(directory).unwrap().count(), 0);
+}
+
+#[test]
+fn a_forked_process_starts_its_own_engine() {
+    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+        prove_tiny();
+        let pid = engine();
+        // A thread that is still starting holds locks of the standard library.
+        let is_asleep = |task: u32| status(task, "State").as_deref() == Some("S");
+        eventually(|| {
+            numbered("/proc/self/task")
+                .filter(|&task| !is_asleep(task))
+                .count()
+                == 1
+        });
+        // SAFETY: The other threads of this process are asleep in system calls and hold no lock.
+        let forked = unsafe { libc::fork() };
+        if forked == 0 {
+            let passed = catch_unwind(|| {
+                prove_tiny();
+                assert_ne!(engine(), pid);
+            });
+            std::process::exit(passed.is_err().into());
+        }
+        let (_, exit) = waitpid(Pid::from_raw(forked), WaitOptions::empty())
+            .unwrap()
+            .unwrap();
+        assert_eq!(exit.exit_status(), Some(0));
+        prove_tiny();
+        assert_eq!(engine(), pid);
+    });
 }
 
 #[test]
