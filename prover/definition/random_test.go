@@ -93,9 +93,15 @@ func draw(tb testing.TB, seed uint64, maxLog int) files {
 	d.f = x.Base
 	hash := merkle.Kind(d.IntN(4))
 	params := fri.Params{LogBlowup: 1 + d.IntN(2), MaxLogArity: 1 + d.IntN(13), NumQueries: 1 + d.IntN(5), CommitPoWBits: d.IntN(3), QueryPoWBits: d.IntN(5)}
+	if seed%16 == 15 {
+		params.LogBlowup = 0
+	}
 	params.CapHeight = d.IntN(params.LogBlowup + 1)
 	p := system.DefaultProtocol(hash, params)
 	p.Format, p.Kind, p.FoldCapHeight = system.Format(d.IntN(2)), system.Kind(d.IntN(2)), d.IntN(15)
+	if params.LogBlowup == 0 {
+		p.Format = system.Format07
+	}
 	tables := 1
 	if p.Kind == system.Batch {
 		tables += d.IntN(3)

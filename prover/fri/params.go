@@ -36,7 +36,7 @@ var ErrParams = errors.New("invalid FRI parameters")
 // Validate refuses parameters under which a proof would mean nothing or that overflow
 // something.
 func (p *Params) Validate() error {
-	return p.within(&Params{
+	return p.within(1, &Params{
 		LogBlowup: MaxLogBlowup, LogFinalPolyLen: MaxFinalPoly, MaxLogArity: MaxArity, NumQueries: MaxQueries,
 		CommitPoWBits: challenger.MaxPoWBits, QueryPoWBits: challenger.MaxPoWBits, CapHeight: MaxCapHeight,
 	})
@@ -47,22 +47,23 @@ func (p *Params) Validate() error {
 const MaxCustomLog = 64
 
 // ValidateCustom is Validate for a user's circuit, whose own verifier has fixed the parameters.
-// It allows whatever Plonky3 can prove with.
+// It allows whatever Plonky3 can prove with. In release 0.7 that includes a blow-up of 1, with
+// which a proof has no security.
 func (p *Params) ValidateCustom() error {
 	const logDomain, queries = 27, 1 << 16
-	return p.within(&Params{
+	return p.within(0, &Params{
 		LogBlowup: logDomain, LogFinalPolyLen: logDomain, MaxLogArity: MaxCustomLog, NumQueries: queries,
 		CommitPoWBits: challenger.MaxBits, QueryPoWBits: challenger.MaxBits, CapHeight: MaxCustomLog,
 	})
 }
 
-func (p *Params) within(most *Params) error {
+func (p *Params) within(leastLogBlowup int, most *Params) error {
 	for _, c := range []struct {
 		name   string
 		v      int
 		lo, hi int
 	}{
-		{fieldLogBlowup, p.LogBlowup, 1, most.LogBlowup},
+		{fieldLogBlowup, p.LogBlowup, leastLogBlowup, most.LogBlowup},
 		{"fri.log_final_poly_len", p.LogFinalPolyLen, 0, most.LogFinalPolyLen},
 		{"fri.max_log_arity", p.MaxLogArity, 1, most.MaxLogArity},
 		{"fri.num_queries", p.NumQueries, 1, most.NumQueries},

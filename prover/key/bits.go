@@ -18,6 +18,9 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 	var g soundness.Grinding
 	if c := s.Custom; c != nil {
 		g = soundness.Grinding{LookupBits: c.LookupPoWBits, OODBits: c.OODPoWBits, BatchBits: c.BatchPoWBits}
+		if p.LogBlowup == 0 { // every word is a codeword, so every bound is 0
+			return soundness.Report{Params: p, Johnson: soundness.Bound{Regime: soundness.Johnson}, Conjectured: soundness.Bound{Regime: soundness.Conjectured}}, nil
+		}
 		// No fold is wider than the tallest table. Further queries would only add bits.
 		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)))
 		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)

@@ -182,12 +182,12 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	at(StageQuotient, held+max(wider, size(chunks, b)), values)
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
-	at(StageOpen, held, longest>>(b-1)) // barycentric weights at two points
+	at(StageOpen, held, 2*longest>>b) // barycentric weights at two points
 	if shard.ExtendsCodeword(s.Rounds(logHeights), top, workers) {
 		if frugal { // from whichever coset is held, into one at a time
 			learn(top+b, false, -1)
 		}
-		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, b-1, 1)), longest)
+		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, max(b-1, 0), 1)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
 	a := min(s.FRI.MaxLogArity, max(top, 1))

@@ -99,6 +99,9 @@ func (s *System) ValidateParameters() error {
 	if err := s.FRI.ValidateCustom(); err != nil {
 		return err
 	}
+	if s.FRI.LogBlowup == 0 && s.Custom.Format != Format07 {
+		return fmt.Errorf("%w: fri.log_blowup: 0, but format %s needs at least 1", fri.ErrParams, s.Custom.Format)
+	}
 	return s.Custom.validate(s.Circuit, s.Hash)
 }
 
