@@ -62,7 +62,7 @@ func TestCompatFiles(t *testing.T) {
 	for name, read := range map[string]func(file string) error{
 		"state.bundle": func(file string) error {
 			c := verifyCmd{Proof: file}
-			return c.Run(&env{out: io.Discard, err: io.Discard, log: slog.New(slog.DiscardHandler)})
+			return c.verifyFamily(&env{out: io.Discard, err: io.Discard, log: slog.New(slog.DiscardHandler)})
 		},
 		"evidence.tar.gz": func(file string) error {
 			f, err := os.Open(file)

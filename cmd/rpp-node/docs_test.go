@@ -30,7 +30,7 @@ func shellBlocks(t *testing.T, file string) []string {
 // Every command that a document shows is one that the parser takes.
 func TestDocumentedCommandsParse(t *testing.T) {
 	inner := regexp.MustCompile(`"?\$\(([^()]*)\)"?`)
-	for _, file := range []string{"README.md", "docs/operating.md", "docs/runbook.md"} {
+	for file, least := range map[string]int{"README.md": 10, "docs/operating.md": 10, "docs/runbook.md": 10, "docs/plonky3.md": 3} {
 		count := 0
 		for _, block := range shellBlocks(t, file) {
 			for line := range strings.Lines(block) {
@@ -41,7 +41,7 @@ func TestDocumentedCommandsParse(t *testing.T) {
 				count += parses(t, file, inner.ReplaceAllString(line, "WORD"))
 			}
 		}
-		if count < 10 {
+		if count < least {
 			t.Errorf("%s: %d commands found", file, count)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 type pipeCmd struct{}
 
 func (c *pipeCmd) Help() string {
-	return "The Rust crate rpp-p3 starts this command and talks to it over a Unix socket on standard input. " +
+	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and talks to it over a Unix socket on standard input. " +
 		"The command ends when that socket is closed. See docs/plonky3.md.\n\n" +
 		"Example:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release"
 }

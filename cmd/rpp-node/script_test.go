@@ -52,6 +52,7 @@ func scriptParams() testscript.Params {
 		Setup: func(env *testscript.Env) error {
 			root, err := filepath.Abs(filepath.Join("..", ".."))
 			env.Setenv("VECTORS", filepath.Join(root, "prover", "testdata", "vectors", "batch2"))
+			env.Setenv("CIRCUITS", filepath.Join(root, "prover", "definition", "testdata"))
 			env.Setenv("DOCS", filepath.Join(root, "docs"))
 			env.Values[processesKey{}] = processes{}
 			return err

@@ -46,7 +46,7 @@ func TestVerifyRefusesForgedKeys(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				err := c.Run(e)
+				err := c.verifyFamily(e)
 				if code, exit := classify(err); err == nil || exit != exitRejected && code != "E209-verifying-key" && code != "E204-no-such-circuit" {
 					t.Errorf("%s/%s, another %s: %s, exit %d: %v", f.Name, v.Name, k.Part, code, exit, err)
 				} else if k.Part == lies[0].Part && code != "E104-key-mismatch" {
