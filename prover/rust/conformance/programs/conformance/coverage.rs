@@ -216,7 +216,21 @@ fn table_features(case: &Case) -> Vec<(&'static str, bool)> {
             "lookups: exclusive",
             lookup(|l| matches!(l, Lookup::Exclusive(..))),
         ),
+        ("lookups: selector as a count", table(&counts_by_selector)),
         ("lookups: several buses", buses.len() > 1),
         ("lookups: budget", table(&|t| t.lookup_budget > 0)),
     ]
+}
+
+fn counts_by_selector(table: &Table) -> bool {
+    let selector = |node| {
+        matches!(
+            table.nodes[node],
+            Node::First | Node::Last | Node::Transition
+        )
+    };
+    table.lookups.iter().any(|lookup| match lookup {
+        Lookup::Local(messages) => messages.iter().any(|message| selector(message.count)),
+        Lookup::Global(..) | Lookup::Exclusive(..) => false,
+    })
 }

@@ -14,6 +14,9 @@ pub fn add(random: &mut Random, drafts: &mut [Draft], log_blowup: usize) {
         for _ in 0..random.sometimes(35, 1..=2) {
             add_local(random, draft);
         }
+        if random.percent(8) {
+            add_selected(random, draft);
+        }
         if !draft.table.lookups.is_empty() {
             draft.table.lookup_budget = random.sometimes(40, 2..=(1 << log_blowup.min(3)) + 1);
         }
@@ -27,6 +30,29 @@ fn add_local(random: &mut Random, draft: &mut Draft) {
         .collect();
     messages.insert(random.within(0..=messages.len()), supply.provide(draft));
     draft.table.lookups.push(Lookup::Local(messages));
+}
+
+/// Adds a local lookup whose counts contain a selector.
+///
+/// Plonky3's selectors are not normalised, so each selected row must balance by itself.
+fn add_selected(random: &mut Random, draft: &mut Draft) {
+    let selector = draft.node(random.pick(&[Node::First, Node::Last, Node::Transition]));
+    let asked = draft.expression(random, 1, false);
+    let mut values = draft.random_column(random);
+    for (row, value) in values.iter_mut().enumerate() {
+        if draft.values(selector)[row] == 1 {
+            *value = draft.values(asked)[row];
+        }
+    }
+    let provided = draft.column(values, false);
+    let negated = draft.node(Node::Neg(selector));
+    let message = |field, count, weight| Message {
+        fields: vec![field],
+        count,
+        weight,
+    };
+    let messages = vec![message(asked, selector, 1), message(provided, negated, 0)];
+    insert(random, draft, Lookup::Local(messages));
 }
 
 fn add_bus(random: &mut Random, drafts: &mut [Draft], bus: &str) {
