@@ -176,8 +176,9 @@ func (t *Table) validateLookups(limits *Limits, selector []bool, busWidth map[st
 					return bad("lookups[%d].tuples[%d]: no node %d", i, j, id)
 				}
 				// The prover fills the column with selectors 0 and 1, the constraint
-				// sees the unnormalised ones: the two would disagree.
-				if selector[id] {
+				// sees the unnormalised ones: the two would disagree, unless the messages
+				// cancel. Plonky3 allows such lookups, so a user's packed table may have them.
+				if selector[id] && !t.Packed {
 					return bad("lookups[%d].tuples[%d]: node %d depends on a selector; use a boolean column", i, j, id)
 				}
 			}

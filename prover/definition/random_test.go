@@ -65,6 +65,9 @@ func (d *drawn) table(logHeight int, lookups bool) air.Table {
 	if lookups {
 		b.Send("bus", b.Const(1), 1, message)
 		b.Provide("bus", b.Const(1), message)
+		// Selectors are valid in a lookup where its messages cancel.
+		selected := []air.Expr{b.First().Add(b.Last()).Add(b.Transition())}
+		b.Local(air.LocalTuple{Fields: selected, Count: b.Const(1)}, air.LocalTuple{Fields: selected, Count: b.Const(1).Neg()})
 	}
 	d.st.LogHeights, d.st.Publics, d.st.Periodic = append(d.st.LogHeights, logHeight), append(d.st.Publics, publics), append(d.st.Periodic, periodic)
 	d.traces, d.rules = append(d.traces, trace), append(d.rules, rules)

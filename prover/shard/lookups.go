@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -67,7 +68,7 @@ func (p *Participant) permutation(i int) (matrix.Matrix, field.E, error) {
 	periodic := p.job.periodicMatrix(i)
 	var failed atomic.Bool
 	p.dev.For((1<<log+fractionRows-1)/fractionRows, func(from, to int) {
-		w := &fractionWorker{p: p, table: i, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
+		w := &fractionWorker{p: p, table: i, program: e.Program, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
 		if !w.rows(from*fractionRows, min(to*fractionRows, 1<<log)) {
 			failed.Store(true)
 		}
@@ -96,6 +97,7 @@ const fractionRows = 1 << 10
 type fractionWorker struct {
 	p        *Participant
 	table    int
+	program  *packet.Program
 	machine  *packet.Machine
 	columns  matrix.Matrix
 	periodic matrix.Matrix
@@ -115,11 +117,28 @@ func (w *fractionWorker) rows(from, to int) bool {
 		if w.periodic.Width > 0 {
 			fillTrace(w.machine.Rows(3, 0), w.periodic, from, n)
 		}
+		w.selectRows(from, n, trace.Height())
 		if !w.packet(from, n) {
 			return false
 		}
 	}
 	return true
+}
+
+// selectRows sets the selectors that the lookups read to 0 or 1, for n rows of a trace.
+func (w *fractionWorker) selectRows(from, n, height int) {
+	for _, o := range selectorOps {
+		if !w.program.ReadsSelector(o) {
+			continue
+		}
+		values := w.machine.Selector(o)[:n]
+		for i := range values {
+			first, last := from+i == 0, from+i == height-1
+			if values[i] = 0; o == air.OpFirst && first || o == air.OpLast && last || o == air.OpTrans && !last {
+				values[i] = w.p.job.Sys.Ext.Base.One()
+			}
+		}
+	}
 }
 
 // fillTrace sets rows to n rows of a trace; the one after the last is the first.
