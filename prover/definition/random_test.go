@@ -125,7 +125,7 @@ func draw(tb testing.TB, seed uint64, maxLog int) files {
 	for range tables {
 		c.Tables = append(c.Tables, d.table(d.IntN(maxLog+1), p.Kind == system.Batch && d.IntN(2) == 0))
 	}
-	s, err := system.NewCustom(lookup.Pack(air.Must(c), d.rules), x, hash, params, p)
+	s, err := system.NewCustom(lookup.Pack(c, d.rules), x, hash, params, p)
 	if err != nil {
 		tb.Fatal(err)
 	}

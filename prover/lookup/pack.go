@@ -21,7 +21,7 @@ type Rules struct {
 	Periods   []int
 }
 
-// Pack returns a copy of a validated circuit in which every table is packed as Plonky3 packs it,
+// Pack returns a copy of a well-formed circuit in which every table is packed as Plonky3 packs it,
 // by the rules that are given for that table.
 func Pack(c *air.Circuit, rules []Rules) *air.Circuit {
 	packed := &air.Circuit{Name: c.Name, Field: c.Field, Tables: slices.Clone(c.Tables)}
