@@ -1,4 +1,5 @@
-# Plain `make` lists the targets. Needed: Go, git, make; `race` needs gcc too.
+# Plain `make` lists the targets. They need Go, git and make. `race` also needs gcc, and `compare`
+# and the targets that end in -rust need cargo.
 
 .DEFAULT_GOAL := help
 
@@ -6,7 +7,8 @@
 FUZZTIME ?= 5s
 VULNDB   ?= ../shared/lab/vdb.tgz
 
-# What compare runs: Plonky3's example, how often, and flags that choose cells, as in
+# What compare runs: Plonky3's example prove_prime_field_31 if UPSTREAM names it, and otherwise a
+# peer built from the published crates; how often; and flags that choose cells, as in
 # CELLS='--circuit poseidon2 --log-rows 15 --tree keccak --threads 1'; see
 # 'rpp-node bench compare --help'.
 UPSTREAM ?=
@@ -22,7 +24,7 @@ help: ## list the targets
 # Where install puts things; DESTDIR goes before it, for packages.
 PREFIX ?= /usr/local
 
-.PHONY: build static install demo bench compare
+.PHONY: build static install demo demo-rust bench compare compare-rust
 build: ## build bin/rpp-node
 	@.ci/build
 
@@ -37,13 +39,19 @@ demo: ## three voters, two workers, every family; a worker and the leader are ki
 	@.ci/build
 	@bin/rpp-node demo $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
+demo-rust: build ## prove Plonky3's Keccak AIR with Plonky3's prover and with ours, and print both times
+	RPP_NODE='$(CURDIR)/bin/rpp-node' cargo run --release --locked --manifest-path prover/rust/Cargo.toml \
+		--features p3-maybe-rayon-08/parallel --example keccak
+
 bench: ## run the Go benchmarks of every package
 	go test -run '^$$' -bench . -benchmem ./...
 
-compare: ## run this build and Plonky3's prove_prime_field_31 (UPSTREAM=path) in turns: PAIRS, CELLS
-	@test -n '$(UPSTREAM)' || { echo 'make compare: want UPSTREAM=/path/to/prove_prime_field_31' >&2; exit 2; }
-	@$(MAKE) --no-print-directory static
-	bin/rpp-node bench compare --upstream '$(UPSTREAM)' --pairs $(PAIRS) $(CELLS)
+compare: static ## run this build and released Plonky3 in turns: PAIRS, CELLS, UPSTREAM
+	peer='$(UPSTREAM)'; [ -n "$$peer" ] || peer=$$(scripts/compare_rust.sh build) || exit; \
+	bin/rpp-node bench compare --upstream "$$peer" --pairs $(PAIRS) $(CELLS)
+
+compare-rust: build ## time whole calls of the Rust crate in turns with Plonky3's, tuned and default: PAIRS, CELLS
+	scripts/compare_rust.sh time --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
 compare-shards: ## state/block-512 split over one-core workers, and as a bundle, in turns with one worker: PAIRS
@@ -54,9 +62,15 @@ compare-shards: ## state/block-512 split over one-core workers, and as a bundle,
 # Packages in which one goroutine works alone.
 alone := /(scheduler|cmd/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
 
-.PHONY: test check race fuzz lint licence-check vuln
-test: ## run all tests
+.PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
+test: ## run all Go tests
 	scripts/test.sh --unit --integration
+
+test-rust: build ## lint and test the Rust crate, and have released Plonky3 judge the engine
+	.ci/rust
+
+test-rust-full: build ## the differential test at full size, Plonky3's own tests, and a user's project
+	.ci/rust full
 
 check: ## vet and the short tests: what to run before every commit
 	GOGC=400 go vet ./...

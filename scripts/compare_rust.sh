@@ -7,8 +7,8 @@
 # memory. Both exit with 1 if a cell exceeds its bound. 'build' only builds the program and prints
 # its path; the tuned build is also the peer of 'make compare'.
 #
-# CELLS are --shapes (wide, narrow, tiny, or names such as keccak-f-14), --suites (poseidon2,
-# poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
+# CELLS are --shapes (wide, narrow, tiny, boundary, or names such as keccak-f-14), --suites
+# (poseidon2, poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #
 # A tuned build has -C target-cpu=native, thin LTO and one codegen unit. A default build is

@@ -10,6 +10,7 @@ set -euo pipefail
 
 steps=(
   'test=scripts/test.sh --backend plonky3 --unit --integration'
+  'rust=make test-rust-full'
   'race=make race'
   'kernels=ALL=1 make kernels'
   'arm64=ALL=1 make arm64'

@@ -16,8 +16,14 @@ const MESSAGE: f64 = 120.0;
 /// Upstream's work for one attempt at a proof of work.
 const ATTEMPT: f64 = 100.0;
 
-/// The engine's share of that work. It is smaller for large proofs, where it decides nothing.
-const ENGINE_SHARE: f64 = 0.85;
+/// The engine's share of the work on cells.
+const ENGINE_CELL_SHARE: f64 = 0.7;
+/// The engine's share of the work on rows and messages. It is smaller for large proofs, where it
+/// decides nothing.
+const ENGINE_ROW_SHARE: f64 = 0.85;
+/// The engine grinds about as fast as upstream, but the two search in another order. A proof that
+/// is mostly grinding would be faster or slower by chance, so this factor leaves it to upstream.
+const ENGINE_GRINDING_SHARE: f64 = 2.0;
 /// The round trip to the engine, and the engine's own start on a proof.
 const ROUND_TRIP: f64 = 2_000_000.0;
 /// Starting the engine. A proof that takes less time is never worth a second process.
@@ -31,8 +37,8 @@ const VERIFY_LEVEL: f64 = 3000.0;
 
 /// How many times slower upstream proves without vector instructions.
 const SCALAR_SLOWDOWN: f64 = 4.0;
-/// How many times slower upstream proves with Keccak over bytes, which it hardly vectorises.
-const BYTES_SLOWDOWN: f64 = 2.0;
+/// How many times slower Plonky3 0.7 proves with Keccak over bytes, which it does not vectorise.
+const BYTES_SLOWDOWN_07: f64 = 2.0;
 /// How many times slower all Rust code is in a debug build, at least.
 const DEBUG_SLOWDOWN: f64 = 10.0;
 /// Proofs near the threshold do not get faster with more threads than this.
@@ -61,31 +67,34 @@ impl Build {
 pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
     let parameters = &outline.parameters;
     let power = |exponent: u32| f64::from(exponent).exp2();
-    let (mut work, mut columns, mut levels) = (0.0, 0.0, 0.0f64);
+    let (mut cells, mut rows, mut columns, mut levels) = (0.0, 0.0, 0.0, 0.0f64);
     for shape in &outline.shapes {
         let log_rows = shape.log_height.saturating_add(parameters.log_blowup);
         let (width, messages) = (shape.width as f64, shape.messages as f64);
-        work += power(log_rows) * (ROW + CELL * width + MESSAGE * messages);
+        cells += power(log_rows) * CELL * width;
+        rows += power(log_rows) * (ROW + MESSAGE * messages);
         columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
         levels = levels.max(log_rows.into());
     }
     let bits = &parameters.grinding;
     let once = [bits.lookup, bits.out_of_domain, bits.batching, bits.query].map(power);
     let folds = levels / f64::from(parameters.max_log_arity.max(1));
-    work += ATTEMPT * (once.iter().sum::<f64>() + folds * power(bits.fold));
+    let grinding = ATTEMPT * (once.iter().sum::<f64>() + folds * power(bits.fold));
 
     let rust = if build.debug { DEBUG_SLOWDOWN } else { 1.0 };
     let kernels = match (build.vectors, parameters.suite) {
         (false, _) => SCALAR_SLOWDOWN,
-        (true, Suite::KeccakBytes) => BYTES_SLOWDOWN,
+        (true, Suite::KeccakBytes) if parameters.format == 7 => BYTES_SLOWDOWN_07,
         (true, _) => 1.0,
     };
     let threads = |count: usize| count.clamp(1, USEFUL_THREADS) as f64;
-    let upstream = work * rust * kernels / threads(build.upstream_threads);
+    let upstream = (cells + rows + grinding) * rust * kernels / threads(build.upstream_threads);
 
     let query = VERIFY_CELL * columns + VERIFY_LEVEL * levels;
     let checks = EXPORT_COLUMN * columns + f64::from(parameters.queries) * query;
-    let engine = ROUND_TRIP + work * ENGINE_SHARE / threads(build.engine_threads);
+    let work =
+        cells * ENGINE_CELL_SHARE + rows * ENGINE_ROW_SHARE + grinding * ENGINE_GRINDING_SHARE;
+    let engine = ROUND_TRIP + work / threads(build.engine_threads);
     upstream <= START.max(engine + checks * rust)
 }
 

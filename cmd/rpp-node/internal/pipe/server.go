@@ -6,12 +6,17 @@ import (
 	"io"
 	"net"
 	"os"
+	"runtime"
 
 	"golang.org/x/sys/unix"
+
+	"rpp-node/prover/memory"
 )
 
 // version is the only version of the protocol.
 const version = 1
+
+const ballastBytes = 48 << 20
 
 // greeting names the protocol, and the lowest and highest version that the engine speaks.
 var greeting = append([]byte("RPPPIPE"), version, version)
@@ -35,6 +40,12 @@ func (s *Server) Serve(control *os.File) error {
 		return err
 	}
 	defer conn.Close()
+	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
+	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
+	// about 10 MiB of garbage gather between collections.
+	ballast := make([]byte, ballastBytes)
+	defer runtime.KeepAlive(ballast)
+	memory.ReleaseProgram()
 	if _, err := conn.Write(greeting); err != nil {
 		return clientGone(err)
 	}

@@ -33,6 +33,13 @@ impl Shape {
         }
     }
 
+    const fn boundary(circuit: Circuit, log_rows: usize) -> Self {
+        Self {
+            group: "boundary",
+            ..Self::wide(circuit, log_rows)
+        }
+    }
+
     const fn cubic(
         group: &'static str,
         log_rows: usize,
@@ -57,7 +64,7 @@ impl Shape {
     }
 }
 
-const SHAPES: [Shape; 17] = [
+const SHAPES: [Shape; 23] = [
     Shape::wide(Circuit::Poseidon2, 15),
     Shape::wide(Circuit::Poseidon2, 17),
     Shape::wide(Circuit::Keccak, 14),
@@ -78,6 +85,13 @@ const SHAPES: [Shape; 17] = [
         group: "tiny",
         ..Shape::wide(Circuit::Keccak, 5)
     },
+    // These lie on both sides of the size from which the crate uses the engine.
+    Shape::boundary(Circuit::Keccak, 11),
+    Shape::boundary(Circuit::Keccak, 12),
+    Shape::boundary(Circuit::Keccak, 13),
+    Shape::boundary(Circuit::Poseidon2, 13),
+    Shape::cubic("boundary", 15, 50, 8, 1),
+    Shape::cubic("boundary", 16, 8, 0, 1),
 ];
 
 const SUITES: [(&str, Suite); 4] = [

@@ -23,7 +23,7 @@ time    Times the whole call of Plonky3's prover and of rpp-p3's in turns, after
 memory  Compares Plonky3's peak memory with that of rpp-p3 and the engine together.
 
 CELLS:
-  --shapes LIST   Groups (wide, narrow, tiny) or shapes, such as keccak-f-14 or cubic-17x50.
+  --shapes LIST   Groups (wide, narrow, tiny, boundary) or shapes, such as keccak-f-14 or cubic-17x50.
   --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes.
   --pow-bits N    The grinding before the queries; by default 16, and 0 for tiny shapes.
 
