@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -76,6 +77,14 @@ func readStatement(name string, s *system.System) (*verifier.Statement, error) {
 	return readSized(name, circuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
 		return definition.ReadStatement(f, size, s)
 	})
+}
+
+// fitsMachine refuses work that needs more memory than the machine or its container has.
+func fitsMachine(need int64) error {
+	if have := memoryTotal(); have > 0 && need > have {
+		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", &proving.MemoryError{Need: need, Limit: have})
+	}
+	return nil
 }
 
 // describeProtocol names the kind of proof that a user's circuit has.

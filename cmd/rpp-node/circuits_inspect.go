@@ -11,9 +11,10 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/key"
 	"rpp-node/prover/poseidon2"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // circuitsInspectCmd describes a user's own circuit.
@@ -86,16 +87,17 @@ func (c *circuitsInspectCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	heights, err := c.heights(s)
+	st, err := c.statement(s)
 	if err != nil {
 		return err
 	}
+	heights := st.LogHeights
 	r := inspect(s, heights)
 	if r.Soundness, err = key.Analyse(s, heights); err != nil {
 		return err
 	}
 	r.Device, r.Threads = dev.Name(), dev.Workers()
-	r.ExpectedBytes = (&stark.Key{Sys: s}).Footprint(heights, dev.Workers(), true, true).Peak
+	r.ExpectedBytes = proving.CustomFootprint(s, st, dev.Workers(), false).Peak
 	if took, err := estimate.ProofTime(s, heights, dev, time.Now); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))
 	} else {
@@ -107,15 +109,13 @@ func (c *circuitsInspectCmd) Run(e *env) error {
 	return r.print(e, s)
 }
 
-// heights are those of the statement, or else those that --log-rows and the preprocessed columns give.
-func (c *circuitsInspectCmd) heights(s *system.System) (heights []int, err error) {
+// statement reads the statement, or makes one with only the heights that --log-rows and the
+// preprocessed columns give.
+func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, error) {
 	if c.Statement != "" {
-		st, err := readStatement(c.Statement, s)
-		if err != nil {
-			return nil, err
-		}
-		return st.LogHeights, nil
+		return readStatement(c.Statement, s)
 	}
+	var heights []int
 	for i := range s.Circuit.Tables {
 		switch t := &s.Circuit.Tables[i]; {
 		case t.PrepWidth > 0:
@@ -126,10 +126,10 @@ func (c *circuitsInspectCmd) heights(s *system.System) (heights []int, err error
 			heights = append(heights, max(0, min(defaultLogRows, s.Ext.Base.TwoAdicity()-s.LogExtension(i))))
 		}
 	}
-	if err := s.CheckProvable(heights); err != nil {
+	if err := definition.CheckHeights(s, heights); err != nil {
 		return nil, fmt.Errorf("%w; pass --statement, or another --log-rows", err)
 	}
-	return heights, nil
+	return &verifier.Statement{LogHeights: heights}, nil
 }
 
 func inspect(s *system.System, heights []int) *inspection {

@@ -21,7 +21,7 @@ func (c *pipeCmd) Help() string {
 func (c *pipeCmd) Run(*env) error {
 	// A terminal sends these signals to the parent too. The parent decides whether its proofs go on.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP)
-	server := pipe.Server{Code: func(err error) string {
+	server := pipe.Server{MemoryBytes: memoryTotal(), Code: func(err error) string {
 		code, _ := classify(err)
 		return code
 	}}

@@ -93,10 +93,9 @@ func (c *proveCmd) proveCircuit(e *env) error {
 func (c *proveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, dev *device.CPU, watch *stages) ([]byte, error) {
 	defer watch.run()()
 	// The prediction needs only the shapes, so a proof that is too large is refused before any work.
-	shapes := stark.Key{Sys: s}
-	footprint := shapes.Footprint(st.LogHeights, dev.Workers(), true, true)
-	if c.Frugal {
-		footprint = shapes.FrugalFootprint(st.LogHeights, dev.Workers())
+	footprint := proving.CustomFootprint(s, st, dev.Workers(), c.Frugal)
+	if err := fitsMachine(footprint.Peak); err != nil {
+		return nil, err
 	}
 	tidy, err := proving.Admit(footprint, int64(c.Memory))
 	if err != nil {
@@ -137,5 +136,5 @@ func (c *proveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, de
 	if traces, err = read(); err != nil {
 		return nil, err
 	}
-	return nil, cmp.Or(custom.Diagnose(st, traces), contradiction)
+	return nil, cmp.Or(custom.Diagnose(st, traces, nil), contradiction)
 }

@@ -1,7 +1,6 @@
 package air
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -52,34 +51,15 @@ const checkBlock = 256
 // of every bus exactly. It says where a wrong witness fails; that one does, the prover
 // finds out for less.
 func (c *Circuit) Check(traces []matrix.Matrix, publics [][]field.Elem) error {
-	return c.CheckWith(traces, publics, nil)
-}
-
-// CheckWith is Check for a circuit with periodic columns.
-func (c *Circuit) CheckWith(traces []matrix.Matrix, publics [][]field.Elem, periodic Periodic) error {
-	if err := c.CheckShape(traces, publics); err != nil {
+	w := &witness{Circuit: c, traces: traces, publics: publics}
+	if err := w.checkShape(); err != nil {
 		return err
 	}
-	if err := c.CheckPeriodic(periodic, func(table int) int { return traces[table].Height() }); err != nil {
+	buses := busCounts{}
+	if err := w.walk(true, buses.add); err != nil {
 		return err
 	}
-	buses := map[string]*busCount{}
-	for i := range c.Tables {
-		if err := c.checkTable(i, traces[i], publics[i], periodic.Of(i), buses); err != nil {
-			return err
-		}
-	}
-	names := make([]string, 0, len(buses))
-	for name := range buses {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		if err := buses[name].balance(c.Field); err != nil {
-			return err
-		}
-	}
-	return nil
+	return buses.balance(c.Field)
 }
 
 // CheckShape checks that traces and public values have the sizes that the circuit gives
@@ -106,18 +86,49 @@ func (c *Circuit) CheckShape(traces []matrix.Matrix, publics [][]field.Elem) err
 	return nil
 }
 
-func (c *Circuit) checkTable(table int, trace matrix.Matrix, publics []field.Elem, periodic [][]field.Elem, buses map[string]*busCount) error {
-	t := &c.Tables[table]
-	prog := Compile(c.Field, t, true, t.LookupNodes())
-	m := prog.NewMachine(publics, checkBlock)
+// witness is what a check walks over.
+type witness struct {
+	*Circuit
+	traces   []matrix.Matrix
+	publics  [][]field.Elem
+	periodic Periodic
+	stop     func() error // if set, an error from it ends the walk
+}
+
+func (w *witness) checkShape() error {
+	if err := w.CheckShape(w.traces, w.publics); err != nil {
+		return err
+	}
+	return w.CheckPeriodic(w.periodic, func(table int) int { return w.traces[table].Height() })
+}
+
+// walk hands every message to visit, which must not keep it. With constraints, it also evaluates
+// those, and ends at the first that does not vanish.
+func (w *witness) walk(constraints bool, visit func(*message)) error {
+	for table := range w.Tables {
+		if err := w.walkTable(table, constraints, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *witness) walkTable(table int, constraints bool, visit func(*message)) error {
+	t, trace := &w.Tables[table], w.traces[table]
+	m := Compile(w.Field, t, constraints, t.LookupNodes()).NewMachine(w.publics[table], checkBlock)
 	h := trace.Height()
 	in := NewBlock(t, checkBlock)
 	for from := 0; from < h; from += checkBlock {
+		if w.stop != nil {
+			if err := w.stop(); err != nil {
+				return err
+			}
+		}
 		n := min(checkBlock, h-from)
 		var failed *ConstraintError
 		in.FillTrace(t, trace, from, n)
-		in.FillPeriodic(periodic, from)
-		in.selectRows(c.Field, from, h)
+		in.FillPeriodic(w.periodic.Of(table), from)
+		in.selectRows(w.Field, from, h)
 		m.Run(in, func(k int, values []field.Elem) {
 			for r, v := range values {
 				if v != 0 && (failed == nil || from+r < failed.Row || from+r == failed.Row && k < failed.Constraint) {
@@ -128,7 +139,7 @@ func (c *Circuit) checkTable(table int, trace matrix.Matrix, publics []field.Ele
 		if failed != nil {
 			return failed
 		}
-		t.countMessages(c.Field, table, m, from, n, buses)
+		w.eachMessage(table, m, from, n, visit)
 	}
 	return nil
 }
@@ -161,68 +172,4 @@ func (b *Block) selectRows(f *field.Field, from, h int) {
 			b.Last[r], b.Transit[r] = one, 0
 		}
 	}
-}
-
-// busCount counts the messages of one bus.
-type busCount struct {
-	name  string
-	seen  map[string]int // message → place in list
-	list  []BalanceError
-	count []field.Elem
-}
-
-func (t *Table) countMessages(f *field.Field, table int, m *Machine, from, n int, buses map[string]*busCount) {
-	for i, l := range t.Lookups {
-		key, name := "global:"+l.Bus, l.Bus
-		if l.Kind == Local {
-			key, name = fmt.Sprintf("local:%d:%d", table, i), t.Name
-		}
-		b := buses[key]
-		if b == nil {
-			b = &busCount{name: name, seen: map[string]int{}}
-			buses[key] = b
-		}
-		for _, tp := range l.Tuples {
-			count := m.Pinned(tp.Count)
-			for r := range n {
-				k := count[r]
-				if l.Kind == Exclusive {
-					k = f.Mul(k, m.Pinned(tp.Flag)[r])
-				}
-				if k != 0 {
-					b.add(f, t.Name, table, from+r, tp.Fields, m, r, k)
-				}
-			}
-		}
-	}
-}
-
-func (b *busCount) add(f *field.Field, name string, table, row int, fields []NodeID, m *Machine, r int, count field.Elem) {
-	key := make([]byte, 0, 4*len(fields))
-	for _, id := range fields {
-		key = binary.LittleEndian.AppendUint32(key, uint32(m.Pinned(id)[r]))
-	}
-	i, ok := b.seen[string(key)]
-	if !ok {
-		i = len(b.list)
-		b.seen[string(key)] = i
-		msg := make([]uint32, len(fields))
-		for j, id := range fields {
-			msg[j] = f.Uint(m.Pinned(id)[r])
-		}
-		b.list = append(b.list, BalanceError{Bus: b.name, Message: msg, Table: name, TableIndex: table, Row: row})
-		b.count = append(b.count, 0)
-	}
-	b.count[i] = f.Add(b.count[i], count)
-}
-
-func (b *busCount) balance(f *field.Field) error {
-	for i, k := range b.count {
-		if k != 0 {
-			e := b.list[i]
-			e.Excess = f.Uint(k)
-			return &e
-		}
-	}
-	return nil
 }

@@ -136,6 +136,13 @@ func (r *reader) body() (*system.System, error) {
 	if err != nil {
 		return nil, err
 	}
+	var chunks int
+	for i := range c.Tables {
+		chunks += 1 << c.Tables[i].LogChunks
+	}
+	if chunks > MaxChunks {
+		return nil, fmt.Errorf("%w: the tables have %d quotient chunks, but the limit is %d", ErrTooLarge, chunks, MaxChunks)
+	}
 	if n := ValuesBytes(s); n > MaxValuesBytes {
 		return nil, fmt.Errorf("%w: the preprocessed values have %d bytes, but the limit is %d", ErrTooLarge, n, int64(MaxValuesBytes))
 	}

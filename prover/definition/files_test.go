@@ -163,7 +163,9 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		binary.LittleEndian.PutUint32(b[at:], word)
 		return b
 	}
-	const format, modulus, challenger, blowup, tables = 8, 16, 28, 32, 80 // offsets in a definition
+	const format, modulus, challenger, blowup, queries, tables = 8, 16, 28, 32, 44, 80 // offsets in a definition
+	width := tables + 8 + int(good.circuit[tables+4])                                  // behind the name of the table
+	chunks := width + 24
 	for want, f := range map[string]files{
 		"the file is empty":                   {nil, nil, nil},
 		"the file is a statement, but should": {good.statement, nil, nil},
@@ -175,6 +177,8 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		"does not go with the challenger":     {with(good.circuit, challenger, 1), nil, nil},
 		"fri.log_blowup: 0":                   {with(good.circuit, blowup, 0), nil, nil},
 		"the tables: 1025, but the limit":     {with(good.circuit, tables, 1025), nil, nil},
+		"quotient chunks, but the limit":      {with(good.circuit, chunks, 17), nil, nil},
+		"the proof would have over":           {with(with(good.circuit, queries, 1<<16), width, 1<<16), good.statement, nil},
 		"the statement has 4 tables":          {good.circuit, other.statement, nil},
 		"2^27 rows, at most":                  {good.circuit, with(good.statement, 12, 27), nil},
 		"the traces file has 4 tables":        {good.circuit, good.statement, other.traces},
@@ -230,7 +234,7 @@ func TestDiagnosis(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return c.Diagnose(st, traces)
+		return c.Diagnose(st, traces, nil)
 	}
 	f := named(t, "periodic_xp3_p2_batch_small").files(t)
 	f.traces[len(f.traces)-4] ^= 1

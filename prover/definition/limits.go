@@ -10,6 +10,8 @@ const (
 	MaxTracesBytes    = 256 << 30
 	MaxProofBytes     = 1 << 30
 	MaxNameBytes      = 1 << 10
+	// MaxChunks bounds the quotient chunks of all tables together.
+	MaxChunks = 1 << 16
 
 	// MaxBytes bounds a whole definition file.
 	MaxBytes = MaxBodyBytes + wordBytes + MaxValuesBytes

@@ -59,7 +59,7 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 	if err := r.end(); err != nil {
 		return nil, err
 	}
-	if err := s.CheckProvable(st.LogHeights); err != nil {
+	if err := CheckHeights(s, st.LogHeights); err != nil {
 		return nil, err
 	}
 	if err := s.CheckPublics(st.Publics); err != nil {
@@ -72,6 +72,17 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 		return nil, err
 	}
 	return st, nil
+}
+
+// CheckHeights refuses heights with which a system has no proof, or none within MaxProofBytes.
+func CheckHeights(s *system.System, logHeights []int) error {
+	if err := s.CheckProvable(logHeights); err != nil {
+		return err
+	}
+	if n := s.LeastProofBytes(logHeights); n > MaxProofBytes {
+		return fmt.Errorf("%w: the proof would have over %d bytes, but the limit is %d; use fewer queries or a lower arity", ErrTooLarge, n, MaxProofBytes)
+	}
+	return nil
 }
 
 // tableCount reads the number of tables in a file, which must be the definition's.

@@ -45,6 +45,8 @@ type TraceFile struct {
 	Size int64
 	// Map, if set, is offered every table that can be mapped by itself. It returns the table's
 	// words in a buffer of package memory with the given capacity, or nil to have them copied.
+	// Read does not check that mapped words are below the modulus, because that would be one more
+	// pass over the memory. Other words give an invalid proof, and cause no other harm.
 	Map func(offset int64, words, capacity int) []uint32
 }
 
@@ -65,7 +67,10 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 		t := &s.Circuit.Tables[i]
 		trace, mapped := f.buffer(offsets[i], offsets[i+1], 1<<h, 1<<(h+room), t.Width)
 		traces = append(traces, trace)
-		if err := f.fill(s.Ext.Base, trace.Values, offsets[i], mapped, each); err != nil {
+		if mapped {
+			continue
+		}
+		if err := f.fill(s.Ext.Base, trace.Values, offsets[i], each); err != nil {
 			for _, trace := range traces {
 				trace.Put()
 			}
@@ -126,17 +131,15 @@ func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m ma
 	return matrix.GetWithin(height, capacity, width), false
 }
 
-// fill reads the words at an offset, unless they are mapped, and checks them.
-func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, mapped bool, each func(n int, body func(from, to int))) (err error) {
+// fill reads the words at an offset and checks them.
+func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, each func(n int, body func(from, to int))) (err error) {
 	var first sync.Once
 	each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
 		for at := from * pieceWords; at < min(to*pieceWords, len(words)); at += pieceWords {
 			piece := words[at:min(at+pieceWords, len(words))]
-			if !mapped {
-				if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(wordBytes*at)); n < wordBytes*len(piece) {
-					first.Do(func() { err = failure })
-					return
-				}
+			if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(wordBytes*at)); n < wordBytes*len(piece) {
+				first.Do(func() { err = failure })
+				return
 			}
 			if !reduced(base, piece) {
 				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus", ErrFile) })

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"strings"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
@@ -217,7 +218,7 @@ func (l *Layout) CheckHeights(f *field.Field, logHeights []int) error {
 			hi, add := bits.Mul64(c.Weight(), 1<<logHeights[i])
 			total += add
 			if hi != 0 || add >= uint64(f.Modulus()) || total >= uint64(f.Modulus()) {
-				return fmt.Errorf("%w: up to bus %s; use shorter tables or smaller weights", ErrMultiplicity, l.BusNames[c.Bus])
+				return fmt.Errorf("%w: up to bus %q; use shorter tables or smaller weights", ErrMultiplicity, strings.TrimPrefix(l.BusNames[c.Bus], globalPrefix))
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -41,6 +42,32 @@ func NewCustom(s *system.System, dev device.Device) (*Custom, error) {
 	return &Custom{k}, nil
 }
 
+// KeyBytes is the memory that NewCustom takes for the extension of the preprocessed columns.
+func KeyBytes(s *system.System) int64 { return definition.ValuesBytes(s) << s.FRI.LogBlowup }
+
+// CustomFootprint predicts the memory of Custom.Prove from the shapes alone. Unlike the proofs of
+// the built-in families, these can have long periodic columns, and can themselves be large.
+func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frugal bool) stark.Footprint {
+	shapes := stark.Key{Sys: s}
+	f := shapes.Footprint(st.LogHeights, workers, true, true)
+	if frugal {
+		f = shapes.FrugalFootprint(st.LogHeights, workers)
+	}
+	var periodic int64
+	for i, columns := range st.Periodic {
+		longest := 0
+		for _, column := range columns {
+			longest = max(longest, len(column))
+		}
+		period := int64(field.WordBytes * len(columns) * longest)
+		periodic = max(periodic, period+period<<s.Layout.Tables[i].LogChunks)
+	}
+	// The proof exists as values and as bytes, and the bytes are copied as they grow.
+	const proofCopies = 4
+	f.Peak += periodic + proofCopies*s.LeastProofBytes(st.LogHeights)
+	return f
+}
+
 // Prove returns the encoded proof of a statement. It uses the traces up, also when it fails. For
 // traces that break the circuit the error wraps stark.ErrContradiction, and Diagnose can then
 // find the cause in a new copy of the traces.
@@ -56,10 +83,11 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // Diagnose checks traces row by row and returns the first reason why they have no valid proof, or
 // nil if it finds none. The reason is an *air.ConstraintError, a *BusError, or an error that wraps
 // ErrTooFewChunks. None of them contains the value of a cell. The traces are put back.
-func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix) error {
+// If stop is not nil, an error from stop ends the check.
+func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop func() error) error {
 	defer putAll(traces)
 	s := c.Sys
-	err := s.Circuit.CheckWith(traces, st.Publics, st.Periodic)
+	err := s.Circuit.Locate(traces, st.Publics, st.Periodic, stop)
 	if unbalanced, ok := errors.AsType[*air.BalanceError](err); ok {
 		return &BusError{Bus: unbalanced.Bus, Table: unbalanced.Table, TableIndex: unbalanced.TableIndex, Row: unbalanced.Row}
 	}

@@ -52,8 +52,8 @@ type Shape struct {
 const (
 	minExtensionBits = 16
 	maxExtensionBits = 1024
-	maxLogBlowup     = 16
-	maxLogArity      = 16
+	maxLogBlowup     = 27
+	maxLogArity      = 27
 	maxLogHeight     = 40
 
 	// MaxNumQueries is far above any use: more queries than this only lengthen a proof.

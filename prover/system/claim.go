@@ -124,16 +124,14 @@ func (s *System) quotientAt(p *ZetaPoint, table int, chunks [][]field.E) field.E
 	log, lc := p.logHeights[table], s.Layout.Tables[table].LogChunks
 	power := x.Exp2(p.Zeta, log)
 	shifts := f.Powers(f.Exp2(f.Generator(), log), f.Root(lc), 1<<lc) // s_j^N
+	// The Q shifts are the roots of Y^Q - s_0^(NQ), so the denominator of chunk c is the
+	// derivative there: Q·s_0^(NQ)/s_c^N. Horner's rule adds up the numerators.
 	var q field.E
+	before := x.One() // Π_{j<c} Z_j(ζ)
 	for c, chunk := range chunks {
-		num, den := x.FromBasis(chunk), f.One()
-		for j := range shifts {
-			if j != c {
-				num = x.Mul(num, x.SubBase(power, shifts[j]))
-				den = f.Mul(den, f.Sub(shifts[c], shifts[j]))
-			}
-		}
-		q = x.Add(q, x.MulBase(num, f.Inv(den)))
+		vanishing := x.SubBase(power, shifts[c])
+		q = x.Add(x.Mul(q, vanishing), x.Mul(x.MulBase(x.FromBasis(chunk), shifts[c]), before))
+		before = x.Mul(before, vanishing)
 	}
-	return q
+	return x.MulBase(q, f.Inv(f.Mul(f.FromUint(1<<lc), f.Exp2(shifts[0], lc))))
 }

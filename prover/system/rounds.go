@@ -62,6 +62,25 @@ func (s *System) Rounds(logHeights []int) []Round {
 	return rounds
 }
 
+// LeastProofBytes is the size of the values that a proof opens, which are most of a large proof.
+func (s *System) LeastProofBytes(logHeights []int) int64 {
+	var columns, siblings int64
+	var committed []int
+	for _, r := range s.Rounds(logHeights) {
+		for _, m := range r.Mats {
+			columns += int64(m.Width)
+		}
+	}
+	for _, h := range logHeights {
+		committed = append(committed, h+s.FRI.LogBlowup)
+	}
+	for _, a := range s.FRI.Schedule(committed) {
+		siblings += 1<<a - 1
+	}
+	d := int64(s.Ext.D)
+	return field.WordBytes * (d*(columns+1<<s.FRI.LogFinalPolyLen) + int64(s.FRI.NumQueries)*(columns+d*siblings))
+}
+
 // Shape is the round's shape as its tree sees it.
 func (s *System) Shape(r *Round) *merkle.Shape {
 	var sh merkle.Shape

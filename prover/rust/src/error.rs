@@ -22,6 +22,8 @@ pub enum Error {
     Invalid {
         /// The mismatch.
         reason: String,
+        /// What the user can do.
+        remedy: String,
     },
     /// The traces break a constraint or leave a bus unbalanced.
     #[non_exhaustive]
@@ -36,6 +38,8 @@ pub enum Error {
         bus: Option<String>,
         /// The same facts as a sentence.
         reason: String,
+        /// What the user can do.
+        remedy: String,
     },
     /// The proof exceeds a limit of the engine or the memory of the machine.
     #[non_exhaustive]
@@ -85,9 +89,10 @@ impl Error {
     /// Returns a sentence that says what the user can do.
     pub fn remedy(&self) -> &str {
         match self {
-            Self::Unsupported { remedy, .. } | Self::TooLarge { remedy, .. } => remedy,
-            Self::Invalid { .. } => "Correct the arguments of the call.",
-            Self::Unsatisfied { .. } => "Correct the trace, the public values or the AIR.",
+            Self::Unsupported { remedy, .. }
+            | Self::Invalid { remedy, .. }
+            | Self::Unsatisfied { remedy, .. }
+            | Self::TooLarge { remedy, .. } => remedy,
             Self::Unavailable { .. } => {
                 "Install the rpp-node that was released with this crate, \
                  and put it on PATH or name it in RPP_NODE."
@@ -113,8 +118,10 @@ impl Error {
     }
 
     pub(crate) fn invalid(reason: impl Into<String>) -> Self {
-        let reason = reason.into();
-        Self::Invalid { reason }
+        Self::Invalid {
+            reason: reason.into(),
+            remedy: "Correct the arguments of the call.".into(),
+        }
     }
 
     pub(crate) fn too_large(reason: impl Into<String>) -> Self {
@@ -143,7 +150,7 @@ impl Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (Self::Unsupported { reason, .. }
-        | Self::Invalid { reason }
+        | Self::Invalid { reason, .. }
         | Self::Unsatisfied { reason, .. }
         | Self::TooLarge { reason, .. }
         | Self::Unavailable { reason }

@@ -21,6 +21,10 @@ const (
 	trialCells = 1 << 25
 	// rowCells is the work that a committed row causes apart from its cells, counted in cells.
 	rowCells = 32
+	// nodesPerCell nodes of the constraints take about as long to evaluate as one cell to commit.
+	nodesPerCell = 16
+	// trialQueries bounds the queries of the trial proof.
+	trialQueries = 32
 	// transformShare is about the part of a proof that grows with the log of the height.
 	transformShare = 0.3
 	// grindSample is how many witnesses each worker tries to measure the rate of grinding.
@@ -49,9 +53,12 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 	scale := cells(s, logHeights) / cells(s, short) * (1 - transformShare + transformShare*logs)
 	var total float64
 	for stage, took := range stages {
-		if stage == stark.StagePrepare || stage == stark.StageQuery { // their work hardly depends on the heights
+		switch stage {
+		case stark.StagePrepare:
 			total += float64(took)
-		} else {
+		case stark.StageQuery:
+			total += float64(took) * max(1, float64(s.FRI.NumQueries)/trialQueries)
+		default:
 			total += float64(took) * scale
 		}
 	}
@@ -69,6 +76,7 @@ func cells(s *system.System, logHeights []int) (n float64) {
 			}
 			if r.Kind == system.Main {
 				width += rowCells + s.Circuit.Tables[m.Table].Periodic
+				n += math.Ldexp(float64(len(s.Circuit.Tables[m.Table].Nodes))/nodesPerCell, m.LogHeight+s.Layout.Tables[m.Table].LogChunks)
 			}
 			n += math.Ldexp(float64(width), m.LogHeight+log)
 		}
@@ -80,7 +88,7 @@ func cells(s *system.System, logHeights []int) (n float64) {
 func trial(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (map[stark.Stage]time.Duration, error) {
 	c := &air.Circuit{Field: s.Circuit.Field, Tables: slices.Clone(s.Circuit.Tables)}
 	params, protocol := s.FRI, s.Protocol()
-	params.CommitPoWBits, params.QueryPoWBits = 0, 0
+	params.CommitPoWBits, params.QueryPoWBits, params.NumQueries = 0, 0, min(params.NumQueries, trialQueries)
 	params.LogFinalPolyLen = min(params.LogFinalPolyLen, max(slices.Min(logHeights)-1, 0))
 	protocol.LookupPoWBits, protocol.OODPoWBits, protocol.BatchPoWBits = 0, 0, 0
 	var w stark.Witness

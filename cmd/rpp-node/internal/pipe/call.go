@@ -34,7 +34,7 @@ const (
 
 // call is one proof or check. It belongs to one goroutine.
 type call struct {
-	keys   *keyCache
+	*Server
 	socket *net.UnixConn
 	traces *os.File
 
@@ -45,7 +45,7 @@ type call struct {
 
 // serveCall answers one call. Memory is given back after the answer, so that the client need not wait.
 func (s *Server) serveCall(socket *net.UnixConn, traces *os.File) {
-	c := &call{keys: &s.keys, socket: socket, traces: traces}
+	c := &call{Server: s, socket: socket, traces: traces}
 	defer c.close()
 	t := frameProof
 	answer, err := c.run()
@@ -89,7 +89,7 @@ func (c *call) run() (proof []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	tidy, err := c.admit(key.Footprint(st.LogHeights, c.dev.Workers(), true, true))
+	tidy, err := c.admit(proving.CustomFootprint(key.Sys, st, c.dev.Workers(), false))
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (c *call) run() (proof []byte, err error) {
 		return nil, err
 	}
 	if q.action == actionCheck {
-		return nil, key.Diagnose(st, traces)
+		return nil, key.Diagnose(st, traces, c.watchClient().Err)
 	}
 	return key.Prove(st, traces, stark.Options{
 		Device: c.dev, Plan: shard.DefaultPlan(), Stop: c.watchClient().Err,
@@ -126,6 +126,12 @@ func (c *call) newKey(body []byte) (*proving.Custom, error) {
 		return nil, err
 	}
 	if s.HasPreprocessed() {
+		if s.PrepCap == nil { // the cache could not tell these values from others
+			return nil, fmt.Errorf("%w: the definition lacks its preprocessed commitment", errProtocol)
+		}
+		if err := c.fits(proving.KeyBytes(s)); err != nil {
+			return nil, err
+		}
 		if err := writeFrame(c.socket, frameNeedValues, nil); err != nil {
 			return nil, err
 		}
@@ -140,8 +146,19 @@ func (c *call) newKey(body []byte) (*proving.Custom, error) {
 	return proving.NewCustom(s, c.dev)
 }
 
+// fits refuses work that needs more memory than the machine has.
+func (s *Server) fits(need int64) error {
+	if s.MemoryBytes > 0 && need > s.MemoryBytes {
+		return fmt.Errorf("%w: %w", definition.ErrTooLarge, &proving.MemoryError{Need: need, Limit: s.MemoryBytes})
+	}
+	return nil
+}
+
 // admit prepares the process for a proof, and returns a function to be told when a stage begins.
 func (c *call) admit(f stark.Footprint) (tidy func(stark.Stage), err error) {
+	if err := c.fits(f.Peak); err != nil {
+		return nil, err
+	}
 	for _, mapped := range f.Mapped {
 		c.large = c.large || mapped > largeBytes
 	}

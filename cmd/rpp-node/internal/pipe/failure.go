@@ -36,7 +36,7 @@ var classes = []struct {
 }{
 	{[]error{air.ErrWitness, stark.ErrContradiction}, classUnsatisfied, "Correct the trace, the public values or the AIR."},
 	{[]error{proving.ErrTooFewChunks}, classUnsatisfied, "Raise or remove the AIR's max_constraint_degree."},
-	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit."},
+	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit, or use a machine with more memory."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
 	{[]error{proving.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
 	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},

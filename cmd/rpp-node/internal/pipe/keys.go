@@ -42,9 +42,8 @@ func (c *keyCache) acquire(body []byte, build func() (*proving.Custom, error)) (
 	if err != nil {
 		return nil, err
 	}
-	values := definition.ValuesBytes(custom.Sys)
 	k := &cachedKey{Custom: custom, digest: digest, users: 2}
-	k.bytes = bytesPerBodyByte*int64(len(body)) + values + values<<custom.Sys.FRI.LogBlowup
+	k.bytes = bytesPerBodyByte*int64(len(body)) + definition.ValuesBytes(custom.Sys) + proving.KeyBytes(custom.Sys)
 	c.add(k)
 	return k, nil
 }

@@ -50,7 +50,7 @@ type client struct {
 
 func start(t *testing.T) *client {
 	control, theirs := socketPair()
-	c := &client{t, control, &Server{Code: func(error) string { return "E000-test" }}, make(chan error, 1)}
+	c := &client{t, control, &Server{Code: func(error) string { return "E000-test" }, MemoryBytes: 256 << 20}, make(chan error, 1)}
 	go func() {
 		defer theirs.Close()
 		c.ended <- c.server.Serve(theirs)
@@ -211,13 +211,15 @@ func TestBrokenTrace(t *testing.T) {
 func TestBadCalls(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
 	good := j.request(actionProve)
-	wrongValues, taller := *j, *j
+	wrongValues, taller, uncommitted := *j, *j, newJob(4, 3, 1)
+	uncommitted.sys.PrepCap = nil
 	wrongValues.values = make([]byte, len(j.values))
 	taller.trace = newJob(5, 3, 0).trace
 	for name, a := range map[string]answer{
 		"an unknown action":   c.call(j, j.request(7)),
 		"a truncated request": c.call(j, good[:len(good)-1]),
 		"other values":        c.call(&wrongValues, good),
+		"no commitment":       c.call(uncommitted, uncommitted.request(actionProve)),
 		"other traces":        c.call(&taller, good),
 	} {
 		if a.last != frameError || class(a.payload[0]) != classInvalid {
@@ -226,6 +228,14 @@ func TestBadCalls(t *testing.T) {
 	}
 	c.open(j, good).Close()
 	c.prove(j)
+}
+
+func TestProofBeyondTheMemoryIsRefused(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	j.sys.FRI.LogBlowup = 23 // the preprocessed column alone then takes 512 MiB
+	if a := c.call(j, j.request(actionProve)); a.last != frameError || class(a.payload[0]) != classTooLarge || a.neededValues {
+		t.Errorf("frame %d, %q", a.last, a.payload)
+	}
 }
 
 func TestServeEnds(t *testing.T) {

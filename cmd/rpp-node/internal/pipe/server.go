@@ -28,6 +28,8 @@ var ErrNoSocket = errors.New("standard input is not a Unix socket; 'rpp-node pip
 type Server struct {
 	// Code returns the stable code of an error.
 	Code func(error) string
+	// MemoryBytes is the memory of the machine or the container, or 0 if it is not known.
+	MemoryBytes int64
 
 	keys keyCache
 }

@@ -151,35 +151,19 @@ fn decode_error(frame: &[u8]) -> Option<Error> {
 
     let reason = format!("{} ({code})", message.trim_end_matches('.'));
     Some(match class {
-        1 if remedy.is_empty() => Error::unsupported(reason),
-        1 => Error::Unsupported {
-            reason,
-            remedy: sentence(&remedy),
-        },
+        1 => Error::Unsupported { reason, remedy },
         2 => Error::Unsatisfied {
             table,
             row,
             constraint,
             bus: has_bus.then_some(bus),
             reason,
+            remedy,
         },
-        3 if remedy.is_empty() => Error::too_large(reason),
-        3 => Error::TooLarge {
-            reason,
-            remedy: sentence(&remedy),
-        },
-        4 => Error::invalid(reason),
+        3 => Error::TooLarge { reason, remedy },
+        4 => Error::Invalid { reason, remedy },
         _ => Error::engine(reason),
     })
-}
-
-/// Gives a text a capital letter and a full stop.
-fn sentence(text: &str) -> String {
-    let mut text = format!("{}.", text.trim_end_matches('.'));
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
-    text
 }
 
 #[cfg(test)]
@@ -190,7 +174,7 @@ mod tests {
     fn an_error_frame_is_decoded_only_when_it_is_whole() {
         let mut frame = Vec::new();
         frame.word(2);
-        for text in ["E101-constraint", "row 7 fails", "correct it"] {
+        for text in ["E101-constraint", "row 7 fails", "Correct it."] {
             frame.bytes(text.as_bytes());
         }
         for word in [1, 7, u32::MAX, 0, 0] {
@@ -204,7 +188,8 @@ mod tests {
                 row: Some(7),
                 constraint: None,
                 bus: None,
-                reason
+                reason,
+                remedy: "Correct it.".into()
             })
         );
         assert!((0..frame.len()).all(|len| decode_error(&frame[..len]).is_none()));
