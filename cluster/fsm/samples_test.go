@@ -78,8 +78,13 @@ func controlSamples() []Command {
 	)
 }
 
+// fleetSamples has one command of each kind of version 4, to follow controlSamples.
+func fleetSamples() []Command {
+	return append(announce(4, 0, 1, 2), &Finalise{Version: 4})
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }
