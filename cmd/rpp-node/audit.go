@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/store"
@@ -46,7 +45,7 @@ type auditResult struct {
 }
 
 func (c *auditVerifyCmd) Run(e *env) error {
-	data := or(c.Data, config.Default().Node.Data)
+	data := c.data()
 	_, missing := os.Stat(filepath.Join(data, "data"))
 	switch {
 	case c.Export != "":

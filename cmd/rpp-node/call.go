@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"syscall"
 	"time"
 
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
@@ -21,12 +19,14 @@ const patientTimeout = 10 * time.Minute
 
 // callFlags say as whom a command calls a cluster, and where.
 type callFlags struct {
-	As   string   `help:"Directory with the identity to call as, made by 'rpp-node join'. Without it DATA/operator, the operator that 'rpp-node init' made." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
+	As   string   `help:"Directory with the identity to call as, made by 'rpp-node join'. Without it the operator of the voter in DATA, which is created on first use." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
 	API  []string `name:"api" help:"Nodes to call; one is enough. Without it those that the identity's directory names." env:"RPP_API" placeholder:"HOST:PORT,..."`
-	Data string   `help:"Data directory of a node on this machine (rpp-node if nothing names one)." env:"RPP_DATA" placeholder:"DIR" type:"path"`
+	Data string   `help:"Data directory of a node on this machine. The default is ./rpp-node if it holds a node, otherwise /var/lib/rpp." env:"RPP_DATA" placeholder:"DIR" type:"path"`
 	JSON bool     `help:"Print the answer as JSON."`
 
 	Timeout time.Duration `help:"How long to go on trying while nobody answers or leads." default:"30s"`
+
+	observer bool // see observing
 }
 
 // dir is the directory of the identity.
@@ -41,7 +41,7 @@ func (f *callFlags) data() string {
 	if f.Data != "" {
 		return f.Data
 	}
-	return config.Default().Node.Data
+	return defaultData()
 }
 
 // open makes the access. The caller closes it.
@@ -58,14 +58,12 @@ func (f *callFlags) access(patient bool) (*node.Caller, error) {
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
 	defer cancel()
+	if f.As == "" {
+		return f.callLocally(ctx, with)
+	}
 	c, err := node.CallRenewed(ctx, with)
-	switch {
-	case errors.Is(err, syscall.ENOTDIR) && f.As == "":
-		return nil, noDirectory(f.data())
-	case errors.Is(err, node.ErrNotMember) && f.As != "":
+	if errors.Is(err, node.ErrNotMember) {
 		return nil, fmt.Errorf("--as: %s: %w", f.As, identity.ErrNotJoined)
-	case errors.Is(err, node.ErrNotMember):
-		return nil, usageError{fmt.Errorf("no identity in %s: name one with --as or RPP_IDENTITY, or the data directory of a cluster's first voter with --data", f.dir())}
 	}
 	return c, err
 }

@@ -47,7 +47,7 @@ func (c *clusterMembersCmd) Help() string {
 }
 
 func (c *clusterMembersCmd) Run(e *env) error {
-	return c.calling(func(ctx context.Context, to *node.Caller) error {
+	return c.observing().calling(func(ctx context.Context, to *node.Caller) error {
 		resp, err := to.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
 		if err != nil {
 			return err

@@ -37,6 +37,7 @@ func (c *clusterStatusCmd) Help() string {
 }
 
 func (c *clusterStatusCmd) Run(e *env) error {
+	c.observing()
 	if c.WaitHealthy > 0 {
 		return c.waiting(func(ctx context.Context, to *node.Caller) error { return c.awaitHealth(ctx, e, to) })
 	}

@@ -9,6 +9,15 @@ import (
 // helpOptions are how help is laid out.
 var helpOptions = kong.HelpOptions{Compact: true}
 
+// commandGroups are the headings of the list of commands, by the group tags of cli.
+var commandGroups = kong.Groups{
+	"run":     "Run nodes:",
+	"use":     "Get proofs from a cluster:",
+	"operate": "Operate a cluster:",
+	"local":   "Prove and verify on this machine:",
+	"about":   "Help and version:",
+}
+
 // helpCmd is another name of --help.
 type helpCmd struct {
 	Command []string `arg:"" optional:"" help:"Command to describe; all if none is named."`

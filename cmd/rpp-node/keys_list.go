@@ -64,7 +64,7 @@ func (c *keysListCmd) Run(e *env) error {
 
 // showCoverage asks which node holds which key, and prints it, or the whole answer as JSON.
 func showCoverage(e *env, f *callFlags, print func(*rppv1.CoverageResponse) error) error {
-	return f.calling(func(ctx context.Context, to *node.Caller) error {
+	return f.observing().calling(func(ctx context.Context, to *node.Caller) error {
 		resp, err := to.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err

@@ -26,40 +26,40 @@ type cli struct {
 
 	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon, cpu-portable, or a GPU: cuda, opencl, cuda:1. None changes a byte."`
 
-	Init   initCmd   `cmd:"" help:"Found a cluster: make the data directory of its first voter."`
-	Join   joinCmd   `cmd:"" help:"Join a cluster with a token, as a node or as a person."`
-	Start  startCmd  `cmd:"" help:"Run a voter."`
-	Worker workerCmd `cmd:"" help:"Run a worker."`
-	Dev    devCmd    `cmd:"" help:"Run voters and workers in one process on loopback."`
+	Init   initCmd   `cmd:"" group:"run" help:"Found a cluster: make the data directory of its first voter."`
+	Join   joinCmd   `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a person."`
+	Start  startCmd  `cmd:"" group:"run" help:"Run a voter."`
+	Worker workerCmd `cmd:"" group:"run" help:"Run a worker."`
+	Dev    devCmd    `cmd:"" group:"run" help:"Run voters and workers in one process on loopback."`
 
-	Console   consoleCmd   `cmd:"" help:"Open the cluster in a browser, with your rights."`
-	Renew     renewCmd     `cmd:"" help:"Renew a person's certificate."`
-	Cluster   clusterCmd   `cmd:"" help:"Operate a cluster: status, tokens, members, backups, quarantine."`
-	Validator validatorCmd `cmd:"" help:"Have a cluster make proofs, and ask how it is."`
-	Preflight preflightCmd `cmd:"" help:"Check what a node needs before it is started."`
-	Audit     auditCmd     `cmd:"" help:"Show, export and check a node's audit log."`
-	Incident  incidentCmd  `cmd:"" help:"Contain what went wrong: freeze a family, verify its proofs again."`
-	Evidence  evidenceCmd  `cmd:"" help:"Pack what shows how a cluster is, signed; check such a bundle."`
-	Diag      diagCmd      `cmd:"" help:"Look for the cause of what is slow."`
-	Capacity  capacityCmd  `cmd:"" help:"Plan a fleet: what devices do, what more of them would bring, which to have."`
-	Recover   recoverCmd   `cmd:"" help:"Bring a cluster back that has lost every voter, from a backup and the sealed root."`
-	Root      rootCmd      `cmd:"" help:"Use the sealed root: look at it, sign issuers anew, replace it."`
+	Console   consoleCmd   `cmd:"" group:"operate" help:"Open the cluster in a browser, with your rights."`
+	Renew     renewCmd     `cmd:"" group:"operate" help:"Renew a person's certificate."`
+	Cluster   clusterCmd   `cmd:"" group:"operate" help:"Operate a cluster: status, tokens, members, backups, quarantine."`
+	Validator validatorCmd `cmd:"" group:"use" help:"Have a cluster make proofs, and ask how it is."`
+	Preflight preflightCmd `cmd:"" group:"operate" help:"Check what a node needs before it is started."`
+	Audit     auditCmd     `cmd:"" group:"operate" help:"Show, export and check a node's audit log."`
+	Incident  incidentCmd  `cmd:"" group:"operate" help:"Contain what went wrong: freeze a family, verify its proofs again."`
+	Evidence  evidenceCmd  `cmd:"" group:"operate" help:"Pack what shows how a cluster is, signed; check such a bundle."`
+	Diag      diagCmd      `cmd:"" group:"operate" help:"Look for the cause of what is slow."`
+	Capacity  capacityCmd  `cmd:"" group:"operate" help:"Plan a fleet: what devices do, what more of them would bring, which to have."`
+	Recover   recoverCmd   `cmd:"" group:"operate" help:"Bring a cluster back that has lost every voter, from a backup and the sealed root."`
+	Root      rootCmd      `cmd:"" group:"operate" help:"Use the sealed root: look at it, sign issuers anew, replace it."`
 
-	Demo     demoCmd     `cmd:"" help:"Prove and verify a sample of every family, from nothing but a seed."`
-	Prove    proveCmd    `cmd:"" help:"Prove a witness of a built-in family, or the traces of your own circuit."`
-	Verify   verifyCmd   `cmd:"" help:"Verify a proof file, offline."`
-	Witness  witnessCmd  `cmd:"" help:"Make and check witnesses."`
-	Circuits circuitsCmd `cmd:"" help:"List, export and inspect circuits."`
-	Keys     keysCmd     `cmd:"" help:"Derive, list, show, verify and clean keys."`
-	Interop  interopCmd  `cmd:"" help:"Prove and verify rpp-circuit-1 files, ours or upstream's."`
-	Pipe     pipeCmd     `cmd:"" help:"Prove for the program that starts this command: the engine behind the Rust crate."`
-	Bench    benchCmd    `cmd:"" help:"Measure the prover on a benchmark circuit."`
-	GPU      gpuCmd      `cmd:"" name:"gpu" help:"List and check the GPUs of this machine."`
-	Version  versionCmd  `cmd:"" help:"Print version, features and devices."`
+	Demo     demoCmd     `cmd:"" group:"local" help:"Prove and verify a sample of every family, from nothing but a seed."`
+	Prove    proveCmd    `cmd:"" group:"local" help:"Prove a witness of a built-in family, or the traces of your own circuit."`
+	Verify   verifyCmd   `cmd:"" group:"local" help:"Verify a proof file, offline."`
+	Witness  witnessCmd  `cmd:"" group:"local" help:"Make and check witnesses."`
+	Circuits circuitsCmd `cmd:"" group:"local" help:"List, export and inspect circuits."`
+	Keys     keysCmd     `cmd:"" group:"local" help:"Derive, list, show, verify and clean keys."`
+	Interop  interopCmd  `cmd:"" group:"local" help:"Prove and verify rpp-circuit-1 files, ours or upstream's."`
+	Pipe     pipeCmd     `cmd:"" group:"local" help:"Prove for the program that starts this command: the engine behind the Rust crate."`
+	Bench    benchCmd    `cmd:"" group:"local" help:"Measure the prover on a benchmark circuit."`
+	GPU      gpuCmd      `cmd:"" group:"local" name:"gpu" help:"List and check the GPUs of this machine."`
+	Version  versionCmd  `cmd:"" group:"about" help:"Print version, features and devices."`
 
-	Help       helpCmd       `cmd:"" help:"Show what a command does, and how it is called."`
-	Completion completionCmd `cmd:"" help:"Print what makes a shell complete commands, flags and files."`
-	Man        manCmd        `cmd:"" help:"Print or write manual pages."`
+	Help       helpCmd       `cmd:"" group:"about" help:"Show what a command does, and how it is called."`
+	Completion completionCmd `cmd:"" group:"about" help:"Print what makes a shell complete commands, flags and files."`
+	Man        manCmd        `cmd:"" group:"about" help:"Print or write manual pages."`
 
 	Complete    completeCmd    `cmd:"" hidden:"" help:"Print what may stand in place of the last word; for the scripts of 'completion'."`
 	Participant participantCmd `cmd:"" hidden:"" help:"Take part in the proofs of another process; speaks on standard input and output."`
@@ -97,6 +97,7 @@ func newParser(c *cli, e *env, exit func(int)) (*kong.Kong, error) {
 		kong.Exit(exit),
 		kong.Bind(e),
 		kong.ConfigureHelp(helpOptions),
+		commandGroups,
 	)...)
 }
 
@@ -126,7 +127,7 @@ func run(args []string, e *env) int {
 	}
 	if err != nil {
 		if !helpForGroup(e, err) {
-			e.fail("E200-usage", err)
+			e.fail("E200-usage", suggestCommand(err))
 		}
 		return exitUsage
 	}

@@ -57,6 +57,9 @@ const (
 )
 
 func (c *preflightCmd) Run(e *env) error {
+	if c.Data == "" && c.Config == "" && defaultData() == packageData {
+		c.Data = packageData
+	}
 	k, err := c.load()
 	if err != nil {
 		return err

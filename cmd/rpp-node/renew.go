@@ -71,7 +71,7 @@ func (c *renewCmd) renew(ctx context.Context) (identity.Identity, error) {
 	case again == nil:
 		return i, nil
 	case errors.Is(again, node.ErrNotMember):
-		return i, usageError{fmt.Errorf("no identity in %s: name one with --as or RPP_IDENTITY, or the data directory of a voter with --data", c.dir())}
+		return i, c.noIdentity()
 	case errors.Is(err, node.ErrNotMember), errors.Is(err, node.ErrEnded), fault.Is(again, fault.CodeRevoked):
 		return i, again // the first try says nothing more
 	}

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+// synonyms are words from other tools, with the command that does the same here.
+var synonyms = map[string]string{
+	"jobs":     "validator proofs list",
+	"job":      "validator proofs get",
+	"ps":       "validator proofs list",
+	"queue":    "cluster status",
+	"info":     "cluster status",
+	"nodes":    "cluster members",
+	"workers":  "cluster members",
+	"voters":   "cluster members",
+	"tokens":   "cluster token list",
+	"finalize": "cluster finalise",
+	"ui":       "console",
+}
+
+// suggestionsMax is how many commands an error offers.
+const suggestionsMax = 3
+
+var unexpectedWord = regexp.MustCompile(`^unexpected argument ([a-z-]+)(,|$)`)
+
+// suggestCommand improves the error of a word that is a command in another place, such as
+// 'rpp-node status'. The parser itself only looks for similar spellings in the same place.
+func suggestCommand(err error) error {
+	var parse *kong.ParseError
+	m := unexpectedWord.FindStringSubmatch(err.Error())
+	if m == nil || !errors.As(err, &parse) {
+		return err
+	}
+	if at := parse.Context.Selected(); at != nil && len(at.Children) == 0 {
+		return err // The word is a surplus argument of a complete command.
+	}
+	found := commandsNamed(parse.Context.Model.Node, m[1])
+	if command, ok := synonyms[m[1]]; ok && len(found) == 0 {
+		found = []string{"rpp-node " + command}
+	}
+	if len(found) == 0 {
+		return err
+	}
+	return fmt.Errorf("unexpected argument %s; try '%s'", m[1], strings.Join(found[:min(len(found), suggestionsMax)], "' or '"))
+}
+
+// commandsNamed lists the commands that end with a word, the shortest first.
+func commandsNamed(root *kong.Node, word string) (found []string) {
+	for queue := slices.Clone(root.Children); len(queue) > 0; queue = queue[1:] {
+		if at := queue[0]; !at.Hidden {
+			if at.Name == word {
+				found = append(found, callOf(at))
+			}
+			queue = append(queue, at.Children...)
+		}
+	}
+	return found
+}
