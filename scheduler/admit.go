@@ -70,15 +70,9 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
 	fits, some := s.roomiest(a.MemoryBytes, a.Level)
-	joining := s.now.Before(s.joinUntil)
-	if !fits && (some || !joining) {
-		reason := "there is no device"
-		if roomy, _ := s.roomiest(a.MemoryBytes, 0); roomy {
-			reason = "every worker that could hold it is of a release that lacks its circuit: upgrade one"
-		} else if some {
-			reason = fmt.Sprintf("no device has the %d MiB that it takes", a.MemoryBytes>>20)
-		}
-		return Verdict{Code: CodeNoDevice, Reason: reason, RetryAfter: s.config.Lease}
+	expected := s.now.Before(s.joinUntil) || s.config.DeviceWait > 0
+	if !fits && (some || !expected) {
+		return Verdict{Code: CodeNoDevice, Reason: s.lack(a.MemoryBytes), RetryAfter: s.config.Lease}
 	}
 	if v := s.counts(a.Tenant, a.Class); !v.OK {
 		return v
@@ -90,6 +84,17 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 		}
 	}
 	return Verdict{OK: true}
+}
+
+// lack says why no device holds a job that takes so much memory.
+func (s *Scheduler) lack(memory uint64) string {
+	switch roomy, some := s.roomiest(memory, 0); {
+	case roomy:
+		return "every worker that could hold it is of a release that lacks its circuit: upgrade one"
+	case some:
+		return fmt.Sprintf("no device has the %d MiB that it takes", memory>>20)
+	}
+	return "there is no device"
 }
 
 // counts refuses what would be one job too many.

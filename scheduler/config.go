@@ -66,6 +66,9 @@ type Config struct {
 	ReservationTTL time.Duration
 	// JoinGrace is how long after the term's start jobs are accepted without any device.
 	JoinGrace time.Duration
+	// DeviceWait, unless it is zero, has jobs accepted while there is no device at all. A queued job
+	// fails when no device could hold it for that long.
+	DeviceWait time.Duration
 
 	// RateDefault is cells a second and thread of a device without any calibration.
 	RateDefault float64
@@ -157,6 +160,7 @@ func (c Config) Validate() error {
 		{"WaitMax", c.WaitMax, time.Millisecond, durationMax},
 		{"ReservationTTL", c.ReservationTTL, time.Second, time.Hour},
 		{"JoinGrace", c.JoinGrace, 0, time.Hour},
+		{"DeviceWait", c.DeviceWait, 0, durationMax},
 		{"HedgeSlack", c.HedgeSlack, 0, time.Hour},
 		{"TimeLimitMin", c.TimeLimitMin, time.Second, durationMax},
 		{"TimeLimitMax", c.TimeLimitMax, c.TimeLimitMin, durationMax},

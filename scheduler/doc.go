@@ -33,8 +33,11 @@
 //     the voters rejected, never on one device.
 //   - A crew is granted in one step, to idle devices, while no other job waits.
 //   - A report is heard only under its lease's fence, from its lease's device.
+//   - A part that a worker announces is adopted only if this term has leased the job to that
+//     device, or if the term has just begun and the worker was a member before.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs); nothing walks over the jobs but View.
+//   - A step costs O(devices + log jobs); nothing walks over the jobs but View, and with
+//     Config.DeviceWait a survey every few seconds.
 //   - Leases make work efficient, not safe: whatever runs twice gives the same bytes, and
 //     only voters release.
 package scheduler

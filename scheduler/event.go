@@ -88,7 +88,12 @@ type JobFinished struct {
 
 // WorkerJoined: a session opened. It replaces an earlier one.
 type WorkerJoined struct {
-	Worker   WorkerID
+	Worker WorkerID
+	// Identity tells apart the workers that have had one name. Newcomer says that the worker was no
+	// member when this term began, so that no earlier leader can have granted it anything.
+	Identity [32]byte
+	Newcomer bool
+
 	Build    string
 	Level    uint32 // of its release: jobs of a higher one pass it over
 	Shares   bool   // it takes seats in proofs that are split

@@ -44,6 +44,10 @@ type job struct {
 	crew    []DeviceID
 	splits  int
 	more    bool // see Ask
+	// holders are the devices that have had a lease of it in this term, latest last.
+	holders []holder
+	// stranded is since when no device can hold it; zero if one can.
+	stranded time.Time
 	// round are the results since the job was last queued anew, results the latest of all.
 	round, results []result
 	assembled      result
@@ -76,6 +80,28 @@ type result struct {
 	digest  [32]byte
 	split   bool
 	helpers [SeatsMax - 1]DeviceID // who else has a part in it
+}
+
+// holder is a device of one worker, not of a later worker with the same name.
+type holder struct {
+	device   DeviceID
+	identity [32]byte
+}
+
+// wasWith tells whether the device has had a lease of the job in this term.
+func (j *job) wasWith(d *device) bool {
+	return slices.Contains(j.holders, holder{d.id, d.worker.identity})
+}
+
+// give records a lease for wasWith.
+func (j *job) give(d *device) {
+	if j.wasWith(d) {
+		return
+	}
+	if len(j.holders) == holdersMax {
+		j.holders = slices.Delete(j.holders, 0, 1)
+	}
+	j.holders = append(j.holders, holder{d.id, d.worker.identity})
 }
 
 // need is how many more leases the job should have.

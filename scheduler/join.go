@@ -20,7 +20,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		s.workers[e.Worker] = w
 	}
 	w.connected, w.level, w.seen, w.draining, w.reclaimAt = true, e.Level, s.now, e.Draining, time.Time{}
-	w.shares = e.Shares
+	w.shares, w.identity, w.newcomer = e.Shares, e.Identity, e.Newcomer
 	s.rates.recount = true
 	s.offer(w, e)
 
@@ -127,7 +127,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 
 func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	s.extend(l)
-	l.listed = true
+	l.listed, l.finished = true, r.Finished
 	if r.Started || r.Finished {
 		s.started(l, 0)
 	}
@@ -146,6 +146,8 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the device gets no work"
 	case r.Fence.Term > s.term:
 		return "its fence is of a later term"
+	case !j.wasWith(d) && !s.fromEarlierTerm(w, r):
+		return "the job was not granted to this device"
 	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
 		return "the job needs no such helper"
 	case !r.Helps && j.need() <= 0:
@@ -156,6 +158,15 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"
+	case !r.Finished && d.unfinished() >= s.depth(d):
+		return "the device holds one job at a time until a proof of it is released"
 	}
 	return ""
+}
+
+// fromEarlierTerm tells whether an earlier leader can have granted the part. This leader has only
+// the worker's word for that, so it accepts the word only from members of that time, and only
+// while workers are reconnecting after the election.
+func (s *Scheduler) fromEarlierTerm(w *worker, r Resident) bool {
+	return r.Fence.Term < s.term && !w.newcomer && s.now.Before(s.adoptUntil)
 }

@@ -19,13 +19,15 @@ const (
 	quarantinesMax      = 65_536 // of devices, workers and specs, each
 	decisionsMax        = 65_536
 
-	invalidMax  = 4   // times that devices call a witness invalid
-	avoidedMax  = 8   // devices that a job would rather not meet again
-	suspectMax  = 100 // workers on which a job crashed
-	resultsMax  = 4   // digests kept of one job
-	reasonBytes = 256 // of what workers and voters say
-	waitsMax    = 512 // waits per class behind the quantiles
-	visitedMax  = 64  // lanes and flows that one step tries to place in vain
+	invalidMax  = 4    // times that devices call a witness invalid
+	avoidedMax  = 8    // devices that a job would rather not meet again
+	holdersMax  = 8    // former holders of a job that may bring it back
+	suspectMax  = 100  // workers on which a job crashed
+	resultsMax  = 4    // digests kept of one job
+	reasonBytes = 256  // of what workers and voters say
+	waitsMax    = 512  // waits per class behind the quantiles
+	overdueMax  = 1024 // stranded jobs that one survey fails: each is a command of the log
+	visitedMax  = 64   // lanes and flows that one step tries to place in vain
 
 	wallSlack   = 2 * time.Second // between what a worker and we say that a part took
 	durationMax = 365 * 24 * time.Hour

@@ -14,6 +14,10 @@ type Scheduler struct {
 	now       time.Time
 	holdUntil time.Time
 	joinUntil time.Time
+	// adoptUntil ends the time in which parts of earlier terms are adopted.
+	adoptUntil time.Time
+	// surveyAt is when queued jobs are next compared with the devices.
+	surveyAt time.Time
 
 	jobs    map[JobID]*job
 	tenants map[string]*tenant
@@ -61,6 +65,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		config: c, term: term, now: now,
 		holdUntil:    now.Add(c.HoldOff),
 		joinUntil:    now.Add(max(c.HoldOff, c.JoinGrace)),
+		adoptUntil:   now.Add(max(c.HoldOff, c.JoinGrace, c.Lease)),
 		jobs:         map[JobID]*job{},
 		tenants:      map[string]*tenant{},
 		specs:        map[specKey][]*job{},
@@ -84,6 +89,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advance(now)
 	s.expire()
 	s.handle(e)
+	s.findStranded()
 	s.allot()
 	s.assign()
 	s.recall()

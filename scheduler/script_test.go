@@ -95,6 +95,7 @@ func (p *player) line(fields []string) (err error) {
 		p.config.JobsMax = o.number("jobs", p.config.JobsMax)
 		p.config.TenantJobsMax = o.number("tenant-jobs", p.config.TenantJobsMax)
 		p.config.WaitMax = o.duration("wait", p.config.WaitMax)
+		p.config.DeviceWait = o.duration("device-wait", 0)
 		p.config.HedgeSlack = o.duration("slack", p.config.HedgeSlack)
 		p.config.TrustClaims = !o.flag("wary")
 		p.config.AheadTime = o.duration("ahead", p.config.AheadTime)
@@ -305,6 +306,7 @@ func parseEvent(verb string, o operands, now time.Time) (Event, error) {
 func parseJoin(o operands) Event {
 	words := o.words()
 	e := WorkerJoined{Worker: WorkerID(words[0]), Build: o.text("build", "b1"), Level: uint32(o.number("level", 0)), Draining: o.flag("draining")}
+	e.Identity, e.Newcomer = named(o.text("identity", "")), o.flag("newcomer")
 	for _, w := range words[1:] {
 		id, rate, ok := strings.Cut(w, ":")
 		if !ok {

@@ -20,6 +20,9 @@ func (s *Scheduler) wake() {
 	if waiting {
 		sooner(s.holdUntil, "grants begin")
 	}
+	if waiting && s.config.DeviceWait > 0 {
+		sooner(s.surveyAt, "jobs may lack a device")
+	}
 	idle := !s.now.Before(s.holdUntil) && s.anyIdle()
 	for _, d := range s.devices {
 		if d.failures > 0 {

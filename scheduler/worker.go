@@ -5,6 +5,8 @@ import "time"
 // worker is a node's process, kept while it has a session or leases.
 type worker struct {
 	id        WorkerID
+	identity  [32]byte
+	newcomer  bool
 	level     uint32
 	shares    bool
 	cutOff    map[WorkerID]time.Time // until when it shares no proof with one that it could not reach

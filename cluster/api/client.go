@@ -28,7 +28,7 @@ type ClientConfig struct {
 	// Rand spreads the waits between tries. It is the client's from then on.
 	Rand *rand.Rand
 
-	// Patient makes a client wait when the cluster says that it has too much to do;
+	// Patient makes a client wait when the cluster says that it has too much to do, or no device;
 	// otherwise that is the call's error.
 	Patient bool
 

@@ -95,7 +95,8 @@ func TestClientTriesAgain(t *testing.T) {
 		{"a full queue", send, fault.CodeQueueFull, false, false},
 		{"a full queue, with patience", send, fault.CodeQueueFull, true, true},
 		{"a full disk", send, fault.CodeDiskFull, true, false},
-		{"no device", send, fault.CodeNoDevice, true, false},
+		{"no device", send, fault.CodeNoDevice, false, false},
+		{"no device, with patience", send, fault.CodeNoDevice, true, true},
 		{"no right", get, fault.CodeDenied, true, false},
 	} {
 		a := refusing(3, fault.New(c.code, "x").After(5*time.Second))

@@ -31,7 +31,7 @@ type proofsSubmitCmd struct {
 	ChainID  *uint64  `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
 	Key      string   `name:"idempotency-key" help:"Name of the request: submitting it again finds the same job." placeholder:"KEY"`
 	Tenant   string   `help:"Of an operator: whose job it is." placeholder:"TENANT"`
-	Retry    bool     `help:"Wait as the cluster asks to when it has too much to do; otherwise that is an error that says when to try again."`
+	Retry    bool     `help:"Wait as the cluster asks to when it has too much to do, or no device for the job; otherwise that is an error that says when to try again."`
 	Wait     bool     `help:"Wait until the proof is released."`
 	Out      string   `short:"o" help:"Proof file to write; implies --wait." placeholder:"FILE" type:"output"`
 }

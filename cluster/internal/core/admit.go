@@ -77,6 +77,7 @@ var failureCodes = map[string]fault.Code{
 	scheduler.CodeAttempts:       fault.CodeAttempts,
 	scheduler.CodeProofRejected:  fault.CodeProofRejected,
 	scheduler.CodeQuarantined:    fault.CodeQuarantined,
+	scheduler.CodeNoDevice:       fault.CodeNoDevice,
 }
 
 func failureCode(code string) fault.Code {

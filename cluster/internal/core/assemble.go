@@ -126,7 +126,7 @@ func (t *Term) refusedInput(what string, id fsm.JobID) {
 // letGo tells workers that reports of the job need not be kept.
 func (t *Term) letGo(id fsm.JobID) {
 	var reported []scheduler.Fence
-	for fence, p := range t.parts {
+	for fence, p := range t.tracked {
 		if p.job == id && p.reported {
 			reported = append(reported, fence)
 		}

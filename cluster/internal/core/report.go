@@ -42,7 +42,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.flaw.Code), m.flaw.Error()
 	}
 	id := fsm.JobID(e.Job)
-	j, p := t.job(id), t.parts[e.Fence]
+	j, p := t.job(id), t.tracked[e.Fence]
 	if epoch == 0 && p != nil { // a release that does not say works in the epoch of its lease
 		epoch = p.epoch
 	}
@@ -65,7 +65,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
-		t.parts[e.Fence] = p
+		t.tracked[e.Fence] = p
 	}
 	if !p.reported && p.job == id {
 		t.reported(p, e, r)
@@ -77,6 +77,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		}
 	}
 	p.reported = true
+	delete(t.parts, e.Fence)
 	if !p.since.IsZero() {
 		t.span(id, SpanLease, p.since, "device", string(p.device), "outcome", e.Outcome.String())
 	}

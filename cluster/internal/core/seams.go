@@ -62,8 +62,8 @@ func (t *Term) Check() error {
 	if n := max(len(t.assemblies), len(t.timelines), len(t.audits)); n > len(t.known) {
 		return fmt.Errorf("%d proofs, timelines or audits are kept of %d jobs", n, len(t.known))
 	}
-	if len(t.parts) > 0 && len(t.known) == 0 {
-		return fmt.Errorf("books are kept on %d parts, of no job", len(t.parts))
+	if len(t.tracked) > 0 && len(t.known) == 0 {
+		return fmt.Errorf("books are kept on %d parts, of no job", len(t.tracked))
 	}
 	return nil
 }
@@ -73,5 +73,5 @@ func (t *Term) Kept() (parts, proofs int) {
 	for _, list := range t.arrivals {
 		proofs += len(list)
 	}
-	return len(t.parts), proofs
+	return len(t.tracked), proofs
 }

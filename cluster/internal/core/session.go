@@ -85,12 +85,12 @@ func (t *Term) Receive(s *Session, m Message) {
 	case scheduler.Report:
 		t.report(s, e, m)
 	case scheduler.Dropped:
-		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
+		if p := t.tracked[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
 		if !e.Started {
 			t.ended(e.Fence, "given back unstarted")
-			delete(t.parts, e.Fence)
+			t.untrack(e.Fence)
 		}
 		t.step(e)
 	}
@@ -98,11 +98,20 @@ func (t *Term) Receive(s *Session, m Message) {
 
 // Join takes a worker in.
 func (t *Term) Join(s *Session) {
+	removed := false
+	if t.cfg.State.View(func(state *fsm.State) { removed = state.Revoked(s.node) }); removed {
+		t.do(Close{s, errRemoved}) // its name may belong to another worker by now
+		return
+	}
+	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
+		t.readMembers()
+	}
 	if old := t.sessions[s.worker]; old != nil {
 		t.do(Close{old, errReplaced})
 	}
 	t.sessions[s.worker] = s
 	e := s.hello
+	e.Identity, e.Newcomer = s.node, t.veterans[s.worker] != s.node
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.epochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})

@@ -41,7 +41,8 @@ type Term struct {
 	attempts   attempts
 	known      map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions   map[scheduler.WorkerID]*Session
-	parts      map[scheduler.Fence]*part // granted and not yet taken
+	tracked    map[scheduler.Fence]*part // granted or adopted, and not yet taken
+	parts      map[scheduler.Fence]*part // of those, granted in this term and still leased: they open a witness
 	assemblies map[fsm.JobID]*assembly
 	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
 	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
@@ -49,9 +50,12 @@ type Term struct {
 	auditing   int // of which the reference has not answered
 
 	reservations map[fsm.JobID]uint64
+	members      map[scheduler.WorkerID]fsm.NodeID
+	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
 	drained      map[scheduler.WorkerID]bool
-	frozen       map[string]bool  // families
-	banned       []fsm.Quarantine // what the scheduler knows of the quarantine list
+	barred       map[scheduler.WorkerID]bool // members whose node is quarantined
+	frozen       map[string]bool             // families
+	banned       []fsm.Quarantine            // what the scheduler knows of the quarantine list
 }
 
 // New begins a term from a state that has everything that was committed before it.
@@ -62,10 +66,12 @@ func New(cfg Config, number uint64) *Term {
 	t := &Term{
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
 		known: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
-		parts: map[scheduler.Fence]*part{}, assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
+		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
+		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 	}
 	t.begin()
+	t.veterans = t.members
 	cfg.Log.Info("leading", "term", number, "jobs", len(t.known))
 	return t
 }

@@ -35,9 +35,10 @@ func (t *Term) leased(p *part, reason string) {
 	t.record(p.job, p.span, t.cfg.Now())
 }
 
-// ended ends that of a lease.
+// ended ends the span of a lease, and the right to read its witness.
 func (t *Term) ended(f scheduler.Fence, outcome string) {
-	if p := t.parts[f]; p != nil {
+	delete(t.parts, f)
+	if p := t.tracked[f]; p != nil {
 		timeline.End(p.span, t.cfg.Now(), outcome)
 	}
 }
