@@ -21,6 +21,7 @@ type capacityCmd struct {
 	Simulate capacitySimulateCmd `cmd:"" help:"Say what a fleet would make of a load, and what each further device gains."`
 	Plan     capacityPlanCmd     `cmd:"" help:"Find the cheapest fleet that meets a target."`
 	Record   capacityRecordCmd   `cmd:"" help:"Save the load that a cluster has recorded."`
+	Measure  capacityMeasureCmd  `cmd:"" help:"Measure this machine's proving times, to plan without a cluster."`
 }
 
 type capacityReportCmd struct {
@@ -55,7 +56,7 @@ func (c *capacityReportCmd) Run(e *env) error {
 type questionFlags struct {
 	Load  string        `help:"A recording, the cluster's own (live), or rates such as state=40/m,consensus=1/6s." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
 	For   time.Duration `help:"How long a load of rates lasts." default:"1h"`
-	Rates string        `help:"The recording in which devices were measured; without it the load." placeholder:"FILE|live" type:"path"`
+	Rates string        `help:"The recording in which devices were measured, or a file of 'capacity measure'; without it the load." placeholder:"FILE|live" type:"path"`
 	answerFlags
 }
 
@@ -111,7 +112,8 @@ type capacitySimulateCmd struct {
 
 func (c *capacitySimulateCmd) Help() string {
 	return fleetHelp + "Examples:\n  rpp-node capacity simulate --data a\n  rpp-node capacity simulate --load week.jsonl --fleet fleet.toml --html fleet.html\n" +
-		"  rpp-node capacity simulate --load state=40/m --rates live --as me --json"
+		"  rpp-node capacity simulate --load state=40/m --rates live --as me --json\n" +
+		"  rpp-node capacity measure state -o rates.jsonl && rpp-node capacity simulate --load state=40/m --rates rates.jsonl"
 }
 
 func (c *capacitySimulateCmd) Run(e *env) error {

@@ -40,6 +40,7 @@ func (f *answerFlags) show(e *env, answer any, p *page.Page) error {
 	if f.JSON {
 		return writeJSON(e.out, answer)
 	}
+	_ = say(e.out, 0, "%s", p.Headline) // a failed write shows again below
 	for _, s := range p.Sections {
 		if err := printSection(e.out, s); err != nil {
 			return err

@@ -26,7 +26,7 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 	}
 	models := map[string]*model{}
 	for _, device := range m.devices {
-		own := recorded{device.Device, maps.Clone(m.kinds[kindOf(device.Device)].proofs)}
+		own := recorded{device.Device, maps.Clone(m.kinds[KindOf(device.Device)].proofs)}
 		for s, p := range device.proofs {
 			if len(p.best()) >= enough {
 				own.proofs[s] = p

@@ -28,6 +28,15 @@ type Point struct {
 	Refused     float64 `json:"refused"`
 	Busy        float64 `json:"busy"`
 	CostPerHour float64 `json:"cost_per_hour"`
+	// Verdict is set in a plan only.
+	Verdict *Verdict `json:"verdict,omitempty"`
+}
+
+// Verdict is what a plan decides a fleet by: the intervals, and the parts of the target that their upper ends miss.
+type Verdict struct {
+	P95     Interval `json:"p95_ms"`
+	Refused Interval `json:"refused"`
+	Misses  []Miss   `json:"misses"`
 }
 
 // curve goes on for two steps beyond the fleet and the knee.

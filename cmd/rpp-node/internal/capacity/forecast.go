@@ -70,12 +70,19 @@ func (s *study) assumed(counts []int) bool {
 	return false
 }
 
+// figure has the median and the interval, without the interval's split by source of error.
+func (s *study) figure(counts []int, g gauge) Figure {
+	v, both := g.median(s.runs(counts, ofService, s.Seeds)), interval(g.read(s.runs(counts, ofBoth, s.Seeds)))
+	return Figure{Value: v, Interval: Interval{min(both.Low, v), max(both.High, v)}}
+}
+
 func (s *study) forecast(counts []int) *Forecast {
-	service, arrivals, both := s.runs(counts, ofService, s.Seeds), s.runs(counts, ofArrivals, s.Seeds), s.runs(counts, ofBoth, s.Seeds)
+	service, arrivals := s.runs(counts, ofService, s.Seeds), s.runs(counts, ofArrivals, s.Seeds)
 	figure := func(g gauge, most float64) Figure {
-		v, a, b := g.median(service), interval(g.read(arrivals)), interval(g.read(both))
-		shift := v - g.median(arrivals) // runs at mean times are faster: only their spread counts
-		return Figure{v, Interval{min(b.Low, v), max(b.High, v)}, Interval{max(a.Low+shift, 0), min(a.High+shift, most)}, interval(g.read(service))}
+		f, a := s.figure(counts, g), interval(g.read(arrivals))
+		shift := f.Value - g.median(arrivals) // runs at mean times are faster: only their spread counts
+		f.Arrivals, f.Service = Interval{max(a.Low+shift, 0), min(a.High+shift, most)}, interval(g.read(service))
+		return f
 	}
 	open := math.Inf(1)
 	class := func(c int) Class {

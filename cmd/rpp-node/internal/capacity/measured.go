@@ -57,8 +57,8 @@ type recorded struct {
 	proofs map[shape]proofs
 }
 
-// kindOf names devices that should be alike, whichever card of their machine they are.
-func kindOf(d load.Device) string {
+// KindOf names devices that should be alike, whichever card of their machine they are.
+func KindOf(d load.Device) string {
 	kernels, _, _ := strings.Cut(d.Kernels, ":")
 	return fmt.Sprintf("%s-%dt", kernels, d.Threads)
 }
@@ -66,11 +66,11 @@ func kindOf(d load.Device) string {
 // closeness says whether a name is the device's own (3), its worker's (2), its kind's (1), or none.
 func closeness(name string, d load.Device) int {
 	worker, _, _ := strings.Cut(d.Name, "/")
-	return 1 + slices.Index([]string{folded(kindOf(d)), folded(worker), folded(d.Name)}, folded(name))
+	return 1 + slices.Index([]string{folded(KindOf(d)), folded(worker), folded(d.Name)}, folded(name))
 }
 
 // identity tells a device from itself with other kernels or threads.
-func identity(d load.Device) string { return d.Name + " " + kindOf(d) }
+func identity(d load.Device) string { return d.Name + " " + KindOf(d) }
 
 // eachAttempt goes through the attempts of the devices that a fleet names, each with its device as it
 // was when the job ended.
@@ -82,7 +82,7 @@ func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device
 	lives := map[string][]change{}
 	for _, f := range r.Fleets {
 		for _, d := range f.Devices {
-			if l := lives[d.Name]; len(l) == 0 || kindOf(l[len(l)-1].to) != kindOf(d) {
+			if l := lives[d.Name]; len(l) == 0 || KindOf(l[len(l)-1].to) != KindOf(d) {
 				lives[d.Name] = append(l, change{f.AtMS, d})
 			}
 		}
@@ -120,7 +120,7 @@ func measure(r *load.Recording) *measured {
 		own[shapeOf(j)] = p
 	})
 	for _, id := range slices.Sorted(maps.Keys(seen)) {
-		kind := kindOf(seen[id].Device)
+		kind := KindOf(seen[id].Device)
 		m.devices, m.kinds[kind] = append(m.devices, seen[id]), m.kinds[kind].plus(seen[id])
 	}
 	var transit load.MS // a job that queued on its device has that of the one before
@@ -157,11 +157,16 @@ func (m *measured) named(name string) (pool recorded, found bool) {
 	return pool, found
 }
 
+// kindNames lists the recorded kinds for a message.
+func (m *measured) kindNames() string {
+	return cmp.Or(strings.Join(slices.Sorted(maps.Keys(m.kinds)), ", "), "none")
+}
+
 // fleet is the last one that was recorded.
 func (m *measured) fleet() *Fleet {
 	f, counts := &Fleet{}, map[string]int{}
 	for _, d := range m.last.Devices {
-		counts[kindOf(d)]++
+		counts[KindOf(d)]++
 	}
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		f.Kinds = append(f.Kinds, Kind{Name: name, Count: counts[name]})

@@ -50,7 +50,7 @@ func Choose(ctx context.Context, q Question, t Target) (*Plan, error) {
 	p := &Plan{Target: s.Target, Misses: []Miss{}}
 	best := s.first()
 	if best == nil {
-		p.Simulation = s.simulation(s.most, s.class)
+		p.Simulation = s.judged(s.most)
 		p.Misses = s.misses(p.Fleet)
 		return p, ctx.Err()
 	}
@@ -65,7 +65,7 @@ func Choose(ctx context.Context, q Question, t Target) (*Plan, error) {
 		}
 		best = s.shrink(rivals[i])
 	}
-	p.Wanted, p.Simulation = s.devices(best), s.simulation(best, s.class)
+	p.Wanted, p.Simulation = s.devices(best), s.judged(best)
 	if len(rivals) > 0 {
 		p.Cheaper = s.forecast(rivals[0])
 		p.Misses = s.misses(p.Cheaper)
@@ -114,16 +114,39 @@ func (s *search) meets(counts []int) bool {
 	return len(s.misses(s.forecast(counts))) == 0
 }
 
-func (s *search) misses(f *Forecast) (list []Miss) {
-	for _, c := range append([]Class{f.All}, f.Classes...) {
-		if c.Class == s.Class && (c.P95.High > s.P95 || c.P95.Value == 0) {
-			list = append(list, Miss{"p95_ms", c.P95.High})
+func (s *search) misses(f *Forecast) []Miss {
+	judged := f.All
+	for _, c := range f.Classes {
+		if c.Class == s.Class {
+			judged = c
 		}
 	}
-	if high := f.All.Refused.High; high > s.Refused {
-		list = append(list, Miss{"refused", high})
+	return s.missed(judged.P95, f.All.Refused)
+}
+
+// missed compares the upper ends of a fleet's intervals with the target.
+func (s *search) missed(p95, refused Figure) []Miss {
+	list := []Miss{}
+	if p95.High > s.P95 || p95.Value == 0 {
+		list = append(list, Miss{"p95_ms", p95.High})
+	}
+	if refused.High > s.Refused {
+		list = append(list, Miss{"refused", refused.High})
 	}
 	return list
+}
+
+// judged is the simulation of a fleet, with a verdict on every point of its curves.
+func (s *search) judged(counts []int) *Simulation {
+	out := s.simulation(counts, s.class)
+	for kind, c := range out.Curves {
+		for i := range c.Points {
+			fleet := with(counts, kind, c.Points[i].Count)
+			latency, refusals := s.figure(fleet, p95(s.class)), s.figure(fleet, refused(all))
+			c.Points[i].Verdict = &Verdict{latency.Interval, refusals.Interval, s.missed(latency, refusals)}
+		}
+	}
+	return out
 }
 
 // first is a fleet to beat: the cheapest of those that add one kind only, else a part of the largest.

@@ -60,6 +60,9 @@ func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*R
 		Classes: slices.DeleteFunc(slices.Clone(o.classes[:all]), func(s Served) bool { return s.Jobs == 0 }),
 		Devices: reviewDevices(r, m, cmp.Or(prices, &Fleet{})), Model: backtest(ctx, r, m, c), Notes: gaps(r),
 	}
+	if prices != nil {
+		out.Notes = append(out.Notes, prices.mismatches(m)...)
+	}
 	for _, kind := range slices.Sorted(maps.Keys(m.kinds)) {
 		for _, s := range slices.SortedFunc(maps.Keys(m.kinds[kind].proofs), compareShapes) {
 			t, _ := m.kinds[kind].timing(s)
@@ -79,7 +82,7 @@ func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*R
 func reviewDevices(r *load.Recording, m *measured, prices *Fleet) []*Device {
 	list, byID := []*Device{}, map[string]*Device{}
 	for _, d := range m.devices {
-		list = append(list, &Device{Name: d.Name, Kind: kindOf(d.Device), SharesCores: d.SharesCores})
+		list = append(list, &Device{Name: d.Name, Kind: KindOf(d.Device), SharesCores: d.SharesCores})
 		byID[identity(d.Device)] = list[len(list)-1]
 	}
 	for _, s := range stays(r) {
@@ -108,16 +111,4 @@ func reviewDevices(r *load.Recording, m *measured, prices *Fleet) []*Device {
 		d.Bias, d.Error = mean(errors), quantile(sizes, 0.5)
 	}
 	return list
-}
-
-// price is that of the kind which names a device most closely. One that only borrows its times is
-// another machine.
-func (f *Fleet) price(d load.Device) (price float64) {
-	closest := 0
-	for _, k := range f.Kinds {
-		if c := closeness(cmp.Or(k.Like, k.Name), d); c > closest && (k.Like == "" || given(k.Factor, 1) == 1 && len(k.Time) == 0) {
-			closest, price = c, k.Price
-		}
-	}
-	return price
 }

@@ -54,12 +54,16 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
 	for i, k := range s.Fleet.Kinds {
 		out.Curves = append(out.Curves, s.curve(counts, i, class))
-		m, few := s.models[i], false
+		m, few, constant := s.models[i], false, false
 		for n, t := range m.times {
-			out.Times, few = append(out.Times, t.shown(k.Name, s.demand.shapes[n])), few || len(t.scatter) < enough
+			out.Times = append(out.Times, t.shown(k.Name, s.demand.shapes[n]))
+			few, constant = few || len(t.scatter) > 0 && len(t.scatter) < enough, constant || len(t.scatter) == 0
 		}
 		if few {
-			note("A time of %s rests on fewer than %d proofs: its scatter is not known, and intervals are too narrow.", k.Name, enough)
+			note("A time of %s was measured on fewer than %d proofs, so its variation is not known and the intervals are too narrow.", k.Name, enough)
+		}
+		if constant {
+			note("A typed or calibrated time of %s is simulated as constant. Real times vary, so the intervals are too narrow.", k.Name)
 		}
 		if m.sharesCores {
 			note("%s was measured on devices that share cores; here each has its own.", k.Name)
@@ -69,7 +73,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 		}
 	}
 	if len(s.measured.delays) == 0 {
-		note("Nothing was recorded of what voters and network add to a proof: it is assumed to be nothing.")
+		note("The delay that voters and the network add to a proof was not recorded, and is assumed to be zero.")
 	}
 	out.Model = backtest(s.ctx, s.Rates, s.measured, s.Chance)
 	return out

@@ -3,6 +3,7 @@ package capacity
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"strconv"
@@ -63,7 +64,11 @@ func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
 	if err != nil {
 		return load.Job{}, err
 	}
-	v, err := f.Variant(cmp.Or(p[1], f.Default))
+	name, version := splitVersion(cmp.Or(p[1], f.Default))
+	v, err := f.Variant(name)
+	if err == nil && version > 0 && version != int(v.Version) {
+		err = fmt.Errorf("this release proves version %d of %s/%s: leave the version out", v.Version, f.Name, name)
+	}
 	if err != nil {
 		return load.Job{}, err
 	}

@@ -12,6 +12,9 @@ import (
 	"rpp-node/cluster/load"
 )
 
+// waysToRates is the remedy when the times of a device are missing.
+const waysToRates = "measure this machine with 'rpp-node capacity measure -o rates.jsonl' and add --rates rates.jsonl, take a cluster's times with --rates live"
+
 // Chance is where luck comes from, and how many runs make a figure.
 type Chance struct {
 	Seed  uint64
@@ -73,7 +76,9 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	if s.Fleet == nil {
 		s.Fleet = s.measured.fleet()
 	}
-	if n := len(s.Fleet.Kinds); n == 0 || n > kindsMax {
+	if n := len(s.Fleet.Kinds); n == 0 {
+		return nil, refuse("no device's times are known: %s, or type times into a file for --fleet", waysToRates)
+	} else if n > kindsMax {
 		return nil, refuse("%d kinds of device were recorded, want 1 to %d: describe them with --fleet, or take a recording with --rates", n, kindsMax)
 	}
 	for _, k := range s.Fleet.Kinds {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"rpp-node/cluster/load"
@@ -43,14 +42,19 @@ func (t *timing) draw(luck, off float64) float64 {
 
 // timing is the best that is known: proofs of the shape, of other sizes of its family, calibration.
 func (d recorded) timing(s shape) (timing, bool) {
-	if took := d.proofs[s].best(); len(took) > 0 {
+	same := d.matching(s)
+	if took := d.proofs[same].best(); len(took) > 0 {
 		t := timed(took)
-		if split := len(took) - len(d.proofs[s].whole); split > 0 {
+		if split := len(took) - len(d.proofs[same].whole); split > 0 {
 			t.source += fmt.Sprintf(", of them split: %d", split)
+		}
+		if same != s {
+			t.source += ", recorded as " + same.key
 		}
 		return t, true
 	}
 	// A variant's calibration knows what part of the time is fixed; proofs of one other size do not.
+	s.key = d.calibrated(s)
 	p, name := s.parts(), load.Nearest(d.Rates, s.key)
 	if t, ok := d.fitted(s); ok && name != p[0]+"/"+p[1] {
 		return t, true
@@ -93,8 +97,11 @@ func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
 	name := cmp.Or(k.Like, k.Name)
 	like, found := m.named(name)
 	if !found && (k.Like != "" || len(k.Time) == 0) {
+		if len(m.kinds) == 0 {
+			return nil, refuse("kind %s: no device's times are known: %s, or type a time in place of like", plaintext.Quote(k.Name), waysToRates)
+		}
 		return nil, refuse("kind %s: no kind, worker or device %s was recorded (kinds: %s): name one with like, take a recording that has it with --rates, or assume a time",
-			plaintext.Quote(k.Name), plaintext.Quote(name), cmp.Or(strings.Join(slices.Sorted(maps.Keys(m.kinds)), ", "), "none"))
+			plaintext.Quote(k.Name), plaintext.Quote(name), m.kindNames())
 	}
 	return like.model(k, shapes)
 }

@@ -43,7 +43,7 @@ func (p *Page) HTML() []byte {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'"/>
 `)
 	m.WriteString("<style>\n" + style + "</style>\n")
-	m.put("<title>%s</title></head><body><main>\n<h1>%[1]s</h1>\n", p.Title)
+	m.put("<title>%s</title></head><body><main>\n<p class=\"kind\">%[1]s</p>\n<h1>%[2]s</h1>\n", p.Title, p.Headline)
 	for _, s := range p.Sections {
 		if s.Title != "" {
 			m.put("<h2>%s</h2>\n", s.Title)

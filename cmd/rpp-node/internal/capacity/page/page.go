@@ -1,8 +1,9 @@
 package page
 
-// Page is an answer. Its first section has no title, and says what matters most.
+// Page is an answer. Its first section has no title, and explains the headline.
 type Page struct {
 	Title    string
+	Headline string // the answer in one line
 	Sections []Section
 }
 

@@ -37,3 +37,23 @@ func TestNamesStayText(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanLeadsWithItsAnswerAndDrawsIntervals(t *testing.T) {
+	fleet := &capacity.Forecast{Devices: capacity.Devices{"card": 1}, CostPerHour: 3.8}
+	html := string(OfPlan(&capacity.Plan{Target: capacity.Target{Class: "all", P95: 5000}, Wanted: fleet.Devices, Simulation: &capacity.Simulation{
+		Fleet: fleet, Curves: []capacity.Curve{{Kind: "card", Points: []capacity.Point{
+			{P95: 2500, Verdict: &capacity.Verdict{P95: capacity.Interval{Low: 2000, High: 9000}, Misses: []capacity.Miss{{What: "p95_ms", High: 9000}}}},
+			{Count: 1, P95: 400, Verdict: &capacity.Verdict{P95: capacity.Interval{Low: 300, High: 500}}},
+		}}},
+	}}).HTML())
+	rest := html
+	for _, part := range []string{"<h1>Use 1 × card, at 3.80 an hour.</h1>", ">10 s</text>", "<title>0: 2 s to 9 s</title>", "<title>1: 300 ms to 500 ms</title>", "<table>", "missed: p95", "<td>met</td>"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing or out of order in\n%s", part, html)
+		}
+	}
+	if strings.Index(html, "<table>") < strings.Index(html, "<svg") {
+		t.Error("a table stands before the first plot")
+	}
+}

@@ -1,6 +1,10 @@
 package page
 
-import "math"
+import (
+	"math"
+
+	"rpp-node/cmd/rpp-node/internal/capacity"
+)
 
 // plot is a line through points at equal distances.
 type plot struct {
@@ -13,13 +17,15 @@ type plot struct {
 type point struct {
 	label, mark string
 	value       float64
+	interval    capacity.Interval // zero for none
 	absent      bool
+	missed      bool // the target
 }
 
 // The frame of a plot, in a picture of 480 by 280.
 const (
 	left, right = 70.0, 450.0
-	top, bottom = 48.0, 232.0
+	top, bottom = 60.0, 232.0
 	labelsWidth = 44 // characters that fit below it
 )
 
@@ -37,7 +43,7 @@ func tick(most float64) float64 {
 func (p plot) draw(m *markup) {
 	most := p.target
 	for _, q := range p.points {
-		most = max(most, q.value)
+		most = max(most, q.value, q.interval.High)
 	}
 	if len(p.points) < 2 || most < 1e-9 {
 		return
@@ -66,7 +72,8 @@ func (p plot) draw(m *markup) {
 	}
 	if p.target > 0 {
 		line(left, y(p.target), right, y(p.target), "chocolate", 1)
-		text(left+2, y(p.target)-4, "start", "target")
+		text(right, y(p.target)-4, "end", "target "+p.unit(p.target))
+		text(left, 37, "start", "Bars are intervals. ● meets the target, ○ misses it.")
 	}
 	every := 1 + len(p.points)*(len(p.points[len(p.points)-1].label)+1)/labelsWidth
 	for i, q := range p.points {
@@ -79,9 +86,17 @@ func (p plot) draw(m *markup) {
 		if i > 0 && !p.points[i-1].absent {
 			line(x(i-1), y(p.points[i-1].value), x(i), y(q.value), "steelblue", 2)
 		}
-		m.put(`<circle cx="%.1f" cy="%.1f" r="3.5" fill="steelblue"><title>%s: %s</title></circle>`, x(i), y(q.value), q.label, p.unit(q.value))
+		colour, fill := "steelblue", "steelblue"
+		if q.missed {
+			colour, fill = "chocolate", "Canvas"
+		}
+		if in := q.interval; in.High > 0 {
+			m.put(`<path class="interval" d="M%.1f %.1fh10m-5 0V%.1fm-5 0h10" fill="none" stroke="%s" stroke-width="2"><title>%s: %s</title></path>`,
+				x(i)-5, y(in.High), y(in.Low), colour, q.label, between(in, p.unit))
+		}
+		m.put(`<circle cx="%.1f" cy="%.1f" r="3.5" fill="%s" stroke="%s" stroke-width="2"><title>%s: %s</title></circle>`, x(i), y(q.value), fill, colour, q.label, p.unit(q.value))
 		if q.mark != "" {
-			text(x(i), y(q.value)-10, "middle", q.mark)
+			text(x(i), y(max(q.value, q.interval.High))-10, "middle", q.mark)
 		}
 	}
 	m.put("</svg>\n")

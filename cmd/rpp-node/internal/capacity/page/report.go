@@ -11,12 +11,12 @@ import (
 // OfReport says what a fleet has done.
 func OfReport(r *capacity.Report) *Page {
 	head := served("class")
-	head.Text = append([]string{fmt.Sprintf("From %s to %s UTC: %s proofs an hour.",
-		moment(r.FromMS, time.DateTime), moment(r.ToMS, time.DateTime), number(r.ProofsPerHour))}, r.Notes...)
+	head.Text = r.Notes
 	for _, c := range append([]capacity.Served{r.All}, r.Classes...) {
 		head.served(c.Class, c)
 	}
-	p := &Page{Title: "Capacity report"}
+	p := &Page{Title: "Capacity report", Headline: fmt.Sprintf("From %s to %s UTC: %s proofs an hour.",
+		moment(r.FromMS, time.DateTime), moment(r.ToMS, time.DateTime), number(r.ProofsPerHour))}
 	return p.add(head, devices(r.Devices), times(r.Times), model(r.Model), periods(r))
 }
 

@@ -2,7 +2,6 @@ package page
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -10,23 +9,27 @@ import (
 
 // OfSimulation says what a fleet makes of a load.
 func OfSimulation(s *capacity.Simulation) *Page {
-	p := &Page{Title: "Capacity simulation"}
-	return p.add(Section{Text: append([]string{summary(s.Fleet)}, s.Notes...)}).details(s, 0)
+	p := &Page{Title: "Capacity simulation", Headline: summary(s.Fleet)}
+	return p.add(Section{Text: s.Notes}).details(s, 0)
 }
 
 // OfPlan says which fleet to have.
 func OfPlan(plan *capacity.Plan) *Page {
 	t := plan.Target
 	text := []string{fmt.Sprintf("Target: p95 of %s jobs within %s and at most %s refused, 9 times in 10.", t.Class, millis(t.P95), percent(t.Refused))}
+	p := &Page{Title: "Capacity plan", Headline: "Use " + plan.Fleet.Devices.String() + "."}
+	if cost := plan.Fleet.CostPerHour; cost > 0 {
+		p.Headline = fmt.Sprintf("Use %s, at %s an hour.", plan.Fleet.Devices, money(cost))
+	}
 	switch {
 	case plan.Wanted == nil:
+		p.Headline = "No fleet of these kinds meets the target."
 		text = append(text, "No fleet meets it. The largest is "+summary(plan.Fleet)+misses(plan.Misses))
 	case plan.Cheaper == nil:
-		text = append(text, "The cheapest fleet there is meets it, "+summary(plan.Fleet))
+		text = append(text, "The cheapest possible fleet meets it: "+summary(plan.Fleet))
 	default:
 		text = append(text, "The cheapest that meets it is "+summary(plan.Fleet), "The next cheaper is "+summary(plan.Cheaper)+misses(plan.Misses))
 	}
-	p := &Page{Title: "Capacity plan"}
 	return p.add(Section{Text: append(text, plan.Notes...)}).details(plan.Simulation, t.P95)
 }
 
@@ -54,11 +57,10 @@ func misses(list []capacity.Miss) string {
 }
 
 func (p *Page) details(s *capacity.Simulation, target float64) *Page {
-	p.add(figures(s), model(s.Model))
 	for _, c := range s.Curves {
 		p.add(curve(c, s.Fleet.Devices[c.Kind], target))
 	}
-	return p.add(times(s.Times))
+	return p.add(figures(s), model(s.Model), times(s.Times))
 }
 
 func figures(sim *capacity.Simulation) Section {
@@ -99,35 +101,6 @@ func model(b *capacity.Backtest) Section {
 			signed(b.Error), millis(b.SimulatedP95), percent(b.SimulatedRefused), millis(b.Observed.P95), percent(b.Observed.Refused))
 	}
 	return Section{Title: "Error of the model", Text: []string{text}}
-}
-
-func curve(c capacity.Curve, count int, target float64) Section {
-	s := Section{
-		Title: "What each further " + c.Kind + " gains", Text: []string{"No knee is in sight."},
-		Heads: []string{"count", "p95 of " + c.Class, "gain each", "refused", "busy", "cost an hour", "times", "is"},
-	}
-	if c.Knee != nil {
-		s.Text[0] = fmt.Sprintf("The knee is at %d: no step beyond it gains %s of p95.", *c.Knee, percent(capacity.KneeGain))
-	}
-	s.Text[0] += fmt.Sprintf(" Each point has %d seeds.", capacity.CurveSeeds)
-	across := "devices of " + c.Kind
-	latency := plot{title: "p95, by " + basis(c.Points[len(c.Points)-1].Assumed) + " times", across: across, unit: millis, target: target}
-	cost := plot{title: "cost an hour", across: across, unit: money}
-	for _, p := range c.Points {
-		var marks []string
-		if p.Count == count {
-			marks = append(marks, "this")
-		}
-		if c.Knee != nil && p.Count == *c.Knee {
-			marks = append(marks, "knee")
-		}
-		label, mark := strconv.Itoa(p.Count), strings.Join(marks, ", ")
-		s.row(label, millis(p.P95), millis(p.Gain), percent(p.Refused), percent(p.Busy), money(p.CostPerHour), basis(p.Assumed), mark)
-		latency.points = append(latency.points, point{label, mark, p.P95, p.P95 == 0})
-		cost.points = append(cost.points, point{label, mark, p.CostPerHour, false})
-	}
-	s.plots = []plot{latency, cost}
-	return s
 }
 
 func times(list []capacity.Time) Section {
