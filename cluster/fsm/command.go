@@ -79,6 +79,9 @@ const (
 	kindAskApproval       kind = 111
 	kindApprove           kind = 112
 	kindCloseRequest      kind = 113
+	kindCreatePoolToken   kind = 120
+	kindJoinPool          kind = 121
+	kindRetireWorkers     kind = 122
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -95,6 +98,10 @@ var later = map[kind]uint8{
 	kindAskApproval:  3,
 	kindApprove:      3,
 	kindCloseRequest: 3,
+
+	kindCreatePoolToken: 4,
+	kindJoinPool:        4,
+	kindRetireWorkers:   4,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -138,6 +145,9 @@ var commands = map[kind]func() Command{
 	kindAskApproval:       func() Command { return new(AskApproval) },
 	kindApprove:           func() Command { return new(Approve) },
 	kindCloseRequest:      func() Command { return new(CloseRequest) },
+	kindCreatePoolToken:   func() Command { return new(CreatePoolToken) },
+	kindJoinPool:          func() Command { return new(JoinPool) },
+	kindRetireWorkers:     func() Command { return new(RetireWorkers) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -12,7 +12,10 @@ import (
 )
 
 func TestDecodeIsTheInverse(t *testing.T) {
-	all := append(append(samples(), laterSamples()...), controlSamples()...)
+	var all []Command
+	for _, list := range samplesOf {
+		all = append(all, list()...)
+	}
 	for i, b := range laterLab(t).log {
 		c, err := Decode(b)
 		if err != nil {

@@ -224,6 +224,9 @@ func (s *State) checkMembers() error {
 		if m.ID != id || m.Name == "" || names[m.Name] || s.revoked[id] != nil || (m.Role == RoleValidator) != (m.Tenant != "") {
 			return fmt.Errorf("member %s: %q, %s", id, m.Name, m.Role)
 		}
+		if m.Pool != "" && m.Role != RoleWorker {
+			return fmt.Errorf("member %s: a %s in pool %s", m.Name, m.Role, m.Pool)
+		}
 		if _, ok := ed25519Key(m.PublicKey); m.Role == RoleVoter && !ok {
 			return fmt.Errorf("voter %s: no Ed25519 key", m.Name)
 		}
@@ -246,6 +249,9 @@ func (s *State) checkRest() error {
 	for id, k := range s.tokens {
 		if id == "" || (k.Role == RoleValidator) != (k.Tenant != "") || !k.Spent && (k.SpentBy != NodeID{} || k.SpentMS != 0) {
 			return fmt.Errorf("token %s: role %s, spent %v", id, k.Role, k.Spent)
+		}
+		if (k.Pool != "") != (k.Limit != 0) || k.Pool != "" && (k.Role != RoleWorker || k.Spent) {
+			return fmt.Errorf("token %s: pool %q with limit %d", id, k.Pool, k.Limit)
 		}
 	}
 	for id, i := range s.incidents {

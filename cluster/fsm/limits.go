@@ -31,6 +31,10 @@ const (
 	MaxClass = 15
 	// MaxApprovers bounds the people that dual control names.
 	MaxApprovers = 16
+	// MaxWorkers bounds the workers, which are counted apart from other members from version 4 on.
+	MaxWorkers = 1024
+	// MaxRetired bounds the workers that one command retires.
+	MaxRetired = 256
 
 	maxLiveJobs                  = 100_000
 	maxFinishedJobs              = 200_000

@@ -25,6 +25,7 @@ type Member struct {
 	AuditSequence  uint64 // of its audit chain's latest anchor
 	AuditHead      Digest
 	AuditMS        int64
+	Pool           string // of a worker that joined with a pool token; from version 4 on
 }
 
 // Revocation is a node that was removed, for good.
@@ -55,12 +56,12 @@ func (m *Member) clone() *Member {
 	return &c
 }
 
-// equal compares encodings, which have every field.
+// equal compares every field.
 func (m *Member) equal(o *Member) bool {
 	a, b := wire.NewWriter(), wire.NewWriter()
 	m.walk(a)
 	o.walk(b)
-	return bytes.Equal(a.Written(), b.Written())
+	return bytes.Equal(a.Written(), b.Written()) && m.Pool == o.Pool
 }
 
 func (m *Member) walk(w *wire.Coder) {
@@ -115,7 +116,10 @@ func (c *PutMember) walk(w *wire.Coder) {
 	w.Text(&c.Version, maxBuildBytes, "version")
 }
 
-func (c *PutMember) apply(t *change) *fault.Error {
+func (c *PutMember) apply(t *change) *fault.Error { return t.putMember(c, "") }
+
+// putMember applies a PutMember. A newcomer enters the given pool; a member stays in its own.
+func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	if t.revoked[c.NodeID] != nil {
 		return fault.New(fault.CodeRevoked, "node %s", c.NodeID)
 	}
@@ -130,7 +134,9 @@ func (c *PutMember) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
 	case (old == nil || t.inForce() >= 2) && NodeIDOf(c.PublicKey) != c.NodeID:
 		return fault.New(fault.CodeField, "public key: node %s is named after another", c.NodeID)
-	case old == nil && len(t.members) >= maxMembers:
+	case old != nil && old.Role != c.Role && t.inForce() >= 4:
+		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
+	case old == nil && !t.HasRoom(c.Role):
 		return fault.New(fault.CodeTooBig, "%d members at most: remove some", maxMembers)
 	}
 	for id, m := range t.members { // any order: names are unique
@@ -138,7 +144,7 @@ func (c *PutMember) apply(t *change) *fault.Error {
 			return fault.New(fault.CodeNameTaken, "name %q is node %s", c.Name, id)
 		}
 	}
-	next := &Member{JoinedMS: t.nowMS}
+	next := &Member{JoinedMS: t.nowMS, Pool: pool}
 	if old != nil {
 		*next = *old
 	}
@@ -152,7 +158,38 @@ func (c *PutMember) apply(t *change) *fault.Error {
 	return nil
 }
 
-// RemoveMember removes a member and revokes it for good.
+// HasRoom reports whether one more member of a role fits. From version 4 on, workers are
+// counted apart from the other members, so that no fleet keeps a voter or a person out.
+func (s *State) HasRoom(role Role) bool {
+	if s.CommandVersion() < 4 {
+		return len(s.members) < maxMembers
+	}
+	workers := s.workerCount()
+	if role == RoleWorker {
+		return workers < MaxWorkers
+	}
+	return len(s.members)-workers < maxMembers
+}
+
+func (s *State) workerCount() (count int) {
+	for _, m := range s.members {
+		if m.Role == RoleWorker {
+			count++
+		}
+	}
+	return count
+}
+
+// membersMax bounds the members of all roles together, in a version of the log.
+func membersMax(version uint32) int {
+	if version < 4 {
+		return maxMembers
+	}
+	return maxMembers + MaxWorkers
+}
+
+// RemoveMember removes a member and revokes it for good. From version 4 on, the tokens that
+// the member created end with it.
 type RemoveMember struct {
 	Header
 	NodeID NodeID
@@ -178,6 +215,12 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 	t.dropConsents(c.NodeID)
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.event(Event{Kind: MembersChanged})
+	if t.inForce() >= 4 {
+		t.dropOrphanedTokens()
+	}
+	if m.Pool != "" {
+		t.forgetQuarantineOf(m.ID)
+	}
 	return nil
 }
 

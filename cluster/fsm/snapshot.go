@@ -184,8 +184,19 @@ func (f *Frozen) walk(c *wire.Coder) {
 			}
 		}
 	})
-	records(c, &f.tokens, maxTokens, "tokens", (*Token).walk)
-	records(c, &f.members, maxMembers, "members", (*Member).walk)
+	records(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
+		k.walk(c)
+		if f.version >= 4 {
+			c.Text(&k.Pool, maxNameBytes, "pool")
+			c.U32(&k.Limit, "limit")
+		}
+	})
+	records(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
+		m.walk(c)
+		if f.version >= 4 {
+			c.Text(&m.Pool, maxNameBytes, "pool")
+		}
+	})
 	records(c, &f.revoked, maxRevoked, "revoked", (*Revocation).walk)
 	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
 	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs, "jobs", func(j *Job, c *wire.Coder) {

@@ -85,13 +85,14 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 	for _, m := range slices.SortedFunc(maps.Values(former), compareMembers) {
 		switch {
 		case s.members[m.ID] != nil || s.revoked[m.ID] != nil:
+		case m.Pool != "": // it was retired since, which leaves no record
 		case names[m.Name]: // another node has its place
 			s.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: "restore", AtMS: s.nowMS}
 		default:
 			s.members[m.ID] = m
 		}
 	}
-	if len(s.members) > maxMembers || len(s.revoked) > maxRevoked {
+	if len(s.members) > membersMax(s.CommandVersion()) || len(s.revoked) > maxRevoked {
 		return fault.New(fault.CodeTooBig, "with the backup's there would be %d members and %d removed ones", len(s.members), len(s.revoked))
 	}
 	return nil

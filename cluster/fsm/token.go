@@ -2,12 +2,15 @@ package fsm
 
 import (
 	"crypto/subtle"
+	"encoding/hex"
+	"maps"
+	"strings"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm/internal/wire"
 )
 
-// Token lets one node or person join. Only the digest of its secret is known here.
+// Token lets one node or person join, or the workers of a pool. Only the digest of its secret is known here.
 type Token struct {
 	ID         string
 	SecretHash Digest
@@ -19,6 +22,8 @@ type Token struct {
 	Spent      bool
 	SpentBy    NodeID
 	SpentMS    int64
+	Pool       string // of a reusable token for workers; from version 4 on
+	Limit      uint32 // members that the pool may have
 }
 
 func (k *Token) walk(w *wire.Coder) {
@@ -55,28 +60,82 @@ func (c *CreateToken) walk(w *wire.Coder) {
 }
 
 func (c *CreateToken) apply(t *change) *fault.Error {
-	if k := t.tokens[c.ID]; k != nil {
-		if k.SecretHash == c.SecretHash && k.Role == c.Role && k.Tenant == c.Tenant {
+	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: c.Role, Tenant: c.Tenant, ExpiresMS: c.ExpiresMS})
+}
+
+func (t *change) addToken(k *Token) *fault.Error {
+	if old := t.tokens[k.ID]; old != nil {
+		if old.SecretHash == k.SecretHash && old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit {
 			return nil
 		}
-		return fault.New(fault.CodeNameTaken, "token %s exists", c.ID)
+		return fault.New(fault.CodeNameTaken, "token %s exists", k.ID)
 	}
+	k.CreatedBy, k.CreatedMS = t.actor, t.nowMS
 	switch {
-	case c.ID == "":
+	case k.ID == "":
 		return fault.New(fault.CodeField, "token: must not be empty")
-	case (c.Role == RoleValidator) != (c.Tenant != ""):
+	case (k.Role == RoleValidator) != (k.Tenant != ""):
 		return fault.New(fault.CodeField, "tenant: a validator needs one, nobody else has one")
-	case c.ExpiresMS <= t.nowMS:
+	case k.ExpiresMS <= t.nowMS:
 		return fault.New(fault.CodeField, "expires: is over already")
 	case len(t.tokens) >= maxTokens:
 		return fault.New(fault.CodeTooBig, "%d tokens at most: revoke some", maxTokens)
+	case t.inForce() >= 4 && t.Orphaned(*k):
+		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
-	t.tokens[c.ID] = &Token{
-		ID: c.ID, SecretHash: c.SecretHash, Role: c.Role, Tenant: c.Tenant, ExpiresMS: c.ExpiresMS,
-		CreatedBy: t.actor, CreatedMS: t.nowMS,
-	}
+	t.tokens[k.ID] = k
 	t.event(Event{Kind: TokensChanged})
 	return nil
+}
+
+// Creator is the member that made the token. The second result is false if CreatedBy is not
+// the name in a certificate.
+func (k Token) Creator() (id NodeID, ok bool) {
+	uri, _, _ := strings.Cut(k.CreatedBy, "?")
+	b, err := hex.DecodeString(uri[strings.LastIndexByte(uri, '/')+1:])
+	if err != nil || len(b) != len(id) {
+		return id, false
+	}
+	return NodeID(b), true
+}
+
+// Orphaned reports whether the creator of a token was removed from the cluster.
+func (s *State) Orphaned(k Token) bool {
+	id, ok := k.Creator()
+	return ok && s.revoked[id] != nil
+}
+
+// dropOrphanedTokens removes the tokens whose creators were removed.
+func (t *change) dropOrphanedTokens() {
+	before := len(t.tokens)
+	maps.DeleteFunc(t.tokens, func(_ string, k *Token) bool { return t.Orphaned(*k) })
+	if len(t.tokens) < before {
+		t.event(Event{Kind: TokensChanged})
+	}
+}
+
+// UsableToken finds the token that a newcomer shows at the given time, or says why the
+// newcomer cannot join with it.
+func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS int64) (Token, *fault.Error) {
+	k := s.tokens[id]
+	switch {
+	case k == nil || subtle.ConstantTimeCompare(k.SecretHash[:], secretHash[:]) != 1:
+		return Token{}, fault.New(fault.CodeToken, "no such token")
+	case s.CommandVersion() >= 4 && s.Orphaned(*k):
+		return Token{}, OrphanedToken(id)
+	case s.revoked[newcomer] != nil:
+		return Token{}, fault.New(fault.CodeRevoked, "node %s", newcomer)
+	case k.Spent && k.SpentBy != newcomer:
+		return Token{}, fault.New(fault.CodeTokenSpent, "token %s", id)
+	case !k.Spent && max(s.nowMS, atMS) >= k.ExpiresMS:
+		return Token{}, fault.New(fault.CodeTokenExpired, "token %s", id)
+	}
+	return *k, nil
+}
+
+// OrphanedToken is the refusal of a token whose creator was removed.
+func OrphanedToken(id string) *fault.Error {
+	return fault.New(fault.CodeToken, "token %s is invalid, because its creator was removed from the cluster", id)
 }
 
 // SpendToken joins with a token. Of all that try, the first in the log wins; it may try
@@ -97,26 +156,20 @@ func (c *SpendToken) walk(w *wire.Coder) {
 }
 
 func (c *SpendToken) apply(t *change) *fault.Error {
-	k := t.tokens[c.ID]
-	if k == nil || subtle.ConstantTimeCompare(k.SecretHash[:], c.SecretHash[:]) != 1 {
-		return fault.New(fault.CodeToken, "no such token")
+	k, err := t.UsableToken(c.ID, c.SecretHash, c.Node, t.saidMS)
+	if err != nil {
+		return err
 	}
-	switch {
-	case t.revoked[c.Node] != nil:
-		return fault.New(fault.CodeRevoked, "node %s", c.Node)
-	case k.Spent && k.SpentBy != c.Node:
-		return fault.New(fault.CodeTokenSpent, "token %s", c.ID)
-	case k.Spent:
-	case max(t.nowMS, t.saidMS) >= k.ExpiresMS:
-		return fault.New(fault.CodeTokenExpired, "token %s", c.ID)
-	default:
-		next := *k
-		next.Spent, next.SpentBy, next.SpentMS = true, c.Node, t.nowMS
-		t.tokens[c.ID] = &next
+	if k.Pool != "" {
+		return fault.New(fault.CodeToken, "token %s is a pool token, which is never spent", c.ID)
+	}
+	if !k.Spent {
+		k.Spent, k.SpentBy, k.SpentMS = true, c.Node, t.nowMS
+		stored := k
+		t.tokens[c.ID] = &stored
 		t.event(Event{Kind: TokensChanged})
 	}
-	spent := *t.tokens[c.ID]
-	t.result.Token = &spent
+	t.result.Token = &k
 	return nil
 }
 

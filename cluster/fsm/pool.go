@@ -1,0 +1,152 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm/internal/wire"
+)
+
+// A pool is a group of workers that join with a reusable token and that the leader removes
+// when they are gone. A pool has no record of its own: tokens and members carry its name.
+//
+// A removed pool worker leaves no record either, so the state does not grow with the number
+// of workers that a fleet has had. Its certificate is refused because the certificate of a
+// worker is valid only while the worker is a member.
+
+// CreatePoolToken makes a token that any number of workers may join with, as long as their
+// pool has fewer than Limit members.
+type CreatePoolToken struct {
+	Header
+	ID         string
+	SecretHash Digest
+	Pool       string
+	Limit      uint32
+	ExpiresMS  int64
+}
+
+func (*CreatePoolToken) kind() kind { return kindCreatePoolToken }
+
+func (c *CreatePoolToken) walk(w *wire.Coder) {
+	w.Text(&c.ID, maxKeyBytes, "token")
+	w.Fixed(c.SecretHash[:], "secret hash")
+	w.Text(&c.Pool, maxNameBytes, "pool")
+	w.U32(&c.Limit, "limit")
+	w.Millis(&c.ExpiresMS, "expires")
+}
+
+func (c *CreatePoolToken) apply(t *change) *fault.Error {
+	switch {
+	case c.Pool == "":
+		return fault.New(fault.CodeField, "pool: must not be empty")
+	case c.Limit == 0 || c.Limit > MaxWorkers:
+		return fault.New(fault.CodeField, "limit: %d, want 1 to %d", c.Limit, MaxWorkers)
+	}
+	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: RoleWorker, ExpiresMS: c.ExpiresMS, Pool: c.Pool, Limit: c.Limit})
+}
+
+// JoinPool adds a worker to the pool of a token. The same worker may repeat it.
+type JoinPool struct {
+	Header
+	Token         string
+	SecretHash    Digest
+	Name          string
+	PublicKey     []byte // SPKI, DER; the worker's ID is its digest
+	APIAddress    string
+	GossipAddress string
+	Version       string
+}
+
+func (*JoinPool) kind() kind { return kindJoinPool }
+
+func (c *JoinPool) walk(w *wire.Coder) {
+	w.Text(&c.Token, maxKeyBytes, "token")
+	w.Fixed(c.SecretHash[:], "secret hash")
+	w.Text(&c.Name, maxNameBytes, "name")
+	w.Bytes(&c.PublicKey, maxSPKIBytes, "public key")
+	w.Text(&c.APIAddress, maxAddressBytes, "api address")
+	w.Text(&c.GossipAddress, maxAddressBytes, "gossip address")
+	w.Text(&c.Version, maxBuildBytes, "version")
+}
+
+func (c *JoinPool) apply(t *change) *fault.Error {
+	id := NodeIDOf(c.PublicKey)
+	k, err := t.UsableToken(c.Token, c.SecretHash, id, t.saidMS)
+	if err != nil {
+		return err
+	}
+	switch old := t.members[id]; {
+	case k.Pool == "":
+		return fault.New(fault.CodeToken, "token %s is not a pool token", c.Token)
+	case old != nil && old.Pool != k.Pool:
+		return fault.New(fault.CodeNameTaken, "the key of this worker belongs to the member %s, which is not in pool %s", old.Name, k.Pool)
+	case old == nil && t.PoolSize(k.Pool) >= int(k.Limit):
+		return PoolFull(k)
+	}
+	return t.putMember(&PutMember{
+		NodeID: id, Name: c.Name, Role: RoleWorker, PublicKey: c.PublicKey,
+		APIAddress: c.APIAddress, GossipAddress: c.GossipAddress, Version: c.Version,
+	}, k.Pool)
+}
+
+// PoolFull is the refusal of a worker whose pool has reached the limit of the token.
+func PoolFull(k Token) *fault.Error {
+	err := fault.New(fault.CodeTooBig, "pool %s has reached the token's limit of %d workers", k.Pool, k.Limit)
+	err.Remedy = "stop a worker of the pool, or create a pool token with a higher --limit"
+	return err
+}
+
+// PoolSize is the number of members in a pool.
+func (s *State) PoolSize(pool string) (count int) {
+	for _, m := range s.members {
+		if m.Pool == pool {
+			count++
+		}
+	}
+	return count
+}
+
+// RetireWorkers removes pool workers that are gone. It ignores IDs of other members, and IDs
+// of no member.
+type RetireWorkers struct {
+	Header
+	Workers []NodeID
+}
+
+func (*RetireWorkers) kind() kind { return kindRetireWorkers }
+
+func (c *RetireWorkers) walk(w *wire.Coder) {
+	wire.List(w, &c.Workers, MaxRetired, "workers", func(id *NodeID) { w.Fixed(id[:], "worker") })
+}
+
+func (c *RetireWorkers) apply(t *change) *fault.Error {
+	before := len(t.members)
+	for _, id := range c.Workers {
+		m := t.members[id]
+		if m == nil || m.Pool == "" {
+			continue
+		}
+		// A quarantined worker is revoked, so that a restart does not lift its quarantine.
+		if t.forgetQuarantineOf(id) && len(t.revoked) < maxRevoked {
+			t.revoked[id] = &Revocation{ID: id, Name: m.Name, By: t.actor, AtMS: t.nowMS}
+		}
+		delete(t.members, id)
+	}
+	if len(t.members) < before {
+		t.event(Event{Kind: MembersChanged})
+	}
+	return nil
+}
+
+// forgetQuarantineOf removes the entries about a pool worker and its devices, which would
+// otherwise apply to the next machine with the same name. It reports whether there were any.
+func (t *change) forgetQuarantineOf(worker NodeID) (found bool) {
+	for key, q := range t.quarantine {
+		if q.Node == worker && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
+			delete(t.quarantine, key)
+			found = true
+		}
+	}
+	if found {
+		t.event(Event{Kind: QuarantineChanged})
+	}
+	return found
+}
