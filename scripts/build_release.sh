@@ -1,31 +1,46 @@
 #!/usr/bin/env bash
 # Builds a release of the commit that is checked out:
-#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no]
+#   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3]
 # For each target: an archive, a Debian package and a bill of materials (CycloneDX). For all of
 # them: SHA256SUMS, and SHA256SUMS.sig if there is a key. KEY is what ssh-keygen signs with: a
 # private key, or a public one whose private half an agent or a security token holds.
-# With --gpu no the program loads no GPU drivers, and needs no glibc.
+# With --gpu no the program loads no GPU drivers, and needs no glibc. Every release has the
+# features prod and backend-plonky3; --features may name them, and nogpu, which is --gpu no.
 #
 # Whoever builds the same commit gets the same bytes: the source is a fresh copy of the commit,
 # and the compiler the one that go.mod names, which Go fetches if need be.
 set -euo pipefail
 
 targets=linux/amd64,linux/arm64 out=dist key= tags=prod,backend_plonky3
-usage() { sed -n '3p' "$0" | cut -c5- >&2; exit 2; }
+gpu=yes
+synopsis() { sed -n '3p' "$0" | cut -c5-; }
+usage() { echo "build_release: $1" >&2; synopsis >&2; exit 2; }
 while [ $# -gt 0 ]; do
   case $1 in
-    --target=* | --out=* | --sign-key=* | --gpu=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+    --target=* | --out=* | --sign-key=* | --gpu=* | --features=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+    --target | --out | --sign-key | --gpu | --features) ;;
+    -h | --help) synopsis; exit ;;
+    *) usage "$1 is not an option" ;;
   esac
-  [ $# -ge 2 ] && [ -n "$2" ] || usage
+  [ -n "${2:-}" ] || usage "$1 needs a value"
   case $1 in
     --target) targets=$2 ;;
     --out) out=$2 ;;
     --sign-key) key=$(realpath -- "$2") ;;
-    --gpu) case $2 in no) tags+=,nogpu ;; yes) ;; *) usage ;; esac ;;
-    *) usage ;;
+    --gpu) case $2 in no | yes) gpu=$2 ;; *) usage "--gpu $2: the values are yes and no" ;; esac ;;
+    --features)
+      IFS=', ' read -ra features <<< "$2"
+      for feature in "${features[@]}"; do
+        case $feature in
+          prod | backend-plonky3 | backend_plonky3) ;;
+          nogpu) gpu=no ;;
+          *) usage "--features $feature: a release can have prod, backend-plonky3 and nogpu" ;;
+        esac
+      done ;;
   esac
   shift 2
 done
+[ "$gpu" = yes ] || tags+=,nogpu
 for target in ${targets//,/ }; do
   case $target in
     linux/amd64 | linux/arm64) ;;

@@ -1,11 +1,36 @@
 #!/bin/sh
 # Checks that a program is fit for production: the plonky3 backend is compiled in, and proves;
 # a mock is not.
-#   scripts/verify_release_features.sh PROGRAM
+#   scripts/verify_release_features.sh [PROGRAM]
+# Without an argument it checks the program of every archive that scripts/build_release.sh has put
+# into dist/, or else bin/rpp-node, or else the rpp-node in PATH.
 # Of a program for another processor it reads what Go has recorded in it, which needs Go.
 set -eu
 
-program=${1:?usage: scripts/verify_release_features.sh PROGRAM}
+if [ $# = 0 ]; then
+	root=$(dirname "$0")/..
+	set -- dist/rpp-node-*.tar.gz
+	[ -f "$1" ] || set -- "$root"/dist/rpp-node-*.tar.gz
+	if [ -f "$1" ]; then
+		unpacked=$(mktemp -d)
+		trap 'rm -rf "$unpacked"' EXIT
+		for archive; do
+			echo "checking $archive"
+			tar -xzf "$archive" -C "$unpacked" --strip-components=2 --wildcards '*/bin/rpp-node'
+			sh "$0" "$unpacked/rpp-node"
+		done
+		exit
+	elif [ -f "$root/bin/rpp-node" ]; then
+		set -- "$root/bin/rpp-node"
+	elif installed=$(command -v rpp-node); then
+		set -- "$installed"
+	else
+		echo 'verify_release_features: found no program to check: run scripts/build_release.sh first, or name a program' >&2
+		exit 2
+	fi
+fi
+
+program=$1
 case $program in */*) ;; *) program=./$program ;; esac
 fail() { echo "verify_release_features: $program: $1" >&2; exit 1; }
 [ -f "$program" ] || fail 'no such file'

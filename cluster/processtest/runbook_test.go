@@ -128,7 +128,7 @@ var (
 	jobShown     = regexp.MustCompile(`(?m)^([0-9a-f]{64}) `)
 	witnessShown = regexp.MustCompile(`"witness_digest": "([^"]+)"`)
 	// elsewhere is what takes minutes, and what continuous integration does in steps of its own.
-	elsewhere = regexp.MustCompile(`^(scripts/(build_release|test)\.sh|go run \./cmd/simnet) `)
+	elsewhere = regexp.MustCompile(`^(scripts/(build_release|test)\.sh|scripts/analyze_simnet\.py|go run \./cmd/simnet) `)
 )
 
 // follow runs a step once, as an operator would. Where a cluster needs time, the document must

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -60,7 +61,61 @@ func with(t *testing.T, value any, keys ...string) string {
 	return string(b)
 }
 
-func TestAnalyze(t *testing.T) {
+// analyzer judges summaries: the command and the script must give the same verdicts.
+type analyzer func(args ...string) (code int, errs string)
+
+// withAnalyzers runs a test with 'simnet analyze' and with scripts/analyze_simnet.py.
+func withAnalyzers(t *testing.T, test func(*testing.T, analyzer)) {
+	t.Run("command", func(t *testing.T) {
+		test(t, func(args ...string) (int, string) {
+			code, _, errs := simnet(append([]string{"analyze"}, args...)...)
+			return code, errs
+		})
+	})
+	t.Run("script", func(t *testing.T) { test(t, script(t, "")) })
+}
+
+// script runs scripts/analyze_simnet.py in a directory.
+func script(t *testing.T, dir string) analyzer {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("python3 is not installed")
+	}
+	path, err := filepath.Abs(filepath.Join("..", "..", "scripts", "analyze_simnet.py"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func(args ...string) (int, string) {
+		var errs bytes.Buffer
+		cmd := exec.Command(path, args...)
+		cmd.Dir, cmd.Stderr = dir, &errs
+		if err := cmd.Run(); cmd.ProcessState == nil {
+			t.Fatal(err)
+		}
+		return cmd.ProcessState.ExitCode(), errs.String()
+	}
+}
+
+func TestScriptFindsSummaries(t *testing.T) {
+	dir := t.TempDir()
+	analyze := script(t, dir)
+	if code, errs := analyze(); code != exitUsage || !strings.Contains(errs, "run simnet first") {
+		t.Errorf("without a summary: exit %d: %s", code, errs)
+	}
+	folder := filepath.Join(dir, "artifacts", "simnet", "stress", "summaries")
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(folder, "stress.json"), []byte(with(t, []string{"\x1b[2J"}, "failures")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if code, errs := analyze(); code != exitFailed || !strings.Contains(errs, `the first: \x1b[2J`) {
+		t.Errorf("with a failed run: exit %d: %q", code, errs)
+	}
+}
+
+func TestAnalyze(t *testing.T) { withAnalyzers(t, testAnalyze) }
+
+func testAnalyze(t *testing.T, analyze analyzer) {
 	name := filepath.Join(t.TempDir(), "summary.json")
 	for _, c := range []struct {
 		what, text string
@@ -98,7 +153,7 @@ func TestAnalyze(t *testing.T) {
 		if err := os.WriteFile(name, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		code, _, errs := simnet(append([]string{"analyze", name}, c.args...)...)
+		code, errs := analyze(append([]string{name}, c.args...)...)
 		if code != c.code || !strings.Contains(errs, c.says) || (code == exitFailed) != strings.Contains(errs, "ERROR: ") {
 			t.Errorf("%s: exit %d, want %d with %q: %s", c.what, code, c.code, c.says, errs)
 		}
@@ -113,7 +168,9 @@ const steady = `{
   "resource_usage": {"avg_cpu_percent": 90, "max_rss_bytes": 240000000}
 }`
 
-func TestAnalyzeOperation(t *testing.T) {
+func TestAnalyzeOperation(t *testing.T) { withAnalyzers(t, testAnalyzeOperation) }
+
+func testAnalyzeOperation(t *testing.T, analyze analyzer) {
 	name := filepath.Join(t.TempDir(), "summary.json")
 	for old, bad := range map[string]string{
 		``:                                "",
@@ -137,7 +194,7 @@ func TestAnalyzeOperation(t *testing.T) {
 		if old == "" {
 			want = exitOK
 		}
-		if code, _, errs := simnet("analyze", name); code != want {
+		if code, errs := analyze(name); code != want {
 			t.Errorf("%s: exit %d, want %d: %s", bad, code, want, errs)
 		}
 	}
@@ -181,6 +238,11 @@ func TestRun(t *testing.T) {
 	if lines := strings.Split(strings.TrimSpace(string(table)), "\n"); err != nil || len(lines) != 4 || lines[0] != "run,prove_ms,verify_ms,proof_bytes" {
 		t.Errorf("%v: %s", err, table)
 	}
+	withAnalyzers(t, func(t *testing.T, analyze analyzer) {
+		if code, errs := analyze(filepath.Join(dir, "summaries", "small.json"), "--max-consensus-prove-p95", "120000"); code != exitOK {
+			t.Errorf("the summary of a real run: exit %d: %s", code, errs)
+		}
+	})
 }
 
 // A leader is cut off under load: the others go on, and nothing is lost. How long that takes
