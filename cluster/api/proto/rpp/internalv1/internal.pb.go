@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
+	v1 "rpp-node/cluster/api/proto/rpp/v1"
 	sync "sync"
 	unsafe "unsafe"
 )
@@ -1301,7 +1302,9 @@ type ReportRequest struct {
 	// BLAKE3-256 of the gossip keys that the node has, the one in use first.
 	GossipKeys [][]byte `protobuf:"bytes,11,rep,name=gossip_keys,json=gossipKeys,proto3" json:"gossip_keys,omitempty"`
 	// Drawn by the process that reports: two processes may run from copies of one disk.
-	Instance      []byte `protobuf:"bytes,12,opt,name=instance,proto3" json:"instance,omitempty"`
+	Instance []byte `protobuf:"bytes,12,opt,name=instance,proto3" json:"instance,omitempty"`
+	// The problems that the node has now. They reach the leader sooner this way than by gossip.
+	Findings      []*v1.HealthFinding `protobuf:"bytes,13,rep,name=findings,proto3" json:"findings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1420,6 +1423,13 @@ func (x *ReportRequest) GetInstance() []byte {
 	return nil
 }
 
+func (x *ReportRequest) GetFindings() []*v1.HealthFinding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
 type ReportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// What the node should hold.
@@ -1438,7 +1448,9 @@ type ReportResponse struct {
 	LastKeyRotationMs int64 `protobuf:"varint,8,opt,name=last_key_rotation_ms,json=lastKeyRotationMs,proto3" json:"last_key_rotation_ms,omitempty"`
 	// When keys were last asked to be ready: devices take those that they lack into memory, as far
 	// as there is room.
-	PreloadedMs   int64 `protobuf:"varint,9,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
+	PreloadedMs int64 `protobuf:"varint,9,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
+	// For a voter: the leader's assessment of the cluster. Absent from an older leader.
+	Assessment    *Assessment `protobuf:"bytes,10,opt,name=assessment,proto3" json:"assessment,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1536,6 +1548,57 @@ func (x *ReportResponse) GetPreloadedMs() int64 {
 	return 0
 }
 
+func (x *ReportResponse) GetAssessment() *Assessment {
+	if x != nil {
+		return x.Assessment
+	}
+	return nil
+}
+
+type Assessment struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Findings      []*v1.HealthFinding    `protobuf:"bytes,1,rep,name=findings,proto3" json:"findings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Assessment) Reset() {
+	*x = Assessment{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Assessment) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Assessment) ProtoMessage() {}
+
+func (x *Assessment) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Assessment.ProtoReflect.Descriptor instead.
+func (*Assessment) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Assessment) GetFindings() []*v1.HealthFinding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
 type Revoked struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1546,7 +1609,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1558,7 +1621,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1571,7 +1634,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -1606,7 +1669,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1618,7 +1681,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1631,7 +1694,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -1716,7 +1779,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1728,7 +1791,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1741,7 +1804,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Peer) GetId() []byte {
@@ -1783,7 +1846,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1795,7 +1858,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1808,7 +1871,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -1840,7 +1903,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1852,7 +1915,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1865,7 +1928,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -1961,7 +2024,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1973,7 +2036,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1986,7 +2049,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Hello) GetVersion() string {
@@ -2061,7 +2124,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2073,7 +2136,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2086,7 +2149,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -2148,7 +2211,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2160,7 +2223,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2173,7 +2236,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -2238,7 +2301,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2250,7 +2313,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2263,7 +2326,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -2309,7 +2372,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2321,7 +2384,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2334,7 +2397,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *DeviceState) GetName() string {
@@ -2406,7 +2469,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2418,7 +2481,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2431,7 +2494,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -2563,7 +2626,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2575,7 +2638,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2588,7 +2651,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -2656,7 +2719,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2668,7 +2731,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2681,7 +2744,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -2773,7 +2836,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2785,7 +2848,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2798,7 +2861,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -2831,7 +2894,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2843,7 +2906,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2856,7 +2919,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -2959,7 +3022,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2971,7 +3034,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2984,7 +3047,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -3034,7 +3097,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3046,7 +3109,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3059,7 +3122,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -3110,7 +3173,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3122,7 +3185,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3135,7 +3198,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -3243,7 +3306,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3255,7 +3318,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3268,7 +3331,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -3304,7 +3367,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3316,7 +3379,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3329,7 +3392,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Seat) GetDevice() string {
@@ -3372,7 +3435,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3384,7 +3447,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3397,7 +3460,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -3433,7 +3496,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3445,7 +3508,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3458,7 +3521,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -3492,7 +3555,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3504,7 +3567,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3517,7 +3580,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -3531,7 +3594,7 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\"L\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\"L\n" +
 	"\x05Piece\x12*\n" +
 	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
 	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\"#\n" +
@@ -3609,7 +3672,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fB\x03\x80\x01\x01R\x03key\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\"-\n" +
 	"\x11GossipKeyResponse\x12\x18\n" +
-	"\adigests\x18\x01 \x03(\tR\adigests\"\x8b\x03\n" +
+	"\adigests\x18\x01 \x03(\tR\adigests\"\xbe\x03\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -3626,7 +3689,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x01(\tR\rgossipAddress\x12\x1f\n" +
 	"\vgossip_keys\x18\v \x03(\fR\n" +
 	"gossipKeys\x12\x1a\n" +
-	"\binstance\x18\f \x01(\fR\binstance\"\x83\x03\n" +
+	"\binstance\x18\f \x01(\fR\binstance\x121\n" +
+	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\"\xc0\x03\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -3638,7 +3702,14 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"gossip_key\x18\x06 \x01(\fR\tgossipKey\x12%\n" +
 	"\x0egossip_version\x18\a \x01(\x04R\rgossipVersion\x12/\n" +
 	"\x14last_key_rotation_ms\x18\b \x01(\x03R\x11lastKeyRotationMs\x12!\n" +
-	"\fpreloaded_ms\x18\t \x01(\x03R\vpreloadedMs\".\n" +
+	"\fpreloaded_ms\x18\t \x01(\x03R\vpreloadedMs\x12;\n" +
+	"\n" +
+	"assessment\x18\n" +
+	" \x01(\v2\x1b.rpp.internal.v1.AssessmentR\n" +
+	"assessment\"?\n" +
+	"\n" +
+	"Assessment\x121\n" +
+	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +
 	"\aRevoked\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\"\xbb\x02\n" +
@@ -3863,7 +3934,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
 	(Order)(0),                    // 1: rpp.internal.v1.Order
@@ -3888,104 +3959,109 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*GossipKeyResponse)(nil),     // 20: rpp.internal.v1.GossipKeyResponse
 	(*ReportRequest)(nil),         // 21: rpp.internal.v1.ReportRequest
 	(*ReportResponse)(nil),        // 22: rpp.internal.v1.ReportResponse
-	(*Revoked)(nil),               // 23: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 24: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 25: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 26: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 27: rpp.internal.v1.WorkerMessage
-	(*Hello)(nil),                 // 28: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 29: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 30: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 31: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 32: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 33: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 34: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 35: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 36: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 37: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 38: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 39: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 40: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 41: rpp.internal.v1.Crew
-	(*Seat)(nil),                  // 42: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 43: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 44: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 45: rpp.internal.v1.Taken
-	nil,                           // 46: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 47: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 48: rpp.internal.v1.PartReport.StagesMsEntry
+	(*Assessment)(nil),            // 23: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 24: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 25: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 26: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 27: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 28: rpp.internal.v1.WorkerMessage
+	(*Hello)(nil),                 // 29: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 30: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 31: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 32: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 33: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 34: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 35: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 36: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 37: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 38: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 39: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 40: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 41: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 42: rpp.internal.v1.Crew
+	(*Seat)(nil),                  // 43: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 44: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 45: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 46: rpp.internal.v1.Taken
+	nil,                           // 47: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 48: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 49: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 50: rpp.v1.HealthFinding
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	26, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	26, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	24, // 2: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	25, // 3: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	23, // 4: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	28, // 5: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	31, // 6: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	33, // 7: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	36, // 8: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	29, // 9: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	30, // 10: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	30, // 11: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	46, // 12: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	47, // 13: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	26, // 14: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	41, // 15: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	32, // 16: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	26, // 17: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	26, // 18: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	26, // 19: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 20: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	48, // 21: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	34, // 22: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	35, // 23: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	26, // 24: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	38, // 25: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	40, // 26: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	43, // 27: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	44, // 28: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	45, // 29: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	39, // 30: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	26, // 31: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 32: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	26, // 33: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	26, // 34: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	41, // 35: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	42, // 36: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	26, // 37: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	26, // 38: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	26, // 39: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	26, // 40: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 41: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 42: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 43: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 44: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 45: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 46: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	17, // 47: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	19, // 48: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	21, // 49: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 50: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	27, // 51: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 52: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 53: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 54: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 55: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 56: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 57: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 58: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	18, // 59: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	20, // 60: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	22, // 61: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 62: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	37, // 63: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 64: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	53, // [53:65] is the sub-list for method output_type
-	41, // [41:53] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	27, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	27, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	50, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	25, // 3: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	26, // 4: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	24, // 5: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	23, // 6: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	50, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	29, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	32, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	34, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	37, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	30, // 12: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	31, // 13: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	31, // 14: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	47, // 15: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	48, // 16: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	27, // 17: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	42, // 18: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	33, // 19: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	27, // 20: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	27, // 21: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	27, // 22: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	0,  // 23: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	49, // 24: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	35, // 25: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	36, // 26: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	27, // 27: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	39, // 28: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	41, // 29: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	44, // 30: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	45, // 31: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	46, // 32: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	40, // 33: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	27, // 34: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 35: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	27, // 36: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	27, // 37: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	42, // 38: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	43, // 39: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	27, // 40: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	27, // 41: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	27, // 42: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	27, // 43: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 44: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 45: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 46: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 47: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 48: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 49: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	17, // 50: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	19, // 51: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	21, // 52: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 53: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	28, // 54: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 55: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 56: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 57: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 58: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 59: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 60: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 61: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	18, // 62: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	20, // 63: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	22, // 64: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 65: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	38, // 66: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 67: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	56, // [56:68] is the sub-list for method output_type
+	44, // [44:56] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -3993,13 +4069,13 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[25].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[26].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
 		(*WorkerMessage_Dropped)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[35].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[36].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -4012,7 +4088,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   47,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -83,8 +83,14 @@ type StatusResponse struct {
 	LogVersionReadable uint32 `protobuf:"varint,17,opt,name=log_version_readable,json=logVersionReadable,proto3" json:"log_version_readable,omitempty"`
 	// Absent while no leader answers.
 	Capacity *Capacity `protobuf:"bytes,18,opt,name=capacity,proto3" json:"capacity,omitempty"`
-	// Families that an incident holds.
-	Frozen        []string `protobuf:"bytes,19,rep,name=frozen,proto3" json:"frozen,omitempty"`
+	// Families that are frozen: their jobs are refused.
+	Frozen []string `protobuf:"bytes,19,rep,name=frozen,proto3" json:"frozen,omitempty"`
+	// The assessment that health and reasons summarise, the worst finding first.
+	Findings []*HealthFinding `protobuf:"bytes,20,rep,name=findings,proto3" json:"findings,omitempty"`
+	// When each frozen family was frozen.
+	FrozenSinceMs map[string]int64 `protobuf:"bytes,21,rep,name=frozen_since_ms,json=frozenSinceMs,proto3" json:"frozen_since_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// Absent while no leader answers, and if the leader is of a release that does not report it.
+	Admission     *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -252,6 +258,259 @@ func (x *StatusResponse) GetFrozen() []string {
 	return nil
 }
 
+func (x *StatusResponse) GetFindings() []*HealthFinding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetFrozenSinceMs() map[string]int64 {
+	if x != nil {
+		return x.FrozenSinceMs
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetAdmission() *Admission {
+	if x != nil {
+		return x.Admission
+	}
+	return nil
+}
+
+// HealthFinding is one problem, or one note, of a health assessment.
+type HealthFinding struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// unhealthy, degraded, or healthy for a note that needs no action now.
+	Level string `protobuf:"bytes,1,opt,name=level,proto3" json:"level,omitempty"`
+	// A stable name of the kind of problem, such as no-device or family-frozen.
+	Cause string `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The node, device, family or error code that the finding is about, if there is one.
+	Subject string `protobuf:"bytes,3,opt,name=subject,proto3" json:"subject,omitempty"`
+	Reason  string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Remedy  string `protobuf:"bytes,5,opt,name=remedy,proto3" json:"remedy,omitempty"`
+	// When the problem began, or when it was first noticed.
+	SinceMs       int64 `protobuf:"varint,6,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HealthFinding) Reset() {
+	*x = HealthFinding{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HealthFinding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HealthFinding) ProtoMessage() {}
+
+func (x *HealthFinding) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HealthFinding.ProtoReflect.Descriptor instead.
+func (*HealthFinding) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *HealthFinding) GetLevel() string {
+	if x != nil {
+		return x.Level
+	}
+	return ""
+}
+
+func (x *HealthFinding) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *HealthFinding) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *HealthFinding) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *HealthFinding) GetRemedy() string {
+	if x != nil {
+		return x.Remedy
+	}
+	return ""
+}
+
+func (x *HealthFinding) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+// Admission says which valid jobs the leader refuses.
+type Admission struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Every family that the cluster can prove.
+	Families []string `protobuf:"bytes,1,rep,name=families,proto3" json:"families,omitempty"`
+	// The conditions under which a job would be refused now, apart from frozen families.
+	Closed []*Refusal `protobuf:"bytes,2,rep,name=closed,proto3" json:"closed,omitempty"`
+	// Recent refusals that no lasting condition explains, one entry for each error code.
+	Recent        []*Refusal `protobuf:"bytes,3,rep,name=recent,proto3" json:"recent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Admission) Reset() {
+	*x = Admission{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Admission) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Admission) ProtoMessage() {}
+
+func (x *Admission) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Admission.ProtoReflect.Descriptor instead.
+func (*Admission) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Admission) GetFamilies() []string {
+	if x != nil {
+		return x.Families
+	}
+	return nil
+}
+
+func (x *Admission) GetClosed() []*Refusal {
+	if x != nil {
+		return x.Closed
+	}
+	return nil
+}
+
+func (x *Admission) GetRecent() []*Refusal {
+	if x != nil {
+		return x.Recent
+	}
+	return nil
+}
+
+type Refusal struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The error code that the submitter gets.
+	Code   string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// In Admission.closed: the families that are affected.
+	Families []string `protobuf:"bytes,3,rep,name=families,proto3" json:"families,omitempty"`
+	// In Admission.recent: how many submissions were refused, and when the first was.
+	Count         uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	SinceMs       int64  `protobuf:"varint,5,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Refusal) Reset() {
+	*x = Refusal{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Refusal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Refusal) ProtoMessage() {}
+
+func (x *Refusal) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
+func (*Refusal) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Refusal) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *Refusal) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Refusal) GetFamilies() []string {
+	if x != nil {
+		return x.Families
+	}
+	return nil
+}
+
+func (x *Refusal) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Refusal) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
 type RequestIssuerRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -260,7 +519,7 @@ type RequestIssuerRequest struct {
 
 func (x *RequestIssuerRequest) Reset() {
 	*x = RequestIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -272,7 +531,7 @@ func (x *RequestIssuerRequest) String() string {
 func (*RequestIssuerRequest) ProtoMessage() {}
 
 func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[2]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -285,7 +544,7 @@ func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerRequest.ProtoReflect.Descriptor instead.
 func (*RequestIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{2}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
 }
 
 type RequestIssuerResponse struct {
@@ -301,7 +560,7 @@ type RequestIssuerResponse struct {
 
 func (x *RequestIssuerResponse) Reset() {
 	*x = RequestIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -313,7 +572,7 @@ func (x *RequestIssuerResponse) String() string {
 func (*RequestIssuerResponse) ProtoMessage() {}
 
 func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[3]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -326,7 +585,7 @@ func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerResponse.ProtoReflect.Descriptor instead.
 func (*RequestIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{3}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RequestIssuerResponse) GetNode() string {
@@ -362,7 +621,7 @@ type TakeIssuerRequest struct {
 
 func (x *TakeIssuerRequest) Reset() {
 	*x = TakeIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -374,7 +633,7 @@ func (x *TakeIssuerRequest) String() string {
 func (*TakeIssuerRequest) ProtoMessage() {}
 
 func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[4]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -387,7 +646,7 @@ func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerRequest.ProtoReflect.Descriptor instead.
 func (*TakeIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *TakeIssuerRequest) GetChain() [][]byte {
@@ -414,7 +673,7 @@ type TakeIssuerResponse struct {
 
 func (x *TakeIssuerResponse) Reset() {
 	*x = TakeIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -426,7 +685,7 @@ func (x *TakeIssuerResponse) String() string {
 func (*TakeIssuerResponse) ProtoMessage() {}
 
 func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -439,7 +698,7 @@ func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerResponse.ProtoReflect.Descriptor instead.
 func (*TakeIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *TakeIssuerResponse) GetNode() string {
@@ -466,7 +725,7 @@ type FinaliseRequest struct {
 
 func (x *FinaliseRequest) Reset() {
 	*x = FinaliseRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -478,7 +737,7 @@ func (x *FinaliseRequest) String() string {
 func (*FinaliseRequest) ProtoMessage() {}
 
 func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -491,7 +750,7 @@ func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseRequest.ProtoReflect.Descriptor instead.
 func (*FinaliseRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *FinaliseRequest) GetForce() bool {
@@ -512,7 +771,7 @@ type FinaliseResponse struct {
 
 func (x *FinaliseResponse) Reset() {
 	*x = FinaliseResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -524,7 +783,7 @@ func (x *FinaliseResponse) String() string {
 func (*FinaliseResponse) ProtoMessage() {}
 
 func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -537,7 +796,7 @@ func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseResponse.ProtoReflect.Descriptor instead.
 func (*FinaliseResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *FinaliseResponse) GetLogVersion() uint32 {
@@ -565,13 +824,16 @@ type Queue struct {
 	Cancelled        uint64                 `protobuf:"varint,7,opt,name=cancelled,proto3" json:"cancelled,omitempty"`
 	Steals           uint64                 `protobuf:"varint,8,opt,name=steals,proto3" json:"steals,omitempty"`
 	Classes          []*ClassQueue          `protobuf:"bytes,9,rep,name=classes,proto3" json:"classes,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Submissions that this leader has refused since its process started. Refusals that are the
+	// tenant's own mistake, such as an invalid witness or an exceeded quota, are not counted.
+	Refused       uint64 `protobuf:"varint,10,opt,name=refused,proto3" json:"refused,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Queue) Reset() {
 	*x = Queue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -583,7 +845,7 @@ func (x *Queue) String() string {
 func (*Queue) ProtoMessage() {}
 
 func (x *Queue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -596,7 +858,7 @@ func (x *Queue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queue.ProtoReflect.Descriptor instead.
 func (*Queue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Queue) GetWaiting() uint32 {
@@ -662,6 +924,13 @@ func (x *Queue) GetClasses() []*ClassQueue {
 	return nil
 }
 
+func (x *Queue) GetRefused() uint64 {
+	if x != nil {
+		return x.Refused
+	}
+	return 0
+}
+
 type ClassQueue struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Class         string                 `protobuf:"bytes,1,opt,name=class,proto3" json:"class,omitempty"`
@@ -675,7 +944,7 @@ type ClassQueue struct {
 
 func (x *ClassQueue) Reset() {
 	*x = ClassQueue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -687,7 +956,7 @@ func (x *ClassQueue) String() string {
 func (*ClassQueue) ProtoMessage() {}
 
 func (x *ClassQueue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -700,7 +969,7 @@ func (x *ClassQueue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassQueue.ProtoReflect.Descriptor instead.
 func (*ClassQueue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ClassQueue) GetClass() string {
@@ -755,7 +1024,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -767,7 +1036,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -780,7 +1049,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Decision) GetAtMs() int64 {
@@ -867,13 +1136,15 @@ type Member struct {
 	Machine *Machine `protobuf:"bytes,20,opt,name=machine,proto3" json:"machine,omitempty"`
 	// By its own word.
 	CertificateEndMs int64 `protobuf:"varint,21,opt,name=certificate_end_ms,json=certificateEndMs,proto3" json:"certificate_end_ms,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The problems that the node reports about itself.
+	Findings      []*HealthFinding `protobuf:"bytes,22,rep,name=findings,proto3" json:"findings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -885,7 +1156,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -898,7 +1169,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Member) GetId() string {
@@ -1048,6 +1319,13 @@ func (x *Member) GetCertificateEndMs() int64 {
 	return 0
 }
 
+func (x *Member) GetFindings() []*HealthFinding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
 type Device struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unique in the cluster: node name, slash, index.
@@ -1065,14 +1343,16 @@ type Device struct {
 	// The same while every device is busy: less where devices share cores. Of one that takes work.
 	SustainedRates map[string]float64 `protobuf:"bytes,10,rep,name=sustained_rates,json=sustainedRates,proto3" json:"sustained_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// Of what it runs, as predicted.
-	LeftMs        int64 `protobuf:"varint,11,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
+	LeftMs int64 `protobuf:"varint,11,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
+	// Why the scheduler gives the device no work, such as "draining" or "silent". Empty if it gets work or pauses only briefly.
+	Standing      string `protobuf:"bytes,12,opt,name=standing,proto3" json:"standing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1084,7 +1364,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1097,7 +1377,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Device) GetName() string {
@@ -1177,6 +1457,13 @@ func (x *Device) GetLeftMs() int64 {
 	return 0
 }
 
+func (x *Device) GetStanding() string {
+	if x != nil {
+		return x.Standing
+	}
+	return ""
+}
+
 type MembersRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1185,7 +1472,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +1484,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +1497,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 type MembersResponse struct {
@@ -1222,7 +1509,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1234,7 +1521,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1247,7 +1534,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *MembersResponse) GetMembers() []*Member {
@@ -1271,7 +1558,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1570,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1583,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *CreateTokenRequest) GetRole() string {
@@ -1332,7 +1619,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1344,7 +1631,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1644,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -1389,7 +1676,7 @@ type ListTokensRequest struct {
 
 func (x *ListTokensRequest) Reset() {
 	*x = ListTokensRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1401,7 +1688,7 @@ func (x *ListTokensRequest) String() string {
 func (*ListTokensRequest) ProtoMessage() {}
 
 func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1414,7 +1701,7 @@ func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensRequest.ProtoReflect.Descriptor instead.
 func (*ListTokensRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 type ListTokensResponse struct {
@@ -1426,7 +1713,7 @@ type ListTokensResponse struct {
 
 func (x *ListTokensResponse) Reset() {
 	*x = ListTokensResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1438,7 +1725,7 @@ func (x *ListTokensResponse) String() string {
 func (*ListTokensResponse) ProtoMessage() {}
 
 func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1451,7 +1738,7 @@ func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensResponse.ProtoReflect.Descriptor instead.
 func (*ListTokensResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListTokensResponse) GetTokens() []*Token {
@@ -1475,7 +1762,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1487,7 +1774,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1500,7 +1787,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Token) GetId() string {
@@ -1554,7 +1841,7 @@ type RevokeTokenRequest struct {
 
 func (x *RevokeTokenRequest) Reset() {
 	*x = RevokeTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1566,7 +1853,7 @@ func (x *RevokeTokenRequest) String() string {
 func (*RevokeTokenRequest) ProtoMessage() {}
 
 func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1579,7 +1866,7 @@ func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenRequest.ProtoReflect.Descriptor instead.
 func (*RevokeTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RevokeTokenRequest) GetId() string {
@@ -1597,7 +1884,7 @@ type RevokeTokenResponse struct {
 
 func (x *RevokeTokenResponse) Reset() {
 	*x = RevokeTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1609,7 +1896,7 @@ func (x *RevokeTokenResponse) String() string {
 func (*RevokeTokenResponse) ProtoMessage() {}
 
 func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1622,7 +1909,7 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 type DrainRequest struct {
@@ -1635,7 +1922,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1647,7 +1934,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1660,7 +1947,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -1687,7 +1974,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1699,7 +1986,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1712,7 +1999,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *DrainResponse) GetRunning() uint32 {
@@ -1738,7 +2025,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1750,7 +2037,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1763,7 +2050,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RemoveRequest) GetNode() string {
@@ -1781,7 +2068,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1793,7 +2080,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1806,7 +2093,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 type TransferLeadershipRequest struct {
@@ -1819,7 +2106,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1831,7 +2118,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1844,7 +2131,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TransferLeadershipRequest) GetNode() string {
@@ -1863,7 +2150,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1875,7 +2162,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1888,7 +2175,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TransferLeadershipResponse) GetLeader() string {
@@ -1906,7 +2193,7 @@ type SnapshotRequest struct {
 
 func (x *SnapshotRequest) Reset() {
 	*x = SnapshotRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1918,7 +2205,7 @@ func (x *SnapshotRequest) String() string {
 func (*SnapshotRequest) ProtoMessage() {}
 
 func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1931,7 +2218,7 @@ func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotRequest.ProtoReflect.Descriptor instead.
 func (*SnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 type SnapshotResponse struct {
@@ -1945,7 +2232,7 @@ type SnapshotResponse struct {
 
 func (x *SnapshotResponse) Reset() {
 	*x = SnapshotResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1957,7 +2244,7 @@ func (x *SnapshotResponse) String() string {
 func (*SnapshotResponse) ProtoMessage() {}
 
 func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1970,7 +2257,7 @@ func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResponse.ProtoReflect.Descriptor instead.
 func (*SnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SnapshotResponse) GetNode() string {
@@ -2002,7 +2289,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2014,7 +2301,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2027,7 +2314,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 type BackupResponse struct {
@@ -2041,7 +2328,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2053,7 +2340,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2066,7 +2353,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *BackupResponse) GetData() []byte {
@@ -2095,7 +2382,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2107,7 +2394,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2120,7 +2407,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -2154,7 +2441,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2166,7 +2453,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2179,7 +2466,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -2204,7 +2491,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2216,7 +2503,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2229,7 +2516,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 type RotateGossipKeyResponse struct {
@@ -2242,7 +2529,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2254,7 +2541,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2267,7 +2554,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -2292,7 +2579,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2304,7 +2591,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2317,7 +2604,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 type ListQuarantineResponse struct {
@@ -2329,7 +2616,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2341,7 +2628,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2354,7 +2641,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -2380,7 +2667,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2392,7 +2679,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2405,7 +2692,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -2468,7 +2755,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2480,7 +2767,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2780,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -2525,7 +2812,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2537,7 +2824,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2550,7 +2837,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 type PreloadRequest struct {
@@ -2564,7 +2851,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2576,7 +2863,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2589,7 +2876,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -2617,7 +2904,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2629,7 +2916,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2642,7 +2929,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -2674,7 +2961,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2686,7 +2973,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2699,7 +2986,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 type CoverageResponse struct {
@@ -2712,7 +2999,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2724,7 +3011,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2737,7 +3024,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -2767,7 +3054,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2779,7 +3066,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2792,7 +3079,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -2838,7 +3125,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2850,7 +3137,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2863,7 +3150,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -2955,7 +3242,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2967,7 +3254,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2980,7 +3267,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -3008,7 +3295,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3020,7 +3307,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3033,7 +3320,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -3072,7 +3359,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3084,7 +3371,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3097,7 +3384,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -3138,7 +3425,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3150,7 +3437,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3163,7 +3450,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -3190,7 +3477,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3202,7 +3489,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3215,7 +3502,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -3240,7 +3527,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3252,7 +3539,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3265,7 +3552,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 type ListValidatorsRequest struct {
@@ -3278,7 +3565,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3290,7 +3577,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3303,7 +3590,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -3322,7 +3609,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3334,7 +3621,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3347,7 +3634,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -3376,7 +3663,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3388,7 +3675,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3401,7 +3688,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -3472,7 +3759,7 @@ var File_rpp_v1_cluster_proto protoreflect.FileDescriptor
 const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"\x0f\n" +
-	"\rStatusRequest\"\xfa\x04\n" +
+	"\rStatusRequest\"\xf3\x06\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -3494,7 +3781,30 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"logVersion\x120\n" +
 	"\x14log_version_readable\x18\x11 \x01(\rR\x12logVersionReadable\x12,\n" +
 	"\bcapacity\x18\x12 \x01(\v2\x10.rpp.v1.CapacityR\bcapacity\x12\x16\n" +
-	"\x06frozen\x18\x13 \x03(\tR\x06frozen\"\x16\n" +
+	"\x06frozen\x18\x13 \x03(\tR\x06frozen\x121\n" +
+	"\bfindings\x18\x14 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12Q\n" +
+	"\x0ffrozen_since_ms\x18\x15 \x03(\v2).rpp.v1.StatusResponse.FrozenSinceMsEntryR\rfrozenSinceMs\x12/\n" +
+	"\tadmission\x18\x16 \x01(\v2\x11.rpp.v1.AdmissionR\tadmission\x1a@\n" +
+	"\x12FrozenSinceMsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xa0\x01\n" +
+	"\rHealthFinding\x12\x14\n" +
+	"\x05level\x18\x01 \x01(\tR\x05level\x12\x14\n" +
+	"\x05cause\x18\x02 \x01(\tR\x05cause\x12\x18\n" +
+	"\asubject\x18\x03 \x01(\tR\asubject\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x16\n" +
+	"\x06remedy\x18\x05 \x01(\tR\x06remedy\x12\x19\n" +
+	"\bsince_ms\x18\x06 \x01(\x03R\asinceMs\"y\n" +
+	"\tAdmission\x12\x1a\n" +
+	"\bfamilies\x18\x01 \x03(\tR\bfamilies\x12'\n" +
+	"\x06closed\x18\x02 \x03(\v2\x0f.rpp.v1.RefusalR\x06closed\x12'\n" +
+	"\x06recent\x18\x03 \x03(\v2\x0f.rpp.v1.RefusalR\x06recent\"\x82\x01\n" +
+	"\aRefusal\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x1a\n" +
+	"\bfamilies\x18\x03 \x03(\tR\bfamilies\x12\x14\n" +
+	"\x05count\x18\x04 \x01(\x04R\x05count\x12\x19\n" +
+	"\bsince_ms\x18\x05 \x01(\x03R\asinceMs\"\x16\n" +
 	"\x14RequestIssuerRequest\"S\n" +
 	"\x15RequestIssuerResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
@@ -3512,7 +3822,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10FinaliseResponse\x12\x1f\n" +
 	"\vlog_version\x18\x01 \x01(\rR\n" +
 	"logVersion\x12\x16\n" +
-	"\x06former\x18\x02 \x01(\rR\x06former\"\x9f\x02\n" +
+	"\x06former\x18\x02 \x01(\rR\x06former\"\xb9\x02\n" +
 	"\x05Queue\x12\x18\n" +
 	"\awaiting\x18\x01 \x01(\rR\awaiting\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x1c\n" +
@@ -3522,7 +3832,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06failed\x18\x06 \x01(\x04R\x06failed\x12\x1c\n" +
 	"\tcancelled\x18\a \x01(\x04R\tcancelled\x12\x16\n" +
 	"\x06steals\x18\b \x01(\x04R\x06steals\x12,\n" +
-	"\aclasses\x18\t \x03(\v2\x12.rpp.v1.ClassQueueR\aclasses\"\x9c\x01\n" +
+	"\aclasses\x18\t \x03(\v2\x12.rpp.v1.ClassQueueR\aclasses\x12\x18\n" +
+	"\arefused\x18\n" +
+	" \x01(\x04R\arefused\"\x9c\x01\n" +
 	"\n" +
 	"ClassQueue\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\tR\x05class\x12\x18\n" +
@@ -3539,7 +3851,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\x88\x05\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xbb\x05\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -3567,7 +3879,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"audit_head\x18\x13 \x01(\fR\tauditHead\x12)\n" +
 	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\x12,\n" +
-	"\x12certificate_end_ms\x18\x15 \x01(\x03R\x10certificateEndMs\"\xe9\x03\n" +
+	"\x12certificate_end_ms\x18\x15 \x01(\x03R\x10certificateEndMs\x121\n" +
+	"\bfindings\x18\x16 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\"\x85\x04\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3580,7 +3893,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05rates\x18\t \x03(\v2\x19.rpp.v1.Device.RatesEntryR\x05rates\x12K\n" +
 	"\x0fsustained_rates\x18\n" +
 	" \x03(\v2\".rpp.v1.Device.SustainedRatesEntryR\x0esustainedRates\x12\x17\n" +
-	"\aleft_ms\x18\v \x01(\x03R\x06leftMs\x1a8\n" +
+	"\aleft_ms\x18\v \x01(\x03R\x06leftMs\x12\x1a\n" +
+	"\bstanding\x18\f \x01(\tR\bstanding\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3781,141 +4095,151 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
-	(*RequestIssuerRequest)(nil),       // 2: rpp.v1.RequestIssuerRequest
-	(*RequestIssuerResponse)(nil),      // 3: rpp.v1.RequestIssuerResponse
-	(*TakeIssuerRequest)(nil),          // 4: rpp.v1.TakeIssuerRequest
-	(*TakeIssuerResponse)(nil),         // 5: rpp.v1.TakeIssuerResponse
-	(*FinaliseRequest)(nil),            // 6: rpp.v1.FinaliseRequest
-	(*FinaliseResponse)(nil),           // 7: rpp.v1.FinaliseResponse
-	(*Queue)(nil),                      // 8: rpp.v1.Queue
-	(*ClassQueue)(nil),                 // 9: rpp.v1.ClassQueue
-	(*Decision)(nil),                   // 10: rpp.v1.Decision
-	(*Member)(nil),                     // 11: rpp.v1.Member
-	(*Device)(nil),                     // 12: rpp.v1.Device
-	(*MembersRequest)(nil),             // 13: rpp.v1.MembersRequest
-	(*MembersResponse)(nil),            // 14: rpp.v1.MembersResponse
-	(*CreateTokenRequest)(nil),         // 15: rpp.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 16: rpp.v1.CreateTokenResponse
-	(*ListTokensRequest)(nil),          // 17: rpp.v1.ListTokensRequest
-	(*ListTokensResponse)(nil),         // 18: rpp.v1.ListTokensResponse
-	(*Token)(nil),                      // 19: rpp.v1.Token
-	(*RevokeTokenRequest)(nil),         // 20: rpp.v1.RevokeTokenRequest
-	(*RevokeTokenResponse)(nil),        // 21: rpp.v1.RevokeTokenResponse
-	(*DrainRequest)(nil),               // 22: rpp.v1.DrainRequest
-	(*DrainResponse)(nil),              // 23: rpp.v1.DrainResponse
-	(*RemoveRequest)(nil),              // 24: rpp.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 25: rpp.v1.RemoveResponse
-	(*TransferLeadershipRequest)(nil),  // 26: rpp.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 27: rpp.v1.TransferLeadershipResponse
-	(*SnapshotRequest)(nil),            // 28: rpp.v1.SnapshotRequest
-	(*SnapshotResponse)(nil),           // 29: rpp.v1.SnapshotResponse
-	(*BackupRequest)(nil),              // 30: rpp.v1.BackupRequest
-	(*BackupResponse)(nil),             // 31: rpp.v1.BackupResponse
-	(*RestoreRequest)(nil),             // 32: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 33: rpp.v1.RestoreResponse
-	(*RotateGossipKeyRequest)(nil),     // 34: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 35: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 36: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 37: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 38: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 39: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 40: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 41: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 42: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 43: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 44: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 45: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 46: rpp.v1.KeyCoverage
-	(*RotateRequest)(nil),              // 47: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 48: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 49: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 50: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 51: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 52: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 53: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 54: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 55: rpp.v1.ValidatorKeys
-	nil,                                // 56: rpp.v1.Device.RatesEntry
-	nil,                                // 57: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 58: rpp.v1.KeyCoverage.NodesEntry
-	(*Capacity)(nil),                   // 59: rpp.v1.Capacity
-	(*Machine)(nil),                    // 60: rpp.v1.Machine
+	(*HealthFinding)(nil),              // 2: rpp.v1.HealthFinding
+	(*Admission)(nil),                  // 3: rpp.v1.Admission
+	(*Refusal)(nil),                    // 4: rpp.v1.Refusal
+	(*RequestIssuerRequest)(nil),       // 5: rpp.v1.RequestIssuerRequest
+	(*RequestIssuerResponse)(nil),      // 6: rpp.v1.RequestIssuerResponse
+	(*TakeIssuerRequest)(nil),          // 7: rpp.v1.TakeIssuerRequest
+	(*TakeIssuerResponse)(nil),         // 8: rpp.v1.TakeIssuerResponse
+	(*FinaliseRequest)(nil),            // 9: rpp.v1.FinaliseRequest
+	(*FinaliseResponse)(nil),           // 10: rpp.v1.FinaliseResponse
+	(*Queue)(nil),                      // 11: rpp.v1.Queue
+	(*ClassQueue)(nil),                 // 12: rpp.v1.ClassQueue
+	(*Decision)(nil),                   // 13: rpp.v1.Decision
+	(*Member)(nil),                     // 14: rpp.v1.Member
+	(*Device)(nil),                     // 15: rpp.v1.Device
+	(*MembersRequest)(nil),             // 16: rpp.v1.MembersRequest
+	(*MembersResponse)(nil),            // 17: rpp.v1.MembersResponse
+	(*CreateTokenRequest)(nil),         // 18: rpp.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 19: rpp.v1.CreateTokenResponse
+	(*ListTokensRequest)(nil),          // 20: rpp.v1.ListTokensRequest
+	(*ListTokensResponse)(nil),         // 21: rpp.v1.ListTokensResponse
+	(*Token)(nil),                      // 22: rpp.v1.Token
+	(*RevokeTokenRequest)(nil),         // 23: rpp.v1.RevokeTokenRequest
+	(*RevokeTokenResponse)(nil),        // 24: rpp.v1.RevokeTokenResponse
+	(*DrainRequest)(nil),               // 25: rpp.v1.DrainRequest
+	(*DrainResponse)(nil),              // 26: rpp.v1.DrainResponse
+	(*RemoveRequest)(nil),              // 27: rpp.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 28: rpp.v1.RemoveResponse
+	(*TransferLeadershipRequest)(nil),  // 29: rpp.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 30: rpp.v1.TransferLeadershipResponse
+	(*SnapshotRequest)(nil),            // 31: rpp.v1.SnapshotRequest
+	(*SnapshotResponse)(nil),           // 32: rpp.v1.SnapshotResponse
+	(*BackupRequest)(nil),              // 33: rpp.v1.BackupRequest
+	(*BackupResponse)(nil),             // 34: rpp.v1.BackupResponse
+	(*RestoreRequest)(nil),             // 35: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 36: rpp.v1.RestoreResponse
+	(*RotateGossipKeyRequest)(nil),     // 37: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 38: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 39: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 40: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 41: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 42: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 43: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 44: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 45: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 46: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 47: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 48: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 49: rpp.v1.KeyCoverage
+	(*RotateRequest)(nil),              // 50: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 51: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 52: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 53: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 54: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 55: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 56: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 57: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 58: rpp.v1.ValidatorKeys
+	nil,                                // 59: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 60: rpp.v1.Device.RatesEntry
+	nil,                                // 61: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 62: rpp.v1.KeyCoverage.NodesEntry
+	(*Capacity)(nil),                   // 63: rpp.v1.Capacity
+	(*Machine)(nil),                    // 64: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	11, // 0: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	8,  // 1: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	10, // 2: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	46, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	59, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
-	9,  // 5: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	12, // 6: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	60, // 7: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	56, // 8: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	57, // 9: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	11, // 10: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	19, // 11: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	38, // 12: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	46, // 13: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	46, // 14: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	45, // 15: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	58, // 16: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	55, // 17: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	55, // 18: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 19: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	13, // 20: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	15, // 21: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	17, // 22: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	20, // 23: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	22, // 24: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	24, // 25: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	26, // 26: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	28, // 27: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	30, // 28: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	32, // 29: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	34, // 30: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	36, // 31: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	39, // 32: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	6,  // 33: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	2,  // 34: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	4,  // 35: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	41, // 36: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	43, // 37: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	47, // 38: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	49, // 39: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	51, // 40: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	53, // 41: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 42: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	14, // 43: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	16, // 44: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	18, // 45: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	21, // 46: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	23, // 47: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	25, // 48: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	27, // 49: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	29, // 50: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	31, // 51: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	33, // 52: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	35, // 53: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	37, // 54: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	40, // 55: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	7,  // 56: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	3,  // 57: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	5,  // 58: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	42, // 59: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	44, // 60: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	48, // 61: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	50, // 62: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	52, // 63: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	54, // 64: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	42, // [42:65] is the sub-list for method output_type
-	19, // [19:42] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	14, // 0: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	11, // 1: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	13, // 2: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	49, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	63, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	2,  // 5: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
+	59, // 6: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	3,  // 7: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
+	4,  // 8: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	4,  // 9: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	12, // 10: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	15, // 11: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	64, // 12: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	2,  // 13: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	60, // 14: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	61, // 15: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	14, // 16: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	22, // 17: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	41, // 18: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	49, // 19: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	49, // 20: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	48, // 21: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	62, // 22: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	58, // 23: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	58, // 24: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 25: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	16, // 26: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	18, // 27: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	20, // 28: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	23, // 29: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	25, // 30: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	27, // 31: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	29, // 32: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	31, // 33: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	33, // 34: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	35, // 35: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	37, // 36: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	39, // 37: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	42, // 38: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	9,  // 39: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	5,  // 40: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	7,  // 41: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	44, // 42: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	46, // 43: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	50, // 44: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	52, // 45: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	54, // 46: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	56, // 47: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 48: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	17, // 49: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	19, // 50: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	21, // 51: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	24, // 52: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	26, // 53: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	28, // 54: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	30, // 55: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	32, // 56: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	34, // 57: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	36, // 58: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	38, // 59: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	40, // 60: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	43, // 61: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	10, // 62: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	6,  // 63: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	8,  // 64: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	45, // 65: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	47, // 66: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	51, // 67: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	53, // 68: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	55, // 69: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	57, // 70: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	48, // [48:71] is the sub-list for method output_type
+	25, // [25:48] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -3924,14 +4248,14 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[47].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[50].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   59,
+			NumMessages:   63,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
