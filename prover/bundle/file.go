@@ -37,22 +37,35 @@ func Encode(children [][]byte) ([]byte, error) {
 	return b, err
 }
 
+// headerBytes is the size of the magic, the version and the number of children.
+const headerBytes = len(magic) + 1 + 4
+
+// countChildren checks the header at the start of a file and returns the number of children.
+func countChildren(file []byte) (int, error) {
+	switch {
+	case !Is(file) || len(file) < headerBytes:
+		return 0, fmt.Errorf("%w: it does not begin like one", ErrFile)
+	case file[len(magic)] != version:
+		return 0, fmt.Errorf("%w: version %d, this release reads %d", ErrFile, file[len(magic)], version)
+	}
+	count := binary.LittleEndian.Uint32(file[headerBytes-4:])
+	if count < 1 || count > MaxChildren {
+		return 0, fmt.Errorf("%w: %d children, want 1 to %d", ErrFile, count, MaxChildren)
+	}
+	return int(count), nil
+}
+
 // Decode returns the proof files of a bundle, unread. They alias it.
 func Decode(file []byte) (children [][]byte, err error) {
-	const head = len(magic) + 1 + 4
-	switch {
-	case !Is(file) || len(file) < head:
-		return nil, fmt.Errorf("%w: it does not begin like one", ErrFile)
-	case file[len(magic)] != version:
-		return nil, fmt.Errorf("%w: version %d, this release reads %d", ErrFile, file[len(magic)], version)
-	case len(file) > MaxBytes:
+	count, err := countChildren(file)
+	if err != nil {
+		return nil, err
+	}
+	if len(file) > MaxBytes {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrFile, len(file), MaxBytes)
 	}
-	count, rest := binary.LittleEndian.Uint32(file[head-4:]), file[head:]
-	if count < 1 || count > MaxChildren {
-		return nil, fmt.Errorf("%w: %d children, want 1 to %d", ErrFile, count, MaxChildren)
-	}
-	for i := range int(count) {
+	rest := file[headerBytes:]
+	for i := range count {
 		if len(rest) < 4 || binary.LittleEndian.Uint32(rest) > uint32(len(rest)-4) {
 			return nil, &ChildError{i + 1, fmt.Errorf("%w: it is cut short", ErrFile)}
 		}
@@ -65,22 +78,28 @@ func Decode(file []byte) (children [][]byte, err error) {
 	return children, nil
 }
 
-// Verify has verify judge every child of a file, and then checks what links them.
+// Verify checks what links the children of a file, which is cheap, and then has verify judge
+// every child.
 func Verify(file []byte, verify func(*container.File) error) (Span, error) {
 	children, err := Decode(file)
 	if err != nil {
 		return Span{}, err
 	}
-	var stated []Statement
+	files, stated := make([]*container.File, len(children)), make([]Statement, len(children))
 	for i, c := range children {
-		f, err := container.Decode(c)
-		if err == nil {
-			err = verify(f)
-		}
-		if err != nil {
+		if files[i], err = container.Decode(c); err != nil {
 			return Span{}, &ChildError{i + 1, err}
 		}
-		stated = append(stated, Of(f))
+		stated[i] = Of(files[i])
 	}
-	return Check(stated)
+	span, err := Check(stated)
+	if err != nil {
+		return Span{}, err
+	}
+	for i, f := range files {
+		if err := verify(f); err != nil {
+			return Span{}, &ChildError{i + 1, err}
+		}
+	}
+	return span, nil
 }

@@ -23,6 +23,10 @@ type Variant struct {
 	take     func(Witness) (Witness, error)
 	// statement reads public values, and returns the chain that they name, if they name one.
 	statement func(publics [][]field.Elem) (chain *uint64, err error)
+	values    func([]field.Elem) ([]Value, error)
+
+	// Weakness says why a later version has superseded this one. It is empty for the newest version.
+	Weakness string
 }
 
 // Circuit builds the variant's circuit.
@@ -76,6 +80,8 @@ type Family struct {
 	SampleOf func(o SampleOptions) (Witness, error)
 	// SampleChain makes so many, for a bundle; nil if the family has none.
 	SampleChain func(o SampleOptions, count int) ([]Witness, error)
+
+	format, magic string // how the two forms of a witness file name the family
 }
 
 // SampleOptions say what a sample is to be. Equal options give equal witnesses.

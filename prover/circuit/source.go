@@ -17,6 +17,8 @@ type source[V any, W encoded] struct {
 	size     int    // of a sample, by default, in unit
 	unit     string
 	version  uint32 // of variants; raised whenever the constraints change
+	format   string // what a JSON witness calls itself
+	magic    string // the first bytes of a binary witness
 
 	variants      []V
 	former        []edition[V]
@@ -37,6 +39,7 @@ type source[V any, W encoded] struct {
 	publicTable int                   // the only one with public values
 	// statement reads its values, and returns the chain that they name, if they name one.
 	statement func(V, []field.Elem) (*uint64, error)
+	values    func(V, []field.Elem) ([]Value, error) // names the public values
 	traces    func(V, W) ([]matrix.Matrix, [][]field.Elem, error)
 }
 
@@ -44,6 +47,7 @@ type source[V any, W encoded] struct {
 type edition[V any] struct {
 	version  uint32
 	variants []V
+	weakness string // why a later version replaced this one
 }
 
 // encoded is what the witnesses of all families can do.
@@ -74,7 +78,7 @@ func (s *source[V, W]) family() Family {
 		return sourced[V, W]{s, v, w}, nil
 	}
 	f := Family{
-		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit,
+		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit, format: s.format, magic: s.magic,
 		Decode: func(b []byte) (Witness, error) { return wrap(s.decode(b)) },
 		Sample: func(size int, seed uint64) (Witness, error) {
 			return wrap(s.sampleOf(SampleOptions{Size: size, Seed: seed}))
@@ -89,7 +93,9 @@ func (s *source[V, W]) family() Family {
 	}
 	for _, e := range s.former {
 		for _, v := range e.variants {
-			f.Former = append(f.Former, s.variant(v, e.version))
+			former := s.variant(v, e.version)
+			former.Weakness = e.weakness
+			f.Former = append(f.Former, former)
 		}
 	}
 	return f
@@ -125,7 +131,8 @@ func (s *source[V, W]) chainOf(o SampleOptions, count int) (all []Witness, err e
 func (s *source[V, W]) variant(v V, version uint32) Variant {
 	return Variant{
 		Family: s.name, Name: s.variantName(v), Version: version, Heights: s.heights(v), Capacity: s.capacity(v),
-		build: func() *air.Circuit { return s.circuit(v) },
+		build:  func() *air.Circuit { return s.circuit(v) },
+		values: func(values []field.Elem) ([]Value, error) { return s.values(v, values) },
 		take: func(w Witness) (Witness, error) {
 			own, ok := w.(sourced[V, W])
 			if !ok || own.Variant() != s.variantName(v) {

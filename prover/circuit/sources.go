@@ -14,6 +14,7 @@ import (
 
 var pruningSource = source[pruning.Variant, *pruning.Witness]{
 	name: pruning.Family, standard: pruning.Default, size: 512, unit: "transactions", version: 1,
+	format: pruning.WitnessFormat, magic: pruning.WitnessMagic,
 	variants:      pruning.Variants(),
 	variantName:   func(v pruning.Variant) string { return v.Name },
 	variantByName: pruning.VariantByName,
@@ -35,6 +36,10 @@ var pruningSource = source[pruning.Variant, *pruning.Witness]{
 		_, err := v.DecodePublics(values)
 		return nil, err
 	},
+	values: func(v pruning.Variant, values []field.Elem) ([]Value, error) {
+		p, err := v.DecodePublics(values)
+		return named(p), err
+	},
 	publics: func(v pruning.Variant, w *pruning.Witness) ([][]field.Elem, error) {
 		p, err := pruning.Statement(v, w)
 		return p.Lists(v), err
@@ -55,6 +60,7 @@ var pruningSource = source[pruning.Variant, *pruning.Witness]{
 
 var consensusSource = source[consensus.Variant, *consensus.Witness]{
 	name: consensus.Family, standard: consensus.Default, size: 96, unit: "validators", version: 1,
+	format: consensus.WitnessFormat, magic: consensus.WitnessMagic,
 	variants:      consensus.Variants(),
 	variantName:   func(v consensus.Variant) string { return v.Name },
 	variantByName: consensus.VariantByName,
@@ -71,6 +77,10 @@ var consensusSource = source[consensus.Variant, *consensus.Witness]{
 		p, err := v.DecodePublics(values)
 		return &p.Vote.Chain, err
 	},
+	values: func(v consensus.Variant, values []field.Elem) ([]Value, error) {
+		p, err := v.DecodePublics(values)
+		return named(p), err
+	},
 	publics: func(v consensus.Variant, w *consensus.Witness) ([][]field.Elem, error) {
 		p := consensus.StatementOfChecked(w) // nobody else has it since it was decoded or sampled
 		return p.Lists(v), nil
@@ -83,6 +93,7 @@ var consensusSource = source[consensus.Variant, *consensus.Witness]{
 
 var uptimeSource = source[uptime.Variant, *uptime.Witness]{
 	name: uptime.Family, standard: uptime.Default, size: 12, unit: "heartbeats", version: 1,
+	format: uptime.WitnessFormat, magic: uptime.WitnessMagic,
 	variants:      uptime.Variants(),
 	variantName:   func(v uptime.Variant) string { return v.Name },
 	variantByName: uptime.VariantByName,
@@ -99,6 +110,13 @@ var uptimeSource = source[uptime.Variant, *uptime.Witness]{
 	statement: func(v uptime.Variant, values []field.Elem) (*uint64, error) {
 		p, err := uptime.DecodePublics(v, values)
 		return &p.Chain, err
+	},
+	values: func(v uptime.Variant, values []field.Elem) ([]Value, error) {
+		p, err := uptime.DecodePublics(v, values)
+		if v.Windows > 1 {
+			return named(p, "claim"), err
+		}
+		return named(p, "windows"), err
 	},
 	publics: func(v uptime.Variant, w *uptime.Witness) ([][]field.Elem, error) {
 		p, err := uptime.Statement(v, w)
@@ -118,12 +136,16 @@ var (
 	stateSource       = ledgerSource(state.Family, state.Default, 512)
 )
 
+// anyFreeSlot is the weakness of version 1 of the transaction and state circuits.
+const anyFreeSlot = "a new account may take any free slot, so more than one root after the same transactions can be proved"
+
 // ledgerSource is a family over the core that both of these have.
 func ledgerSource(f *ledger.Family, standard string, size int) *source[ledger.Variant, *ledger.Witness] {
 	return &source[ledger.Variant, *ledger.Witness]{
 		name: f.Name, standard: standard, size: size, unit: "transactions", version: ledger.Version,
+		format: f.Format, magic: f.Magic,
 		variants:      f.Variants,
-		former:        []edition[ledger.Variant]{{1, f.Former}},
+		former:        []edition[ledger.Variant]{{1, f.Former, anyFreeSlot}},
 		take:          ledger.Variant.Take,
 		variantName:   func(v ledger.Variant) string { return v.Name },
 		variantByName: f.Variant,
@@ -140,6 +162,16 @@ func ledgerSource(f *ledger.Family, standard string, size int) *source[ledger.Va
 		statement: func(v ledger.Variant, values []field.Elem) (*uint64, error) {
 			p, err := v.DecodePublics(values)
 			return &p.Chain, err
+		},
+		values: func(v ledger.Variant, values []field.Elem) ([]Value, error) {
+			p, err := v.DecodePublics(values)
+			switch {
+			case v.Segment:
+				return named(p), err
+			case f.Block:
+				return named(p, "segment"), err
+			}
+			return named(p, "segment", "height"), err
 		},
 		publics: func(v ledger.Variant, w *ledger.Witness) ([][]field.Elem, error) {
 			p, err := v.Statement(w)

@@ -2,10 +2,14 @@ package circuit
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 )
+
+// ErrMinVersion is wrapped by the errors of CheckMinVersion.
+var ErrMinVersion = errors.New("the circuit version is too old")
 
 // Versions lists the versions of the family's variant of that name, newest first.
 func (f *Family) Versions(name string) []*Variant {
@@ -35,6 +39,33 @@ func (f *Family) Version(name string, version uint32) (*Variant, error) {
 		numbers = append(numbers, fmt.Sprint(v.Version))
 	}
 	return nil, fmt.Errorf("%w: version %d of %s/%s, this release has: %s; use the release that made it", ErrVersion, version, f.Name, name, strings.Join(numbers, ", "))
+}
+
+// Superseded reports whether a later version of the variant exists.
+func (v *Variant) Superseded() bool { return v.Weakness != "" }
+
+// NewestVersion is the highest circuit version of any family in this release.
+func NewestVersion() uint32 {
+	var newest uint32
+	for _, f := range Families() {
+		newest = max(newest, f.Variants[0].Version)
+	}
+	return newest
+}
+
+// CheckMinVersion refuses a superseded version below the minimum. A family that has no later
+// version passes, so one minimum serves all families. A minimum above NewestVersion refuses
+// everything, because this release cannot know which circuits that version supersedes.
+func (v *Variant) CheckMinVersion(minimum uint32) error {
+	switch {
+	case v.Version >= minimum:
+		return nil
+	case v.Superseded():
+		return fmt.Errorf("%w: %s/%s has version %d, the minimum is %d; in version %d %s", ErrMinVersion, v.Family, v.Name, v.Version, minimum, v.Version, v.Weakness)
+	case minimum > NewestVersion():
+		return fmt.Errorf("%w: the minimum is %d, but the newest version in this release is %d", ErrMinVersion, minimum, NewestVersion())
+	}
+	return nil
 }
 
 // KeyName is the name under which the keys of this version are kept: the variant's for the

@@ -64,19 +64,31 @@ func (c *File) Encode() []byte {
 	return append(b, d[:]...)
 }
 
+// HeaderBytes is how much of a file CheckHeader needs.
+const HeaderBytes = len(magic) + 4
+
+// CheckHeader refuses a file by its first bytes, so that the rest need not be read.
+func CheckHeader(first []byte) error {
+	r := reader{b: first}
+	if string(r.take(len(magic), "magic")) != magic {
+		return fmt.Errorf("%w: magic: not a proof file", ErrContainer)
+	}
+	if v := r.u32("version"); r.err == nil && v != version {
+		return fmt.Errorf("%w: version: %d, this release reads %d", ErrContainer, v, version)
+	}
+	return r.err
+}
+
 // Decode reads a file. It accepts exactly what Encode writes; the proof inside, which stays
 // where it is in b, is checked by the verifier.
 func Decode(b []byte) (*File, error) {
 	if len(b) > MaxBytes {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrContainer, len(b), MaxBytes)
 	}
-	r := reader{b: b}
-	if string(r.take(len(magic), "magic")) != magic {
-		return nil, fmt.Errorf("%w: magic: not a proof file", ErrContainer)
+	if err := CheckHeader(b); err != nil {
+		return nil, err
 	}
-	if v := r.u32("version"); r.err == nil && v != version {
-		return nil, fmt.Errorf("%w: version: %d, this release reads %d", ErrContainer, v, version)
-	}
+	r := reader{b: b[HeaderBytes:]}
 	c := &File{}
 	for _, s := range []*string{&c.Family, &c.Variant, &c.Profile, &c.Hash, &c.Field} {
 		*s = r.name()

@@ -32,7 +32,7 @@ func strict(b []byte, root string, v any) error {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(v); err != nil {
-		return bad("%v", err)
+		return bad("%s", plaintext.ExplainJSON(err, b))
 	}
 	if _, err := d.Token(); err != io.EOF {
 		return bad("something follows the JSON value")
@@ -94,7 +94,7 @@ func checkTokens(b []byte, root string) error {
 			return nil
 		}
 		if err != nil {
-			return bad("%v", err)
+			return bad("%s", plaintext.ExplainJSON(err, b))
 		}
 		delim, isDelim := tok.(json.Delim)
 		if isDelim && (delim == '}' || delim == ']') {

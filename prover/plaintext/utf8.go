@@ -81,7 +81,8 @@ func decode16(b []byte, order binary.ByteOrder) ([]byte, error) {
 }
 
 // IsJSON reports whether b begins as a JSON object or list does, in any encoding that UTF8
-// reads or refuses by name. No binary format of the project begins so.
+// reads or refuses by name. A file that begins with a comment or a non-breaking space counts too,
+// so that the JSON reader can explain the mistake. No binary format of the project begins so.
 func IsJSON(b []byte) bool {
 	for _, mark := range []string{mark8, mark32LE, mark32BE, mark16LE, mark16BE} {
 		if rest, ok := bytes.CutPrefix(b, []byte(mark)); ok {
@@ -89,6 +90,6 @@ func IsJSON(b []byte) bool {
 			break
 		}
 	}
-	b = bytes.TrimLeft(b, " \t\r\n\x00")
-	return len(b) > 0 && (b[0] == '{' || b[0] == '[')
+	b = bytes.TrimLeft(b, " \t\r\n\x00\u00a0\u202f\u200b")
+	return len(b) > 0 && (b[0] == '{' || b[0] == '[' || b[0] == '/' || b[0] == '#')
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key/derive"
@@ -28,6 +29,10 @@ type Proof struct {
 	Bits float64
 	// Version is that of the circuit.
 	Version uint32
+	// Weakness is not empty if that version is superseded. It says what the proof does not guarantee.
+	Weakness string
+	// Statement has the public values by name, in the order in which the family declares them.
+	Statement []circuit.Value
 }
 
 // Verifier verifies proof files. The zero value wants 100 proven bits.
@@ -35,6 +40,10 @@ type Verifier struct {
 	// Floor is how many proven bits a proof must have, 100 if it is zero. Development
 	// profiles have fewer.
 	Floor float64
+	// MinVersion refuses proofs of superseded circuit versions below it, also in bundles; the
+	// error wraps circuit.ErrMinVersion. Families that have no later version are not affected.
+	// Set it to 2 unless you must accept stored version 1 proofs.
+	MinVersion uint32
 
 	keys derive.Keeper
 }
@@ -75,6 +84,13 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if f.Field != vk.Field {
 		return nil, fmt.Errorf("it says field %.20q, its key %s", f.Field, vk.Field)
 	}
+	variant, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return nil, err
+	}
+	if err := variant.CheckMinVersion(v.MinVersion); err != nil {
+		return nil, err
+	}
 	floor := v.Floor
 	if floor == 0 {
 		floor = soundness.DefaultFloor
@@ -86,7 +102,10 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if err := j.Verify(f.Publics, f.Proof); err != nil {
 		return nil, err
 	}
-	p := &Proof{Family: f.Family, Variant: f.Variant, Profile: f.Profile, Chain: chain, Version: vk.Version, Bits: j.Report.Proven().Bits()}
+	p := &Proof{Family: f.Family, Variant: f.Variant, Profile: f.Profile, Chain: chain, Version: vk.Version, Bits: j.Report.Proven().Bits(), Weakness: variant.Weakness}
+	if p.Statement, err = variant.Values(f.Publics); err != nil {
+		return nil, err
+	}
 	base := field.ByName(f.Field)
 	for _, table := range f.Publics {
 		values := make([]uint32, len(table))

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/key"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -61,6 +63,22 @@ const (
 	CodeFloor       Code = "J011-below-floor"
 	CodeStatement   Code = "J012-statement"
 )
+
+// CodeMinVersion rejects a sound proof of a circuit version below the minimum that the caller of
+// Judge or Begin requires; see CheckMinVersion.
+const CodeMinVersion Code = "J013-min-version"
+
+// CheckMinVersion returns a *Rejection if the key's circuit is superseded and below the minimum.
+func CheckMinVersion(vk *key.Verifying, minimum uint32) error {
+	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return err
+	}
+	if err := v.CheckMinVersion(minimum); err != nil {
+		return &Rejection{CodeMinVersion, err}
+	}
+	return nil
+}
 
 // Codes lists the codes of this package, in order: tests hit each.
 func Codes() []Code {

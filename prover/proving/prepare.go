@@ -1,6 +1,7 @@
 package proving
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 
@@ -26,7 +27,8 @@ func Prepare(family string, witness []byte) (*Prepared, error) {
 }
 
 // PrepareWithin is Prepare for those who may not use every version: a cluster some of whose
-// members can't check the newest yet.
+// members can't check the newest yet. It takes an older version only for a witness that already
+// has that version's form: a witness that was written for a newer version is never reduced.
 func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
 	f, err := circuit.ByName(family)
 	if err != nil {
@@ -42,18 +44,23 @@ func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant)
 	if _, err := f.Variant(w.Variant()); err != nil {
 		return nil, &InvalidWitness{Err: err}
 	}
-	var first error
+	var lacks error              // what the witness lacks for the newest version
+	var withheld circuit.Witness // the witness for a newer version that is not allowed
 	for _, v := range f.Versions(w.Variant()) {
-		if !allowed(v) {
-			continue
-		}
 		taken, err := v.Take(w)
-		if err == nil {
+		switch {
+		case err != nil:
+			lacks = cmp.Or(lacks, err)
+		case !allowed(v):
+			withheld = taken
+		case withheld == nil || bytes.Equal(taken.Binary(), withheld.Binary()):
 			return &Prepared{Variant: v, Witness: taken}, nil
 		}
-		first = cmp.Or(first, err)
 	}
-	return nil, &InvalidWitness{Err: cmp.Or(first, fmt.Errorf("%w: no version of %s/%s may be used", circuit.ErrUnknown, family, w.Variant()))}
+	if withheld != nil {
+		return nil, &InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, w.Variant())}
+	}
+	return nil, &InvalidWitness{Err: lacks}
 }
 
 // For is p for the version that a key is for.

@@ -125,6 +125,17 @@ func (in *instance) bestJohnson(merit func(Bound) float64) Bound {
 // admissible: the agreement must exceed √ρ⁺, the Johnson radius of the code once the
 // out-of-domain values are divided out (ePrint 2021/582, Thm 1: η > 0). It fails for a
 // large m over a short table, and stays failed as m grows.
+//
+// Only the tallest table is tested, although a short table of the same proof may fail the
+// inequality on its own domain. The argument for that: the verifier never tests a quotient by
+// the product of all out-of-domain points. It forms (f(x) − f(z))/(x − z) for each opening z
+// separately, and FRI tests a random combination of these quotients against the code of the
+// table's own height, whose rate is ρ at every height. Multiplying a quotient back by x − z
+// gives a polynomial of degree at most k, for a table of k rows. Two such polynomials agree on
+// at most k = ρn points, so the Johnson bound at √ρ still limits the list, and the openings of
+// one column, which agree with it on a common set of more than √ρ·n points, are openings of one
+// polynomial. The test on the tallest table is the stricter condition of the cited theorem.
+// This is the project's own argument, not a theorem of the cited papers.
 func (in *instance) admissible(m int) bool {
 	a := in.agreementJohnson(m)
 	return a < 1 && a > math.Sqrt(in.rhoPlus)

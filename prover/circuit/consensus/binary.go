@@ -10,7 +10,10 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-var binaryHeader = witness.Header{Family: Family, Magic: "rpp-wcns", Version: 1}
+var binaryHeader = witness.Header{Family: Family, Magic: WitnessMagic, Version: 1}
+
+// WitnessMagic begins a witness file in the binary form.
+const WitnessMagic = "rpp-wcns"
 
 // Bytes of the parts of a witness.
 const (

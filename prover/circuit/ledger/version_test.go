@@ -12,10 +12,12 @@ import (
 
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/tree"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
+	"rpp-node/prover/proving"
 )
 
 // Witnesses of releases that know version 1 of the circuits only: they open an account, and
@@ -90,6 +92,11 @@ func TestTakeFormer(t *testing.T) {
 		}
 		if same := reflect.DeepEqual(taken, w); same != touches {
 			t.Errorf("%s: the same witness: %v", name, same)
+		}
+		// Where version 2 is not allowed yet, only a witness that has the form of version 1 is proved.
+		_, err = proving.PrepareWithin(state.Family.Name, w.AppendBinary(nil), func(v *circuit.Variant) bool { return v.Version == 1 })
+		if touches && err != nil || !touches && !errors.Is(err, circuit.ErrUnknown) {
+			t.Errorf("%s: with only version 1 allowed: %v", name, err)
 		}
 		if want := former.Open(s.accounts, s.head, s.list); !bytes.Equal(taken.AppendBinary(nil), want.AppendBinary(nil)) {
 			t.Errorf("%s: not the witness that version 1 opens", name)

@@ -7,7 +7,10 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-var binaryHeader = witness.Header{Family: Family, Magic: "rpp-wprn", Version: 1}
+var binaryHeader = witness.Header{Family: Family, Magic: WitnessMagic, Version: 1}
+
+// WitnessMagic begins a witness file in the binary form.
+const WitnessMagic = "rpp-wprn"
 
 // MaxBinaryBytes bounds a witness in binary.
 const MaxBinaryBytes = witness.HeaderMax + 8 + 2*gadget.DigestBytes + 2 +

@@ -9,7 +9,10 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-var binaryHeader = witness.Header{Family: Family, Magic: "rpp-wupt", Version: 1}
+var binaryHeader = witness.Header{Family: Family, Magic: WitnessMagic, Version: 1}
+
+// WitnessMagic begins a witness file in the binary form.
+const WitnessMagic = "rpp-wupt"
 
 // Sizes in binary.
 const (

@@ -1,0 +1,94 @@
+package plaintext
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// ExplainJSON words an error of encoding/json about a UTF-8 text for the person who wrote the
+// text: without the names of Go types, and with the line of a syntax error if there are several.
+func ExplainJSON(err error, text []byte) string {
+	var syntax *json.SyntaxError
+	var mismatch *json.UnmarshalTypeError
+	switch {
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return "the JSON text ends early"
+	case errors.As(err, &mismatch):
+		found := "found " + jsonKinds.Replace(mismatch.Value) + ", want " + jsonKind(mismatch.Type)
+		if mismatch.Field == "" {
+			return found
+		}
+		return mismatch.Field + ": " + found
+	case errors.As(err, &syntax):
+		// A json.Decoder counts from the start of its current value. Unmarshal counts from the start of the text.
+		if errors.As(json.Unmarshal(text, new(struct{})), &syntax) {
+			return explainSyntax(syntax, text)
+		}
+	}
+	return strings.TrimPrefix(err.Error(), "json: ")
+}
+
+var jsonKinds = strings.NewReplacer("number ", "", "number", "a number", "string", "a string", "array", "an array", "object", "an object", "bool", "true or false")
+
+// jsonKind says which JSON values a Go type takes.
+func jsonKind(t reflect.Type) string {
+	if reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
+		return "a string"
+	}
+	switch zero := reflect.Zero(t); {
+	case t.Kind() == reflect.Pointer:
+		return jsonKind(t.Elem())
+	case zero.CanUint():
+		return fmt.Sprintf("an integer from 0 to %d", ^uint64(0)>>(64-t.Bits()))
+	case zero.CanInt():
+		return fmt.Sprintf("an integer of at most %d bits", t.Bits())
+	case zero.CanFloat():
+		return "a number"
+	case t.Kind() == reflect.Bool:
+		return "true or false"
+	case t.Kind() == reflect.String:
+		return "a string"
+	case t.Kind() == reflect.Slice, t.Kind() == reflect.Array:
+		return "an array"
+	}
+	return "an object"
+}
+
+func explainSyntax(e *json.SyntaxError, text []byte) string {
+	at := min(max(int(e.Offset)-1, 0), len(text))
+	why := e.Error()
+	switch r, _ := utf8.DecodeRune(text[at:]); {
+	case !strings.HasPrefix(why, "invalid character"):
+		return "the JSON text ends early"
+	case r == '/' || r == '#':
+		why = "JSON has no comments; remove the comment"
+	case r >= utf8.RuneSelf:
+		why = Misplaced(r)
+	}
+	if !bytes.Contains(bytes.TrimSpace(text), []byte("\n")) {
+		return why
+	}
+	return fmt.Sprintf("line %d: %s", 1+bytes.Count(text[:at], []byte("\n")), why)
+}
+
+// Misplaced describes a character outside ASCII that stands where a format allows none. Parsers
+// tend to name only its first byte, which reads as a different character.
+func Misplaced(r rune) string {
+	switch {
+	case r == '\u00a0', r == '\u202f':
+		return fmt.Sprintf("found a non-breaking space (%U); type a plain space", r)
+	case unicode.IsSpace(r), unicode.Is(unicode.Cf, r):
+		return fmt.Sprintf("found an invisible character (%U); remove it or type a plain space", r)
+	case unicode.Is(unicode.Quotation_Mark, r):
+		return fmt.Sprintf("found a typographic quotation mark (%U); type plain quotation marks", r)
+	}
+	return fmt.Sprintf("the character %U is not allowed here", r)
+}
