@@ -23,6 +23,8 @@ type gate struct {
 
 	armed  atomic.Bool // from the end of Open: before, errors are Open's
 	frozen atomic.Bool // from the first fault that must leave the folder as it is
+
+	walSyncs atomic.Uint64 // completed syncs of the write-ahead log
 }
 
 // freeze stops the store and every change of the folder.
@@ -62,7 +64,7 @@ func (g *gate) openFile(name string, open func() (vfs.File, error)) (vfs.File, e
 	if err != nil {
 		return nil, err
 	}
-	gf := &gateFile{File: f, gate: g}
+	gf := &gateFile{File: f, gate: g, wal: isWAL(name)}
 	if num, ok := manifestNumber(g.FS.PathBase(name)); ok {
 		gf.manifest = newManifestSum(num)
 	}
@@ -132,6 +134,7 @@ type gateFile struct {
 	vfs.File
 	gate     *gate
 	manifest *manifestSum // nil unless it is a MANIFEST
+	wal      bool         // it is a write-ahead log
 }
 
 func (f *gateFile) Write(p []byte) (n int, err error) {
@@ -159,7 +162,11 @@ func (f *gateFile) SyncData() error { return f.synced(f.File.SyncData) }
 
 func (f *gateFile) synced(sync func() error) error {
 	return f.gate.change(false, func() error {
-		if err := sync(); err != nil || f.manifest == nil {
+		err := sync()
+		if f.wal {
+			f.gate.walSyncs.Add(1)
+		}
+		if err != nil || f.manifest == nil {
 			return err
 		}
 		return f.gate.manifest.append(f.manifest)

@@ -11,6 +11,7 @@ func (n *Node) openLoops() error {
 	n.keeper.Start(renewer{n})
 	n.onClose("keeper", func() error { n.keeper.Close(); return nil })
 	n.loop(n.closeEnded)
+	n.loop(n.disks.Run)
 	n.loop(n.meet)
 	n.loop(n.statusLoop)
 	n.loop(n.reportLoop)

@@ -234,7 +234,7 @@ func (n *Node) openRaft() (err error) {
 		Accept:           func(command []byte) error { return fsm.CheckTime(command, n.cfg.Now()) },
 		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
 		Pilot: &raft.Pilot{Liveness: liveness{n}, StableFor: time.Second, Interval: 250 * time.Millisecond},
-		Log:   n.log, Now: n.cfg.Now,
+		Log:   n.log, Now: n.cfg.Now, Disk: n.disks,
 	})
 	if err != nil {
 		return storeError(err)

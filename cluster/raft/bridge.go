@@ -56,11 +56,14 @@ func (b *bridge) SetHeartbeatHandler(handle func(hraft.RPC)) {
 		return
 	}
 	b.contacts.SetHeartbeatHandler(func(r hraft.RPC) {
-		if a, ok := r.Command.(*hraft.AppendEntriesRequest); ok && b.judge.refuses(a) {
+		switch a, ok := r.Command.(*hraft.AppendEntriesRequest); {
+		case !ok:
+			handle(r)
+		case b.judge.refuses(a):
 			r.Respond(nil, errDoubted)
-			return
+		default:
+			b.answerHeartbeat(r, a, handle)
 		}
-		handle(r)
 	})
 }
 
@@ -95,6 +98,11 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 			return true
 		}
 		r.Command = b.cut(c)
+	case *hraft.TimeoutNowRequest:
+		if b.stall.disk.Stalled() {
+			r.Respond(nil, errStalled)
+			return true
+		}
 	case *hraft.InstallSnapshotRequest:
 		if b.behind(c) {
 			_, _ = io.Copy(io.Discard, r.Reader) // the leader reads the answer once it has sent all

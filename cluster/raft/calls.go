@@ -71,7 +71,7 @@ type answer struct {
 }
 
 // ask runs a call to the library in a goroutine of its own and waits for the answer, the
-// context, a fault or the end of Close, whichever is first. mayPropose says what to think of an
+// context, a fault, a resignation or the end of Close, whichever is first. mayPropose says what to think of an
 // answer that did not come.
 func (n *Node) ask(ctx context.Context, mayPropose bool, call func() answer) (answer, error) {
 	if n.guard.failed() {
@@ -79,6 +79,10 @@ func (n *Node) ask(ctx context.Context, mayPropose bool, call func() answer) (an
 	}
 	if ctx.Err() != nil {
 		return answer{}, gaveUp(ctx, false)
+	}
+	resignation := n.contacts.stall.resignation()
+	if n.State() != Leader && (n.resigned() || n.conf.Disk.Stalled()) { // the library would not answer
+		return answer{}, n.notLeader()
 	}
 	if !n.calls.begin() {
 		return answer{}, closed()
@@ -95,6 +99,11 @@ func (n *Node) ask(ctx context.Context, mayPropose bool, call func() answer) (an
 		return answer{}, n.faulted(mayPropose)
 	case <-ctx.Done():
 		return answer{}, gaveUp(ctx, mayPropose)
+	case <-resignation:
+		if mayPropose {
+			return answer{}, uncertain(errResigned)
+		}
+		return answer{}, n.notLeader()
 	case <-n.calls.ended:
 		if mayPropose {
 			return answer{}, uncertain(ErrClosed)

@@ -87,7 +87,7 @@ type Config struct {
 	Accept func(command []byte) error
 
 	HeartbeatTimeout  time.Duration // 300 ms without the leader: campaign
-	ElectionTimeout   time.Duration // 300 ms without a result: campaign again
+	ElectionTimeout   time.Duration // 300 ms without a result: campaign again; longer while votes are slow
 	LeaseTimeout      time.Duration // 150 ms without a majority: step down
 	CommitTimeout     time.Duration // 20 ms: followers learn of a commit after once to twice as long, if no entry follows it
 	RPCTimeout        time.Duration // 3 s for one exchange over a Stream
@@ -96,6 +96,7 @@ type Config struct {
 	TrailingLogs      uint64        // 4096 entries kept behind a snapshot
 	AppendEntriesMax  int           // 64 entries in one message, and in one batch for the Machine
 
+	Disk  Disk   // nil: the disk never stalls
 	Pilot *Pilot // nil: membership changes only by calls
 	Log   *slog.Logger
 	Now   func() time.Time // for what is recorded; nil: time.Now
@@ -125,6 +126,9 @@ func (c *Config) fill() error {
 	}
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Disk == nil {
+		c.Disk = soundDisk{}
 	}
 	if c.IsCorrupt == nil {
 		c.IsCorrupt = func(error) bool { return false }

@@ -88,12 +88,8 @@ func (n *Node) beat(s Server, term uint64) {
 	}
 	c.beats.Go(func() {
 		id, to := hraft.ServerID(s.ID), hraft.ServerAddress(s.Address)
-		h := hraft.RPCHeader{
-			ProtocolVersion: hraft.ProtocolVersionMax, ID: []byte(n.conf.ID),
-			Addr: n.contacts.EncodePeer(hraft.ServerID(n.conf.ID), hraft.ServerAddress(n.conf.Address)),
-		}
 		resp := new(hraft.AppendEntriesResponse)
-		err := n.contacts.send(id, to, heartbeat(h, term), resp)
+		err := n.contacts.send(id, to, heartbeat(n.header(), term), resp)
 		c.end(s.ID, term, upTo, err == nil && resp.Success && resp.Term == term)
 	})
 }

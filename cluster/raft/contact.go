@@ -19,6 +19,8 @@ type contact struct {
 	// last one was answered. It is of one term.
 	silent time.Time
 	term   uint64
+	// diskWaiting says that the peer's last answer to a heartbeat reported a waiting disk.
+	diskWaiting bool
 }
 
 // contacts is a transport that notes the answers to heartbeats, which the library does not
@@ -35,6 +37,8 @@ type contacts struct {
 	failed   func() bool   // this member has
 	raft     atomic.Pointer[hraft.Raft]
 	end      logEnd
+	stall    *stall
+	election electionTimer
 
 	mu    sync.Mutex
 	peers map[hraft.ServerID]contact
@@ -45,8 +49,11 @@ var (
 	_ hraft.WithClose   = (*contacts)(nil)
 )
 
-func newContacts(t hraft.Transport, now func() time.Time, patience time.Duration, failed func() bool) *contacts {
-	return &contacts{Transport: t, now: now, patience: patience, failed: failed, peers: map[hraft.ServerID]contact{}}
+func newContacts(t hraft.Transport, c *Config, failed func() bool) *contacts {
+	return &contacts{
+		Transport: t, now: c.Now, patience: c.HeartbeatTimeout, failed: failed, peers: map[hraft.ServerID]contact{},
+		stall: newStall(c.Disk), election: electionTimer{configured: c.ElectionTimeout},
+	}
 }
 
 func (c *contacts) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
@@ -59,6 +66,9 @@ func (c *contacts) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req 
 func (c *contacts) InstallSnapshot(id hraft.ServerID, to hraft.ServerAddress, req *hraft.InstallSnapshotRequest, resp *hraft.InstallSnapshotResponse, data io.Reader) error {
 	if c.awaitLife(id, to, heartbeat(req.RPCHeader, req.Term)) {
 		return errors.New("the follower was silent; a newer snapshot may have replaced this one")
+	}
+	if c.stall.hasResigned(req.Term) {
+		return errResigned
 	}
 	return c.Transport.InstallSnapshot(id, to, req, resp, data)
 }
@@ -75,6 +85,9 @@ func isHeartbeat(req *hraft.AppendEntriesRequest) bool {
 
 // send notes whether the peer answered.
 func (c *contacts) send(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	if c.stall.hasResigned(req.Term) {
+		return errResigned
+	}
 	began := c.now()
 	err := c.Transport.AppendEntries(id, to, req, resp)
 	c.mu.Lock()
@@ -82,7 +95,10 @@ func (c *contacts) send(id hraft.ServerID, to hraft.ServerAddress, req *hraft.Ap
 	p := c.peers[id]
 	switch {
 	case err == nil:
-		p = contact{at: c.now(), lastIndex: resp.LastLog}
+		p = contact{at: c.now(), lastIndex: resp.LastLog, diskWaiting: p.diskWaiting}
+		if isHeartbeat(req) {
+			p.diskWaiting = resp.NoRetryBackoff
+		}
 	case p.silent.IsZero() || p.term != req.Term:
 		p.silent, p.term = began, req.Term
 	}
@@ -114,11 +130,14 @@ func (c *contacts) serves(id hraft.ServerID, term uint64) bool {
 	if r == nil {
 		return true // it has just begun
 	}
-	return !c.failed() && r.State() == hraft.Leader && r.CurrentTerm() == term &&
+	return !c.failed() && !c.stall.hasResigned(term) && r.State() == hraft.Leader && r.CurrentTerm() == term &&
 		slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s hraft.Server) bool { return s.ID == id })
 }
 
 func (c *contacts) RequestPreVote(id hraft.ServerID, to hraft.ServerAddress, req *hraft.RequestPreVoteRequest, resp *hraft.RequestPreVoteResponse) error {
+	if c.stall.disk.Stalled() {
+		return errStalled
+	}
 	return c.Transport.(hraft.WithPreVote).RequestPreVote(id, to, req, resp)
 }
 

@@ -15,6 +15,9 @@
 //     told once, no further entry reaches the Machine, and every call answers ErrFaulted. The
 //     node then stops, and wipes and rejoins as a non-voter if the error is ErrCorrupt. The
 //     same for a store that is found damaged by Open: the member never campaigns.
+//   - A leader whose Disk is stalled steps down if the other voters can go on without it, and
+//     a stalled member does not campaign (stall.go). Slow votes lengthen the election timeout
+//     (election.go).
 //   - A change of membership is refused if the voters that answer now would not be a majority
 //     of the voters afterwards.
 //   - The leader of a term reads only what it may: ReadBarrier proves leadership and waits for
@@ -34,7 +37,8 @@
 //
 // Goroutines: the library's (one main loop, one for the Machine, one for snapshots, and on
 // the leader two for each peer), the network transport's listener and one for each accepted
-// connection, one that passes on what comes in, one for each call in flight, the pilot's.
+// connection, one that passes on what comes in, one for each call in flight, the pilot's, and
+// one that supervises the leadership.
 // All have ended when Close returns; after a fault, calls that the library will never answer
 // keep theirs.
 package raft

@@ -15,6 +15,11 @@ const (
 	// ConnCountMax bounds accepted connections: members × (pool + pipeline), with room.
 	ConnCountMax = 8 * ServerCountMax
 
+	// The election timeout is at least voteTimeFactor times as long as voters take to answer,
+	// and at most electionGrowthMax times as long as configured.
+	voteTimeFactor    = 4
+	electionGrowthMax = 32
+
 	connPoolCount = 3
 	logCacheCount = 512
 	pollInterval  = 5 * time.Millisecond

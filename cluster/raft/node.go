@@ -3,6 +3,7 @@ package raft
 import (
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +24,8 @@ type Node struct {
 	pilot    *pilotRun     // nil without a Pilot
 
 	confirmations *confirmations
+	leadership    chan bool // holds the latest change; written by supervise
+	supervising   sync.WaitGroup
 }
 
 // Open starts a member from its stores. It returns an *OpenError if they are unusable.
@@ -38,8 +41,8 @@ func Open(c Config) (*Node, error) {
 	}
 	g := newGuard(&c)
 	n := &Node{
-		conf: c, guard: g, layer: l, shim: newShim(c.Machine, g), contacts: newContacts(t, c.Now, c.HeartbeatTimeout, g.failed),
-		calls: newCalls(), changes: make(chan struct{}, 1), confirmations: newConfirmations(),
+		conf: c, guard: g, layer: l, shim: newShim(c.Machine, g), contacts: newContacts(t, &c, g.failed),
+		calls: newCalls(), changes: make(chan struct{}, 1), confirmations: newConfirmations(), leadership: make(chan bool, 1),
 	}
 	n.changes <- struct{}{}
 	if err := n.start(); err != nil {
@@ -47,6 +50,7 @@ func Open(c Config) (*Node, error) {
 		n.waitConns()
 		return nil, err
 	}
+	n.supervising.Go(n.supervise)
 	if c.Pilot != nil {
 		n.pilot = startPilot(n, c.Pilot)
 	}
@@ -138,6 +142,7 @@ func (n *Node) Close() error {
 	n.calls.drain(2*n.conf.ElectionTimeout + n.conf.LeaseTimeout)
 	close(n.calls.ended)
 	n.confirmations.beats.Wait()
+	n.supervising.Wait()
 	return nil
 }
 
@@ -164,6 +169,9 @@ func (n *Node) State() State {
 	if n.guard.failed() {
 		return Faulted
 	}
+	if n.resigned() {
+		return Follower
+	}
 	switch n.raft.State() {
 	case hraft.Leader:
 		return Leader
@@ -178,8 +186,11 @@ func (n *Node) State() State {
 
 // Leader names the leader as far as this member knows; empty during an election.
 func (n *Node) Leader() (id, address string) {
+	if heard := n.contacts.stall.lastHeard(); heard.term > n.Term() {
+		return heard.id, heard.address
+	}
 	a, i := n.raft.LeaderWithID()
-	if n.guard.failed() && string(i) == n.conf.ID {
+	if string(i) == n.conf.ID && (n.guard.failed() || n.resigned()) {
 		return "", ""
 	}
 	return string(i), string(a)
@@ -188,7 +199,7 @@ func (n *Node) Leader() (id, address string) {
 // Leadership delivers true when this member becomes the leader and false when it no longer
 // is. A receiver that is slow gets the latest; two equal values in a row mean that it missed
 // a change in between. One receiver.
-func (n *Node) Leadership() <-chan bool { return n.raft.LeaderCh() }
+func (n *Node) Leadership() <-chan bool { return n.leadership }
 
 // ID is this member's id.
 func (n *Node) ID() string { return n.conf.ID }

@@ -18,6 +18,7 @@ const repeatAfter = 250 * time.Millisecond
 type pipeline struct {
 	hraft.AppendPipeline
 	end    *logEnd
+	stall  *stall
 	commit uint64    // what the last message told
 	sent   time.Time // when
 }
@@ -25,6 +26,9 @@ type pipeline struct {
 // AppendEntries returns no future for a message that was left out; the library reads those
 // that have been answered from Consumer.
 func (p *pipeline) AppendEntries(req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) (hraft.AppendFuture, error) {
+	if p.stall.hasResigned(req.Term) {
+		return nil, errResigned
+	}
 	now := time.Now()
 	if len(req.Entries) == 0 && req.LeaderCommitIndex == p.commit && now.Sub(p.sent) < repeatAfter {
 		if req.LeaderCommitIndex == req.PrevLogEntry { // else a commit is to come
@@ -41,5 +45,5 @@ func (c *contacts) AppendEntriesPipeline(id hraft.ServerID, to hraft.ServerAddre
 	if err != nil {
 		return nil, err
 	}
-	return &pipeline{AppendPipeline: p, end: &c.end}, nil
+	return &pipeline{AppendPipeline: p, end: &c.end, stall: c.stall}, nil
 }

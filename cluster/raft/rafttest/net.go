@@ -58,6 +58,9 @@ func (n *Network) Delay(min, max time.Duration) {
 	n.delayMin, n.delayMax = min, max
 }
 
+// Timeout sets how long a call waits for its answer. It must be called before the first call.
+func (n *Network) Timeout(d time.Duration) { n.timeout = d }
+
 // Loss loses that share of the messages, requests and answers alike.
 func (n *Network) Loss(share float64) {
 	n.mu.Lock()

@@ -1,0 +1,11 @@
+// Package diskwatch tells a stalled disk from a slow one. A stalled disk reports no error: its
+// writes never return. A Watch therefore makes a small synced write to each store of a node at
+// short intervals, and measures how long the store completes no sync while that write waits.
+//
+// Three rules keep a slow disk or a busy CPU from counting as a stall. Any completed sync of
+// the store restarts the measurement. The limit grows with the time that recent writes took.
+// And time counts only while the watch itself runs, so a paused process measures no stall.
+//
+// Run has one goroutine for each store and one for each write in progress. The other methods
+// never touch the disk and may be called from any goroutine.
+package diskwatch
