@@ -128,6 +128,8 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.split_network_mbit", "%d: want 1 to 10000000", l.SplitMbit)
 	case l.QueueWait < Duration(time.Second) || l.QueueWait > Duration(time.Hour):
 		return wrong("limits.queue_wait", "%s: want 1s to 1h", l.QueueWait)
+	case l.PoolTimeout < Duration(10*time.Second) || l.PoolTimeout > Duration(7*24*time.Hour):
+		return wrong("limits.pool_worker_timeout", "%s: want 10s to 168h", l.PoolTimeout)
 	case l.Bodies < 80<<20:
 		return wrong("limits.request_bytes", "%s: one request may have 64MiB; want 80MiB at least", l.Bodies)
 	case l.KeyGrace < 0 || l.KeyGrace > Duration(7*24*time.Hour):

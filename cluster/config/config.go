@@ -49,15 +49,16 @@ type Devices struct {
 
 // Limits is what the leader admits.
 type Limits struct {
-	QueueJobs  int      `toml:"queue_jobs" comment:"Jobs waiting or running in the whole cluster."`
-	TenantJobs int      `toml:"tenant_jobs" comment:"The same for one tenant."`
-	QueueWait  Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
-	Bodies     Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
-	KeyGrace   Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
-	SplitMax   int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
-	SplitCells int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
-	SplitMbit  int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
-	GPURepeat  int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
+	QueueJobs   int      `toml:"queue_jobs" comment:"Jobs waiting or running in the whole cluster."`
+	TenantJobs  int      `toml:"tenant_jobs" comment:"The same for one tenant."`
+	QueueWait   Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
+	Bodies      Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
+	KeyGrace    Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
+	SplitMax    int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
+	SplitCells  int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
+	SplitMbit   int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
+	GPURepeat   int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
+	PoolTimeout Duration `toml:"pool_worker_timeout" comment:"How long a pool worker may be unreachable before the leader removes it from the cluster."`
 }
 
 // Store is about disk and memory of the store.
@@ -102,7 +103,7 @@ func Default() Config {
 		Devices: Devices{Count: -1, GPUs: []string{}, TimeLimit: Duration(10 * time.Minute)},
 		Limits: Limits{
 			QueueJobs: 100_000, TenantJobs: 1_000, QueueWait: Duration(30 * time.Second), Bodies: 256 << 20, KeyGrace: Duration(time.Hour),
-			GPURepeat: 1000, SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000,
+			GPURepeat: 1000, SplitMax: 4, SplitCells: 1 << 23, SplitMbit: 1000, PoolTimeout: Duration(2 * time.Minute),
 		},
 		Store: Store{
 			MinFree: 1 << 30, MinFreeShare: 0.1, Ballast: 64 << 20, Cache: 64 << 20, KeyCache: 1 << 30,

@@ -19,6 +19,7 @@ const (
 	CodeIssuer          Code = "C111-issuer"
 	CodeApproval        Code = "C112-approval-needed"
 	CodeNoApprover      Code = "C113-no-approver"
+	CodeRetired         Code = "C114-retired"
 
 	CodeField   Code = "C201-field"
 	CodeTooBig  Code = "C202-too-big"
@@ -88,6 +89,7 @@ var codes = map[Code]struct {
 	CodeToken:           {Unauthenticated, "copy the whole token, or ask an operator for a new one"},
 	CodeTokenSpent:      {Unauthenticated, "a token joins once: ask an operator for another"},
 	CodeTokenExpired:    {Unauthenticated, "ask an operator for a new token"},
+	CodeRetired:         {Denied, "start the worker with --join and the token of its pool"},
 	CodeRevoked:         {Denied, "this node was removed: join again with a fresh data directory"},
 	CodeWrongCluster:    {Denied, "check the addresses: they belong to another cluster"},
 	CodeNoLease:         {Denied, "only the device that holds the job's lease may read its witness"},

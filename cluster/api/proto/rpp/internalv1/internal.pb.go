@@ -302,7 +302,9 @@ type JoinRequest struct {
 	GossipAddress string `protobuf:"bytes,5,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	Version       string `protobuf:"bytes,6,opt,name=version,proto3" json:"version,omitempty"`
 	// Of a voter: PKCS #10 of the key with which it will issue certificates.
-	IssuerCsr     []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
+	IssuerCsr []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
+	// The caller has joined before, and asks only whether it is still a member.
+	Standing      bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -384,6 +386,13 @@ func (x *JoinRequest) GetIssuerCsr() []byte {
 		return x.IssuerCsr
 	}
 	return nil
+}
+
+func (x *JoinRequest) GetStanding() bool {
+	if x != nil {
+		return x.Standing
+	}
+	return false
 }
 
 type JoinResponse struct {
@@ -1304,7 +1313,11 @@ type ReportRequest struct {
 	// Drawn by the process that reports: two processes may run from copies of one disk.
 	Instance []byte `protobuf:"bytes,12,opt,name=instance,proto3" json:"instance,omitempty"`
 	// The problems that the node has now. They reach the leader sooner this way than by gossip.
-	Findings      []*v1.HealthFinding `protobuf:"bytes,13,rep,name=findings,proto3" json:"findings,omitempty"`
+	Findings []*v1.HealthFinding `protobuf:"bytes,13,rep,name=findings,proto3" json:"findings,omitempty"`
+	// The node is shutting down.
+	Leaving bool `protobuf:"varint,20,opt,name=leaving,proto3" json:"leaving,omitempty"`
+	// The digest of the list of workers that the node has.
+	WorkersDigest []byte `protobuf:"bytes,21,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1430,6 +1443,20 @@ func (x *ReportRequest) GetFindings() []*v1.HealthFinding {
 	return nil
 }
 
+func (x *ReportRequest) GetLeaving() bool {
+	if x != nil {
+		return x.Leaving
+	}
+	return false
+}
+
+func (x *ReportRequest) GetWorkersDigest() []byte {
+	if x != nil {
+		return x.WorkersDigest
+	}
+	return nil
+}
+
 type ReportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// What the node should hold.
@@ -1450,7 +1477,11 @@ type ReportResponse struct {
 	// as there is room.
 	PreloadedMs int64 `protobuf:"varint,9,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
 	// For a voter: the leader's assessment of the cluster. Absent from an older leader.
-	Assessment    *Assessment `protobuf:"bytes,10,opt,name=assessment,proto3" json:"assessment,omitempty"`
+	Assessment *Assessment `protobuf:"bytes,10,opt,name=assessment,proto3" json:"assessment,omitempty"`
+	// For a worker: the digest of the IDs of all workers that are members, and the IDs themselves
+	// if the request named another digest.
+	WorkersDigest []byte   `protobuf:"bytes,20,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
+	Workers       [][]byte `protobuf:"bytes,21,rep,name=workers,proto3" json:"workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1551,6 +1582,20 @@ func (x *ReportResponse) GetPreloadedMs() int64 {
 func (x *ReportResponse) GetAssessment() *Assessment {
 	if x != nil {
 		return x.Assessment
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetWorkersDigest() []byte {
+	if x != nil {
+		return x.WorkersDigest
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetWorkers() [][]byte {
+	if x != nil {
+		return x.Workers
 	}
 	return nil
 }
@@ -3601,7 +3646,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0fTimelineRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
 	"\x10TimelineResponse\x12\x1a\n" +
-	"\btimeline\x18\x01 \x01(\fR\btimeline\"\xcf\x01\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\"\xeb\x01\n" +
 	"\vJoinRequest\x12\x19\n" +
 	"\x05token\x18\x01 \x01(\tB\x03\x80\x01\x01R\x05token\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12\x12\n" +
@@ -3611,7 +3656,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0egossip_address\x18\x05 \x01(\tR\rgossipAddress\x12\x18\n" +
 	"\aversion\x18\x06 \x01(\tR\aversion\x12\x1d\n" +
 	"\n" +
-	"issuer_csr\x18\a \x01(\fR\tissuerCsr\"\xb4\x02\n" +
+	"issuer_csr\x18\a \x01(\fR\tissuerCsr\x12\x1a\n" +
+	"\bstanding\x18\n" +
+	" \x01(\bR\bstanding\"\xb4\x02\n" +
 	"\fJoinResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x18\n" +
@@ -3672,7 +3719,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fB\x03\x80\x01\x01R\x03key\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\"-\n" +
 	"\x11GossipKeyResponse\x12\x18\n" +
-	"\adigests\x18\x01 \x03(\tR\adigests\"\xbe\x03\n" +
+	"\adigests\x18\x01 \x03(\tR\adigests\"\xff\x03\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -3690,7 +3737,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\vgossip_keys\x18\v \x03(\fR\n" +
 	"gossipKeys\x12\x1a\n" +
 	"\binstance\x18\f \x01(\fR\binstance\x121\n" +
-	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\"\xc0\x03\n" +
+	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x18\n" +
+	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
+	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\"\x81\x04\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -3706,7 +3755,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"assessment\x18\n" +
 	" \x01(\v2\x1b.rpp.internal.v1.AssessmentR\n" +
-	"assessment\"?\n" +
+	"assessment\x12%\n" +
+	"\x0eworkers_digest\x18\x14 \x01(\fR\rworkersDigest\x12\x18\n" +
+	"\aworkers\x18\x15 \x03(\fR\aworkers\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
 	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +

@@ -1137,7 +1137,9 @@ type Member struct {
 	// By its own word.
 	CertificateEndMs int64 `protobuf:"varint,21,opt,name=certificate_end_ms,json=certificateEndMs,proto3" json:"certificate_end_ms,omitempty"`
 	// The problems that the node reports about itself.
-	Findings      []*HealthFinding `protobuf:"bytes,22,rep,name=findings,proto3" json:"findings,omitempty"`
+	Findings []*HealthFinding `protobuf:"bytes,22,rep,name=findings,proto3" json:"findings,omitempty"`
+	// The pool of a worker that joined with a pool token.
+	Pool          string `protobuf:"bytes,30,opt,name=pool,proto3" json:"pool,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1324,6 +1326,13 @@ func (x *Member) GetFindings() []*HealthFinding {
 		return x.Findings
 	}
 	return nil
+}
+
+func (x *Member) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
 }
 
 type Device struct {
@@ -1551,7 +1560,12 @@ type CreateTokenRequest struct {
 	// Needed for validators.
 	Tenant string `protobuf:"bytes,2,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	// 0 means ten minutes.
-	TtlMs         int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	TtlMs int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// Makes a reusable token for the workers of this pool. The leader removes pool workers that
+	// are gone. Such a token may be valid for up to 366 days.
+	Pool string `protobuf:"bytes,4,opt,name=pool,proto3" json:"pool,omitempty"`
+	// The number of workers that the pool may have at a time. Required with pool.
+	Limit         uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1607,12 +1621,28 @@ func (x *CreateTokenRequest) GetTtlMs() int64 {
 	return 0
 }
 
+func (x *CreateTokenRequest) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *CreateTokenRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
 type CreateTokenResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Shown once. It names the cluster, its addresses and the digest of its CA.
-	Token         string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
-	Id            string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
-	ExpiresMs     int64  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	Token     string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	Id        string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	ExpiresMs int64  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	// The pool of a reusable token. A leader of an earlier release leaves it empty.
+	Pool          string `protobuf:"bytes,4,opt,name=pool,proto3" json:"pool,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1666,6 +1696,13 @@ func (x *CreateTokenResponse) GetExpiresMs() int64 {
 		return x.ExpiresMs
 	}
 	return 0
+}
+
+func (x *CreateTokenResponse) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
 }
 
 type ListTokensRequest struct {
@@ -1749,13 +1786,17 @@ func (x *ListTokensResponse) GetTokens() []*Token {
 }
 
 type Token struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Role          string                 `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
-	Tenant        string                 `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	ExpiresMs     int64                  `protobuf:"varint,4,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
-	SpentBy       string                 `protobuf:"bytes,5,opt,name=spent_by,json=spentBy,proto3" json:"spent_by,omitempty"`
-	CreatedBy     string                 `protobuf:"bytes,6,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Id        string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Role      string                 `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	Tenant    string                 `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	ExpiresMs int64                  `protobuf:"varint,4,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	SpentBy   string                 `protobuf:"bytes,5,opt,name=spent_by,json=spentBy,proto3" json:"spent_by,omitempty"`
+	CreatedBy string                 `protobuf:"bytes,6,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
+	// Of a pool token: its pool, its limit, and the number of workers in the pool now.
+	Pool          string `protobuf:"bytes,7,opt,name=pool,proto3" json:"pool,omitempty"`
+	Limit         uint32 `protobuf:"varint,8,opt,name=limit,proto3" json:"limit,omitempty"`
+	Workers       uint32 `protobuf:"varint,9,opt,name=workers,proto3" json:"workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1830,6 +1871,27 @@ func (x *Token) GetCreatedBy() string {
 		return x.CreatedBy
 	}
 	return ""
+}
+
+func (x *Token) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *Token) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *Token) GetWorkers() uint32 {
+	if x != nil {
+		return x.Workers
+	}
+	return 0
 }
 
 type RevokeTokenRequest struct {
@@ -2061,7 +2123,9 @@ func (x *RemoveRequest) GetNode() string {
 }
 
 type RemoveResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// IDs of the unused tokens that the member had created, which are now revoked.
+	RevokedTokens []string `protobuf:"bytes,1,rep,name=revoked_tokens,json=revokedTokens,proto3" json:"revoked_tokens,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2094,6 +2158,13 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
 	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *RemoveResponse) GetRevokedTokens() []string {
+	if x != nil {
+		return x.RevokedTokens
+	}
+	return nil
 }
 
 type TransferLeadershipRequest struct {
@@ -3851,7 +3922,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xbb\x05\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xcf\x05\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -3880,7 +3951,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"audit_head\x18\x13 \x01(\fR\tauditHead\x12)\n" +
 	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\x12,\n" +
 	"\x12certificate_end_ms\x18\x15 \x01(\x03R\x10certificateEndMs\x121\n" +
-	"\bfindings\x18\x16 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\"\x85\x04\n" +
+	"\bfindings\x18\x16 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x12\n" +
+	"\x04pool\x18\x1e \x01(\tR\x04pool\"\x85\x04\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3904,19 +3976,22 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x10\n" +
 	"\x0eMembersRequest\";\n" +
 	"\x0fMembersResponse\x12(\n" +
-	"\amembers\x18\x01 \x03(\v2\x0e.rpp.v1.MemberR\amembers\"W\n" +
+	"\amembers\x18\x01 \x03(\v2\x0e.rpp.v1.MemberR\amembers\"\x81\x01\n" +
 	"\x12CreateTokenRequest\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x15\n" +
-	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\"_\n" +
+	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\x12\x12\n" +
+	"\x04pool\x18\x04 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\"s\n" +
 	"\x13CreateTokenResponse\x12\x19\n" +
 	"\x05token\x18\x01 \x01(\tB\x03\x80\x01\x01R\x05token\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x1d\n" +
 	"\n" +
-	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\"\x13\n" +
+	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\x12\x12\n" +
+	"\x04pool\x18\x04 \x01(\tR\x04pool\"\x13\n" +
 	"\x11ListTokensRequest\";\n" +
 	"\x12ListTokensResponse\x12%\n" +
-	"\x06tokens\x18\x01 \x03(\v2\r.rpp.v1.TokenR\x06tokens\"\x9c\x01\n" +
+	"\x06tokens\x18\x01 \x03(\v2\r.rpp.v1.TokenR\x06tokens\"\xe0\x01\n" +
 	"\x05Token\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x16\n" +
@@ -3925,7 +4000,10 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"expires_ms\x18\x04 \x01(\x03R\texpiresMs\x12\x19\n" +
 	"\bspent_by\x18\x05 \x01(\tR\aspentBy\x12\x1d\n" +
 	"\n" +
-	"created_by\x18\x06 \x01(\tR\tcreatedBy\"$\n" +
+	"created_by\x18\x06 \x01(\tR\tcreatedBy\x12\x12\n" +
+	"\x04pool\x18\a \x01(\tR\x04pool\x12\x14\n" +
+	"\x05limit\x18\b \x01(\rR\x05limit\x12\x18\n" +
+	"\aworkers\x18\t \x01(\rR\aworkers\"$\n" +
 	"\x12RevokeTokenRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"\x15\n" +
 	"\x13RevokeTokenResponse\"6\n" +
@@ -3936,8 +4014,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arunning\x18\x01 \x01(\rR\arunning\x12\x14\n" +
 	"\x05moved\x18\x02 \x01(\rR\x05moved\"#\n" +
 	"\rRemoveRequest\x12\x12\n" +
-	"\x04node\x18\x01 \x01(\tR\x04node\"\x10\n" +
-	"\x0eRemoveResponse\"/\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\"7\n" +
+	"\x0eRemoveResponse\x12%\n" +
+	"\x0erevoked_tokens\x18\x01 \x03(\tR\rrevokedTokens\"/\n" +
 	"\x19TransferLeadershipRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\"4\n" +
 	"\x1aTransferLeadershipResponse\x12\x16\n" +

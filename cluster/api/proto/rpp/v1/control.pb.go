@@ -267,8 +267,11 @@ func (x *SetApproversRequest) GetApprovers() []string {
 }
 
 type SetApproversResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Approvers     []string               `protobuf:"bytes,1,rep,name=approvers,proto3" json:"approvers,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Approvers []string               `protobuf:"bytes,1,rep,name=approvers,proto3" json:"approvers,omitempty"`
+	// IDs of the unused tokens for voters and operators that were created without approval, and
+	// that turning dual control on has revoked.
+	RevokedTokens []string `protobuf:"bytes,2,rep,name=revoked_tokens,json=revokedTokens,proto3" json:"revoked_tokens,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -306,6 +309,13 @@ func (*SetApproversResponse) Descriptor() ([]byte, []int) {
 func (x *SetApproversResponse) GetApprovers() []string {
 	if x != nil {
 		return x.Approvers
+	}
+	return nil
+}
+
+func (x *SetApproversResponse) GetRevokedTokens() []string {
+	if x != nil {
+		return x.RevokedTokens
 	}
 	return nil
 }
@@ -518,9 +528,10 @@ const file_rpp_v1_control_proto_rawDesc = "" +
 	"candidates\x12\x16\n" +
 	"\x06caller\x18\x04 \x01(\tR\x06caller\"3\n" +
 	"\x13SetApproversRequest\x12\x1c\n" +
-	"\tapprovers\x18\x01 \x03(\tR\tapprovers\"4\n" +
+	"\tapprovers\x18\x01 \x03(\tR\tapprovers\"[\n" +
 	"\x14SetApproversResponse\x12\x1c\n" +
-	"\tapprovers\x18\x01 \x03(\tR\tapprovers\"G\n" +
+	"\tapprovers\x18\x01 \x03(\tR\tapprovers\x12%\n" +
+	"\x0erevoked_tokens\x18\x02 \x03(\tR\rrevokedTokens\"G\n" +
 	"\x0eApproveRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12%\n" +
 	"\x0eroot_signature\x18\x02 \x01(\fR\rrootSignature\"=\n" +
