@@ -82,6 +82,7 @@ const (
 	kindCreatePoolToken   kind = 120
 	kindJoinPool          kind = 121
 	kindRetireWorkers     kind = 122
+	kindSetMinVersion     kind = 140
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -102,6 +103,7 @@ var later = map[kind]uint8{
 	kindCreatePoolToken: 4,
 	kindJoinPool:        4,
 	kindRetireWorkers:   4,
+	kindSetMinVersion:   4,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -148,6 +150,7 @@ var commands = map[kind]func() Command{
 	kindCreatePoolToken:   func() Command { return new(CreatePoolToken) },
 	kindJoinPool:          func() Command { return new(JoinPool) },
 	kindRetireWorkers:     func() Command { return new(RetireWorkers) },
+	kindSetMinVersion:     func() Command { return new(SetMinVersion) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

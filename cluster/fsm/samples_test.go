@@ -81,6 +81,7 @@ func controlSamples() []Command {
 // fleetSamples has one command of each kind of version 4, to follow controlSamples.
 func fleetSamples() []Command {
 	return append(announce(4, 0, 1, 2), &Finalise{Version: 4},
+		&SetMinVersion{Version: 2},
 		poolToken(2), joinPool(0), joinPool(1), &RetireWorkers{Workers: []NodeID{spot(0)}},
 	)
 }

@@ -23,6 +23,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 		return fault.New(fault.CodeBackup, "the backup is dated %d hours ahead of this cluster", (s.nowMS-present.nowMS)/maxLeapMS)
 	}
 	s.version = present.version
+	s.minVersion = max(s.minVersion, present.minVersion)
 	s.nowMS, s.leap = max(s.nowMS, present.nowMS), leap{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
 	if err := s.succeedMembers(present); err != nil {

@@ -1,0 +1,32 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm/internal/wire"
+)
+
+// MinCircuitVersion is the version below which the cluster refuses superseded circuits.
+// It is 1, which refuses nothing, until an operator raises it.
+func (s *State) MinCircuitVersion() uint32 { return max(1, s.minVersion) }
+
+// SetMinVersion sets the minimum circuit version. The state machine only stores the minimum:
+// which versions are superseded depends on the release, so the nodes enforce it.
+type SetMinVersion struct {
+	Header
+	Version uint32
+}
+
+func (*SetMinVersion) kind() kind { return kindSetMinVersion }
+
+func (c *SetMinVersion) walk(w *wire.Coder) { w.U32(&c.Version, "circuit version") }
+
+func (c *SetMinVersion) apply(t *change) *fault.Error {
+	if c.Version == 0 {
+		return fault.New(fault.CodeField, "circuit version: must be at least 1")
+	}
+	if c.Version != t.MinCircuitVersion() {
+		t.minVersion = c.Version
+		t.event(Event{Kind: ConfigurationChanged})
+	}
+	return nil
+}
