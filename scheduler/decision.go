@@ -12,7 +12,7 @@ type Decision struct {
 	Kind   string
 	Job    JobID
 	Device DeviceID
-	// From is the device that a part was taken from.
+	// From is the device that a part was taken from, or whose slow attempt is hedged.
 	From   DeviceID
 	Fence  Fence
 	Reason string
@@ -34,6 +34,9 @@ func (s *Scheduler) note(d Decision) {
 	r.ring[r.next] = d
 	r.next = (r.next + 1) % len(r.ring)
 }
+
+// latest is the decision that was noted last. There must be one.
+func (r *decisions) latest() *Decision { return &r.ring[(r.next+len(r.ring)-1)%len(r.ring)] }
 
 // newestFirst copies the ring.
 func (r *decisions) newestFirst() []Decision {

@@ -13,6 +13,10 @@ func checkAll(s *Scheduler) {
 			panic("invariant: " + fmt.Sprintf(format, args...))
 		}
 	}
+	if len(s.decisions.ring) > 0 {
+		d := s.decisions.latest()
+		must(d.Kind != "steal" && d.Kind != "hedge" || d.From != "" && d.From != d.Device, "a %s to %q from %q", d.Kind, d.Device, d.From)
+	}
 	var work [classCount]map[int]uint64
 	queuedCells := map[int]uint64{}
 	for i := range work {

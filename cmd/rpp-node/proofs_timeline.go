@@ -44,14 +44,21 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *env, from *node.Call
 	return printTimeline(e.out, m.Timeline)
 }
 
-// printTimeline prints a line for each span, and one for a device's run of like steps.
+// printTimeline prints a line for each span, and one for a device's run of like steps with the pauses between them.
 func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 	var spans []*rppv1.Span
-	latest := map[string]*rppv1.Span{}
+	latest, pause := map[string]*rppv1.Span{}, map[string]*rppv1.Span{}
 	for _, s := range line.Spans {
 		s = proto.CloneOf(s)
 		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+		if s.Name == "coordinate" {
+			spans, pause[s.Device] = append(spans, s), s
+			continue
+		}
+		between := pause[s.Device]
+		delete(pause, s.Device)
 		if run := latest[s.Device]; s.Kind == "step" && run.GetName() == s.Name && run.GetReason() == s.Reason && run != nil {
+			spans = slices.DeleteFunc(spans, func(x *rppv1.Span) bool { return x == between })
 			run.DurationUs, run.Shards = s.StartUs+s.DurationUs-run.StartUs, append(run.Shards, s.Shards...)
 			run.SentBytes, run.ReceivedBytes = run.SentBytes+s.SentBytes, run.ReceivedBytes+s.ReceivedBytes
 			continue

@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/timeline"
 	"rpp-node/cluster/worker/device"
 )
 
@@ -20,7 +21,9 @@ type Result struct {
 }
 
 // Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
-func (b *Books) Fetched(p *Part, unreached []uint32) { p.fetched, p.unreached = true, unreached }
+func (b *Books) Fetched(p *Part, unreached []uint32) {
+	p.fetched, p.fetchedAt, p.unreached = true, b.cfg.Now(), unreached
+}
 
 // begin has a free device run its next part.
 func (b *Books) begin(d *Device) {
@@ -42,6 +45,10 @@ func (b *Books) Ended(p *Part, result *Result, err error) {
 	if r.Unreached = p.unreached; p.Helps() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
+	if r.StagesMs == nil {
+		r.StagesMs = map[string]float64{}
+	}
+	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.granted), 0)), millis(max(p.began.Sub(p.fetchedAt), 0))
 	b.log(p, r)
 	if p.given {
 		return

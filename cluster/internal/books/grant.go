@@ -54,7 +54,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	return &Part{
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
-		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence),
+		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
 	}, "", ""
 }
 

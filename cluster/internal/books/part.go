@@ -33,7 +33,9 @@ type Part struct {
 	state     state
 	deadline  time.Time
 	began     time.Time // zero while it waits
+	granted   time.Time
 	fetched   bool
+	fetchedAt time.Time
 	unreached []uint32 // seats
 	given     bool     // given up
 	report    *internalv1.PartReport

@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -24,7 +23,10 @@ const (
 )
 
 // Recorder is the timeline of a job that is live.
-type Recorder struct{ line rppv1.Timeline }
+type Recorder struct {
+	line     rppv1.Timeline
+	reported []*rppv1.Span // leases of line
+}
 
 // Add adds a span from one time to another. It stays the recorder's.
 func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
@@ -61,7 +63,10 @@ func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.Part
 	back := func(ago time.Duration) time.Time {
 		return now.Add(-min(max(ago, 0), time.Duration(lease.DurationUs)*time.Microsecond))
 	}
-	if j != nil {
+	if slices.Contains(r.line.Spans, lease) && !slices.Contains(r.reported, lease) {
+		r.reported = append(r.reported, lease)
+	}
+	if r.waits(lease, m, back); j != nil {
 		r.steps(j.Entries, seats, back)
 		return
 	}
@@ -95,14 +100,26 @@ func millis(ms float64) time.Duration {
 	return time.Duration(min(ms, 24*3600e3) * float64(time.Millisecond))
 }
 
-// Timeline is a copy of what there is by now, earliest first. Leases that have not ended get an outcome.
+// Timeline is a copy of what there is by now, earliest first. Leases that have not ended get an outcome,
+// and every moment of a lease has a step.
 func (r *Recorder) Timeline(now time.Time, outcome string) *rppv1.Timeline {
 	line := proto.CloneOf(&r.line)
-	for _, s := range line.Spans {
+	reported := map[*rppv1.Span]bool{}
+	for i, s := range line.Spans {
 		if s.Kind == Lease {
 			End(s, now, outcome)
+			reported[s] = slices.Contains(r.reported, r.line.Spans[i])
 		}
 	}
-	slices.SortStableFunc(line.Spans, func(a, b *rppv1.Span) int { return cmp.Compare(a.StartUs, b.StartUs) })
+	sortSpans(line.Spans)
+	var added []*rppv1.Span
+	for _, s := range line.Spans {
+		if s.Kind == Lease {
+			added = append(added, gaps(s, reported[s], line.Spans)...)
+		}
+	}
+	fit := min(len(added), MaxSpans-len(line.Spans))
+	line.Spans, line.Dropped = append(line.Spans, added[:fit]...), line.Dropped+uint32(len(added)-fit)
+	sortSpans(line.Spans)
 	return line
 }
