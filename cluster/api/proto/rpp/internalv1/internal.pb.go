@@ -1482,6 +1482,8 @@ type ReportResponse struct {
 	// if the request named another digest.
 	WorkersDigest []byte   `protobuf:"bytes,20,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
 	Workers       [][]byte `protobuf:"bytes,21,rep,name=workers,proto3" json:"workers,omitempty"`
+	// When the cluster was last recovered from a backup; 0 if never.
+	RecoveredMs   int64 `protobuf:"varint,22,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1598,6 +1600,13 @@ func (x *ReportResponse) GetWorkers() [][]byte {
 		return x.Workers
 	}
 	return nil
+}
+
+func (x *ReportResponse) GetRecoveredMs() int64 {
+	if x != nil {
+		return x.RecoveredMs
+	}
+	return 0
 }
 
 type Assessment struct {
@@ -3739,7 +3748,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\binstance\x18\f \x01(\fR\binstance\x121\n" +
 	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x18\n" +
 	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
-	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\"\x81\x04\n" +
+	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\"\xa4\x04\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -3757,7 +3766,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x01(\v2\x1b.rpp.internal.v1.AssessmentR\n" +
 	"assessment\x12%\n" +
 	"\x0eworkers_digest\x18\x14 \x01(\fR\rworkersDigest\x12\x18\n" +
-	"\aworkers\x18\x15 \x03(\fR\aworkers\"?\n" +
+	"\aworkers\x18\x15 \x03(\fR\aworkers\x12!\n" +
+	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
 	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +

@@ -2503,9 +2503,11 @@ func (x *RestoreRequest) GetData() []byte {
 }
 
 type RestoreResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	Jobs          uint32                 `protobuf:"varint,2,opt,name=jobs,proto3" json:"jobs,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Index uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	Jobs  uint32                 `protobuf:"varint,2,opt,name=jobs,proto3" json:"jobs,omitempty"`
+	// Jobs of the backup whose proof or witness is no longer stored. They have failed with C410-lost.
+	Lost          uint32 `protobuf:"varint,3,opt,name=lost,proto3" json:"lost,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2554,6 +2556,111 @@ func (x *RestoreResponse) GetJobs() uint32 {
 	return 0
 }
 
+func (x *RestoreResponse) GetLost() uint32 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
+}
+
+type RestoreProofRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// BLAKE3-256 of the proof file.
+	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
+	// Empty to ask whether the proof is stored.
+	ProofFile     []byte `protobuf:"bytes,2,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoreProofRequest) Reset() {
+	*x = RestoreProofRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoreProofRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoreProofRequest) ProtoMessage() {}
+
+func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
+func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *RestoreProofRequest) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+func (x *RestoreProofRequest) GetProofFile() []byte {
+	if x != nil {
+		return x.ProofFile
+	}
+	return nil
+}
+
+type RestoreProofResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Stored        bool                   `protobuf:"varint,1,opt,name=stored,proto3" json:"stored,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoreProofResponse) Reset() {
+	*x = RestoreProofResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoreProofResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoreProofResponse) ProtoMessage() {}
+
+func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
+func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *RestoreProofResponse) GetStored() bool {
+	if x != nil {
+		return x.Stored
+	}
+	return false
+}
+
 type RotateGossipKeyRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2562,7 +2669,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2574,7 +2681,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2587,7 +2694,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 type RotateGossipKeyResponse struct {
@@ -2600,7 +2707,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2612,7 +2719,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2625,7 +2732,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -2650,7 +2757,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2662,7 +2769,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2675,7 +2782,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 type ListQuarantineResponse struct {
@@ -2687,7 +2794,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2699,7 +2806,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2712,7 +2819,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -2738,7 +2845,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2750,7 +2857,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2763,7 +2870,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -2826,7 +2933,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2838,7 +2945,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2851,7 +2958,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -2883,7 +2990,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2895,7 +3002,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2908,7 +3015,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 type PreloadRequest struct {
@@ -2922,7 +3029,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2934,7 +3041,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2947,7 +3054,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -2975,7 +3082,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2987,7 +3094,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3000,7 +3107,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -3032,7 +3139,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3044,7 +3151,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3057,7 +3164,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 type CoverageResponse struct {
@@ -3070,7 +3177,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3082,7 +3189,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3095,7 +3202,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -3125,7 +3232,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3137,7 +3244,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3150,7 +3257,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -3196,7 +3303,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3208,7 +3315,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3221,7 +3328,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -3306,14 +3413,17 @@ type RotateRequest struct {
 	Family string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
 	// How long jobs and leases of the former epoch still count; the cluster's key_grace if it is
 	// not set.
-	GraceMs       *int64 `protobuf:"varint,2,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
+	GraceMs *int64 `protobuf:"varint,2,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
+	// The epoch to begin. If the family is in that epoch already, nothing changes, so the call can be
+	// repeated safely. 0 begins the next epoch with every call.
+	Epoch         uint64 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3325,7 +3435,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3338,7 +3448,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -3355,6 +3465,13 @@ func (x *RotateRequest) GetGraceMs() int64 {
 	return 0
 }
 
+func (x *RotateRequest) GetEpoch() uint64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
 type RotateResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
@@ -3366,7 +3483,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3378,7 +3495,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3391,7 +3508,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -3423,14 +3540,17 @@ type RegisterValidatorRequest struct {
 	// The chain's present epoch.
 	Epoch uint64 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// If set, the roots registered before are revoked at once, for this reason.
-	RevokeReason  string `protobuf:"bytes,4,opt,name=revoke_reason,json=revokeReason,proto3" json:"revoke_reason,omitempty"`
+	RevokeReason string `protobuf:"bytes,4,opt,name=revoke_reason,json=revokeReason,proto3" json:"revoke_reason,omitempty"`
+	// The keys were generated for this call. If they are registered already, the call is a retry.
+	// Without this field, a call with revoke_reason is refused if its keys are registered already.
+	Fresh         bool `protobuf:"varint,5,opt,name=fresh,proto3" json:"fresh,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3442,7 +3562,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3455,7 +3575,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -3486,6 +3606,13 @@ func (x *RegisterValidatorRequest) GetRevokeReason() string {
 	return ""
 }
 
+func (x *RegisterValidatorRequest) GetFresh() bool {
+	if x != nil {
+		return x.Fresh
+	}
+	return false
+}
+
 type RegisterValidatorResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Keys          *ValidatorKeys         `protobuf:"bytes,1,opt,name=keys,proto3" json:"keys,omitempty"`
@@ -3496,7 +3623,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3508,7 +3635,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3521,7 +3648,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -3548,7 +3675,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3560,7 +3687,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3573,7 +3700,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -3598,7 +3725,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3610,7 +3737,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3623,7 +3750,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 type ListValidatorsRequest struct {
@@ -3636,7 +3763,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3648,7 +3775,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3661,7 +3788,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -3680,7 +3807,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3692,7 +3819,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3705,7 +3832,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -3734,7 +3861,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3746,7 +3873,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3759,7 +3886,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -4033,10 +4160,17 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0eRestoreRequest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12\x12\n" +
-	"\x04data\x18\x03 \x01(\fR\x04data\";\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\"O\n" +
 	"\x0fRestoreResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
-	"\x04jobs\x18\x02 \x01(\rR\x04jobs\"\x18\n" +
+	"\x04jobs\x18\x02 \x01(\rR\x04jobs\x12\x12\n" +
+	"\x04lost\x18\x03 \x01(\rR\x04lost\"L\n" +
+	"\x13RestoreProofRequest\x12\x16\n" +
+	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x1d\n" +
+	"\n" +
+	"proof_file\x18\x02 \x01(\fR\tproofFile\".\n" +
+	"\x14RestoreProofResponse\x12\x16\n" +
+	"\x06stored\x18\x01 \x01(\bR\x06stored\"\x18\n" +
 	"\x16RotateGossipKeyRequest\"I\n" +
 	"\x17RotateGossipKeyResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
@@ -4091,22 +4225,24 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"NodesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"T\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"j\n" +
 	"\rRotateRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1e\n" +
-	"\bgrace_ms\x18\x02 \x01(\x03H\x00R\agraceMs\x88\x01\x01B\v\n" +
+	"\bgrace_ms\x18\x02 \x01(\x03H\x00R\agraceMs\x88\x01\x01\x12\x14\n" +
+	"\x05epoch\x18\x03 \x01(\x04R\x05epochB\v\n" +
 	"\t_grace_ms\"k\n" +
 	"\x0eRotateResponse\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x1d\n" +
 	"\n" +
 	"rotated_ms\x18\x02 \x01(\x03R\trotatedMs\x12$\n" +
-	"\x0egrace_until_ms\x18\x03 \x01(\x03R\fgraceUntilMs\"\x8f\x01\n" +
+	"\x0egrace_until_ms\x18\x03 \x01(\x03R\fgraceUntilMs\"\xa5\x01\n" +
 	"\x18RegisterValidatorRequest\x12\x1d\n" +
 	"\n" +
 	"public_key\x18\x01 \x01(\fR\tpublicKey\x12\x19\n" +
 	"\bvrf_root\x18\x02 \x01(\fR\avrfRoot\x12\x14\n" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12#\n" +
-	"\rrevoke_reason\x18\x04 \x01(\tR\frevokeReason\"`\n" +
+	"\rrevoke_reason\x18\x04 \x01(\tR\frevokeReason\x12\x14\n" +
+	"\x05fresh\x18\x05 \x01(\bR\x05fresh\"`\n" +
 	"\x19RegisterValidatorResponse\x12)\n" +
 	"\x04keys\x18\x01 \x01(\v2\x15.rpp.v1.ValidatorKeysR\x04keys\x12\x18\n" +
 	"\arevoked\x18\x02 \x01(\rR\arevoked\"E\n" +
@@ -4174,7 +4310,7 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
@@ -4213,61 +4349,63 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*BackupResponse)(nil),             // 34: rpp.v1.BackupResponse
 	(*RestoreRequest)(nil),             // 35: rpp.v1.RestoreRequest
 	(*RestoreResponse)(nil),            // 36: rpp.v1.RestoreResponse
-	(*RotateGossipKeyRequest)(nil),     // 37: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 38: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 39: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 40: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 41: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 42: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 43: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 44: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 45: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 46: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 47: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 48: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 49: rpp.v1.KeyCoverage
-	(*RotateRequest)(nil),              // 50: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 51: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 52: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 53: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 54: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 55: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 56: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 57: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 58: rpp.v1.ValidatorKeys
-	nil,                                // 59: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 60: rpp.v1.Device.RatesEntry
-	nil,                                // 61: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 62: rpp.v1.KeyCoverage.NodesEntry
-	(*Capacity)(nil),                   // 63: rpp.v1.Capacity
-	(*Machine)(nil),                    // 64: rpp.v1.Machine
+	(*RestoreProofRequest)(nil),        // 37: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 38: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 39: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 40: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 41: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 42: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 43: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 44: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 45: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 46: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 47: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 48: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 49: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 50: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 51: rpp.v1.KeyCoverage
+	(*RotateRequest)(nil),              // 52: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 53: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 54: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 55: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 56: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 57: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 58: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 59: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 60: rpp.v1.ValidatorKeys
+	nil,                                // 61: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 62: rpp.v1.Device.RatesEntry
+	nil,                                // 63: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 64: rpp.v1.KeyCoverage.NodesEntry
+	(*Capacity)(nil),                   // 65: rpp.v1.Capacity
+	(*Machine)(nil),                    // 66: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	14, // 0: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
 	11, // 1: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
 	13, // 2: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	49, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	63, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	51, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	65, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
 	2,  // 5: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	59, // 6: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	61, // 6: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
 	3,  // 7: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
 	4,  // 8: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
 	4,  // 9: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
 	12, // 10: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
 	15, // 11: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	64, // 12: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	66, // 12: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
 	2,  // 13: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	60, // 14: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	61, // 15: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	62, // 14: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	63, // 15: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
 	14, // 16: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
 	22, // 17: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	41, // 18: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	49, // 19: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	49, // 20: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	48, // 21: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	62, // 22: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	58, // 23: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	58, // 24: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	43, // 18: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	51, // 19: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	51, // 20: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	50, // 21: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	64, // 22: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	60, // 23: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	60, // 24: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
 	0,  // 25: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
 	16, // 26: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
 	18, // 27: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
@@ -4279,18 +4417,18 @@ var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	31, // 33: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
 	33, // 34: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
 	35, // 35: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	37, // 36: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	39, // 37: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	42, // 38: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	39, // 36: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	41, // 37: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	44, // 38: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
 	9,  // 39: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
 	5,  // 40: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
 	7,  // 41: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	44, // 42: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	46, // 43: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	50, // 44: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	52, // 45: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	54, // 46: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	56, // 47: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	46, // 42: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	48, // 43: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	52, // 44: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	54, // 45: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	56, // 46: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	58, // 47: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
 	1,  // 48: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
 	17, // 49: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
 	19, // 50: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
@@ -4302,18 +4440,18 @@ var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	32, // 56: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
 	34, // 57: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
 	36, // 58: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	38, // 59: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	40, // 60: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	43, // 61: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	40, // 59: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	42, // 60: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	45, // 61: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
 	10, // 62: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
 	6,  // 63: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
 	8,  // 64: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	45, // 65: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	47, // 66: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	51, // 67: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	53, // 68: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	55, // 69: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	57, // 70: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	47, // 65: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	49, // 66: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	53, // 67: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	55, // 68: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	57, // 69: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	59, // 70: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
 	48, // [48:71] is the sub-list for method output_type
 	25, // [25:48] is the sub-list for method input_type
 	25, // [25:25] is the sub-list for extension type_name
@@ -4327,14 +4465,14 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[50].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[52].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   63,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -712,7 +712,12 @@ func (x *QuarantineRequest) GetReason() string {
 type QuarantineResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Live jobs that this has ended.
-	Ended         uint32 `protobuf:"varint,1,opt,name=ended,proto3" json:"ended,omitempty"`
+	Ended uint32 `protobuf:"varint,1,opt,name=ended,proto3" json:"ended,omitempty"`
+	// What was quarantined. If a witness was named by the identifier of a job, this is the digest of
+	// that job's witness.
+	Subject string `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
+	// Set if the subject matched nothing that the cluster knows. The entry is added all the same.
+	Warning       string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -752,6 +757,20 @@ func (x *QuarantineResponse) GetEnded() uint32 {
 		return x.Ended
 	}
 	return 0
+}
+
+func (x *QuarantineResponse) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *QuarantineResponse) GetWarning() string {
+	if x != nil {
+		return x.Warning
+	}
+	return ""
 }
 
 var File_rpp_v1_incidents_proto protoreflect.FileDescriptor
@@ -806,9 +825,11 @@ const file_rpp_v1_incidents_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12\x16\n" +
 	"\x06tenant\x18\x03 \x01(\tR\x06tenant\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"*\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"^\n" +
 	"\x12QuarantineResponse\x12\x14\n" +
-	"\x05ended\x18\x01 \x01(\rR\x05ended2\xd6\x02\n" +
+	"\x05ended\x18\x01 \x01(\rR\x05ended\x12\x18\n" +
+	"\asubject\x18\x02 \x01(\tR\asubject\x12\x18\n" +
+	"\awarning\x18\x03 \x01(\tR\awarning2\xd6\x02\n" +
 	"\x0fIncidentService\x12:\n" +
 	"\aContain\x12\x16.rpp.v1.ContainRequest\x1a\x17.rpp.v1.ContainResponse\x12<\n" +
 	"\aRecheck\x12\x16.rpp.v1.RecheckRequest\x1a\x17.rpp.v1.RecheckResponse0\x01\x12Q\n" +
