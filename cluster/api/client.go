@@ -102,6 +102,13 @@ func (c *Client) SetAddresses(addresses []string) {
 	}
 }
 
+// UpdateAddresses replaces the nodes to ask when the current node fails.
+func (c *Client) UpdateAddresses(addresses []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addresses = append([]string(nil), addresses...)
+}
+
 // Address is the node that the next call goes to, empty if there is none.
 func (c *Client) Address() string {
 	c.mu.Lock()

@@ -117,10 +117,14 @@ func (s *Server) destination(rt *route, c Caller) (address string, away bool, er
 		return "", false, nil
 	case c.Forwarded:
 		return "", false, fault.New(fault.CodeNoLeader, "this node does not lead any more").After(electionRetry)
+	case address == "" && s.Role != identity.Voter:
+		e := fault.New(fault.CodeNoLeader, "this node is a worker, and no leader is known to it").After(electionRetry)
+		e.Remedy = "send the call to a voter"
+		return "", false, e
 	case address == "":
 		return "", false, fault.New(fault.CodeNoLeader, "no leader is known").After(electionRetry)
 	case rt.where == direct || c.Role.Node(): // no voter speaks for another node: see forwarded
-		return "", false, fault.New(fault.CodeNoLeader, "only the leader takes this: ask %s", address)
+		return "", false, askLeader("only the leader takes this", address)
 	}
 	return address, true, nil
 }

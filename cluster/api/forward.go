@@ -112,7 +112,7 @@ func isForwarded(h http.Header) bool {
 // forward passes a call on to the leader, streams and trailers as they come.
 func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, address string) error {
 	if s.Role != identity.Voter { // nobody would believe it
-		return fault.New(fault.CodeNoLeader, "this node may not pass calls on: ask %s", address)
+		return askLeader("this node may not pass calls on", address)
 	}
 	var chain []*x509.Certificate
 	if r.TLS != nil {
@@ -145,6 +145,14 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 	}
 	proxy.ServeHTTP(w, r)
 	return nil
+}
+
+// askLeader sends a caller to the leader. There is one, so the usual remedy of the code, to wait
+// for an election, would be wrong.
+func askLeader(why, address string) error {
+	e := fault.New(fault.CodeNoLeader, "%s: ask %s", why, address)
+	e.Remedy = "send the call to the leader at " + address
+	return e
 }
 
 // errDeposed ends the calls that were passed on to a leader when there is another one.

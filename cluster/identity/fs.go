@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/google/renameio/v2"
 )
@@ -60,9 +61,7 @@ func (osFS) WriteAtomic(path string, data []byte, perm fs.FileMode) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
-	// The temporary file lies beside its target: a key never visits a shared folder.
-	err := renameio.WriteFile(path, data, perm, renameio.WithTempDir(folder), renameio.WithStaticPermissions(perm))
-	if err != nil {
+	if err := replace(path, data, perm); err != nil {
 		return err
 	}
 	// Without this the rename itself can be lost.
@@ -71,4 +70,26 @@ func (osFS) WriteAtomic(path string, data []byte, perm fs.FileMode) error {
 		return err
 	}
 	return errors.Join(f.Sync(), f.Close())
+}
+
+// replace renames a new file over path. When root replaces a file, the file keeps its owner,
+// who could not read it otherwise.
+func replace(path string, data []byte, perm fs.FileMode) error {
+	// The temporary file lies beside its target: a key never visits a shared folder.
+	f, err := renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)), renameio.WithStaticPermissions(perm))
+	if err != nil {
+		return err
+	}
+	defer f.Cleanup()
+	if old, err := os.Lstat(path); err == nil && os.Geteuid() == 0 {
+		if s, ok := old.Sys().(*syscall.Stat_t); ok && s.Uid != 0 {
+			if err := f.Chown(int(s.Uid), int(s.Gid)); err != nil {
+				return err
+			}
+		}
+	}
+	if _, err := f.Write(data); err != nil {
+		return err
+	}
+	return f.CloseAtomicallyReplace()
 }

@@ -34,6 +34,9 @@ type Joining struct {
 	Now           func() time.Time
 	Rand          io.Reader
 	Dial          func(ctx context.Context, address string) (net.Conn, error)
+	// Peers are addresses of voters, or of a load balancer before them, that are asked before
+	// those in the token. A worker and a person keep them for later calls.
+	Peers []string
 }
 
 // Join spends a token: it asks a node of the cluster for a certificate, and writes what it
@@ -80,6 +83,11 @@ func Join(ctx context.Context, j Joining) (*Membership, error) {
 			return nil, err
 		}
 	}
+	if len(j.Peers) > 0 && role != identity.Voter {
+		if err := j.Disk.WriteAtomic(layout(j.Data).entrances(), encodeEntrances(j.Peers), 0o600); err != nil {
+			return nil, err
+		}
+	}
 	if err := dir.Save(c); err != nil {
 		return nil, err
 	}
@@ -119,14 +127,22 @@ func (j Joining) request(dir *identity.Dir, key ed25519.PrivateKey) (*internalv1
 
 // ask calls a node of the cluster, known by the root that the token pins.
 func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	dial := j.Dial
+	if len(j.Peers) > 0 {
+		dial = brieflyBeyond(j.Peers, dial)
+	}
 	dialer := transport.NewDialer(transport.DialerConfig{
-		Base:     j.Dial,
+		Base:     dial,
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: j.Token.Cluster, RootDigest: j.Token.Root, Now: j.Now}),
 	})
 	http := dialer.HTTPClient(transport.WantRole(identity.Voter)) // whoever gets the token could spend it
 	defer http.CloseIdleConnections()
 	random := newRand(j.Rand)
-	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: j.Token.Seeds, Rand: newRand(j.Rand)})
+	voters := union(j.Peers, j.Token.Seeds)
+	if len(j.Peers) > 0 { // they may come from the environment, and be another cluster's
+		voters = nearest(dialer, voters)
+	}
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: voters, Rand: newRand(j.Rand)})
 	// A node takes only so many strangers at once, and drops the others; an election may come
 	// in between. The token is spent on the newcomer's key, so it may ask again, whatever
 	// became of its first try.

@@ -9,6 +9,7 @@ func (l layout) identity() string   { return filepath.Join(string(l), "identity"
 func (l layout) raft() string       { return filepath.Join(string(l), "raft") }
 func (l layout) data() string       { return filepath.Join(string(l), "data") }
 func (l layout) membership() string { return filepath.Join(string(l), "member.json") }
+func (l layout) entrances() string  { return filepath.Join(string(l), "peers.txt") }
 func (l layout) gossipKeys() string { return filepath.Join(string(l), "secrets", "gossip.keys") }
 func (l layout) storeKey() string   { return filepath.Join(string(l), "secrets", "store.key") }
 

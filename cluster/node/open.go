@@ -163,13 +163,17 @@ func (n *Node) openState() (err error) {
 }
 
 func (n *Node) openNetwork() error {
+	relays, err := n.relays()
+	if err != nil {
+		return err
+	}
 	base, err := n.cfg.Listen(n.cfg.Config.Listen.API)
 	if err != nil {
 		return fmt.Errorf("listen.api: %w", err)
 	}
-	n.listener = transport.Listen(base, transport.Config{Credentials: n.keeper, Verifier: n.verifier, Now: n.cfg.Now, Log: n.log})
+	n.listener = transport.Listen(base, transport.Config{Credentials: n.keeper, Verifier: n.verifier, Now: n.cfg.Now, Log: n.log, Relay: n.relay()})
 	n.onClose("listener", n.listener.Close)
-	n.dialer = transport.NewDialer(transport.DialerConfig{Base: n.cfg.Dial, Credentials: n.keeper, Verifier: n.verifier, Now: n.cfg.Now})
+	n.dialer = transport.NewDialer(transport.DialerConfig{Base: n.cfg.Dial, Credentials: n.keeper, Verifier: n.verifier, Now: n.cfg.Now, Relays: relays})
 	http := n.dialer.HTTPClient(transport.WantRole(identity.Voter))
 	n.onClose("calls", func() error { http.CloseIdleConnections(); return nil })
 	n.cluster = api.NewClient(api.ClientConfig{HTTP: http, Addresses: n.voterAddresses(), Rand: n.newRand()})

@@ -131,21 +131,53 @@ func Call(o Calling) (*Caller, error) {
 	if end := c.Identity().NotAfter; c.Identity().Ended(o.Now()) && (!o.Ended || o.Now().Sub(end) > identity.ReturnMax) {
 		return nil, fmt.Errorf("%s, %s: %w", o.Dir, end.Format(time.RFC3339), ErrEnded)
 	}
-	addresses := o.Addresses
+	entrances, err := readEntrances(o.Disk, layout(o.Dir))
+	if err != nil {
+		return nil, err
+	}
+	addresses, dial := o.Addresses, o.Dial
 	if len(addresses) == 0 {
-		addresses = m.Voters
+		addresses = union(entrances, m.Voters)
+	}
+	if named := union(o.Addresses, entrances); len(named) > 0 {
+		dial = brieflyBeyond(named, dial)
 	}
 	dialer := transport.NewDialer(transport.DialerConfig{
-		Base: o.Dial, Credentials: fixed{c}, Now: o.Now,
+		Base: dial, Credentials: fixed{c}, Now: o.Now,
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: c.Roots(), Now: o.Now}),
 	})
 	addresses = nearest(dialer, addresses)
 	voters := votersOnly(dialer, newRand(o.Rand))
+	client := api.NewClient(api.ClientConfig{HTTP: voters, Addresses: addresses, Rand: newRand(o.Rand), Patient: o.Patient})
+	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
+		if len(o.Addresses) == 0 {
+			client.UpdateAddresses(union(entrances, list))
+		}
+		if !c.Identity().Role.Node() { // a node keeps its own directory up to date
+			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
+		}
+	}}
 	return &Caller{
-		Client:     api.NewClient(api.ClientConfig{HTTP: voters, Addresses: addresses, Rand: newRand(o.Rand), Patient: o.Patient}),
+		Client:     client,
 		Membership: *m, Identity: c.Identity(), http: voters, credential: c,
 		judge: proving.NewVerifier(m.SecurityFloor),
 	}, nil
+}
+
+// detourTimeout bounds the connecting to a node that the caller has not named.
+const detourTimeout = 2 * time.Second
+
+// brieflyBeyond gives up soon on addresses other than the named ones. Behind a load balancer the
+// voters' own addresses may never answer, and a call must come back to the named ones in time.
+func brieflyBeyond(named []string, dial func(context.Context, string) (net.Conn, error)) func(context.Context, string) (net.Conn, error) {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		if !slices.Contains(named, address) {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, detourTimeout)
+			defer cancel()
+		}
+		return dial(ctx, address)
+	}
 }
 
 // nearestTimeout is how long all nodes together may take to answer at all.

@@ -18,7 +18,7 @@ import (
 // a token that the cluster does not know. Of all answers one is of interest.
 func (n *Node) standing(ctx context.Context) error {
 	root := n.keeper.Current().Roots()[0]
-	t, err := identity.NewToken(n.member.Cluster, n.role, identity.RootDigest(root), n.cfg.Now().Add(time.Minute), seedsOf(n.voterAddresses()), n.cfg.Rand)
+	t, err := identity.NewToken(n.member.Cluster, n.role, identity.RootDigest(root), n.cfg.Now().Add(time.Minute), seedsOf(union(n.cfg.Peers, n.voterAddresses())), n.cfg.Rand)
 	if err != nil {
 		return nil
 	}

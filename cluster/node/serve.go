@@ -27,6 +27,7 @@ func (n *Node) openAPI() error {
 	n.server.Store(server)
 	pages := health.Handler(n.sources(), health.ByRights(transport.PeerOf))
 	both := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		n.tellVoters(w, r)
 		for _, p := range []string{"/status/", "/health", "/metrics"} {
 			if strings.HasPrefix(r.URL.Path, p) {
 				pages.ServeHTTP(w, r)

@@ -44,11 +44,14 @@ func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link,
 // link is a conductor's end of a stream to a helper.
 type link struct {
 	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
-	cancel context.CancelFunc
-	closed sync.Once
+	cancel  context.CancelFunc
+	closed  sync.Once
+	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
 }
 
 func (l *link) Receive() (*internalv1.Piece, error) {
+	l.reading.Lock()
+	defer l.reading.Unlock()
 	m, err := l.BidiStreamForClient.Receive()
 	if err != nil {
 		return nil, api.FromError(err)
@@ -62,7 +65,9 @@ const linger = time.Second
 func (l *link) Close() {
 	l.closed.Do(func() {
 		time.AfterFunc(linger, func() {
-			l.cancel()
+			l.cancel() // ends a Receive that is waiting
+			l.reading.Lock()
+			defer l.reading.Unlock()
 			_ = l.CloseResponse() // gives the connection's window back
 		})
 		_ = l.CloseRequest() // the reset ends it in any case

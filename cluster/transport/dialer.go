@@ -53,6 +53,9 @@ type DialerConfig struct {
 	// Now is the clock that certificates are judged by while connections stand; nil is the
 	// machine's.
 	Now func() time.Time
+	// Relays are addresses at which some voter answers, such as a load balancer's. A voter that
+	// cannot be dialled directly is reached through them.
+	Relays []string
 }
 
 // Dialer connects to the ports of other nodes. Safe for concurrent use.
@@ -81,9 +84,17 @@ func (d *Dialer) Dial(ctx context.Context, address, protocol string, want Want) 
 }
 
 func (d *Dialer) dial(ctx context.Context, address, protocol string, want Want) (*tls.Conn, error) {
+	if len(d.cfg.Relays) > 0 && !slices.Contains(d.cfg.Relays, address) {
+		return d.dialRelayed(ctx, address, protocol, want)
+	}
+	return d.dialOver(ctx, d.cfg.Base, address, protocol, want)
+}
+
+// dialOver runs the handshake over a connection that connect opens.
+func (d *Dialer) dialOver(ctx context.Context, connect func(context.Context, string) (net.Conn, error), address, protocol string, want Want) (*tls.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
-	base, err := d.cfg.Base(ctx, address)
+	base, err := connect(ctx, address)
 	if err != nil {
 		return nil, fault.New(fault.CodeUnreachable, "%s: %w", address, err)
 	}

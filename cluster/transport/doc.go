@@ -1,5 +1,6 @@
 // Package transport is the one TLS 1.3 port of a node, and the way to those of others.
-// ALPN tells what a connection is for: Raft's streams or the API's HTTP. cluster/raft
+// ALPN tells what a connection is for: Raft's streams, a Relay, or the API's HTTP, which is
+// also what a client without ALPN gets. cluster/raft
 // takes RaftLayer, the API takes HTTP, NewServer and PeerOf, and whoever calls another
 // node takes Dialer.
 //
@@ -17,6 +18,6 @@
 //     PeerOf knows nobody any more, and CloseEnded closes it.
 //
 // Listener and dialer below TLS come in by constructor. The goroutines are the Listener's:
-// one accepts, one for each handshake; all have ended when Close returns. Accepted
+// one accepts, one for each handshake, two for each relayed connection; all have ended when Close returns. Accepted
 // connections belong to whoever accepted them.
 package transport

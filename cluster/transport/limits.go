@@ -5,6 +5,7 @@ import "time"
 // The protocols of the port, as ALPN names them.
 const (
 	ProtocolRaft  = "rpp-raft/1"
+	ProtocolRelay = "rpp-relay/1"
 	ProtocolHTTP2 = "h2"
 	ProtocolHTTP1 = "http/1.1"
 )

@@ -34,6 +34,8 @@ type Config struct {
 	Limits      Limits
 	Now         func() time.Time
 	Log         *slog.Logger
+	// Relay lets nodes reach the voters through this one. Nil refuses them.
+	Relay *Relay
 }
 
 // Listener shares one port between Raft and HTTP. Safe for concurrent use.
@@ -74,6 +76,9 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		},
 		SessionTicketsDisabled: true, // see doc.go
 	}
+	if cfg.Relay != nil {
+		l.tls.NextProtos = append(l.tls.NextProtos, ProtocolRelay)
+	}
 	l.done.Go(l.accept)
 	return l
 }
@@ -81,7 +86,8 @@ func Listen(base net.Listener, cfg Config) *Listener {
 // Raft has the connections that negotiated ProtocolRaft: all are voters'.
 func (l *Listener) Raft() net.Listener { return l.raft }
 
-// HTTP has the connections that negotiated HTTP, as *tls.Conn.
+// HTTP has the connections that negotiated HTTP, as *tls.Conn. A client that offers no
+// protocol (no ALPN) speaks HTTP/1.1.
 func (l *Listener) HTTP() net.Listener { return l.http }
 
 // Addr is the address of the port.
@@ -140,19 +146,27 @@ func (l *Listener) accept() {
 			continue
 		}
 		pause = acceptPauseMin
-		l.counts.accepted.Add(1)
-		c := newConn(base, l.cfg.Now)
-		shed, ok := l.handshakes.add(c)
-		if !ok {
-			c.Close()
+		if !l.take(base) {
 			return
 		}
-		if shed != nil {
-			l.counts.shed.Add(1)
-			shed.Close()
-		}
-		l.done.Go(func() { l.serve(c) })
 	}
+}
+
+// take begins the handshake of a new connection. It reports false if the listener is closed.
+func (l *Listener) take(base net.Conn) bool {
+	l.counts.accepted.Add(1)
+	c := newConn(base, l.cfg.Now)
+	shed, ok := l.handshakes.add(c)
+	if !ok {
+		c.Close()
+		return false
+	}
+	if shed != nil {
+		l.counts.shed.Add(1)
+		shed.Close()
+	}
+	l.done.Go(func() { l.serve(c) })
+	return true
 }
 
 // serve takes one connection through its handshake and hands it over.
@@ -172,7 +186,9 @@ func (l *Listener) serve(c *conn) {
 		}
 		err = l.admit(c)
 	}
-	if err == nil {
+	if err == nil && protocol == ProtocolRelay {
+		err = l.relay(ctx, t)
+	} else if err == nil {
 		q := l.http
 		if protocol == ProtocolRaft {
 			q = l.raft
@@ -196,12 +212,9 @@ func (l *Listener) configFor(c *conn) *tls.Config {
 }
 
 func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err error) {
-	if s.NegotiatedProtocol == "" {
-		return id, errors.New("no protocol was negotiated (ALPN)")
-	}
 	if len(s.PeerCertificates) > 0 {
 		verify := l.cfg.Verifier.Returning // HTTP's handlers ask PeerOf, for whom it is nobody
-		if s.NegotiatedProtocol == ProtocolRaft {
+		if s.NegotiatedProtocol == ProtocolRaft || s.NegotiatedProtocol == ProtocolRelay {
 			verify = l.cfg.Verifier.Client
 		}
 		if id, err = verify(s.PeerCertificates); err != nil {
@@ -212,6 +225,9 @@ func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err erro
 		if err := identity.Allow(id, identity.RaftStream, ""); err != nil {
 			return identity.Identity{}, err
 		}
+	}
+	if s.NegotiatedProtocol == ProtocolRelay && !id.Role.Node() {
+		return identity.Identity{}, errors.New("only nodes may use the relay")
 	}
 	return id, nil
 }

@@ -192,7 +192,7 @@ func TestTLS12IsRefused(t *testing.T) {
 
 func TestUnknownProtocolIsRefused(t *testing.T) {
 	p := open(t, transport.Limits{}, nil)
-	for name, protocols := range map[string][]string{"none": nil, "another": {"rpp-raft/2"}} {
+	for name, protocols := range map[string][]string{"of a later release": {"rpp-raft/2"}, "of a relay that is not offered": {transport.ProtocolRelay}} {
 		conn, err := tls.Dial("tcp", p.address, &tls.Config{
 			InsecureSkipVerify: true,
 			NextProtos:         protocols,

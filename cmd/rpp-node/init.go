@@ -145,14 +145,14 @@ func (c *initCmd) passphrase() (text string, made bool, err error) {
 
 // keep writes the configuration to the data directory, unless somebody has written one
 // there or --config names one that lies elsewhere. One that is as this program writes it is
-// of a run that was interrupted.
+// of a run that was interrupted. A file that is left alone gets overrides instead.
 func (f *nodeFlags) keep(c config.Config, disk identity.FS) (file string, err error) {
 	if f.Config != "" {
-		return f.Config, nil
+		return f.Config, f.keepOverrides(c, disk)
 	}
 	file = filepath.Join(c.Node.Data, configFile)
 	if old, err := os.ReadFile(file); err == nil && !writtenHere(old) {
-		return file, nil
+		return file, f.keepOverrides(c, disk)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}

@@ -23,6 +23,24 @@ type joinCmd struct {
 	nodeFlags
 	Token string `arg:"" help:"Token of 'rpp-node cluster token create'; - reads it from standard input."`
 	JSON  bool   `help:"Print the result as JSON."`
+	entranceFlags
+}
+
+// entranceFlags name where the voters are reached, besides the addresses that a token or a data
+// directory names.
+type entranceFlags struct {
+	Peers []string `help:"Addresses of voters' APIs, or of a TCP load balancer before them; one is enough. Needed when the voters cannot be reached at their own addresses, or have all moved at once." env:"RPP_PEERS" placeholder:"HOST:PORT,..."`
+	API   []string `name:"api" help:"Like --peers, but used only for joining. A worker or a person keeps the addresses that it joined with." env:"RPP_API" placeholder:"HOST:PORT,..."`
+}
+
+// entrances lists the addresses to join through.
+func (f *entranceFlags) entrances() ([]string, error) {
+	peers, err := addressesOf("--peers", f.Peers)
+	if err != nil {
+		return nil, err
+	}
+	api, err := addressesOf("--api", f.API)
+	return append(peers, api...), err
 }
 
 func (c *joinCmd) Help() string {
@@ -30,7 +48,8 @@ func (c *joinCmd) Help() string {
 		"'worker' runs from; a person (validator, operator, auditor) gets a directory for --as.\n\n" +
 		"Examples:\n" +
 		"  rpp-node join \"$TOKEN\" --data b --name b --listen 127.0.0.1:7410\n" +
-		"  rpp-node join - --data me < token"
+		"  rpp-node join - --data me < token\n" +
+		"  rpp-node join \"$TOKEN\" --data me --api balancer.example.org:443"
 }
 
 // tokenFileMax bounds what holds a token: in UTF-16 it takes twice its length.
@@ -70,6 +89,10 @@ func (c *joinCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	peers, err := c.entrances()
+	if err != nil {
+		return err
+	}
 	ctx, stop := interruptible()
 	defer stop()
 	var m *node.Membership
@@ -80,7 +103,7 @@ func (c *joinCmd) Run(e *env) error {
 			return err
 		}
 		data = k.Node.Data
-		if m, err = c.joinNode(ctx, t, k); err != nil {
+		if m, err = c.joinNode(ctx, t, k, peers); err != nil {
 			return err
 		}
 		next = fmt.Sprintf("rpp-node %s --data %s", commandOf(t.Role), quoted(data))
@@ -88,7 +111,7 @@ func (c *joinCmd) Run(e *env) error {
 		if data = c.Data; data == "" {
 			data = t.Role.String()
 		}
-		if m, err = join(ctx, t, node.Joining{Data: data}); err != nil {
+		if m, err = join(ctx, t, node.Joining{Data: data, Peers: peers}); err != nil {
 			return err
 		}
 		next = "rpp-node cluster status --as " + quoted(data)
@@ -109,9 +132,9 @@ func commandOf(r identity.Role) string {
 }
 
 // joinNode spends a token for a node and keeps its configuration.
-func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config) (*node.Membership, error) {
+func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config, peers []string) (*node.Membership, error) {
 	m, err := join(ctx, t, node.Joining{
-		Data: k.Node.Data, Name: k.Node.Name,
+		Data: k.Node.Data, Name: k.Node.Name, Peers: peers,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
 	if err != nil {

@@ -43,6 +43,9 @@ func (f *nodeFlags) load() (config.Config, error) {
 	if c.Node.Data, err = expandHome(c.Node.Data); err != nil {
 		return c, usageError{fmt.Errorf("node.data: %w", err)}
 	}
+	if err := applyOverrides(&c); err != nil {
+		return c, err
+	}
 	if f.Name != "" {
 		c.Node.Name = f.Name
 	}

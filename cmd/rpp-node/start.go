@@ -54,8 +54,8 @@ func (c *workerCmd) Run(e *env) error { return c.run(e, identity.Worker, c.Devic
 // runFlags say how a node is run.
 type runFlags struct {
 	nodeFlags
+	entranceFlags
 	Join    string        `help:"Token to join with, if the data directory belongs to no cluster yet." env:"RPP_JOIN" placeholder:"TOKEN"`
-	Peers   []string      `help:"Addresses of other voters' APIs, beside those that the data directory knows; one is enough. Needed when all voters have moved at once." env:"RPP_PEERS" placeholder:"HOST:PORT,..."`
 	Threads *int          `help:"Worker threads of each device; all cores divided among them by default." placeholder:"N"`
 	Memory  byteSize      `help:"Most memory of each device, such as 4GiB; three quarters of the machine's divided among them by default."`
 	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for devices to finish when told to stop." default:"1m"`
@@ -106,9 +106,13 @@ func (f *runFlags) belong(e *env, role identity.Role, k config.Config) error {
 		if t.Role != role {
 			return usageError{fmt.Errorf("--join: the token is for %s, this command runs %s", t.Role.One(), role.One())}
 		}
+		peers, err := f.entrances()
+		if err != nil {
+			return err
+		}
 		ctx, stop := interruptible()
 		defer stop()
-		_, err = f.joinNode(ctx, t, k)
+		_, err = f.joinNode(ctx, t, k, peers)
 		return err
 	case errors.Is(err, node.ErrNotMember) && interrupted(k.Node.Data):
 		return fmt.Errorf("%s: 'rpp-node init' or 'join' was interrupted: run it again: %w", k.Node.Data, err)

@@ -4,6 +4,7 @@ package driver
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 
 	"github.com/ebitengine/purego"
@@ -14,6 +15,9 @@ const Dynamic = true
 
 // Bind loads a library, and sets variables to its functions of these names.
 func Bind(library string, functions map[string]any) error {
+	// purego fetches the reason for a failure with a second call, dlerror, whose state belongs to a thread.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
 	lib, err := purego.Dlopen(library, purego.RTLD_NOW|purego.RTLD_LOCAL)
 	if err != nil && strings.HasPrefix(err.Error(), library+": cannot open") {
 		return fmt.Errorf("%s is not installed", library)

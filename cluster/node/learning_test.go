@@ -1,0 +1,43 @@
+package node
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestEntrancesFormat(t *testing.T) {
+	want := []string{"balancer.example.org:443", "[fd00::1]:7400"}
+	got, err := decodeEntrances(golden(t, "peers.v1.txt", encodeEntrances(want)))
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("%v, %v", got, err)
+	}
+	for _, text := range []string{"", "a:1\n", "rpp-peers-2\na:1\n", "rpp-peers-1\na:port\n"} {
+		if list, err := decodeEntrances([]byte(text)); err == nil {
+			t.Errorf("%q was read as %v", text, list)
+		}
+	}
+}
+
+func TestLearningVoters(t *testing.T) {
+	for name, c := range map[string]struct {
+		header, from string
+		want         []string // nil: no change
+	}{
+		"a new voter":                {"a:1,b:1,c:1", "a:1", []string{"a:1", "b:1", "c:1"}},
+		"a replaced voter":           {"a:1,c:1", "a:1", []string{"a:1", "c:1"}},
+		"another order":              {"b:1,a:1", "a:1", nil},
+		"the address that works":     {"c:1", "a:1", []string{"c:1", "a:1"}},
+		"an address that was passed": {"a:1,c:1", "balancer:1", []string{"a:1", "c:1"}},
+		"no header":                  {"", "a:1", nil},
+		"an invalid address":         {"c:1,d:port", "a:1", nil},
+		"too many":                   {strings.Repeat("c:1,", 1000) + "d:1", "a:1", nil},
+	} {
+		var got []string
+		l := &learningVoters{known: []string{"a:1", "b:1"}, changed: func(voters []string) { got = voters }}
+		l.learn(c.header, c.from)
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}
