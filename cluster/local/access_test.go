@@ -246,8 +246,16 @@ func TestWitnessWithoutLease(t *testing.T) {
 	})
 	leader := w.Node(w.leaderName(ctx, t))
 	other := map[string]string{"worker-1": "worker-2", "worker-2": "worker-1"}[holder]
+	second, err := submit(ctx, v, w.witness(t), "")
+	if err != nil {
+		t.Fatal(err)
+	}
 	before := w.audited(t, leader.Name(), "witness.deny")
 	ask := func(name string, job []byte, f *internalv1.Fence) error {
+		digest := digest
+		if bytes.Equal(job, second.Job.Id) {
+			digest = second.Job.Spec.WitnessDigest
+		}
 		c := w.callAt(t, filepath.Join(w.opt.Dir, name), leader.APIAddress())
 		_, err := c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest, Job: job, Fence: f}))
 		if err != nil {
@@ -261,14 +269,17 @@ func TestWitnessWithoutLease(t *testing.T) {
 	wrong := &internalv1.Fence{Term: fence.Term, Sequence: fence.Sequence + 1000}
 	wantCode(t, "another worker with the holder's fence", ask(other, id, fence), fault.CodeNoLease)
 	wantCode(t, "the holder with another fence", ask(holder, id, wrong), fault.CodeNoLease)
-	wantCode(t, "the holder with another job", ask(holder, bytes.Repeat([]byte{7}, 32), fence), fault.CodeNoLease)
+	wantCode(t, "the holder, for the witness of another live job", ask(holder, second.Job.Id, fence), fault.CodeNoLease)
+	wantCode(t, "the holder with an unknown job", ask(holder, bytes.Repeat([]byte{7}, 32), fence), fault.CodeNoLease)
 	wantCode(t, "without a lease", ask(other, nil, nil), fault.CodeNoLease)
-	if n := w.audited(t, leader.Name(), "witness.deny") - before; n != 4 {
-		t.Errorf("%d refusals in the audit log, want 4", n)
+	if n := w.audited(t, leader.Name(), "witness.deny") - before; n != 5 {
+		t.Errorf("%d refusals in the audit log, want 5", n)
 	}
 	letGo()
-	if _, _, err := finish(ctx, v, id); err != nil {
-		t.Error(err)
+	for _, job := range [][]byte{id, second.Job.Id} {
+		if _, _, err := finish(ctx, v, job); err != nil {
+			t.Error(err)
+		}
 	}
 	eventually(ctx, t, "the lease is over", 5*time.Second, func() error {
 		if err := ask(holder, id, fence); !fault.Is(err, fault.CodeNoLease) {

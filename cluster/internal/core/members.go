@@ -47,6 +47,13 @@ func (t *Term) readMembers() {
 	t.barNodes()
 }
 
+// removed tells whether a session's worker was removed, or its name belongs to another member by now.
+func (t *Term) removed(s *Session) (revoked bool) {
+	t.cfg.State.View(func(state *fsm.State) { revoked = state.Revoked(s.node) })
+	owner, taken := t.members[s.worker]
+	return revoked || taken && owner != s.node
+}
+
 // dismiss ends the session and the leases of a worker that was removed.
 func (t *Term) dismiss(w scheduler.WorkerID) {
 	if s := t.sessions[w]; s != nil {

@@ -98,13 +98,12 @@ func (t *Term) Receive(s *Session, m Message) {
 
 // Join takes a worker in.
 func (t *Term) Join(s *Session) {
-	removed := false
-	if t.cfg.State.View(func(state *fsm.State) { removed = state.Revoked(s.node) }); removed {
-		t.do(Close{s, errRemoved}) // its name may belong to another worker by now
-		return
-	}
 	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
 		t.readMembers()
+	}
+	if t.removed(s) {
+		t.do(Close{s, errRemoved})
+		return
 	}
 	if old := t.sessions[s.worker]; old != nil {
 		t.do(Close{old, errReplaced})
