@@ -47,7 +47,7 @@ func NodeDoor(ctx context.Context, status Status, others http.Handler) http.Hand
 		return s, err
 	}}
 	mux := d.routes(ctx, "", func(h http.Handler) http.Handler { return h })
-	mux.Handle("/", others)
+	mux.Handle("/", localOnly(others))
 	return mux
 }
 
@@ -83,11 +83,10 @@ func guarded(next http.Handler) http.Handler {
 		} {
 			w.Header().Set(name, value)
 		}
-		host := (&url.URL{Host: r.Host}).Hostname()
 		origin, site := r.Header.Get("Origin"), r.Header.Get("Sec-Fetch-Site")
 		linked := r.Method == http.MethodGet && r.Header.Get("Sec-Fetch-Dest") == "document"
 		switch {
-		case !strings.EqualFold(host, "localhost") && !net.ParseIP(host).IsLoopback():
+		case !isLocal(r.Host):
 			refuse(w, denied(fault.CodeDenied, "the console answers to localhost only", "open it there, or through a tunnel: ssh -L"))
 		case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && !linked:
 			refuse(w, denied(fault.CodeDenied, "the console answers its own page only", ""))
@@ -95,6 +94,25 @@ func guarded(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 		}
 	})
+}
+
+// localOnly refuses requests for another host's name, which a browser sends for a site whose name has been
+// pointed at this machine (DNS rebinding). A request without a Host header comes from no browser.
+func localOnly(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Host != "" && !isLocal(r.Host) {
+			refuse(w, denied(fault.CodeDenied, "the status port answers to localhost and loopback addresses only",
+				"use 127.0.0.1 in the URL, or read the same path on the TLS port with a certificate"))
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// isLocal reports whether a Host header names this machine, at any port.
+func isLocal(header string) bool {
+	host := (&url.URL{Host: header}).Hostname()
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
 func denied(code fault.Code, message, remedy string) error {

@@ -42,11 +42,24 @@ func TestOtherSitesStayOut(t *testing.T) {
 		"GET / Host rebound.example": 403, "GET /events Host 127.0.0.1.example": 403, "GET /events Sec-Fetch-Site same-site": 403,
 		"POST /call/Console/Viewer Origin http://127.0.0.1:8080": 403, "POST /call/Console/Viewer Origin null": 403,
 
-		"POST /call/Job/List": 404, "GET /metrics Host prometheus": 404, // the other pages' business
+		"POST /call/Job/List": 404, "GET /metrics Host localhost:9090": 404, // the other pages' business
 	} {
 		words := strings.Fields(request)
 		if w := ask(h, words[0], words[1], words[2:]...); w.Code != want || want != 404 && w.Header().Get("Content-Security-Policy") != policy {
 			t.Errorf("%s: %d, want %d; %v", request, w.Code, want, w.Header())
+		}
+	}
+}
+
+func TestEveryPathChecksTheHost(t *testing.T) {
+	h := NodeDoor(t.Context(), nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	for _, path := range []string{"/status/cluster", "/status/node", "/metrics", "/health", "/health/ready", "/unknown"} {
+		for host, want := range map[string]int{
+			"127.0.0.1:7402": 200, "localhost": 200, "[::1]:7402": 200, "rebound.example:7402": 403, "localhost.example": 403, "0.0.0.0:7402": 403,
+		} {
+			if w := ask(h, "GET", path, "Host", host); w.Code != want {
+				t.Errorf("%s for %s: %d, want %d", path, host, w.Code, want)
+			}
 		}
 	}
 }
