@@ -92,9 +92,9 @@ func (s *Scheduler) lack(memory uint64) string {
 	case roomy:
 		return "every worker that could hold it is of a release that lacks its circuit: upgrade one"
 	case some:
-		return fmt.Sprintf("no device has the %d MiB that it takes", memory>>20)
+		return fmt.Sprintf("no device has the %d MiB that it takes: add a worker with more memory", memory>>20)
 	}
-	return "there is no device"
+	return s.whyNoDevice()
 }
 
 // counts refuses what would be one job too many.
@@ -121,6 +121,25 @@ func (s *Scheduler) roomiest(memory uint64, level uint32) (fits, some bool) {
 		}
 	}
 	return false, some
+}
+
+// whyNoDevice is the reason of a refusal when no device takes work.
+func (s *Scheduler) whyNoDevice() string {
+	quarantined := 0
+	for _, d := range s.devices {
+		if d.quarantined {
+			quarantined++
+		}
+	}
+	switch {
+	case len(s.devices) == 0:
+		return "there is no device, because no worker is connected"
+	case quarantined == len(s.devices):
+		return "every device is quarantined"
+	case quarantined == 0:
+		return "every device is drained"
+	}
+	return "every device is drained or quarantined"
 }
 
 // jobsLimit keeps the last tenth for consensus.

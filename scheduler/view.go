@@ -29,6 +29,8 @@ type ClassView struct {
 	Class                     Class
 	Queued                    int
 	WaitP50, WaitP95, WaitP99 time.Duration
+	// Admission is what a new tenant would be told about the smallest job of this class.
+	Admission Verdict
 }
 
 // DeviceView is one device.
@@ -46,6 +48,17 @@ type DeviceView struct {
 	FreeAt   time.Time // predicted
 	Rates    map[string]float64
 	Proved   uint64
+}
+
+// The standings that end by themselves within moments.
+const (
+	standingRests   = "rests after a failure"
+	standingEmpties = "empties for a suspected job"
+)
+
+// Usable reports whether the device gets work, now or after a short pause.
+func (v DeviceView) Usable() bool {
+	return v.Standing == "" || v.Standing == standingRests || v.Standing == standingEmpties
 }
 
 // JobView is what is known of one job.
@@ -104,7 +117,10 @@ func (s *Scheduler) View() View {
 	v.OldestUnproven = s.now.Sub(oldest)
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
-		v.Classes = append(v.Classes, ClassView{Class: Class(i), Queued: c.jobs.len(), WaitP50: q[0], WaitP95: q[1], WaitP99: q[2]})
+		v.Classes = append(v.Classes, ClassView{
+			Class: Class(i), Queued: c.jobs.len(), WaitP50: q[0], WaitP95: q[1], WaitP99: q[2],
+			Admission: s.verdict(Ask{Class: Class(i), Cells: 1}),
+		})
 	}
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))
@@ -150,9 +166,9 @@ func (s *Scheduler) standingReason(d *device) string {
 	case s.now.Sub(w.seen) > s.config.SilentAfter:
 		return "silent"
 	case s.now.Before(d.restUntil):
-		return "rests after a failure"
+		return standingRests
 	case d.reserved != nil:
-		return "empties for a suspected job"
+		return standingEmpties
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
 func checkJoin(r *internalv1.JoinRequest) error {
@@ -80,10 +81,22 @@ func checkReport(r *internalv1.ReportRequest) error {
 		checkText("version", r.Version, nameBytesMax),
 		checkOneOf("health", r.Health, "", "healthy", "degraded", "unhealthy"),
 		checkEach("reasons", r.Reasons, reasonCountMax, checkReason),
+		checkEach("findings", r.Findings, reasonCountMax, checkFinding),
 		optional(checkAddress)("api_address", r.ApiAddress),
 		optional(checkAddress)("gossip_address", r.GossipAddress),
 		checkEach("gossip_keys", r.GossipKeys, gossipKeysMax, checkDigest),
 		checkInstance(r.Instance),
+	)
+}
+
+// checkFinding allows causes and levels that this release does not know, since a later one may send them.
+func checkFinding(field string, f *rppv1.HealthFinding) error {
+	return first(
+		checkText(field+".level", f.GetLevel(), nameBytesMax),
+		checkText(field+".cause", f.GetCause(), nameBytesMax),
+		checkText(field+".subject", f.GetSubject(), nameBytesMax),
+		checkReason(field+".reason", f.GetReason()),
+		checkReason(field+".remedy", f.GetRemedy()),
 	)
 }
 

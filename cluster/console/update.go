@@ -28,30 +28,28 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 			moves = append(moves, &rppv1.Decision{AtMs: d.AtMs, Kind: d.Kind, Device: d.Device, From: d.From})
 		}
 	}
+	s.Findings, s.Admission = nil, nil
 	if s.Members, s.Keys, s.Reasons, s.Decisions = nil, nil, nil, moves; s.Capacity != nil {
 		s.Capacity.Workers = nil
 	}
 	return u
 }
 
-// findings are what health says, the worst first, and what operators have done on purpose and may have forgotten.
+// findings are those of the assessment, the worst first. What operators have done on purpose, and may
+// have forgotten, has a mark of its own.
 func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
-	add := func(level, reason, remedy string) {
-		list = append(list, &consolev1.Finding{Level: level, Reason: reason, Remedy: remedy})
+	if len(s.Findings) == 0 { // A node of an older release sends none.
+		health.Assess(s, time.UnixMilli(s.NowMs))
 	}
-	for _, family := range s.Frozen {
-		add("frozen", family+" is frozen by an incident: none of its jobs is taken or proved",
-			"see why with 'rpp-node incident list'; when that is mended: 'rpp-node incident lift ID'")
-	}
-	all := health.Advise(s, time.UnixMilli(s.NowMs))
-	slices.SortStableFunc(all, func(a, b health.Advice) int { return cmp.Compare(b.Level, a.Level) })
-	for _, a := range all {
-		add(a.Level.String(), a.Reason, a.Remedy)
-	}
-	for _, m := range s.Members {
-		if m.Draining {
-			add("drained", m.Name+" is drained and gets no work", "when it is to work again: 'rpp-node cluster drain "+m.Name+" --undo'")
+	for _, f := range s.Findings {
+		level := f.Level
+		switch cause := health.Cause(f.Cause); {
+		case cause == health.FamilyFrozen && level != health.Unhealthy.String():
+			level = "frozen"
+		case cause == health.NodeDrained:
+			level = "drained"
 		}
+		list = append(list, &consolev1.Finding{Level: level, Reason: f.Reason, Remedy: f.Remedy})
 	}
 	return list
 }

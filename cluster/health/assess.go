@@ -2,114 +2,145 @@ package health
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Assess judges a cluster by what one node knows of it: it marks the members whose last
-// report is old as stale, and writes level and reasons into the answer. Doing it twice
-// changes nothing.
+// Assess judges a cluster by the facts in its status, and writes the findings, the level and the
+// reasons into that status. The cluster is unhealthy if it refuses every valid job, and degraded
+// if it refuses some or if a part of it does not work. Problems that the status already lists keep
+// their times, so assessing twice changes nothing. Members whose last report is old become stale.
 func Assess(s *rppv1.StatusResponse, now time.Time) {
-	var findings []Finding
-	for _, a := range Advise(s, now) {
-		findings = append(findings, a.Finding)
-	}
-	level, reasons := worst(findings)
-	s.Health, s.Reasons = level.String(), reasons
-}
-
-// Advice is a finding, and what to do about it.
-type Advice struct {
-	Finding
-	Remedy string
-}
-
-// The remedies; NAME stands for a node or a device.
-const (
-	noLeader    = "an election takes a second or two; if this lasts, bring a majority of the voters back, or let them reach each other"
-	noMajority  = "start the voters that are down: nothing accepted is lost meanwhile. If all their disks are lost: 'rpp-node recover --help'"
-	noDevice    = "all jobs are refused until you start a worker, lift a quarantine, or take a drain back with 'rpp-node cluster drain NODE --undo'"
-	notAlive    = "start NAME again, or mend its network"
-	gone        = "; only if it is gone for good: 'rpp-node cluster remove NAME'"
-	notHealthy  = "read the log of NAME, and run 'rpp-node preflight' on its machine"
-	lacksKeys   = "it fetches them by itself; if this lasts: 'rpp-node validator proofs preload --wait'"
-	quarantined = "see why with 'rpp-node cluster quarantine list', mend that, then 'rpp-node cluster quarantine lift "
-)
-
-// Advise is what Assess judges by. It marks stale members too.
-func Advise(s *rppv1.StatusResponse, now time.Time) (all []Advice) {
-	add := func(level Level, remedy, format string, args ...any) {
-		if len(args) > 0 {
-			remedy = strings.ReplaceAll(remedy, "NAME", fmt.Sprint(args[0]))
-		}
-		all = append(all, Advice{Finding{level, fmt.Sprintf(format, args...)}, remedy})
-	}
-	if s.Leader == "" {
-		add(Unhealthy, noLeader, "no leader")
-	}
-	voters, votersAlive, devices := 0, 0, 0
 	for _, m := range s.Members {
-		if m.Liveness == livenessLeft {
-			continue
-		}
 		if m.Liveness == livenessAlive && now.Sub(time.UnixMilli(m.SeenMs)) > staleAfter {
 			m.Liveness = livenessStale
 		}
-		alive := m.Liveness == livenessAlive
-		if m.Role == roleVoter {
-			voters++
-			if alive {
-				votersAlive++
-			}
-		}
-		if !alive {
-			remedy := notAlive
-			if m.Liveness == "dead" && s.Leader != "" {
-				remedy += gone
-			}
-			add(Degraded, remedy, "%s is %s", m.Name, m.Liveness)
-			continue
-		}
-		if m.Health != "" && m.Health != Healthy.String() {
-			add(Degraded, notHealthy, "%s is %s: %s", m.Name, m.Health, firstOf(m.Reasons))
-		}
-		if m.KeysReady < m.KeysWanted {
-			add(Degraded, lacksKeys, "%s holds %d of %d keys", m.Name, m.KeysReady, m.KeysWanted)
-		}
-		if m.Quarantined {
-			add(Degraded, quarantined+"node NAME'", "%s is quarantined", m.Name)
-			continue
-		}
-		for _, d := range m.Devices {
-			if d.Quarantined {
-				add(Degraded, quarantined+"device NAME'", "%s is quarantined", d.Name)
-			} else if !m.Draining {
-				devices++
-			}
-		}
 	}
-	if voters > 0 && votersAlive <= voters/2 {
-		add(Unhealthy, noMajority, "%d of %d voters are alive: no majority", votersAlive, voters)
+	a := assessment{status: s}
+	a.quorum()
+	a.admission()
+	for _, m := range s.Members {
+		a.member(m)
 	}
-	if devices == 0 {
-		add(Degraded, noDevice, "no device takes work")
-	}
-	return all
+	h := summarise(complete(abridge(a.findings), FromMessages(s.Findings), now), Degraded)
+	s.Health, s.Reasons, s.Findings = h.Level.String(), h.Reasons, Messages(h.Findings)
 }
 
-// Words of Member.
+// Values of the fields of a Member.
 const (
-	livenessAlive = "alive"
-	livenessLeft  = "left"
-	livenessStale = "stale"
-	roleVoter     = "voter"
+	livenessAlive   = "alive"
+	livenessDead    = "dead"
+	livenessLeft    = "left"
+	livenessStale   = "stale"
+	livenessSuspect = "suspect"
+	roleVoter       = "voter"
 )
 
-func firstOf(reasons []string) string {
-	if len(reasons) == 0 {
-		return "no reason given"
+// assessment collects the findings about one status.
+type assessment struct {
+	status   *rppv1.StatusResponse
+	findings []Finding
+}
+
+// add appends a finding. The result is valid until the next call.
+func (a *assessment) add(level Level, cause Cause, subject, format string, args ...any) *Finding {
+	a.findings = append(a.findings, Finding{Level: level, Cause: cause, Subject: subject, Reason: fmt.Sprintf(format, args...)})
+	return &a.findings[len(a.findings)-1]
+}
+
+// quorum checks that there is a leader and a majority of voters.
+func (a *assessment) quorum() {
+	if a.status.Leader == "" {
+		a.add(Unhealthy, NoLeader, "", "no leader")
 	}
-	return reasons[0]
+	voters, alive := 0, 0
+	for _, m := range a.status.Members {
+		if m.Role == roleVoter && m.Liveness != livenessLeft {
+			voters++
+			if m.Liveness == livenessAlive {
+				alive++
+			}
+		}
+	}
+	if voters > 0 && alive <= voters/2 {
+		a.add(Unhealthy, NoMajority, "", "%d of %d voters are alive: no majority", alive, voters)
+	}
+}
+
+// member checks one node. No problem of a single node makes the cluster worse than degraded.
+func (a *assessment) member(m *rppv1.Member) {
+	if m.Liveness == livenessLeft {
+		return
+	}
+	if m.Liveness != livenessAlive {
+		f := a.add(Degraded, NodeDown, m.Name, "%s is %s", m.Name, m.Liveness)
+		if m.Liveness == livenessDead {
+			f.Since = m.SeenMs
+			if a.status.Leader != "" {
+				f.Remedy = NodeDown.remedy(m.Name) + "; only if it is gone for good: 'rpp-node cluster remove " + m.Name + "'"
+			}
+		}
+		return
+	}
+	lacksKeys := m.KeysReady < m.KeysWanted
+	for _, f := range ownFindings(m) {
+		switch {
+		case f.Cause == KeysMissing && lacksKeys:
+		case f.Level == Healthy:
+			a.add(Healthy, f.Cause, m.Name, "%s: %s", m.Name, f.Reason).Since = f.Since
+		default:
+			a.add(Degraded, f.Cause, m.Name, "%s is %s: %s", m.Name, f.Level, f.Reason).Since = f.Since
+		}
+	}
+	if lacksKeys {
+		a.add(Degraded, KeysMissing, m.Name, "%s holds %d of %d keys", m.Name, m.KeysReady, m.KeysWanted)
+	}
+	if m.Draining {
+		a.add(Healthy, NodeDrained, m.Name, "%s is drained and gets no work", m.Name)
+	}
+	if m.Quarantined {
+		a.add(Degraded, NodeQuarantine, m.Name, "%s is quarantined", m.Name)
+		return
+	}
+	for _, d := range m.Devices {
+		if d.Quarantined {
+			a.add(Degraded, DeviceQuarantine, d.Name, "%s is quarantined", d.Name)
+		}
+	}
+}
+
+// ownFindings returns what a node says about itself. An older release sends only a level and reasons.
+func ownFindings(m *rppv1.Member) []Finding {
+	if len(m.Findings) > 0 || m.Health == "" || m.Health == Healthy.String() {
+		return FromMessages(m.Findings[:min(len(m.Findings), reportedMax)])
+	}
+	reason := "no reason given"
+	if len(m.Reasons) > 0 {
+		reason = m.Reasons[0]
+	}
+	return FromMessages([]*rppv1.HealthFinding{{Level: m.Health, Reason: reason}})
+}
+
+// abridge keeps listedMax findings of each cause and replaces the rest by their count, so that
+// the loss of a large fleet does not bury the other findings.
+func abridge(findings []Finding) (kept []Finding) {
+	count, level := map[Cause]int{}, map[Cause]Level{}
+	for _, f := range findings {
+		c := f.Cause.known()
+		if count[c]++; count[c] <= listedMax {
+			kept = append(kept, f)
+		} else {
+			level[c] = max(level[c], f.Level)
+		}
+	}
+	for _, c := range Causes() {
+		if more := count[c] - listedMax; more > 0 {
+			kept = append(kept, Finding{
+				Level: level[c], Cause: c, Reason: fmt.Sprintf("%d more findings of the kind %s", more, c),
+				Remedy: "list the nodes with 'rpp-node cluster members'",
+			})
+		}
+	}
+	return kept
 }

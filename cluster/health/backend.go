@@ -65,6 +65,8 @@ type GPU struct {
 	Enabled bool        `json:"enabled"`
 	Reason  string      `json:"reason"`
 	Devices []GPUDevice `json:"devices"`
+	// Missing is the Reason if GPUs were wanted, and not switched off, but cannot all be used.
+	Missing string `json:"-"`
 }
 
 // GPUDevice is one GPU.

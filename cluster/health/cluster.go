@@ -55,6 +55,7 @@ type Queue struct {
 	Released  uint64       `json:"released"`
 	Failed    uint64       `json:"failed"`
 	Cancelled uint64       `json:"cancelled"`
+	Refused   uint64       `json:"refused"`
 	Steals    uint64       `json:"steals"`
 	Classes   []ClassQueue `json:"classes"`
 }
@@ -96,15 +97,15 @@ type KeyCoverage struct {
 // newClusterStatus turns an answer of ClusterService into what /status/cluster shows.
 // Without all, what names jobs is left out: they may be another tenant's.
 func newClusterStatus(s *rppv1.StatusResponse, all bool) (ClusterStatus, error) {
-	var level Level
-	if err := level.UnmarshalText([]byte(s.Health)); err != nil {
+	h, err := OfStatus(s)
+	if err != nil {
 		return ClusterStatus{}, err
 	}
 	c := ClusterStatus{
 		Cluster: s.Cluster, ChainID: s.ChainId, Answered: s.Node, Leader: s.Leader,
 		Term: s.Term, Commit: s.CommitIndex, Applied: s.AppliedIndex,
 		StateDigest: hex.EncodeToString(s.StateDigest),
-		Health:      Health{Level: level, Reasons: list(s.Reasons)},
+		Health:      h,
 		Members:     []Member{}, Decisions: []Decision{}, Keys: []KeyCoverage{}, Now: s.NowMs,
 		Queue: queueOf(s.Queue),
 	}
@@ -157,7 +158,7 @@ func queueOf(q *rppv1.Queue) Queue {
 	out := Queue{
 		Waiting: q.GetWaiting(), Running: q.GetRunning(), Assembled: q.GetAssembled(),
 		Oldest: q.GetOldestUnprovenMs(), Released: q.GetReleased(), Failed: q.GetFailed(),
-		Cancelled: q.GetCancelled(), Steals: q.GetSteals(), Classes: []ClassQueue{},
+		Cancelled: q.GetCancelled(), Refused: q.GetRefused(), Steals: q.GetSteals(), Classes: []ClassQueue{},
 	}
 	for _, c := range q.GetClasses() {
 		out.Classes = append(out.Classes, ClassQueue{

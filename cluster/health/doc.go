@@ -6,6 +6,10 @@
 // small interfaces of Sources. A broken budget makes a node degraded, never unready: it
 // still answers, and taking it out of service would only add load elsewhere.
 //
+// There is one assessment of the cluster: the leader's, made by Assess from the facts in its
+// status. The status commands, /health, the console and the metrics all show its findings. Each
+// finding has a Cause, which decides the remedy, and the time when it began, which a Monitor keeps.
+//
 // The field names are fixed by golden files: dashboards and scripts read them.
-// No goroutines; handlers run on those of the server. Nothing is cached.
+// No goroutines; handlers run on those of the server.
 package health

@@ -27,7 +27,7 @@ type Node interface {
 }
 
 // Cluster is what a node knows about the cluster, from gossip and the replicated state. The
-// answer is the page's to change.
+// answer has been assessed.
 type Cluster interface {
 	ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, error)
 }
@@ -54,7 +54,9 @@ func Loopback(*http.Request, identity.Action) (identity.Scope, error) { return i
 
 // Sources are what the pages are made from.
 type Sources struct {
+	Name    string // of the node
 	Now     func() time.Time
+	Monitor *Monitor
 	Tracker *Tracker
 	Node    Node
 	Cluster Cluster
@@ -120,7 +122,6 @@ func (p pages) cluster(w http.ResponseWriter, r *http.Request, scope identity.Sc
 		refuse(w, err)
 		return
 	}
-	Assess(answer, p.Now())
 	status, err := newClusterStatus(answer, scope == identity.All)
 	if err != nil {
 		refuse(w, err)
@@ -138,15 +139,13 @@ func (p pages) health(w http.ResponseWriter, _ *http.Request, _ identity.Scope) 
 	write(w, status, h)
 }
 
-// judge is the level of this node: unready is unhealthy, a broken budget degraded.
+// judge returns the health of this node, with that of the cluster if the cluster has a problem.
 func (p pages) judge() Health {
-	var findings []Finding
-	for _, reason := range p.Node.Ready() {
-		findings = append(findings, Finding{Unhealthy, reason})
+	h := p.Monitor.Node(p.Name, p.Node, p.Tracker, p.Now())
+	if cluster, _ := p.Monitor.Cluster(); cluster.Level != Healthy {
+		h.Cluster = &cluster
 	}
-	findings = append(findings, p.Node.Findings()...)
-	level, reasons := worst(append(findings, p.Tracker.findings()...))
-	return Health{Level: level, Reasons: reasons}
+	return h
 }
 
 // live answers as long as the process can.

@@ -53,16 +53,17 @@ type fixture struct {
 	*clock
 	*station
 	tracker *Tracker
+	monitor *Monitor
 	handler http.Handler
 }
 
 func newFixture(authorise Authorise) *fixture {
-	f := &fixture{clock: newClock(), station: &station{}}
+	f := &fixture{clock: newClock(), station: &station{}, monitor: &Monitor{}}
 	m := metrics.New(metrics.Options{})
 	f.tracker = NewTracker(f.now, DefaultBudgets(), m)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(m)
-	f.handler = Handler(Sources{Now: f.now, Tracker: f.tracker, Node: f.station, Cluster: f.station, Metrics: registry}, authorise)
+	f.handler = Handler(Sources{Name: "v1", Now: f.now, Monitor: f.monitor, Tracker: f.tracker, Node: f.station, Cluster: f.station, Metrics: registry}, authorise)
 	return f
 }
 
@@ -127,6 +128,7 @@ func full(f *fixture) {
 		Decisions: []*rppv1.Decision{{AtMs: seen, Kind: "grant", Job: []byte{9}, Device: "w1/0", Reason: "idle", FenceTerm: 3, FenceSequence: 1}},
 		Keys:      []*rppv1.KeyCoverage{{Family: "pruning", Variant: "block-512", Profile: "production", Hash: "poseidon2", Fingerprint: []byte{5}, Epoch: 2, Bytes: 70, Nodes: map[string]string{"v1": "ready", "w1": "missing"}}},
 	}
+	Assess(f.status, f.at)
 }
 
 // The field names are an interface: the golden files are what dashboards read.
@@ -155,6 +157,7 @@ func TestPages(t *testing.T) {
 func TestEmptyPages(t *testing.T) {
 	f := newFixture(Loopback)
 	f.status = &rppv1.StatusResponse{}
+	Assess(f.status, f.at)
 	_, node := f.get("/status/node")
 	golden(t, "status_node_empty.json", node)
 	_, cluster := f.get("/status/cluster")
@@ -204,8 +207,10 @@ func TestLevels(t *testing.T) {
 	}{
 		{"nothing wrong", func(*fixture) {}, Healthy, 200, 200},
 		{"starting", func(f *fixture) { f.ready = []string{"the store is opening"} }, Unhealthy, 503, 503},
-		{"finding", func(f *fixture) { f.findings = []Finding{{Degraded, "disk"}} }, Degraded, 200, 200},
-		{"bad finding", func(f *fixture) { f.findings = []Finding{{Degraded, "a"}, {Unhealthy, "b"}} }, Unhealthy, 503, 200},
+		{"finding", func(f *fixture) { f.findings = []Finding{{Level: Degraded, Reason: "disk"}} }, Degraded, 200, 200},
+		{"bad finding", func(f *fixture) {
+			f.findings = []Finding{{Level: Degraded, Reason: "a"}, {Level: Unhealthy, Reason: "b"}}
+		}, Unhealthy, 503, 200},
 		{"prover at its budget", func(f *fixture) { outcomes(f, 95, 5) }, Healthy, 200, 200},
 		{"prover over its budget", func(f *fixture) { outcomes(f, 94, 6) }, Degraded, 200, 200},
 		{"too few to say", func(f *fixture) { outcomes(f, 0, windowCountMin-1) }, Healthy, 200, 200},
@@ -374,7 +379,7 @@ func TestAssess(t *testing.T) {
 			for _, m := range s.Members {
 				m.Draining = true
 			}
-		}, "degraded", "no device takes work"},
+		}, "unhealthy", "no device takes work: v1 is drained, v2 is drained, v3 is drained"},
 	} {
 		s := base()
 		c.change(s)

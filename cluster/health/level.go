@@ -51,19 +51,3 @@ func (l Level) ExitCode() int {
 		return 21
 	}
 }
-
-// Finding is one thing that is not as it should be.
-type Finding struct {
-	Level  Level
-	Reason string
-}
-
-// worst is the level of the worst finding, and every reason in the order given.
-func worst(findings []Finding) (Level, []string) {
-	level, reasons := Healthy, []string{}
-	for _, f := range findings {
-		level = max(level, f.Level)
-		reasons = append(reasons, f.Reason)
-	}
-	return level, reasons
-}

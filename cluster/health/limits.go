@@ -20,6 +20,17 @@ const (
 	// staleAfter is when a member's last report says too little about it.
 	staleAfter = 30 * time.Second
 
+	// refusalSpan is how long a refused submission keeps the cluster degraded.
+	refusalSpan = 30 * time.Second
+
+	// reportedMax bounds the findings that a node reports about itself.
+	reportedMax = 12
+
+	// listedMax bounds the findings of one cause in an assessment, and namedMax the nodes that
+	// one reason names. The rest are counted.
+	listedMax = 32
+	namedMax  = 4
+
 	// statusTimeout bounds how long a status may take to put together.
 	statusTimeout = 5 * time.Second
 

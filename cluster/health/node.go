@@ -57,11 +57,5 @@ type NodeStatus struct {
 	Now     int64              `json:"now_ms"`
 }
 
-// Health answers /health.
-type Health struct {
-	Level   Level    `json:"level"`
-	Reasons []string `json:"reasons"`
-}
-
 // backendName is the key below backend_health.
 const backendName = "plonky3"

@@ -9,6 +9,9 @@ type Options struct {
 	// Routes of the API, its label's closed set.
 	Routes []string
 
+	// Causes of health findings, that label's closed set.
+	Causes []string
+
 	// Refresh, if there is one, is called before every collection: it sets the gauges that
 	// are read rather than counted. It may run concurrently with itself.
 	Refresh func(*Metrics)
@@ -30,6 +33,8 @@ type Metrics struct {
 	disk    disk
 	request request
 
+	assessment assessment
+
 	certificates *prometheus.GaugeVec
 }
 
@@ -46,6 +51,7 @@ func New(o Options) *Metrics {
 	m.members = m.newMembers()
 	m.disk = m.newDisk()
 	m.request = m.newRequest()
+	m.assessment = m.newAssessment(o.Causes)
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
 		"When a certificate ends that this node needs, seconds since 1970; issuer is the one below the root.", "certificate")
 	m.gauges("rpp_build_info", "Always 1; the labels say what runs.", "version", "revision", "kernels").

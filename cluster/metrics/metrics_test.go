@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite docs/metrics.md")
 const docsPath = "../../docs/metrics.md"
 
 func fresh() *Metrics {
-	return New(Options{Version: "v1", Revision: "r1", Kernels: "avx512", Routes: []string{"/a/B"}})
+	return New(Options{Version: "v1", Revision: "r1", Causes: []string{"no-device", "disk-full"}, Kernels: "avx512", Routes: []string{"/a/B"}})
 }
 
 // gathered is what a registry with these metrics holds, by name.
@@ -76,6 +76,10 @@ func touch(m *Metrics) {
 	m.SetCertificateEnd("node", at)
 	m.Requested("/a/B", "ok", time.Second)
 	m.SetBodies(12)
+	m.SetNodeHealth(1)
+	m.SetClusterHealth(2, map[string]int{"no-device": 2})
+	m.SetFrozen("state", true)
+	m.SubmissionRefused("C306-no-device")
 }
 
 // The names, labels and edges that requirements and dashboards name.
@@ -163,32 +167,38 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_device_crashes_total{reason="out-of-memory"}`:                                                   1,
 		`rpp_cluster_gpu_utilisation_ratio{gpu="0"}`:                                                                 0.5,
 		`rpp_cluster_cpu_seconds_total{role="voter"}`:                                                                2,
-		`rpp_cluster_raft_term{}`:                                     3,
-		`rpp_cluster_raft_commit_index{}`:                             20,
-		`rpp_cluster_raft_applied_index{}`:                            19,
-		`rpp_cluster_raft_leader{}`:                                   1,
-		`rpp_cluster_queue_jobs{class="consensus"}`:                   4,
-		`rpp_cluster_running_jobs{}`:                                  5,
-		`rpp_cluster_leases{}`:                                        6,
-		`rpp_cluster_oldest_unproven_seconds{}`:                       7,
-		`rpp_cluster_worker_sessions{}`:                               8,
-		`rpp_cluster_queue_wait_seconds{class="consensus"}`:           1,
-		`rpp_cluster_jobs_total{state="released"}`:                    1,
-		`rpp_cluster_lease_events_total{event="steal"}`:               7,
-		`rpp_cluster_receipts_total{outcome="signed"}`:                1,
-		`rpp_cluster_gossip_members{liveness="alive"}`:                9,
-		`rpp_cluster_key_coverage_ratio{proof="pruning"}`:             0.75,
-		`rpp_cluster_voters{}`:                                        5,
-		`rpp_cluster_voters_alive{}`:                                  4,
-		`rpp_cluster_disk_free_bytes{}`:                               10,
-		`rpp_cluster_disk_total_bytes{}`:                              13,
-		`rpp_cluster_disk_reserve_bytes{}`:                            14,
-		`rpp_cluster_certificate_end_seconds{certificate="node"}`:     1_700_000_000,
-		`rpp_cluster_artifact_bytes{}`:                                11,
-		`rpp_api_requests_total{code="ok",route="/a/B"}`:              1,
-		`rpp_api_request_latency_ms{route="/a/B"}`:                    1000,
-		`rpp_api_body_bytes{}`:                                        12,
-		`rpp_build_info{kernels="avx512",revision="r1",version="v1"}`: 1,
+		`rpp_cluster_raft_term{}`:                                      3,
+		`rpp_cluster_raft_commit_index{}`:                              20,
+		`rpp_cluster_raft_applied_index{}`:                             19,
+		`rpp_cluster_raft_leader{}`:                                    1,
+		`rpp_cluster_queue_jobs{class="consensus"}`:                    4,
+		`rpp_cluster_running_jobs{}`:                                   5,
+		`rpp_cluster_leases{}`:                                         6,
+		`rpp_cluster_oldest_unproven_seconds{}`:                        7,
+		`rpp_cluster_worker_sessions{}`:                                8,
+		`rpp_cluster_queue_wait_seconds{class="consensus"}`:            1,
+		`rpp_cluster_jobs_total{state="released"}`:                     1,
+		`rpp_cluster_lease_events_total{event="steal"}`:                7,
+		`rpp_cluster_receipts_total{outcome="signed"}`:                 1,
+		`rpp_cluster_gossip_members{liveness="alive"}`:                 9,
+		`rpp_cluster_key_coverage_ratio{proof="pruning"}`:              0.75,
+		`rpp_cluster_voters{}`:                                         5,
+		`rpp_cluster_voters_alive{}`:                                   4,
+		`rpp_cluster_disk_free_bytes{}`:                                10,
+		`rpp_cluster_disk_total_bytes{}`:                               13,
+		`rpp_cluster_disk_reserve_bytes{}`:                             14,
+		`rpp_cluster_certificate_end_seconds{certificate="node"}`:      1_700_000_000,
+		`rpp_cluster_artifact_bytes{}`:                                 11,
+		`rpp_api_requests_total{code="ok",route="/a/B"}`:               1,
+		`rpp_api_request_latency_ms{route="/a/B"}`:                     1000,
+		`rpp_cluster_node_health{}`:                                    1,
+		`rpp_cluster_health{}`:                                         2,
+		`rpp_cluster_problem{cause="no-device"}`:                       2,
+		`rpp_cluster_problem{cause="disk-full"}`:                       0,
+		`rpp_cluster_family_frozen{proof="state"}`:                     1,
+		`rpp_cluster_submissions_refused_total{code="C306-no-device"}`: 1,
+		`rpp_api_body_bytes{}`:                                         12,
+		`rpp_build_info{kernels="avx512",revision="r1",version="v1"}`:  1,
 	} {
 		if got, ok := value(all, series); !ok || got != want {
 			t.Errorf("%s = %v (found %v), want %v", series, got, ok, want)
@@ -256,6 +266,9 @@ func TestLabelsAreClosed(t *testing.T) {
 		m.SetCoverage(s, 1)
 		m.SetCertificateEnd(s, at)
 		m.Requested(s, s, 1)
+		m.SetClusterHealth(1, map[string]int{s: 1})
+		m.SetFrozen(s, true)
+		m.SubmissionRefused(s)
 	}
 	for name, f := range gathered(t, m) {
 		others := 0

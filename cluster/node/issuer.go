@@ -269,11 +269,11 @@ func (n *Node) issuerFindings() (list []health.Finding) {
 		case left < rootUrgent:
 			level = health.Degraded
 		}
-		list = append(list, health.Finding{Level: level, Reason: fmt.Sprintf(
+		list = append(list, health.Finding{Level: level, Cause: health.Certificate, Reason: fmt.Sprintf(
 			"the %s ends on %s, and every certificate with it: run 'rpp-node root %s', with root.sealed", c.what, c.end.Format(time.DateOnly), c.command)})
 	}
 	if ca.Under(n.revoked) {
-		list = append(list, health.Finding{Level: health.Healthy, Reason: "a voter that was removed stands above this one's issuer: run 'rpp-node root sign', with root.sealed"})
+		list = append(list, health.Finding{Level: health.Healthy, Cause: health.Certificate, Reason: "a voter that was removed stands above this one's issuer: run 'rpp-node root sign', with root.sealed"})
 	}
 	return list
 }

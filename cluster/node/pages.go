@@ -22,7 +22,7 @@ import (
 
 func (n *Node) openMetrics() error {
 	n.metrics = metrics.New(metrics.Options{
-		Version: n.cfg.Version, Revision: n.cfg.Build, Kernels: device.CPUName(kernels.Active()), Routes: api.Routes(), Refresh: n.refresh,
+		Version: n.cfg.Version, Revision: n.cfg.Build, Kernels: device.CPUName(kernels.Active()), Routes: api.Routes(), Causes: causeLabels(), Refresh: n.refresh,
 	})
 	h := n.cfg.Config.Health
 	n.tracker = health.NewTracker(n.cfg.Now, health.Budgets{
@@ -63,6 +63,7 @@ func (n *Node) refresh(m *metrics.Metrics) {
 		}
 	}
 	if s := n.server.Load(); s != nil {
+		n.refreshHealth(m)
 		m.SetBodies(s.BodyBytesHeld())
 	}
 	if n.leader == nil {
@@ -157,7 +158,7 @@ func (n *Node) openPages() error {
 func (n *Node) sources() health.Sources {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(n.metrics)
-	return health.Sources{Now: n.cfg.Now, Tracker: n.tracker, Node: facts{n}, Cluster: n, Metrics: registry}
+	return health.Sources{Name: n.member.Name, Now: n.cfg.Now, Monitor: &n.monitor, Tracker: n.tracker, Node: facts{n}, Cluster: n, Metrics: registry}
 }
 
 // facts is what the node knows about itself.
@@ -219,7 +220,12 @@ func (f facts) Ready() (missing []string) {
 		return missing
 	}
 	if n.known.Load() == nil {
-		missing = append(missing, "the leader has not been reached yet")
+		return append(missing, "the leader has not been reached yet")
+	}
+	if n.worker != nil {
+		if why := n.worker.NotReady(); why != "" {
+			missing = append(missing, why)
+		}
 	}
 	return missing
 }
@@ -229,8 +235,12 @@ func (f facts) Findings() (list []health.Finding) {
 	if err := n.Fault(); err != nil {
 		list = append(list, health.Finding{Level: health.Unhealthy, Reason: err.Error()})
 	}
-	if err := n.data.Admit(0); err != nil {
-		list = append(list, health.Finding{Level: health.Degraded, Reason: err.Error()})
+	room := n.data.Admit
+	if n.machine != nil {
+		room = n.admit // A voter also keeps room for the proofs of the accepted jobs.
+	}
+	if err := room(0); err != nil {
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskFull, Reason: err.Error()})
 	}
 	if why := n.forged.Load(); why != nil {
 		list = append(list, health.Finding{Level: health.Unhealthy, Reason: *why})
@@ -239,9 +249,10 @@ func (f facts) Findings() (list []health.Finding) {
 		list = append(list, health.Finding{Level: health.Degraded, Reason: reason})
 	}
 	if err := n.keeper.Err(); err != nil {
-		list = append(list, health.Finding{Level: health.Degraded, Reason: "certificate not renewed: " + err.Error()})
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.Certificate, Reason: "certificate not renewed: " + err.Error()})
 	}
 	list = append(list, n.issuerFindings()...)
+	list = append(list, n.gpuFindings()...)
 	missing := 0
 	for _, k := range (registry{n}).Keys() {
 		if !n.keys.Holds(k) {
@@ -249,25 +260,9 @@ func (f facts) Findings() (list []health.Finding) {
 		}
 	}
 	if missing > 0 {
-		list = append(list, health.Finding{Level: health.Degraded, Reason: fmt.Sprintf("%d keys are not here yet", missing)})
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.KeysMissing, Reason: fmt.Sprintf("%d keys are not here yet", missing)})
 	}
 	return list
-}
-
-// judgement is how the node judges itself.
-func (n *Node) judgement() (health.Level, []string) {
-	f := facts{n}
-	level := health.Healthy
-	var reasons []string
-	for _, x := range f.Findings() {
-		level = max(level, x.Level)
-		reasons = append(reasons, x.Reason)
-	}
-	for _, r := range f.Ready() {
-		level = max(level, health.Degraded)
-		reasons = append(reasons, r)
-	}
-	return level, reasons
 }
 
 func families() []string {

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cluster/api"
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -32,6 +33,9 @@ type report struct {
 	settled bool   // no other process may be the node: where it is counts
 	api     string // addresses, empty if it does not say
 	gossip  string
+
+	judged   bool // the node has told its health; an older release does not
+	findings []*rppv1.HealthFinding
 }
 
 // staleReport is when a report says nothing any more.
@@ -80,7 +84,7 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 		return nil, fault.New(fault.CodeTooBig, "keys: %d, at most %d", len(req.Keys), reportedKeys)
 	}
 	rep := report{at: n.cfg.Now(), held: map[fsm.Digest]bool{}, version: req.CommandVersion, audit: req.AuditSequence,
-		release: req.Version, api: req.ApiAddress, gossip: req.GossipAddress}
+		release: req.Version, api: req.ApiAddress, gossip: req.GossipAddress, judged: req.Health != "", findings: req.Findings}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint of %d bytes", len(k))
@@ -104,6 +108,7 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 	n.machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			resp.AuditSequence, resp.AuditHead = m.AuditSequence, anchorBytes(m)
+			resp.Assessment = n.assessmentFor(m)
 		}
 	})
 	n.tellGossipKey(req.GossipKeys, resp)
@@ -175,6 +180,8 @@ func (n *Node) report(ctx context.Context) bool {
 	for _, k := range n.keys.Held() {
 		req.Keys = append(req.Keys, k[:])
 	}
+	own := n.ownHealth()
+	req.Health, req.Findings = own.Level.String(), own.Report()
 	head := n.soundHead()
 	for _, d := range n.gossip.Keyring().Digests() {
 		req.GossipKeys = append(req.GossipKeys, d[:])
@@ -199,6 +206,9 @@ func (n *Node) report(ctx context.Context) bool {
 	}
 	if len(resp.Msg.AuditHead) == 32 {
 		n.anchor.Store(&audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)})
+	}
+	if a := resp.Msg.Assessment; a != nil {
+		n.monitor.Adopt(a.Findings, n.cfg.Now())
 	}
 	n.preloading.at(resp.Msg.PreloadedMs)
 	n.learnGossipKey(resp.Msg)

@@ -44,8 +44,10 @@ func (n *Node) ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, error)
 	}
 	if ask, ok := n.askLeader(ctx); ok {
 		ask.Node = n.member.Name
-		n.overlay(ask)
-		health.Assess(ask, n.cfg.Now())
+		if ask.Admission == nil { // The leader is of an older release, whose assessment has no findings.
+			n.overlay(ask)
+			n.assess(ask)
+		}
 		return ask, nil
 	}
 	return n.status(nil), nil
@@ -73,27 +75,21 @@ func (n *Node) askLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 
 // status says what this node knows; v is the leader's view, if this node leads.
 func (n *Node) status(v *core.View) *rppv1.StatusResponse {
-	resp := &rppv1.StatusResponse{Cluster: n.member.Cluster, ChainId: n.member.ChainID, Node: n.member.Name, NowMs: n.cfg.Now().UnixMilli()}
+	resp := n.assessed(v)
 	if n.machine != nil {
-		n.replicated(resp)
+		applied, digest := n.digest.of(n.machine, n.cfg.Now())
+		resp.AppliedIndex, resp.StateDigest, resp.CommitIndex = applied, digest[:], n.raft.CommitIndex()
 	}
-	n.overlay(resp)
 	if v != nil {
-		resp.Leader = n.member.Name
-		queue(resp, v)
-		n.deviceStates(resp, v)
 		resp.Keys = n.coverage()
 	}
-	health.Assess(resp, n.cfg.Now())
 	return resp
 }
 
 // replicated adds what the state machine and Raft know.
 func (n *Node) replicated(resp *rppv1.StatusResponse) {
-	applied, digest := n.digest.of(n.machine, n.cfg.Now())
-	resp.AppliedIndex, resp.StateDigest = applied, digest[:]
 	id, _ := n.raft.Leader()
-	resp.Leader, resp.Term, resp.CommitIndex = n.nameOf(id), n.raft.Term(), n.raft.CommitIndex()
+	resp.Leader, resp.Term = n.nameOf(id), n.raft.Term()
 	raftState := map[string]string{}
 	for _, s := range n.raft.Servers() {
 		switch {
@@ -121,11 +117,7 @@ func (n *Node) replicated(resp *rppv1.StatusResponse) {
 				AuditSequence: m.AuditSequence, AuditHead: anchorBytes(m),
 			})
 		}
-		for _, i := range s.Incidents() {
-			if i.LiftedMS == 0 && !slices.Contains(resp.Frozen, i.Family) {
-				resp.Frozen = append(resp.Frozen, i.Family)
-			}
-		}
+		frozenFamilies(resp, s)
 		c := s.Counters()
 		resp.Queue = &rppv1.Queue{
 			Waiting: uint32(c.Live), Released: c.Totals.Released, Failed: c.Totals.Failed + c.Totals.Quarantined, Cancelled: c.Totals.Cancelled,
@@ -169,7 +161,7 @@ func settleHealth(m *rppv1.Member, level health.Level) {
 	if m.Health == level.String() {
 		return
 	}
-	m.Health, m.Reasons = level.String(), nil
+	m.Health, m.Reasons, m.Findings = level.String(), nil, nil
 	if level != health.Healthy {
 		m.Reasons = []string{"its reasons are on the way"}
 	}
@@ -182,7 +174,7 @@ func (n *Node) more(m *rppv1.Member, payload []byte) {
 		return
 	}
 	m.Version, m.Health, m.Reasons, m.DiskFreeBytes = said.Version, said.Health, said.Reasons, said.DiskFreeBytes
-	m.Machine, m.CertificateEndMs = said.Machine, said.CertificateEndMs
+	m.Machine, m.CertificateEndMs, m.Findings = said.Machine, said.CertificateEndMs, said.Findings
 	if len(m.Devices) == 0 {
 		m.Devices = said.Devices
 	}
@@ -210,19 +202,32 @@ func ms(d time.Duration) float64 { return d.Seconds() * 1000 }
 
 // deviceStates adds what the leader knows of the devices.
 func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *core.View) {
-	for _, m := range resp.Members {
+	index := map[string]int{}
+	for i, m := range resp.Members {
+		index[m.Name] = i
 		if w, ok := v.Workers[m.Name]; ok {
-			m.Version, m.Devices = w.Version, nil
+			m.Version = w.Version
+		}
+		for _, d := range m.Devices {
+			d.Standing = "not connected to the leader"
 		}
 	}
 	for _, d := range v.Devices {
-		i := slices.IndexFunc(resp.Members, func(m *rppv1.Member) bool { return m.Name == string(d.Worker) })
-		if i < 0 {
+		if i, ok := index[string(d.Worker)]; ok {
+			resp.Members[i].Devices = nil
+		}
+	}
+	for _, d := range v.Devices {
+		i, ok := index[string(d.Worker)]
+		if !ok {
 			continue
 		}
 		m := &rppv1.Device{
 			Name: string(d.ID), Kind: d.Kind, Threads: uint32(d.Threads), Queued: uint32(len(d.Waiting)),
 			Quarantined: d.Standing == "quarantined", Rates: d.Rates,
+		}
+		if !d.Usable() {
+			m.Standing = d.Standing
 		}
 		if d.Running != (scheduler.JobID{}) {
 			m.Running, m.Load, m.LeftMs = d.Running[:], 1, d.Left.Milliseconds()
@@ -240,8 +245,9 @@ func (n *Node) Connected(ctx context.Context, worker string) bool {
 }
 
 // self is what this node says of itself.
-func (n *Node) self(level health.Level, reasons []string) *rppv1.Member {
-	m := &rppv1.Member{Version: n.cfg.Version, Health: level.String(), Reasons: reasons, CertificateEndMs: n.keeper.NotAfter().UnixMilli(), Machine: n.ownMachine()}
+func (n *Node) self(h health.Health) *rppv1.Member {
+	m := &rppv1.Member{Version: n.cfg.Version, CertificateEndMs: n.keeper.NotAfter().UnixMilli(), Machine: n.ownMachine()}
+	health.SetMember(m, h.Report())
 	if s, err := n.data.Space(); err == nil {
 		m.DiskFreeBytes = s.FreeBytes
 	}
@@ -255,11 +261,11 @@ func (n *Node) self(level health.Level, reasons []string) *rppv1.Member {
 // statusLoop keeps gossip told.
 func (n *Node) statusLoop(ctx context.Context) {
 	for {
-		level, reasons := n.judgement()
-		if err := n.gossip.SetMeta(n.meta(level)); err != nil {
+		h := n.ownHealth()
+		if err := n.gossip.SetMeta(n.meta(h.Level)); err != nil {
 			n.log.Warn("gossip meta", "error", err)
 		}
-		if b, err := proto.Marshal(n.self(level, reasons)); err == nil {
+		if b, err := proto.Marshal(n.self(h)); err == nil {
 			if err := n.gossip.SetStatus(b); err != nil {
 				n.log.Warn("gossip status", "error", err)
 			}

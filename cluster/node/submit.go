@@ -24,8 +24,9 @@ import (
 
 // Submit takes a job: what it asks for is settled, its place is reserved, its witness is
 // stored on a quorum, and then the cluster agrees to it.
-func (j jobs) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+func (j jobs) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest) (_ *rppv1.SubmitResponse, refusal error) {
 	n, began := j.n, j.n.cfg.Now()
+	defer func() { n.countRefusal(ctx, refusal) }()
 	if req.Tenant == "" {
 		return nil, fault.New(fault.CodeField, "tenant: empty; an operator names the tenant whose job it is")
 	}

@@ -52,6 +52,8 @@ type Worker struct {
 	parts   map[*books.Part]*part // waiting or running
 	changed chan struct{}
 
+	calibrated bool // guarded by mu
+
 	ctx   context.Context // of Run
 	tasks sync.WaitGroup  // goroutines of Run
 }
@@ -83,6 +85,7 @@ func New(cfg Config) (*Worker, error) {
 func (w *Worker) Run(ctx context.Context) error {
 	w.ctx = ctx
 	w.calibrate()
+	w.update(func() { w.calibrated = true })
 	for _, d := range w.books.Devices {
 		w.tasks.Go(func() { w.feed(d) })
 	}

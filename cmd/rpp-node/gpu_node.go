@@ -78,6 +78,7 @@ func nodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 		about.Devices = append(about.Devices, health.GPUDevice{Kind: i.Name, Model: i.Model, MemoryBytes: i.MemoryBytes, ECC: i.ECC})
 	}
 	if about.Enabled, about.Reason = len(cards) > 0, strings.Join(reasons, "; "); about.Reason != "" {
+		about.Missing = about.Reason
 		log.Warn("the node runs without a GPU that it was to use", "reason", about.Reason)
 	}
 	return cards, about

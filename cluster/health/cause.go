@@ -1,0 +1,76 @@
+package health
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Cause is the stable name of a kind of problem. Metrics and alerts select on it.
+type Cause string
+
+// Causes that concern the whole cluster.
+const (
+	NoLeader         Cause = "no-leader"
+	NoMajority       Cause = "no-majority"
+	NoDevice         Cause = "no-device"
+	FamilyFrozen     Cause = "family-frozen"
+	Overloaded       Cause = "overloaded"
+	RecentRefusals   Cause = "refusals"
+	NodeDown         Cause = "node-down"
+	NodeDrained      Cause = "node-drained"
+	NodeQuarantine   Cause = "node-quarantined"
+	DeviceQuarantine Cause = "device-quarantined"
+)
+
+// Causes that a node reports about itself.
+const (
+	NotReady    Cause = "not-ready"
+	DiskFull    Cause = "disk-full"
+	KeysMissing Cause = "keys-missing"
+	GPUMissing  Cause = "gpu-missing"
+	DeviceStuck Cause = "device-stuck"
+	Certificate Cause = "certificate"
+	OverBudget  Cause = "over-budget"
+	// NodeFault is every other problem of a node, and every cause that this release does not know.
+	NodeFault Cause = "node-fault"
+)
+
+// remedies says what to do about each cause. NAME stands for the subject of the finding. A node
+// sends only the cause of its problems, so it cannot suggest commands to an operator.
+var remedies = map[Cause]string{
+	NoLeader:         "an election takes a second or two; if this lasts, bring a majority of the voters back, or let them reach each other",
+	NoMajority:       "start the voters that are down: nothing accepted is lost meanwhile. If all their disks are lost: 'rpp-node recover --help'",
+	NoDevice:         "start a worker, undo a drain with 'rpp-node cluster drain NODE --undo', or lift a quarantine with 'rpp-node cluster quarantine lift'",
+	FamilyFrozen:     "see why with 'rpp-node incident list'; when the incident is resolved, run 'rpp-node incident lift ID'",
+	Overloaded:       "add workers, or have tenants submit fewer jobs; 'rpp-node capacity report' shows the load",
+	RecentRefusals:   "read the leader's log",
+	NodeDown:         "start NAME again, or repair its network",
+	NodeDrained:      "to give it work again, run 'rpp-node cluster drain NAME --undo'",
+	NodeQuarantine:   "see why with 'rpp-node cluster quarantine list', fix that, then run 'rpp-node cluster quarantine lift node NAME'",
+	DeviceQuarantine: "see why with 'rpp-node cluster quarantine list', fix that, then run 'rpp-node cluster quarantine lift device NAME'",
+
+	NotReady:    "this is normal while a node starts and during an election; if it lasts, check that NAME can reach the voters and that a majority of them runs",
+	DiskFull:    "free disk space on NAME, or shorten the retention (see \"A disk fills\" in the runbook)",
+	KeysMissing: "the node fetches its keys by itself; if this lasts, run 'rpp-node validator proofs preload --wait'",
+	GPUMissing:  "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
+	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",
+	Certificate: "see \"A certificate ends\" in the runbook",
+	OverBudget:  "run 'rpp-node diag latency', and read the log of NAME",
+	NodeFault:   "read the log of NAME, and run 'rpp-node preflight' on its machine",
+}
+
+// Causes lists every cause in alphabetical order.
+func Causes() []Cause { return slices.Sorted(maps.Keys(remedies)) }
+
+// known returns the cause itself if this release knows it, and NodeFault otherwise.
+func (c Cause) known() Cause {
+	if _, ok := remedies[c]; ok {
+		return c
+	}
+	return NodeFault
+}
+
+func (c Cause) remedy(subject string) string {
+	return strings.ReplaceAll(remedies[c], "NAME", subject)
+}

@@ -1,0 +1,62 @@
+package metrics
+
+import "github.com/prometheus/client_golang/prometheus"
+
+// assessment is the health of this node and of the cluster.
+type assessment struct {
+	node             prometheus.Gauge
+	cluster          *prometheus.GaugeVec
+	problems, frozen *prometheus.GaugeVec
+	refused          *prometheus.CounterVec
+	causes           set
+}
+
+// refusalCodes are exported at zero, so that the first refusal shows as an increase.
+var refusalCodes = set{
+	"C301-queue-full", "C303-disk-full", "C305-overload", "C306-no-device", "C409-family-frozen", "C502-no-quorum", "C901-internal",
+}
+
+func (m *Metrics) newAssessment(causes set) assessment {
+	a := assessment{
+		node:    m.gauge("rpp_cluster_node_health", "Health of this node: 0 healthy, 1 degraded, 2 unhealthy."),
+		cluster: m.gauges("rpp_cluster_health", "Health of the cluster: 0 healthy, 1 degraded, 2 unhealthy. Voters export it."),
+		problems: m.gauges("rpp_cluster_problem",
+			"Worst level among the cluster's findings of a cause: 0 none, 1 degraded, 2 unhealthy. Voters export it.", "cause"),
+		frozen: m.gauges("rpp_cluster_family_frozen", "1 if an incident has frozen the family. Voters export it.", "proof"),
+		refused: m.counters("rpp_cluster_submissions_refused_total",
+			"Submissions that this node refused as the leader, by error code. A tenant's own mistakes are not counted.", "code"),
+		causes: causes,
+	}
+	zero(a.refused, refusalCodes)
+	return a
+}
+
+// SetNodeHealth sets the level of this node's health.
+func (m *Metrics) SetNodeHealth(level int) { m.assessment.node.Set(float64(level)) }
+
+// SetClusterHealth sets the level of the cluster's health, and the worst level of each cause.
+func (m *Metrics) SetClusterHealth(level int, byCause map[string]int) {
+	m.assessment.cluster.WithLabelValues().Set(float64(level))
+	worst := map[string]int{}
+	for cause, level := range byCause {
+		label := m.assessment.causes.of(cause)
+		worst[label] = max(worst[label], level)
+	}
+	for _, label := range append([]string{other}, m.assessment.causes...) {
+		m.assessment.problems.WithLabelValues(label).Set(float64(worst[label]))
+	}
+}
+
+// SetFrozen sets whether a family is frozen.
+func (m *Metrics) SetFrozen(family string, frozen bool) {
+	value := 0.0
+	if frozen {
+		value = 1
+	}
+	m.assessment.frozen.WithLabelValues(families.of(family)).Set(value)
+}
+
+// SubmissionRefused counts a submission that the cluster refused with an error code.
+func (m *Metrics) SubmissionRefused(code string) {
+	m.assessment.refused.WithLabelValues(m.outcomes.of(code)).Inc()
+}

@@ -1,0 +1,14 @@
+package worker
+
+// NotReady says why the worker can get no work, and is empty while it has a session with the leader.
+func (w *Worker) NotReady() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case !w.calibrated:
+		return "the worker is calibrating its devices"
+	case !w.books.Connected():
+		return "the worker has no session with a leader"
+	}
+	return ""
+}
