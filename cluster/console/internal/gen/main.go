@@ -20,6 +20,7 @@ import (
 // own are the calls that a door answers itself, with request and answer.
 var own = map[string][2]proto.Message{
 	"Viewer":    {&consolev1.Nothing{}, &consolev1.Viewer{}},
+	"History":   {&rppv1.HistoryQuery{}, &rppv1.History{}},
 	"Forecast":  {&consolev1.Nothing{}, &consolev1.Forecast{}},
 	"Audit":     {&consolev1.AuditQuery{}, &consolev1.AuditLog{}},
 	"Statement": {&rppv1.GetRequest{}, &consolev1.Statement{}},

@@ -288,10 +288,12 @@ func (x *Update) GetChanged() []*NodeUpdate {
 }
 
 type Finding struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Level         string                 `protobuf:"bytes,1,opt,name=level,proto3" json:"level,omitempty"`
-	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	Remedy        string                 `protobuf:"bytes,3,opt,name=remedy,proto3" json:"remedy,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Level  string                 `protobuf:"bytes,1,opt,name=level,proto3" json:"level,omitempty"`
+	Reason string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Remedy string                 `protobuf:"bytes,3,opt,name=remedy,proto3" json:"remedy,omitempty"`
+	// 0 if it is not known.
+	SinceMs       int64 `protobuf:"varint,4,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -347,6 +349,13 @@ func (x *Finding) GetRemedy() string {
 	return ""
 }
 
+func (x *Finding) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
 type NodeUpdate struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	Name             string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -361,8 +370,16 @@ type NodeUpdate struct {
 	BusyPercent    uint32          `protobuf:"varint,9,opt,name=busy_percent,json=busyPercent,proto3" json:"busy_percent,omitempty"`
 	ProofsPerHour  uint32          `protobuf:"varint,10,opt,name=proofs_per_hour,json=proofsPerHour,proto3" json:"proofs_per_hour,omitempty"`
 	AnotherPerHour uint32          `protobuf:"varint,11,opt,name=another_per_hour,json=anotherPerHour,proto3" json:"another_per_hour,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	Address        string          `protobuf:"bytes,12,opt,name=address,proto3" json:"address,omitempty"`
+	Version        string          `protobuf:"bytes,13,opt,name=version,proto3" json:"version,omitempty"`
+	// Rounded to three digits; 0 if it is not known.
+	DiskFreeBytes float64 `protobuf:"fixed64,14,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	// Of a node that is not alive; 0 if it is not known.
+	SeenMs int64 `protobuf:"varint,15,opt,name=seen_ms,json=seenMs,proto3" json:"seen_ms,omitempty"`
+	// Whether busy_percent and the rates are known: the node takes work, and a leader answers.
+	Measured      bool `protobuf:"varint,16,opt,name=measured,proto3" json:"measured,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *NodeUpdate) Reset() {
@@ -470,6 +487,41 @@ func (x *NodeUpdate) GetAnotherPerHour() uint32 {
 		return x.AnotherPerHour
 	}
 	return 0
+}
+
+func (x *NodeUpdate) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *NodeUpdate) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *NodeUpdate) GetDiskFreeBytes() float64 {
+	if x != nil {
+		return x.DiskFreeBytes
+	}
+	return 0
+}
+
+func (x *NodeUpdate) GetSeenMs() int64 {
+	if x != nil {
+		return x.SeenMs
+	}
+	return 0
+}
+
+func (x *NodeUpdate) GetMeasured() bool {
+	if x != nil {
+		return x.Measured
+	}
+	return false
 }
 
 type DeviceUpdate struct {
@@ -887,8 +939,10 @@ func (x *Point) GetAssumed() bool {
 }
 
 type AuditQuery struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Search        string                 `protobuf:"bytes,1,opt,name=search,proto3" json:"search,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Search string                 `protobuf:"bytes,1,opt,name=search,proto3" json:"search,omitempty"`
+	// Also the records that every job leaves.
+	Routine       bool `protobuf:"varint,2,opt,name=routine,proto3" json:"routine,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -928,6 +982,13 @@ func (x *AuditQuery) GetSearch() string {
 		return x.Search
 	}
 	return ""
+}
+
+func (x *AuditQuery) GetRoutine() bool {
+	if x != nil {
+		return x.Routine
+	}
+	return false
 }
 
 type AuditLog struct {
@@ -1097,11 +1158,12 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\aproblem\x18\x02 \x01(\v2\x17.rpp.console.v1.ProblemR\aproblem\x123\n" +
 	"\bfindings\x18\x03 \x03(\v2\x17.rpp.console.v1.FindingR\bfindings\x12\x14\n" +
 	"\x05nodes\x18\x04 \x03(\tR\x05nodes\x124\n" +
-	"\achanged\x18\x05 \x03(\v2\x1a.rpp.console.v1.NodeUpdateR\achanged\"O\n" +
+	"\achanged\x18\x05 \x03(\v2\x1a.rpp.console.v1.NodeUpdateR\achanged\"j\n" +
 	"\aFinding\x12\x14\n" +
 	"\x05level\x18\x01 \x01(\tR\x05level\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x16\n" +
-	"\x06remedy\x18\x03 \x01(\tR\x06remedy\"\xf1\x02\n" +
+	"\x06remedy\x18\x03 \x01(\tR\x06remedy\x12\x19\n" +
+	"\bsince_ms\x18\x04 \x01(\x03R\asinceMs\"\x82\x04\n" +
 	"\n" +
 	"NodeUpdate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
@@ -1115,7 +1177,12 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\fbusy_percent\x18\t \x01(\rR\vbusyPercent\x12&\n" +
 	"\x0fproofs_per_hour\x18\n" +
 	" \x01(\rR\rproofsPerHour\x12(\n" +
-	"\x10another_per_hour\x18\v \x01(\rR\x0eanotherPerHour\"w\n" +
+	"\x10another_per_hour\x18\v \x01(\rR\x0eanotherPerHour\x12\x18\n" +
+	"\aaddress\x18\f \x01(\tR\aaddress\x12\x18\n" +
+	"\aversion\x18\r \x01(\tR\aversion\x12&\n" +
+	"\x0fdisk_free_bytes\x18\x0e \x01(\x01R\rdiskFreeBytes\x12\x17\n" +
+	"\aseen_ms\x18\x0f \x01(\x03R\x06seenMs\x12\x1a\n" +
+	"\bmeasured\x18\x10 \x01(\bR\bmeasured\"w\n" +
 	"\fDeviceUpdate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -1143,10 +1210,11 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\x06p95_ms\x18\x02 \x01(\x01R\x05p95Ms\x12\x18\n" +
 	"\arefused\x18\x03 \x01(\x01R\arefused\x12\x12\n" +
 	"\x04busy\x18\x04 \x01(\x01R\x04busy\x12\x18\n" +
-	"\aassumed\x18\x05 \x01(\bR\aassumed\"$\n" +
+	"\aassumed\x18\x05 \x01(\bR\aassumed\">\n" +
 	"\n" +
 	"AuditQuery\x12\x16\n" +
-	"\x06search\x18\x01 \x01(\tR\x06search\"[\n" +
+	"\x06search\x18\x01 \x01(\tR\x06search\x12\x18\n" +
+	"\aroutine\x18\x02 \x01(\bR\aroutine\"[\n" +
 	"\bAuditLog\x125\n" +
 	"\arecords\x18\x01 \x03(\v2\x1b.rpp.console.v1.AuditRecordR\arecords\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\"\xb2\x01\n" +

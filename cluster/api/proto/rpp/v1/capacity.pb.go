@@ -368,6 +368,209 @@ func (x *Machine) GetCores() []byte {
 	return nil
 }
 
+type HistoryQuery struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only samples that are later than this time.
+	AfterMs int64 `protobuf:"varint,1,opt,name=after_ms,json=afterMs,proto3" json:"after_ms,omitempty"`
+	// Only what the node that is asked has, without asking the leader first.
+	Own           bool `protobuf:"varint,2,opt,name=own,proto3" json:"own,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistoryQuery) Reset() {
+	*x = HistoryQuery{}
+	mi := &file_rpp_v1_capacity_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistoryQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistoryQuery) ProtoMessage() {}
+
+func (x *HistoryQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_capacity_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistoryQuery.ProtoReflect.Descriptor instead.
+func (*HistoryQuery) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_capacity_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *HistoryQuery) GetAfterMs() int64 {
+	if x != nil {
+		return x.AfterMs
+	}
+	return 0
+}
+
+func (x *HistoryQuery) GetOwn() bool {
+	if x != nil {
+		return x.Own
+	}
+	return false
+}
+
+// History is the last hour of the queue, oldest sample first. There is no sample of a time without a leader.
+type History struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The time between two samples.
+	EveryMs       int64            `protobuf:"varint,1,opt,name=every_ms,json=everyMs,proto3" json:"every_ms,omitempty"`
+	Samples       []*HistorySample `protobuf:"bytes,2,rep,name=samples,proto3" json:"samples,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *History) Reset() {
+	*x = History{}
+	mi := &file_rpp_v1_capacity_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *History) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*History) ProtoMessage() {}
+
+func (x *History) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_capacity_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use History.ProtoReflect.Descriptor instead.
+func (*History) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_capacity_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *History) GetEveryMs() int64 {
+	if x != nil {
+		return x.EveryMs
+	}
+	return 0
+}
+
+func (x *History) GetSamples() []*HistorySample {
+	if x != nil {
+		return x.Samples
+	}
+	return nil
+}
+
+type HistorySample struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	AtMs  int64                  `protobuf:"varint,1,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	// Jobs at that moment, as in Queue.
+	Waiting uint32 `protobuf:"varint,2,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	Running uint32 `protobuf:"varint,3,opt,name=running,proto3" json:"running,omitempty"`
+	// Jobs since the sample before. Refusals are counted as in Queue.
+	Released uint32 `protobuf:"varint,4,opt,name=released,proto3" json:"released,omitempty"`
+	Refused  uint32 `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"`
+	// From acceptance to release, of the jobs that were released; 0 if there were none.
+	LatencyP50Ms  float64 `protobuf:"fixed64,6,opt,name=latency_p50_ms,json=latencyP50Ms,proto3" json:"latency_p50_ms,omitempty"`
+	LatencyP95Ms  float64 `protobuf:"fixed64,7,opt,name=latency_p95_ms,json=latencyP95Ms,proto3" json:"latency_p95_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistorySample) Reset() {
+	*x = HistorySample{}
+	mi := &file_rpp_v1_capacity_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistorySample) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistorySample) ProtoMessage() {}
+
+func (x *HistorySample) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_capacity_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistorySample.ProtoReflect.Descriptor instead.
+func (*HistorySample) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_capacity_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *HistorySample) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
+func (x *HistorySample) GetWaiting() uint32 {
+	if x != nil {
+		return x.Waiting
+	}
+	return 0
+}
+
+func (x *HistorySample) GetRunning() uint32 {
+	if x != nil {
+		return x.Running
+	}
+	return 0
+}
+
+func (x *HistorySample) GetReleased() uint32 {
+	if x != nil {
+		return x.Released
+	}
+	return 0
+}
+
+func (x *HistorySample) GetRefused() uint32 {
+	if x != nil {
+		return x.Refused
+	}
+	return 0
+}
+
+func (x *HistorySample) GetLatencyP50Ms() float64 {
+	if x != nil {
+		return x.LatencyP50Ms
+	}
+	return 0
+}
+
+func (x *HistorySample) GetLatencyP95Ms() float64 {
+	if x != nil {
+		return x.LatencyP95Ms
+	}
+	return 0
+}
+
 var File_rpp_v1_capacity_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_capacity_proto_rawDesc = "" +
@@ -396,7 +599,21 @@ const file_rpp_v1_capacity_proto_rawDesc = "" +
 	"\fshares_cores\x18\a \x01(\bR\vsharesCores\"/\n" +
 	"\aMachine\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
-	"\x05cores\x18\x02 \x01(\fR\x05cores2R\n" +
+	"\x05cores\x18\x02 \x01(\fR\x05cores\";\n" +
+	"\fHistoryQuery\x12\x19\n" +
+	"\bafter_ms\x18\x01 \x01(\x03R\aafterMs\x12\x10\n" +
+	"\x03own\x18\x02 \x01(\bR\x03own\"U\n" +
+	"\aHistory\x12\x19\n" +
+	"\bevery_ms\x18\x01 \x01(\x03R\aeveryMs\x12/\n" +
+	"\asamples\x18\x02 \x03(\v2\x15.rpp.v1.HistorySampleR\asamples\"\xda\x01\n" +
+	"\rHistorySample\x12\x13\n" +
+	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x12\x18\n" +
+	"\awaiting\x18\x02 \x01(\rR\awaiting\x12\x18\n" +
+	"\arunning\x18\x03 \x01(\rR\arunning\x12\x1a\n" +
+	"\breleased\x18\x04 \x01(\rR\breleased\x12\x18\n" +
+	"\arefused\x18\x05 \x01(\rR\arefused\x12$\n" +
+	"\x0elatency_p50_ms\x18\x06 \x01(\x01R\flatencyP50Ms\x12$\n" +
+	"\x0elatency_p95_ms\x18\a \x01(\x01R\flatencyP95Ms2R\n" +
 	"\x0fCapacityService\x12?\n" +
 	"\bReadLoad\x12\x17.rpp.v1.ReadLoadRequest\x1a\x18.rpp.v1.ReadLoadResponse0\x01B)Z'rpp-node/cluster/api/proto/rpp/v1;rppv1b\x06proto3"
 
@@ -412,23 +629,27 @@ func file_rpp_v1_capacity_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_capacity_proto_rawDescData
 }
 
-var file_rpp_v1_capacity_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
+var file_rpp_v1_capacity_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_rpp_v1_capacity_proto_goTypes = []any{
 	(*ReadLoadRequest)(nil),  // 0: rpp.v1.ReadLoadRequest
 	(*ReadLoadResponse)(nil), // 1: rpp.v1.ReadLoadResponse
 	(*Capacity)(nil),         // 2: rpp.v1.Capacity
 	(*WorkerCapacity)(nil),   // 3: rpp.v1.WorkerCapacity
 	(*Machine)(nil),          // 4: rpp.v1.Machine
+	(*HistoryQuery)(nil),     // 5: rpp.v1.HistoryQuery
+	(*History)(nil),          // 6: rpp.v1.History
+	(*HistorySample)(nil),    // 7: rpp.v1.HistorySample
 }
 var file_rpp_v1_capacity_proto_depIdxs = []int32{
 	3, // 0: rpp.v1.Capacity.workers:type_name -> rpp.v1.WorkerCapacity
-	0, // 1: rpp.v1.CapacityService.ReadLoad:input_type -> rpp.v1.ReadLoadRequest
-	1, // 2: rpp.v1.CapacityService.ReadLoad:output_type -> rpp.v1.ReadLoadResponse
-	2, // [2:3] is the sub-list for method output_type
-	1, // [1:2] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	7, // 1: rpp.v1.History.samples:type_name -> rpp.v1.HistorySample
+	0, // 2: rpp.v1.CapacityService.ReadLoad:input_type -> rpp.v1.ReadLoadRequest
+	1, // 3: rpp.v1.CapacityService.ReadLoad:output_type -> rpp.v1.ReadLoadResponse
+	3, // [3:4] is the sub-list for method output_type
+	2, // [2:3] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_capacity_proto_init() }
@@ -442,7 +663,7 @@ func file_rpp_v1_capacity_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_capacity_proto_rawDesc), len(file_rpp_v1_capacity_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   5,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

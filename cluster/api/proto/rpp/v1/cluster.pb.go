@@ -22,7 +22,9 @@ const (
 )
 
 type StatusRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If it is set, the answer has only cluster, node, now_ms and history.
+	History       *HistoryQuery `protobuf:"bytes,1,opt,name=history,proto3" json:"history,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -55,6 +57,13 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
 	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *StatusRequest) GetHistory() *HistoryQuery {
+	if x != nil {
+		return x.History
+	}
+	return nil
 }
 
 type StatusResponse struct {
@@ -90,7 +99,9 @@ type StatusResponse struct {
 	// When each frozen family was frozen.
 	FrozenSinceMs map[string]int64 `protobuf:"bytes,21,rep,name=frozen_since_ms,json=frozenSinceMs,proto3" json:"frozen_since_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Absent while no leader answers, and if the leader is of a release that does not report it.
-	Admission     *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
+	Admission *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
+	// Present only if the request asked for it, and the node is of a release that keeps a history.
+	History       *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -275,6 +286,13 @@ func (x *StatusResponse) GetFrozenSinceMs() map[string]int64 {
 func (x *StatusResponse) GetAdmission() *Admission {
 	if x != nil {
 		return x.Admission
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
 	}
 	return nil
 }
@@ -3956,8 +3974,9 @@ var File_rpp_v1_cluster_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
-	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"\x0f\n" +
-	"\rStatusRequest\"\xf3\x06\n" +
+	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"?\n" +
+	"\rStatusRequest\x12.\n" +
+	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\x9e\a\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -3982,7 +4001,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06frozen\x18\x13 \x03(\tR\x06frozen\x121\n" +
 	"\bfindings\x18\x14 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12Q\n" +
 	"\x0ffrozen_since_ms\x18\x15 \x03(\v2).rpp.v1.StatusResponse.FrozenSinceMsEntryR\rfrozenSinceMs\x12/\n" +
-	"\tadmission\x18\x16 \x01(\v2\x11.rpp.v1.AdmissionR\tadmission\x1a@\n" +
+	"\tadmission\x18\x16 \x01(\v2\x11.rpp.v1.AdmissionR\tadmission\x12)\n" +
+	"\ahistory\x18\x17 \x01(\v2\x0f.rpp.v1.HistoryR\ahistory\x1a@\n" +
 	"\x12FrozenSinceMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xa0\x01\n" +
@@ -4377,86 +4397,90 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	nil,                                // 62: rpp.v1.Device.RatesEntry
 	nil,                                // 63: rpp.v1.Device.SustainedRatesEntry
 	nil,                                // 64: rpp.v1.KeyCoverage.NodesEntry
-	(*Capacity)(nil),                   // 65: rpp.v1.Capacity
-	(*Machine)(nil),                    // 66: rpp.v1.Machine
+	(*HistoryQuery)(nil),               // 65: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 66: rpp.v1.Capacity
+	(*History)(nil),                    // 67: rpp.v1.History
+	(*Machine)(nil),                    // 68: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	14, // 0: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	11, // 1: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	13, // 2: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	51, // 3: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	65, // 4: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
-	2,  // 5: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	61, // 6: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
-	3,  // 7: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	4,  // 8: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
-	4,  // 9: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	12, // 10: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	15, // 11: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	66, // 12: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	2,  // 13: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	62, // 14: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	63, // 15: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	14, // 16: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	22, // 17: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	43, // 18: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	51, // 19: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	51, // 20: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	50, // 21: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	64, // 22: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	60, // 23: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	60, // 24: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 25: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	16, // 26: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	18, // 27: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	20, // 28: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	23, // 29: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	25, // 30: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	27, // 31: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	29, // 32: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	31, // 33: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	33, // 34: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	35, // 35: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	39, // 36: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	41, // 37: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	44, // 38: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	9,  // 39: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	5,  // 40: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	7,  // 41: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	46, // 42: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	48, // 43: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	52, // 44: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	54, // 45: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	56, // 46: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	58, // 47: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 48: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	17, // 49: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	19, // 50: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	21, // 51: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	24, // 52: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	26, // 53: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	28, // 54: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	30, // 55: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	32, // 56: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	34, // 57: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	36, // 58: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	40, // 59: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	42, // 60: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	45, // 61: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	10, // 62: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	6,  // 63: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	8,  // 64: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	47, // 65: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	49, // 66: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	53, // 67: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	55, // 68: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	57, // 69: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	59, // 70: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	48, // [48:71] is the sub-list for method output_type
-	25, // [25:48] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	65, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	14, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	11, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	13, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	51, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	66, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	2,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
+	61, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	3,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
+	67, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	4,  // 10: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	4,  // 11: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	12, // 12: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	15, // 13: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	68, // 14: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	2,  // 15: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	62, // 16: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	63, // 17: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	14, // 18: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	22, // 19: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	43, // 20: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	51, // 21: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	51, // 22: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	50, // 23: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	64, // 24: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	60, // 25: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	60, // 26: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 27: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	16, // 28: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	18, // 29: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	20, // 30: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	23, // 31: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	25, // 32: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	27, // 33: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	29, // 34: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	31, // 35: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	33, // 36: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	35, // 37: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	39, // 38: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	41, // 39: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	44, // 40: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	9,  // 41: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	5,  // 42: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	7,  // 43: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	46, // 44: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	48, // 45: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	52, // 46: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	54, // 47: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	56, // 48: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	58, // 49: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 50: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	17, // 51: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	19, // 52: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	21, // 53: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	24, // 54: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	26, // 55: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	28, // 56: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	30, // 57: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	32, // 58: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	34, // 59: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	36, // 60: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	40, // 61: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	42, // 62: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	45, // 63: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	10, // 64: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	6,  // 65: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	8,  // 66: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	47, // 67: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	49, // 68: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	53, // 69: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	55, // 70: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	57, // 71: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	59, // 72: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	50, // [50:73] is the sub-list for method output_type
+	27, // [27:50] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
