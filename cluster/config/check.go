@@ -130,6 +130,8 @@ func (c *Config) checkLimits() error {
 		return wrong("limits.queue_wait", "%s: want 1s to 1h", l.QueueWait)
 	case l.PoolTimeout < Duration(10*time.Second) || l.PoolTimeout > Duration(7*24*time.Hour):
 		return wrong("limits.pool_worker_timeout", "%s: want 10s to 168h", l.PoolTimeout)
+	case l.WaitForWorker != 0 && (l.WaitForWorker < Duration(time.Second) || l.WaitForWorker > Duration(7*24*time.Hour)):
+		return wrong("limits.wait_for_worker", "%s: want 0s, or 1s to 168h", l.WaitForWorker)
 	case l.Bodies < 80<<20:
 		return wrong("limits.request_bytes", "%s: one request may have 64MiB; want 80MiB at least", l.Bodies)
 	case l.KeyGrace < 0 || l.KeyGrace > Duration(7*24*time.Hour):

@@ -49,16 +49,18 @@ type Devices struct {
 
 // Limits is what the leader admits.
 type Limits struct {
-	QueueJobs   int      `toml:"queue_jobs" comment:"Jobs waiting or running in the whole cluster."`
-	TenantJobs  int      `toml:"tenant_jobs" comment:"The same for one tenant."`
-	QueueWait   Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
-	Bodies      Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
-	KeyGrace    Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
-	SplitMax    int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
-	SplitCells  int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
-	SplitMbit   int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
-	GPURepeat   int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
-	PoolTimeout Duration `toml:"pool_worker_timeout" comment:"How long a pool worker may be unreachable before the leader removes it from the cluster."`
+	QueueJobs  int      `toml:"queue_jobs" comment:"Jobs waiting or running in the whole cluster."`
+	TenantJobs int      `toml:"tenant_jobs" comment:"The same for one tenant."`
+	QueueWait  Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
+	Bodies     Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
+	KeyGrace   Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
+	SplitMax   int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
+	SplitCells int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
+	SplitMbit  int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
+	GPURepeat  int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
+
+	WaitForWorker Duration `toml:"wait_for_worker" comment:"How long a job may wait while no worker can take it, such as 15m, so that a fleet can scale from zero; 0s: jobs are refused while there is no worker."`
+	PoolTimeout   Duration `toml:"pool_worker_timeout" comment:"How long a pool worker may be unreachable before the leader removes it from the cluster."`
 }
 
 // Store is about disk and memory of the store.

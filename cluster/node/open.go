@@ -270,7 +270,7 @@ func (n *Node) schedulerConfig() scheduler.Config {
 	c.WaitMax = time.Duration(n.cfg.Config.Limits.QueueWait)
 	l := n.cfg.Config.Limits
 	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
-	c.RepeatEvery = l.GPURepeat
+	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
 	c.TimeLimitMax = time.Duration(n.cfg.Config.Devices.TimeLimit)
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c
