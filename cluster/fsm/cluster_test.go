@@ -142,7 +142,7 @@ func nothing(t *testing.T, l *lab, _ Result) {
 
 func TestValidators(t *testing.T) {
 	register := func(epoch uint64, root byte) *RegisterValidator {
-		return &RegisterValidator{ID: ValidatorID{1}, PublicKey: []byte("pk"), VRFRoot: d(root), Epoch: epoch}
+		return &RegisterValidator{ID: ValidatorID{1}, PublicKey: []byte{root}, VRFRoot: d(root), Epoch: epoch}
 	}
 	// serving lists the roots that serve in epochs 10 to 15, 0 for none.
 	serving := func(want ...byte) func(*testing.T, *lab, Result) {

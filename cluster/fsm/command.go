@@ -82,6 +82,8 @@ const (
 	kindCreatePoolToken   kind = 120
 	kindJoinPool          kind = 121
 	kindRetireWorkers     kind = 122
+	kindRecordRoots       kind = 130
+	kindRevokeStranger    kind = 131
 	kindSetMinVersion     kind = 140
 )
 
@@ -103,6 +105,8 @@ var later = map[kind]uint8{
 	kindCreatePoolToken: 4,
 	kindJoinPool:        4,
 	kindRetireWorkers:   4,
+	kindRecordRoots:     4,
+	kindRevokeStranger:  4,
 	kindSetMinVersion:   4,
 }
 
@@ -150,6 +154,8 @@ var commands = map[kind]func() Command{
 	kindCreatePoolToken:   func() Command { return new(CreatePoolToken) },
 	kindJoinPool:          func() Command { return new(JoinPool) },
 	kindRetireWorkers:     func() Command { return new(RetireWorkers) },
+	kindRecordRoots:       func() Command { return new(RecordRoots) },
+	kindRevokeStranger:    func() Command { return new(RevokeStranger) },
 	kindSetMinVersion:     func() Command { return new(SetMinVersion) },
 }
 

@@ -11,6 +11,19 @@ import (
 // maxLeaf is the end of the numbers that leaves of a signing key have.
 const maxLeaf = 1 << 24
 
+// Exhausted reports whether a key whose first unspent leaf is next can never sign again. A recovery
+// or a restore leaves a key in that state when the cluster cannot know which leaves have signed.
+func Exhausted(next uint32) bool { return next >= maxLeaf }
+
+// exhausted returns a copy of the validator in which every leaf of every key is spent.
+func (v *Validator) exhausted() *Validator {
+	next := &Validator{ID: v.ID, Registrations: slices.Clone(v.Registrations)}
+	for i := range next.Registrations {
+		next.Registrations[i].NextLeaf = maxLeaf
+	}
+	return next
+}
+
 // SpendLeaf marks a leaf of a validator's signing key as spent, and all below it, before it
 // signs. A leaf that is spent is refused, also to whoever spent it: two signers may hold copies
 // of one key, and only one of them may use a leaf. So this command does not succeed twice.
@@ -43,6 +56,8 @@ func (c *SpendLeaf) apply(t *change) *fault.Error {
 			continue
 		case r.Revoked:
 			return fault.New(fault.CodeNoEntry, "the key of validator %s is revoked: %s", c.ID, r.Reason)
+		case Exhausted(r.NextLeaf):
+			return fault.New(fault.CodeLeafSpent, "this key came from a backup, so all its leaves count as spent: run 'rpp-node validator vrf rotate'")
 		case c.Leaf < r.NextLeaf:
 			return fault.New(fault.CodeLeafSpent, "leaf %d: the next one of this key is %d", c.Leaf, r.NextLeaf)
 		case c.Leaf >= maxLeaf:

@@ -7,7 +7,7 @@ import (
 )
 
 func TestSpendLeaf(t *testing.T) {
-	l := newLab()
+	l := labOf(3) // the last version that accepts a key twice
 	register := func(key string, root byte, epoch uint64) *RegisterValidator {
 		return &RegisterValidator{ID: ValidatorID{1}, PublicKey: []byte(key), VRFRoot: d(root), Epoch: epoch}
 	}

@@ -174,7 +174,7 @@ func TestEpochsAreLimited(t *testing.T) {
 func TestRegistrationsAreLimited(t *testing.T) {
 	l := newLab()
 	for i := range maxRegistrations + 2 {
-		l.must(t, &RegisterValidator{PublicKey: []byte{1}, VRFRoot: d(byte(i)), Epoch: uint64(i)})
+		l.must(t, &RegisterValidator{PublicKey: []byte{byte(i)}, VRFRoot: d(byte(i)), Epoch: uint64(i)})
 	}
 	v, _ := l.s.Validator(ValidatorID{})
 	if len(v.Registrations) != maxRegistrations || v.Registrations[0].Epoch != 2 {

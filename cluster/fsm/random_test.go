@@ -51,7 +51,7 @@ func draw(t *rapid.T, l *lab) Command {
 		"freeze":   func() Command { return &FreezeFamily{Family: "pruning", Reason: "r"} },
 		"unfreeze": func() Command { return &UnfreezeFamily{Family: "pruning"} },
 		"register": func() Command {
-			return &RegisterValidator{ID: ValidatorID{byte(i)}, PublicKey: []byte("k"), VRFRoot: digest, Epoch: uint64(l.index / 4)}
+			return &RegisterValidator{ID: ValidatorID{byte(i)}, PublicKey: []byte{byte(l.index % 8)}, VRFRoot: digest, Epoch: uint64(l.index / 4)}
 		},
 		"revokeRoot": func() Command { return &RevokeVRFRoot{ID: ValidatorID{byte(i)}, VRFRoot: digest, Reason: "r"} },
 		"token": func() Command {

@@ -37,3 +37,14 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 		}
 	}
 }
+
+// JobArtifacts calls visit for the witness of every job and for every released proof. endedMS is
+// when the job ended, or 0 if it is live. An artifact may be visited more than once.
+func (s *State) JobArtifacts(visit func(kind ArtifactKind, d Digest, endedMS int64)) {
+	for j := range s.all.jobs() {
+		visit(WitnessArtifact, j.WitnessDigest, j.FinishedMS)
+		if j.State == Released {
+			visit(ProofArtifact, j.Release.ProofDigest, j.FinishedMS)
+		}
+	}
+}

@@ -1,8 +1,6 @@
 package fsm
 
 import (
-	"slices"
-
 	"rpp-node/cluster/fault"
 )
 
@@ -15,9 +13,8 @@ type Salvage struct {
 
 // Salvaged says what that has meant.
 type Salvaged struct {
-	Removed  []*Member // the former voters: their certificates count no more
-	UnderWay []*Job    // that had been accepted: their witnesses are gone
-	Unproved []*Job    // that had been released: their proofs are gone
+	Removed []*Member // the former voters: their certificates count no more
+	Lost
 }
 
 // Salvage makes the state of a backup that of the cluster which goes on from it. No log has
@@ -38,11 +35,7 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 	s.control.Requests = nil // an approval may have been used after the backup
 	// The backup may know of fewer leaves than have signed.
 	for id, v := range s.validators {
-		next := &Validator{ID: id, Registrations: slices.Clone(v.Registrations)}
-		for i := range next.Registrations {
-			next.Registrations[i].NextLeaf = maxLeaf
-		}
-		s.validators[id] = next
+		s.validators[id] = v.exhausted()
 	}
 	t := &change{State: s, actor: by.Actor}
 	out := &Salvaged{}
@@ -56,28 +49,51 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 		}
 		out.Removed = append(out.Removed, m)
 	}
-	for _, j := range s.LiveJobs() {
-		t.applied++
-		fail := &FailJob{Job: j.ID, Code: fault.CodeLost, Reason: "every voter was lost, and the witness with them"}
-		if err := fail.apply(t); err != nil {
-			return nil, err
+	out.Lost = s.FailLost("every voter was lost", func(kind ArtifactKind, d Digest) bool { return kind == ProofArtifact && by.HasProof(d) })
+	s.origin.recoveredMS = by.NowMS
+	t.applied++
+	return out, (&Finalise{Version: CommandVersion}).apply(t)
+}
+
+// Lost lists the jobs of a backup that have failed because their artifacts are gone.
+type Lost struct {
+	UnderWay []*Job // that had been accepted: their witnesses are gone
+	Unproved []*Job // that had been released: their proofs are gone
+}
+
+// FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
+// a job again proves it again. FailLost must not be called on a state that is in use.
+func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lost Lost) {
+	for _, j := range s.liveRecords() {
+		if stored(WitnessArtifact, j.WitnessDigest) {
+			continue
 		}
-		out.UnderWay = append(out.UnderWay, j)
+		next := *j
+		next.Code, next.Reason = fault.CodeLost, why+", and the witness is gone"
+		s.outsideLog(j).finish(j, &next, Failed)
+		lost.UnderWay = append(lost.UnderWay, j.clone())
 	}
 	for j := range s.ended.jobs() {
-		if j.State == Released && !by.HasProof(j.Release.ProofDigest) {
-			out.Unproved = append(out.Unproved, j)
+		if j.State == Released && !stored(ProofArtifact, j.Release.ProofDigest) {
+			lost.Unproved = append(lost.Unproved, j)
 		}
 	}
-	for i, old := range out.Unproved {
+	for i, old := range lost.Unproved {
 		next := *old
 		next.State, next.Release = Failed, nil
-		next.Code, next.Reason = fault.CodeLost, "every voter was lost, and the proof with them"
+		next.Code, next.Reason = fault.CodeLost, why+", and the proof is gone"
 		s.replace(old, &next)
 		s.totals.Released--
 		s.totals.Failed++
-		out.Unproved[i] = next.clone()
+		lost.Unproved[i] = next.clone()
 	}
-	t.applied++
-	return out, (&Finalise{Version: CommandVersion}).apply(t)
+	return lost
+}
+
+// outsideLog returns a change that can end a job of a backup without a log entry. A job ends at a
+// later index than it was accepted at, so the index may advance by one. That is safe: installing
+// the backup takes an index of its own.
+func (s *State) outsideLog(j *Job) *change {
+	s.applied = max(s.applied, j.AcceptIndex+1)
+	return &change{State: s}
 }

@@ -82,6 +82,7 @@ func controlSamples() []Command {
 func fleetSamples() []Command {
 	return append(announce(4, 0, 1, 2), &Finalise{Version: 4},
 		&SetMinVersion{Version: 2},
+		&RecordRoots{Roots: []RootKey{d(70)}}, &RevokeStranger{NodeID: NodeID{71}},
 		poolToken(2), joinPool(0), joinPool(1), &RetireWorkers{Workers: []NodeID{spot(0)}},
 	)
 }

@@ -31,6 +31,7 @@ type Frozen struct {
 	totals     Totals
 	keyring    GossipKeyring
 	control    DualControl
+	origin     origin
 	minVersion uint32
 	jobs       []*Job
 	families   []*Family
@@ -50,7 +51,7 @@ type Frozen struct {
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, leap: s.leap, version: s.CommandVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, minVersion: s.minVersion,
+		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, origin: s.origin, minVersion: s.minVersion,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
 		validators: values(s.validators),
@@ -215,6 +216,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	}
 	if f.version >= 4 {
 		c.U32(&f.minVersion, "minimum circuit version")
+		f.origin.walk(c)
 	}
 }
 

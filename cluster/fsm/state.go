@@ -28,6 +28,7 @@ type State struct {
 	keyring    GossipKeyring
 	incidents  map[string]*Incident
 	control    DualControl
+	origin     origin
 	minVersion uint32 // of circuits; see SetMinVersion
 
 	index

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"bytes"
 	"cmp"
 	"maps"
 	"slices"
@@ -10,8 +9,8 @@ import (
 )
 
 // Succeed makes the state of a backup one that may take the place of a cluster's present
-// state. Jobs, keys and validators are the backup's, but nothing that was stopped since goes
-// on because of it: who was removed stays so, no token can be spent again, revoked roots,
+// state. Jobs and circuit keys are the backup's, but nothing that was stopped since goes
+// on because of it: who was removed stays so, no token can be spent again, voting keys,
 // incidents, frozen families, quarantine and dual control stay as they are, and no epoch of keys comes
 // again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
 // run, and are the present ones; those that only the backup knows are members again.
@@ -22,16 +21,14 @@ func (s *State) Succeed(present *State) *fault.Error {
 	if present.nowMS != 0 && s.nowMS > present.nowMS+maxLeapMS {
 		return fault.New(fault.CodeBackup, "the backup is dated %d hours ahead of this cluster", (s.nowMS-present.nowMS)/maxLeapMS)
 	}
-	s.version = present.version
+	s.version, s.origin = present.version, present.origin
 	s.minVersion = max(s.minVersion, present.minVersion)
 	s.nowMS, s.leap = max(s.nowMS, present.nowMS), leap{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
 	if err := s.succeedMembers(present); err != nil {
 		return err
 	}
-	for id, v := range present.validators {
-		s.succeedValidator(id, v)
-	}
+	s.succeedValidators(present)
 	if present.CommandVersion() >= 2 {
 		for _, f := range present.families {
 			s.succeedEpoch(f)
@@ -54,19 +51,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 			s.incidents[i.ID] = i
 		}
 	}
-	live := map[string]bool{}
-	for j := range s.live.jobs() {
-		live[j.ID.String()] = true
-	}
-	for key, q := range present.quarantine {
-		// A spec that the backup has live is tried again: it is its own judge.
-		if live[key.subject] && q.Kind == QuarantinedSpec {
-			continue
-		}
-		if len(s.quarantine) < maxQuarantine {
-			s.quarantine[key] = q
-		}
-	}
+	s.succeedQuarantine(present)
 	return nil
 }
 
@@ -87,7 +72,8 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 		switch {
 		case s.members[m.ID] != nil || s.revoked[m.ID] != nil:
 		case m.Pool != "": // it was retired since, which leaves no record
-		case names[m.Name]: // another node has its place
+		case names[m.Name], // another node has its place
+			m.Role == RoleVoter && present.origin.recoveredMS != 0: // it was lost before the recovery
 			s.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: "restore", AtMS: s.nowMS}
 		default:
 			s.members[m.ID] = m
@@ -99,36 +85,34 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 	return nil
 }
 
-// succeedValidator keeps roots revoked that are revoked now, and leaves spent.
-func (s *State) succeedValidator(id ValidatorID, present *Validator) {
-	next := &Validator{ID: id}
-	if old := s.validators[id]; old != nil {
-		next.Registrations = slices.Clone(old.Registrations)
-	} else if len(s.validators) >= maxValidators {
-		return
-	}
-	for _, r := range present.Registrations {
-		if !r.Revoked && r.NextLeaf == 0 {
-			continue
+// succeedValidators keeps the present registrations of every validator, because only they tell which
+// leaves are spent and which keys are revoked. The keys of a validator that only the backup knows
+// may have signed since the backup, so they sign no more.
+func (s *State) succeedValidators(present *State) {
+	former := s.Validators()
+	s.validators = maps.Clone(present.validators)
+	for _, v := range former {
+		if s.validators[v.ID] == nil && len(s.validators) < maxValidators {
+			s.validators[v.ID] = v.exhausted()
 		}
-		at, known := slices.BinarySearchFunc(next.Registrations, r.Epoch, func(a Registration, epoch uint64) int { return cmp.Compare(a.Epoch, epoch) })
-		for i := range next.Registrations {
-			if old := &next.Registrations[i]; old.VRFRoot == r.VRFRoot {
-				if known = true; r.Revoked {
-					old.Revoked, old.Reason = true, r.Reason
-				}
-				old.NextLeaf = max(old.NextLeaf, r.NextLeaf)
+	}
+}
+
+// succeedQuarantine keeps every present entry, and ends the backup's live jobs that an entry forbids.
+func (s *State) succeedQuarantine(present *State) {
+	former := s.Quarantine()
+	s.quarantine = maps.Clone(present.quarantine)
+	for _, q := range former {
+		if s.quarantine[q.key()] == nil && len(s.quarantine) < maxQuarantine {
+			s.quarantine[q.key()] = &q
+		}
+	}
+	for _, live := range s.liveRecords() {
+		for _, sub := range live.Subscriptions {
+			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
+			if j := s.jobs[live.ID]; q != nil && j != nil && j.Live() {
+				s.outsideLog(j).withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}
 		}
-		if !known {
-			r.PublicKey = bytes.Clone(r.PublicKey)
-			next.Registrations = slices.Insert(next.Registrations, at, r)
-		}
-	}
-	if extra := len(next.Registrations) - maxRegistrations; extra > 0 {
-		next.Registrations = next.Registrations[extra:]
-	}
-	if len(next.Registrations) > 0 {
-		s.validators[id] = next
 	}
 }

@@ -84,7 +84,7 @@ func (c *RegisterValidator) apply(t *change) *fault.Error {
 		next.Registrations = slices.Clone(v.Registrations)
 		last := v.Registrations[len(v.Registrations)-1]
 		switch {
-		case last.Epoch == c.Epoch && last.VRFRoot == c.VRFRoot && bytes.Equal(last.PublicKey, c.PublicKey):
+		case c.matches(last):
 			return nil
 		case c.Epoch <= last.Epoch:
 			return fault.New(fault.CodeField, "epoch %d: validator %s registered a root in epoch %d", c.Epoch, c.ID, last.Epoch)
@@ -94,6 +94,11 @@ func (c *RegisterValidator) apply(t *change) *fault.Error {
 	}
 	if len(c.PublicKey) == 0 {
 		return fault.New(fault.CodeField, "public key: must not be empty")
+	}
+	if t.inForce() >= 4 {
+		if err := c.checkUnused(next.Registrations); err != nil {
+			return err
+		}
 	}
 	r := Registration{Epoch: c.Epoch, PublicKey: bytes.Clone(c.PublicKey), VRFRoot: c.VRFRoot}
 	if t.inForce() >= 2 {

@@ -18,33 +18,41 @@ func (s keyService) RegisterValidator(ctx context.Context, caller api.Caller, re
 	if err := n.linearize(ctx); err != nil {
 		return nil, err
 	}
-	var former []fsm.Registration
-	n.machine.View(func(st *fsm.State) {
-		if v, ok := st.Validator(id); ok {
-			former = v.Registrations
-		}
-	})
-	if _, err := n.propose(ctx, caller, &fsm.RegisterValidator{ID: id, PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch}); err != nil {
-		return nil, err
+	rotation := fsm.Rotation{
+		Keys:         fsm.RegisterValidator{ID: id, PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch},
+		RevokeReason: req.RevokeReason, Fresh: req.Fresh,
 	}
-	n.record(caller, "vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", fsm.Digest(req.VrfRoot).String())
+	var refused *fault.Error
+	if n.machine.View(func(st *fsm.State) { refused = rotation.Begin(st) }); refused != nil {
+		return nil, refused
+	}
 	resp := &rppv1.RegisterValidatorResponse{}
-	for _, r := range former {
-		if req.RevokeReason == "" || r.Revoked || r.VRFRoot == fsm.Digest(req.VrfRoot) {
-			continue
+	for {
+		var step fsm.Command
+		epochs := map[fsm.Digest]uint64{}
+		n.machine.View(func(st *fsm.State) {
+			step = rotation.NextStep(st)
+			if v, ok := st.Validator(id); ok {
+				for _, k := range validatorKeys(v) {
+					if epochs[fsm.Digest(k.VrfRoot)] = k.Epoch; k.Epoch == req.Epoch {
+						resp.Keys = k
+					}
+				}
+			}
+		})
+		if step == nil { // a call that changes nothing writes neither to the log nor to the audit log
+			return resp, nil
 		}
-		if _, err := n.propose(ctx, caller, &fsm.RevokeVRFRoot{ID: id, VRFRoot: r.VRFRoot, Reason: req.RevokeReason}); err != nil {
+		if _, err := n.propose(ctx, caller, step); err != nil {
 			return nil, err
 		}
-		n.record(caller, "vrf.revoke", id.String(), "epoch", fmt.Sprint(r.Epoch), "root", r.VRFRoot.String(), "reason", req.RevokeReason)
-		resp.Revoked++
-	}
-	n.machine.View(func(st *fsm.State) {
-		if v, ok := st.Validator(id); ok {
-			resp.Keys = validatorKeys(v)[len(v.Registrations)-1]
+		if revoke, ok := step.(*fsm.RevokeVRFRoot); ok {
+			n.record(caller, "vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
+			resp.Revoked++
+		} else {
+			n.record(caller, "vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
 		}
-	})
-	return resp, nil
+	}
 }
 
 func (s keyService) SpendLeaf(ctx context.Context, caller api.Caller, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {

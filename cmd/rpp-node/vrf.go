@@ -14,6 +14,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/votekey"
@@ -66,7 +67,9 @@ type vrfRotateCmd struct {
 
 func (c *vrfRotateCmd) Help() string {
 	return "The new keys serve from two epochs later on, and the former ones no more from then. " +
-		"The secrets stay in the folder 'validator' beside the identity: keep a copy of it.\n\n" +
+		"The secrets stay in the folder 'validator' beside the identity: keep a copy of it. " +
+		"The keys belong to the identity that runs the command, so an operator cannot rotate a validator's keys.\n\n" +
+		"With --revoke the keys are always new. If the epoch already has keys, those are revoked too, and the new keys take the next epoch.\n\n" +
 		"Examples:\n" +
 		"  rpp-node validator vrf rotate --epoch 812 --as me\n" +
 		"  rpp-node validator vrf rotate --epoch 812 --revoke 'disk was stolen' --as me --json"
@@ -80,39 +83,50 @@ func (c *vrfRotateCmd) Run(e *env) error {
 			return err
 		}
 		defer done()
-		list, err := registered(ctx, to)
+		r, err := votekeys(&c.callFlags).Rotate(ctx, keyRegistry{to}, c.Epoch, c.Revoke, rand.Reader)
+		if errors.Is(err, votekey.ErrEpoch) {
+			return usageError{fmt.Errorf("--%w", err)}
+		}
 		if err != nil {
 			return err
 		}
-		epoch := uint64(0)
-		if len(list) > 0 {
-			epoch = list[len(list)-1].Epoch + 1
+		owner := fmt.Sprintf("%s-%.16s", to.Identity.Role, to.Identity.ID)
+		if to.Identity.Role != identity.Validator {
+			fmt.Fprintf(e.err, "warning: these are the keys of %s, which is not a validator. No validator's keys were rotated or revoked: "+
+				"to do that, run this command with --as and the validator's directory.\n", owner)
 		}
-		if c.Epoch != nil {
-			if *c.Epoch+1 < epoch {
-				return usageError{fmt.Errorf("--epoch: %d, keys were registered in epoch %d already", *c.Epoch, epoch-1)}
-			}
-			epoch = *c.Epoch
-		}
-		k, err := votekeys(&c.callFlags).Make(epoch, rand.Reader)
-		if err != nil {
-			return err
-		}
-		resp, err := to.Keys.RegisterValidator(ctx, connect.NewRequest(&rppv1.RegisterValidatorRequest{
-			PublicKey: k.Public.AppendCanonical(nil), VrfRoot: k.VRF.AppendCanonical(nil), Epoch: epoch, RevokeReason: c.Revoke,
-		}))
-		if err != nil {
-			return err
+		if c.Epoch != nil && r.Keys.GetEpoch() != *c.Epoch {
+			fmt.Fprintf(e.err, "note: epoch %d already had keys, so the new keys are registered for epoch %d\n", r.Keys.GetEpoch()-1, r.Keys.GetEpoch())
 		}
 		former := "no others were registered"
 		switch {
-		case resp.Msg.Revoked > 0:
-			former = fmt.Sprintf("%d former ones are revoked", resp.Msg.Revoked)
-		case len(list) > 0:
+		case r.Unchanged:
+			former = "they were already registered, and nothing has changed"
+		case r.Revoked > 0:
+			former = fmt.Sprintf("%d former ones are revoked", r.Revoked)
+		case r.Earlier > 0 && c.Revoke != "":
+			former = "the former ones are revoked"
+		case r.Earlier > 0:
 			former = "the former ones serve until then"
 		}
-		return c.show(e, resp.Msg, "public key %s\nvrf root   %s\nthey serve from epoch %d on; %s", k.Public, k.VRF, resp.Msg.Keys.GetServesFrom(), former)
+		return c.show(e, r.RegisterValidatorResponse, "keys of    %s\npublic key %x\nvrf root   %x\nthey serve from epoch %d on; %s",
+			owner, r.Keys.GetPublicKey(), r.Keys.GetVrfRoot(), r.Keys.GetServesFrom(), former)
 	})
+}
+
+// keyRegistry is the cluster's record of the caller's keys.
+type keyRegistry struct{ to *node.Caller }
+
+func (r keyRegistry) Registered(ctx context.Context) ([]*rppv1.ValidatorKeys, error) {
+	return registered(ctx, r.to)
+}
+
+func (r keyRegistry) Register(ctx context.Context, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
+	resp, err := r.to.Keys.RegisterValidator(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
 }
 
 type vrfInspectCmd struct{ callFlags }
@@ -133,16 +147,16 @@ func (c *vrfInspectCmd) Run(e *env) error {
 		t := newTable(e.out, "SERVES FROM", "PUBLIC KEY", "VRF ROOT", "REGISTERED", "NEXT LEAF", "SECRET", "STATE")
 		for _, r := range list {
 			secret, state := "here", "valid"
-			switch k, err := votekeys(&c.callFlags).Load(r.Epoch); {
+			switch _, err := votekeys(&c.callFlags).Load(r.Epoch, r.PublicKey); {
 			case errors.Is(err, fs.ErrNotExist):
 				secret = "not here"
 			case err != nil:
 				secret = "damaged"
-			case string(k.Public.AppendCanonical(nil)) != string(r.PublicKey):
-				secret = "another's"
 			}
 			if r.Revoked {
 				state = "revoked: " + r.Reason
+			} else if fsm.Exhausted(r.NextLeaf) {
+				state = "from a backup, cannot sign: rotate"
 			}
 			t.row(r.ServesFrom, shortHex(r.PublicKey), shortHex(r.VrfRoot), clock(r.RegisteredMs), r.NextLeaf, secret, state)
 		}

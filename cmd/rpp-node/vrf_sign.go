@@ -76,8 +76,8 @@ func (c *vrfSignCmd) Run(e *env) error {
 			return usageError{fmt.Errorf("no key of this validator serves in epoch %d: 'rpp-node validator vrf inspect' shows them", v.Epoch)}
 		}
 		keys := votekeys(&c.callFlags)
-		k, err := keys.Load(r.Epoch)
-		if errors.Is(err, fs.ErrNotExist) || err == nil && !bytes.Equal(k.Public.AppendCanonical(nil), r.PublicKey) {
+		k, err := keys.Load(r.Epoch, r.PublicKey)
+		if errors.Is(err, fs.ErrNotExist) {
 			return usageError{fmt.Errorf("the secret of the key that serves in epoch %d is not in %s", v.Epoch, keys.Path)}
 		}
 		if err != nil {

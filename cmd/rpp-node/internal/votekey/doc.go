@@ -8,5 +8,8 @@
 // then it signs. When it opens, it goes on above all that either knows of. So it may be killed at
 // any moment, and a folder may come back from a backup: leaves are lost, none is used twice.
 //
+// A key is registered only by the call of Rotate that generated it. A file that the cluster does
+// not know is never registered, because the cluster may have forgotten the leaves that it spent.
+//
 // Called by 'rpp-node validator vrf'. No goroutines.
 package votekey

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/cluster/identity"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
@@ -46,24 +48,47 @@ type file struct {
 type Dir struct {
 	Path string
 	Disk identity.FS
+
+	trees func(*file) (*Key, error) // tests that need many keys make smaller ones
 }
 
 func (d Dir) file(epoch uint64) string {
 	return filepath.Join(d.Path, strconv.FormatUint(epoch, 10)+".validator")
 }
 
-// Make returns the key that is to be registered in an epoch. It is on disk, synced, before
-// anybody hears of it; a second call returns the same.
-func (d Dir) Make(epoch uint64, random io.Reader) (*Key, error) {
-	k, err := d.Load(epoch)
-	if !errors.Is(err, fs.ErrNotExist) {
-		return k, err
+// displaced is the name under which a key's file is kept after a newer key took its epoch.
+func (d Dir) displaced(epoch uint64, id []byte) string {
+	return filepath.Join(d.Path, fmt.Sprintf("%d.%x.validator", epoch, id))
+}
+
+// setAside copies the file of an epoch, if there is one, to a name of its own. The secret is never
+// destroyed, because a registration whose answer was lost may still turn out to be committed.
+func (d Dir) setAside(epoch uint64) error {
+	b, _, err := d.Disk.Read(d.file(epoch), maxBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
+	if err != nil {
+		return err
+	}
+	sum := blake3.Sum256(b)
+	id := sum[:] // names a file that is damaged
+	var f file
+	if json.Unmarshal(b, &f) == nil {
+		id = f.Public.AppendCanonical(nil)
+	}
+	return d.Disk.WriteAtomic(d.displaced(epoch, id), b, 0o600)
+}
+
+// Make generates a new key for an epoch. The key is on disk, synced, before Make returns. Make
+// never returns a key that was in the folder before: a copy of that key may have signed.
+func (d Dir) Make(epoch uint64, random io.Reader) (*Key, error) {
 	f := file{Format: format, Epoch: epoch, Seed: make([]byte, 32)}
 	if _, err := io.ReadFull(random, f.Seed); err != nil {
 		return nil, err
 	}
-	if k, err = f.key(); err != nil {
+	k, err := d.derive(&f)
+	if err != nil {
 		return nil, err
 	}
 	f.Public, f.VRF = k.Public, k.VRF
@@ -71,12 +96,28 @@ func (d Dir) Make(epoch uint64, random io.Reader) (*Key, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := d.setAside(epoch); err != nil {
+		return nil, err
+	}
 	return k, d.Disk.WriteAtomic(d.file(epoch), append(b, '\n'), 0o600)
 }
 
-// Load reads the key that was made for an epoch. Its error wraps fs.ErrNotExist if there is none.
-func (d Dir) Load(epoch uint64) (*Key, error) {
-	name := d.file(epoch)
+// Load reads the key with that public key, which was made for an epoch. Its error wraps
+// fs.ErrNotExist if the folder does not have the key.
+func (d Dir) Load(epoch uint64, publicKey []byte) (*Key, error) {
+	missing := fmt.Errorf("%s: no key %x: %w", d.Path, publicKey, fs.ErrNotExist)
+	for _, name := range []string{d.file(epoch), d.displaced(epoch, publicKey)} {
+		switch k, err := d.read(name, epoch); {
+		case err == nil && bytes.Equal(k.Public.AppendCanonical(nil), publicKey):
+			return k, nil
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			missing = err
+		}
+	}
+	return nil, missing
+}
+
+func (d Dir) read(name string, epoch uint64) (*Key, error) {
 	b, _, err := d.Disk.Read(name, maxBytes)
 	if err != nil {
 		return nil, err
@@ -90,15 +131,18 @@ func (d Dir) Load(epoch uint64) (*Key, error) {
 	if dec.More() || f.Format != format || f.Epoch != epoch || len(f.Seed) != 32 {
 		return nil, fmt.Errorf("%s: %w: format %q, epoch %d, a seed of %d bytes", name, ErrDamaged, f.Format, f.Epoch, len(f.Seed))
 	}
-	k, err := f.key()
+	k, err := d.derive(&f)
 	if err == nil && (k.Public != f.Public || k.VRF != f.VRF) {
 		err = fmt.Errorf("%s: %w: the seed makes another key", name, ErrDamaged)
 	}
 	return k, err
 }
 
-// key makes the trees, in about a second.
-func (f *file) key() (*Key, error) {
+// derive makes the trees, in about a second.
+func (d Dir) derive(f *file) (*Key, error) {
+	if d.trees != nil {
+		return d.trees(f)
+	}
 	sign, err := signature.Generate([32]byte(f.Seed), 0, signature.Window{Count: validator.SlotsPerEpoch * int(validator.Duties)})
 	if err != nil {
 		return nil, err

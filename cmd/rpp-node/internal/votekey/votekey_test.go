@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -54,8 +53,8 @@ func must(t *testing.T, err error) {
 // Nobody signs twice under one leaf, not even with a copy of the folder.
 func TestKey(t *testing.T) {
 	ctx := t.Context()
-	d := Dir{filepath.Join(t.TempDir(), "validator"), identity.OS}
-	if _, err := d.Load(7); !errors.Is(err, fs.ErrNotExist) {
+	d := Dir{Path: filepath.Join(t.TempDir(), "validator"), Disk: identity.OS}
+	if _, err := d.Load(7, nil); !errors.Is(err, fs.ErrNotExist) {
 		t.Fatalf("no key: %v", err)
 	}
 	k, err := d.Make(7, bytes.NewReader(bytes.Repeat([]byte{5}, 32)))
@@ -71,7 +70,7 @@ func TestKey(t *testing.T) {
 	if !bytes.Equal(made, want) {
 		t.Error("the format changed; a new format needs a new version")
 	}
-	again, err := d.Make(7, io.LimitReader(nil, 0)) // as after an interruption
+	again, err := d.Load(7, k.Public.AppendCanonical(nil))
 	must(t, err)
 	if again.Public != k.Public || again.VRF != k.VRF || again.Epoch != 7 {
 		t.Error("another key comes back")
@@ -91,7 +90,7 @@ func TestKey(t *testing.T) {
 		t.Errorf("the same leaf again: %v", err)
 	}
 
-	theirs := Dir{filepath.Join(t.TempDir(), "copy"), identity.OS}
+	theirs := Dir{Path: filepath.Join(t.TempDir(), "copy"), Disk: identity.OS}
 	must(t, os.CopyFS(theirs.Path, os.DirFS(d.Path)))
 	copied, err := theirs.Open(ctx, k, l)
 	must(t, err)
@@ -145,9 +144,9 @@ func TestDamagedKeys(t *testing.T) {
 		"an unknown word": bytes.Replace(good, []byte(`"seed"`), []byte(`"sead"`), 1),
 		"another seed":    bytes.Replace(good, []byte("BQUF"), []byte("BQUG"), 1),
 	} {
-		d := Dir{t.TempDir(), identity.OS}
+		d := Dir{Path: t.TempDir(), Disk: identity.OS}
 		must(t, os.WriteFile(d.file(7), b, 0o600))
-		if _, err := d.Load(7); !errors.Is(err, ErrDamaged) {
+		if _, err := d.Load(7, nil); !errors.Is(err, ErrDamaged) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -1,0 +1,80 @@
+package fsm
+
+import (
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm/internal/wire"
+)
+
+// maxRoots bounds the recorded root keys.
+const maxRoots = 8
+
+// origin is what a recovery from a backup needs to know, and what it leaves behind.
+type origin struct {
+	roots       []RootKey // empty until the first backup under version 4
+	recoveredMS int64     // 0 if the cluster was never recovered
+}
+
+// RootKey is the Ed25519 public key of a root certificate.
+type RootKey = [32]byte
+
+func walkRoots(w *wire.Coder, roots *[]RootKey) {
+	wire.List(w, roots, maxRoots, "roots", func(k *RootKey) { w.Fixed(k[:], "root key") })
+}
+
+func (o *origin) walk(w *wire.Coder) {
+	walkRoots(w, &o.roots)
+	w.Millis(&o.recoveredMS, "recovered at")
+}
+
+// Roots returns the keys of the cluster's root certificates, as recorded for the latest backup.
+func (s *State) Roots() []RootKey { return slices.Clone(s.origin.roots) }
+
+// RecoveredMS is when the cluster was last recovered from a backup, or 0 if it never was.
+func (s *State) RecoveredMS() int64 { return s.origin.recoveredMS }
+
+// RecordRoots records the keys of the cluster's root certificates. The leader proposes it before a
+// backup, so that a recovery can refuse the root of another cluster with the same name.
+type RecordRoots struct {
+	Header
+	Roots []RootKey
+}
+
+func (*RecordRoots) kind() kind { return kindRecordRoots }
+
+func (c *RecordRoots) walk(w *wire.Coder) { walkRoots(w, &c.Roots) }
+
+func (c *RecordRoots) apply(t *change) *fault.Error {
+	if len(c.Roots) == 0 {
+		return fault.New(fault.CodeField, "roots: must not be empty")
+	}
+	t.origin.roots = slices.Clone(c.Roots)
+	return nil
+}
+
+// RevokeStranger revokes the certificates of an ID that is not a member's, such as the ID of a node
+// that joined after the backup from which the cluster was recovered.
+type RevokeStranger struct {
+	Header
+	NodeID NodeID
+}
+
+func (*RevokeStranger) kind() kind { return kindRevokeStranger }
+
+func (c *RevokeStranger) walk(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
+
+func (c *RevokeStranger) apply(t *change) *fault.Error {
+	switch {
+	case t.revoked[c.NodeID] != nil:
+		return nil
+	case t.members[c.NodeID] != nil || slices.Contains(t.voters, c.NodeID):
+		return fault.New(fault.CodeField, "node %s has just become a member: remove it again", c.NodeID)
+	case len(t.revoked) >= maxRevoked:
+		return fault.New(fault.CodeTooBig, "%d removed nodes at most", maxRevoked)
+	}
+	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: "unknown-" + c.NodeID.String()[:16], By: t.actor, AtMS: t.nowMS}
+	t.dropOrphanedTokens()
+	t.event(Event{Kind: MembersChanged})
+	return nil
+}

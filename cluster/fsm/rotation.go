@@ -1,0 +1,68 @@
+package fsm
+
+import (
+	"bytes"
+	"slices"
+
+	"rpp-node/cluster/fault"
+)
+
+// Rotation is a validator's request to register new voting keys and, optionally, to revoke all
+// earlier ones. It takes several commands, which NextStep returns one at a time.
+type Rotation struct {
+	Keys         RegisterValidator
+	RevokeReason string // empty: the earlier keys serve until the new keys do
+	// Fresh says that the keys were generated for this request. If they are already registered,
+	// the request is a retry.
+	Fresh bool
+}
+
+// Begin checks a rotation against the state before its first step.
+func (r *Rotation) Begin(s *State) *fault.Error {
+	v := s.validators[r.Keys.ID]
+	if v == nil {
+		return nil
+	}
+	at := slices.IndexFunc(v.Registrations, r.Keys.matches)
+	switch {
+	case at < 0:
+		// The leader checks this too, to protect a cluster in which version 4 is not yet in force.
+		return r.Keys.checkUnused(v.Registrations)
+	case v.Registrations[at].Revoked:
+		return fault.New(fault.CodeField, "public key: it is revoked, and cannot be registered again: rotate with a later epoch")
+	case r.RevokeReason != "" && !r.Fresh:
+		return fault.New(fault.CodeField, "public key: it is already registered, so it is one of the keys to revoke, and nothing was revoked: rotate with epoch %d",
+			v.Registrations[len(v.Registrations)-1].Epoch+1)
+	}
+	return nil
+}
+
+// NextStep returns the next command to commit, or nil when the rotation is complete. A rotation
+// that was interrupted continues where it stopped.
+func (r *Rotation) NextStep(s *State) Command {
+	v := s.validators[r.Keys.ID]
+	if v == nil || !slices.ContainsFunc(v.Registrations, r.Keys.matches) {
+		register := r.Keys
+		return &register
+	}
+	for _, earlier := range v.Registrations {
+		if r.RevokeReason != "" && earlier.Epoch < r.Keys.Epoch && !earlier.Revoked {
+			return &RevokeVRFRoot{ID: v.ID, VRFRoot: earlier.VRFRoot, Reason: r.RevokeReason}
+		}
+	}
+	return nil
+}
+
+func (c *RegisterValidator) matches(r Registration) bool {
+	return r.Epoch == c.Epoch && r.VRFRoot == c.VRFRoot && bytes.Equal(r.PublicKey, c.PublicKey)
+}
+
+// checkUnused refuses a signing key or a VRF root that one of the registrations already has.
+func (c *RegisterValidator) checkUnused(registrations []Registration) *fault.Error {
+	for _, r := range registrations {
+		if r.VRFRoot == c.VRFRoot || bytes.Equal(r.PublicKey, c.PublicKey) {
+			return fault.New(fault.CodeField, "public key or VRF root: it was registered in epoch %d, and a key is registered only once: generate new keys", r.Epoch)
+		}
+	}
+	return nil
+}
