@@ -1,6 +1,8 @@
 package node
 
 import (
+	"cmp"
+	"os"
 	"time"
 
 	"rpp-node/cluster/internal/tracing"
@@ -15,6 +17,7 @@ func (n *Node) openTraces() (err error) {
 	}
 	n.traces, err = tracing.Open(tracing.Options{
 		Endpoint: endpoint, Cluster: n.member.Cluster, Node: n.member.Name, Version: n.cfg.Version, Log: n.log,
+		Headers: cmp.Or(os.Getenv("OTEL_EXPORTER_OTLP_TRACES_HEADERS"), os.Getenv("OTEL_EXPORTER_OTLP_HEADERS")),
 	})
 	if err == nil {
 		n.onClose("traces", n.traces.Close)

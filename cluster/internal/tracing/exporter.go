@@ -1,11 +1,7 @@
 package tracing
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -16,11 +12,14 @@ import (
 )
 
 // exporter posts spans to a collector in the protocol's JSON form. (The library's exporters
-// bring all of gRPC along.) What the collector does not take is logged and dropped.
+// bring all of gRPC along.) A batch is retried while the collector is unreachable or asks for a
+// retry. Spans that the collector does not take in the end are logged and dropped.
 type exporter struct {
-	url    string
-	client *http.Client
-	log    *slog.Logger
+	url     string
+	headers http.Header
+	client  *http.Client
+	log     *slog.Logger
+	closed  <-chan struct{} // ends the retries
 }
 
 // The protocol's messages, as far as we fill them in: opentelemetry.io/docs/specs/otlp.
@@ -66,7 +65,7 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) er
 	if len(spans) == 0 {
 		return nil
 	}
-	if err := e.post(ctx, request(spans)); err != nil {
+	if err := e.send(ctx, request(spans)); err != nil {
 		e.log.Warn("traces not sent", "spans", len(spans), "error", err)
 	}
 	return nil
@@ -75,31 +74,6 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) er
 // Shutdown implements sdk.SpanExporter.
 func (e *exporter) Shutdown(context.Context) error {
 	e.client.CloseIdleConnections()
-	return nil
-}
-
-func (e *exporter) post(ctx context.Context, m exportRequest) error {
-	body, err := json.Marshal(m)
-	if err != nil {
-		return err
-	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.url, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	resp, err := e.client.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, 1<<10)) // so that the connection serves again
-	if err != nil {
-		return err
-	}
-	if resp.StatusCode/100 != 2 {
-		return fmt.Errorf("the collector answers %s: %q", resp.Status, answer)
-	}
 	return nil
 }
 
