@@ -1063,8 +1063,13 @@ type ChunkRequest struct {
 	Digest []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
 	Index  uint32                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
 	// For witnesses: the job and the fence of the caller's lease.
-	Job           []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
-	Fence         *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
+	Job   []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
+	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
+	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset.
+	// A length of 0 asks for the whole chunk, which an older release always sends.
+	Length uint32 `protobuf:"varint,5,opt,name=length,proto3" json:"length,omitempty"`
+	// See length.
+	Offset        uint32 `protobuf:"varint,6,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1127,11 +1132,27 @@ func (x *ChunkRequest) GetFence() *Fence {
 	return nil
 }
 
+func (x *ChunkRequest) GetLength() uint32 {
+	if x != nil {
+		return x.Length
+	}
+	return 0
+}
+
+func (x *ChunkRequest) GetOffset() uint32 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
 type ChunkResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Data          []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
-	Count         uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
+	Count uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	Size  uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`
+	// How many bytes of the chunk follow data.
+	Remaining     uint32 `protobuf:"varint,4,opt,name=remaining,proto3" json:"remaining,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1183,6 +1204,13 @@ func (x *ChunkResponse) GetCount() uint32 {
 func (x *ChunkResponse) GetSize() uint64 {
 	if x != nil {
 		return x.Size
+	}
+	return 0
+}
+
+func (x *ChunkResponse) GetRemaining() uint32 {
+	if x != nil {
+		return x.Remaining
 	}
 	return 0
 }
@@ -1318,6 +1346,8 @@ type ReportRequest struct {
 	Leaving bool `protobuf:"varint,20,opt,name=leaving,proto3" json:"leaving,omitempty"`
 	// The digest of the list of workers that the node has.
 	WorkersDigest []byte `protobuf:"bytes,21,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
+	// A worker's description of itself, as it also gossips it: an encoded rpp.v1.Member.
+	Status        []byte `protobuf:"bytes,22,opt,name=status,proto3" json:"status,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1457,6 +1487,13 @@ func (x *ReportRequest) GetWorkersDigest() []byte {
 	return nil
 }
 
+func (x *ReportRequest) GetStatus() []byte {
+	if x != nil {
+		return x.Status
+	}
+	return nil
+}
+
 type ReportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// What the node should hold.
@@ -1483,7 +1520,11 @@ type ReportResponse struct {
 	WorkersDigest []byte   `protobuf:"bytes,20,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
 	Workers       [][]byte `protobuf:"bytes,21,rep,name=workers,proto3" json:"workers,omitempty"`
 	// When the cluster was last recovered from a backup; 0 if never.
-	RecoveredMs   int64 `protobuf:"varint,22,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
+	RecoveredMs int64 `protobuf:"varint,22,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
+	// Set once the leader has tried to connect to the calling worker: whether that failed.
+	OutboundOnly *bool `protobuf:"varint,23,opt,name=outbound_only,json=outboundOnly,proto3,oneof" json:"outbound_only,omitempty"`
+	// For a voter: the IDs of the workers that have a live session with the leader.
+	Sessions      [][]byte `protobuf:"bytes,24,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1607,6 +1648,20 @@ func (x *ReportResponse) GetRecoveredMs() int64 {
 		return x.RecoveredMs
 	}
 	return 0
+}
+
+func (x *ReportResponse) GetOutboundOnly() bool {
+	if x != nil && x.OutboundOnly != nil {
+		return *x.OutboundOnly
+	}
+	return false
+}
+
+func (x *ReportResponse) GetSessions() [][]byte {
+	if x != nil {
+		return x.Sessions
+	}
+	return nil
 }
 
 type Assessment struct {
@@ -1950,6 +2005,8 @@ type WorkerMessage struct {
 	//	*WorkerMessage_Heartbeat
 	//	*WorkerMessage_Report
 	//	*WorkerMessage_Dropped
+	//	*WorkerMessage_Fragment
+	//	*WorkerMessage_FragmentAck
 	Of            isWorkerMessage_Of `protobuf_oneof:"of"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2028,6 +2085,24 @@ func (x *WorkerMessage) GetDropped() *Dropped {
 	return nil
 }
 
+func (x *WorkerMessage) GetFragment() *Fragment {
+	if x != nil {
+		if x, ok := x.Of.(*WorkerMessage_Fragment); ok {
+			return x.Fragment
+		}
+	}
+	return nil
+}
+
+func (x *WorkerMessage) GetFragmentAck() *FragmentAck {
+	if x != nil {
+		if x, ok := x.Of.(*WorkerMessage_FragmentAck); ok {
+			return x.FragmentAck
+		}
+	}
+	return nil
+}
+
 type isWorkerMessage_Of interface {
 	isWorkerMessage_Of()
 }
@@ -2048,6 +2123,14 @@ type WorkerMessage_Dropped struct {
 	Dropped *Dropped `protobuf:"bytes,4,opt,name=dropped,proto3,oneof"`
 }
 
+type WorkerMessage_Fragment struct {
+	Fragment *Fragment `protobuf:"bytes,5,opt,name=fragment,proto3,oneof"`
+}
+
+type WorkerMessage_FragmentAck struct {
+	FragmentAck *FragmentAck `protobuf:"bytes,6,opt,name=fragment_ack,json=fragmentAck,proto3,oneof"`
+}
+
 func (*WorkerMessage_Hello) isWorkerMessage_Of() {}
 
 func (*WorkerMessage_Heartbeat) isWorkerMessage_Of() {}
@@ -2055,6 +2138,102 @@ func (*WorkerMessage_Heartbeat) isWorkerMessage_Of() {}
 func (*WorkerMessage_Report) isWorkerMessage_Of() {}
 
 func (*WorkerMessage_Dropped) isWorkerMessage_Of() {}
+
+func (*WorkerMessage_Fragment) isWorkerMessage_Of() {}
+
+func (*WorkerMessage_FragmentAck) isWorkerMessage_Of() {}
+
+// Fragment carries a part of a large encoded message of a session, so that heartbeats and
+// renewals need not wait behind the whole message on a slow link.
+type Fragment struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
+	// How many bytes of the message follow data.
+	Remaining     uint64 `protobuf:"varint,2,opt,name=remaining,proto3" json:"remaining,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Fragment) Reset() {
+	*x = Fragment{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Fragment) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Fragment) ProtoMessage() {}
+
+func (x *Fragment) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
+func (*Fragment) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Fragment) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *Fragment) GetRemaining() uint64 {
+	if x != nil {
+		return x.Remaining
+	}
+	return 0
+}
+
+// FragmentAck confirms a Fragment. The sender waits for it before it sends the next fragment.
+type FragmentAck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FragmentAck) Reset() {
+	*x = FragmentAck{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FragmentAck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FragmentAck) ProtoMessage() {}
+
+func (x *FragmentAck) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
+func (*FragmentAck) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+}
 
 // Hello opens a session.
 type Hello struct {
@@ -2071,14 +2250,16 @@ type Hello struct {
 	// The worker conducts and helps with proofs that are split.
 	Shares bool `protobuf:"varint,7,opt,name=shares,proto3" json:"shares,omitempty"`
 	// Resident seats of helpers. A leader that does not know them must not take them for attempts.
-	Helping       []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
+	Helping []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
+	// The worker understands Fragment and FragmentAck.
+	Fragments     bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2090,7 +2271,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2103,7 +2284,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Hello) GetVersion() string {
@@ -2162,6 +2343,13 @@ func (x *Hello) GetHelping() []*Resident {
 	return nil
 }
 
+func (x *Hello) GetFragments() bool {
+	if x != nil {
+		return x.Fragments
+	}
+	return false
+}
+
 type DeviceOffer struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Name        string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -2178,7 +2366,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2190,7 +2378,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2203,7 +2391,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -2265,7 +2453,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2277,7 +2465,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2290,7 +2478,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -2348,14 +2536,16 @@ type Heartbeat struct {
 	Devices  []*DeviceState         `protobuf:"bytes,2,rep,name=devices,proto3" json:"devices,omitempty"`
 	Draining bool                   `protobuf:"varint,3,opt,name=draining,proto3" json:"draining,omitempty"`
 	// A reclaim notice (spot instance): the process will be gone by then.
-	ReclaimMs     int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
+	ReclaimMs int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
+	// Other nodes cannot connect to the worker, so it takes no part in splits.
+	OutboundOnly  bool `protobuf:"varint,5,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2367,7 +2557,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2380,7 +2570,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -2411,6 +2601,13 @@ func (x *Heartbeat) GetReclaimMs() int64 {
 	return 0
 }
 
+func (x *Heartbeat) GetOutboundOnly() bool {
+	if x != nil {
+		return x.OutboundOnly
+	}
+	return false
+}
+
 type DeviceState struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Name    string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -2426,7 +2623,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2438,7 +2635,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2451,7 +2648,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DeviceState) GetName() string {
@@ -2523,7 +2720,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2535,7 +2732,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2548,7 +2745,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -2680,7 +2877,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2692,7 +2889,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2705,7 +2902,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -2773,7 +2970,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2785,7 +2982,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2798,7 +2995,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -2890,7 +3087,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2902,7 +3099,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2915,7 +3112,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -2941,6 +3138,8 @@ type LeaderMessage struct {
 	//	*LeaderMessage_Revoke
 	//	*LeaderMessage_Renewal
 	//	*LeaderMessage_Taken
+	//	*LeaderMessage_Fragment
+	//	*LeaderMessage_FragmentAck
 	Of            isLeaderMessage_Of `protobuf_oneof:"of"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2948,7 +3147,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2960,7 +3159,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2973,7 +3172,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -3028,6 +3227,24 @@ func (x *LeaderMessage) GetTaken() *Taken {
 	return nil
 }
 
+func (x *LeaderMessage) GetFragment() *Fragment {
+	if x != nil {
+		if x, ok := x.Of.(*LeaderMessage_Fragment); ok {
+			return x.Fragment
+		}
+	}
+	return nil
+}
+
+func (x *LeaderMessage) GetFragmentAck() *FragmentAck {
+	if x != nil {
+		if x, ok := x.Of.(*LeaderMessage_FragmentAck); ok {
+			return x.FragmentAck
+		}
+	}
+	return nil
+}
+
 type isLeaderMessage_Of interface {
 	isLeaderMessage_Of()
 }
@@ -3052,6 +3269,14 @@ type LeaderMessage_Taken struct {
 	Taken *Taken `protobuf:"bytes,5,opt,name=taken,proto3,oneof"`
 }
 
+type LeaderMessage_Fragment struct {
+	Fragment *Fragment `protobuf:"bytes,6,opt,name=fragment,proto3,oneof"`
+}
+
+type LeaderMessage_FragmentAck struct {
+	FragmentAck *FragmentAck `protobuf:"bytes,7,opt,name=fragment_ack,json=fragmentAck,proto3,oneof"`
+}
+
 func (*LeaderMessage_Welcome) isLeaderMessage_Of() {}
 
 func (*LeaderMessage_Grant) isLeaderMessage_Of() {}
@@ -3062,21 +3287,27 @@ func (*LeaderMessage_Renewal) isLeaderMessage_Of() {}
 
 func (*LeaderMessage_Taken) isLeaderMessage_Of() {}
 
+func (*LeaderMessage_Fragment) isLeaderMessage_Of() {}
+
+func (*LeaderMessage_FragmentAck) isLeaderMessage_Of() {}
+
 // Welcome answers Hello with what to do about each resident part.
 type Welcome struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	Leader        string                 `protobuf:"bytes,2,opt,name=leader,proto3" json:"leader,omitempty"`
-	Directives    []*Directive           `protobuf:"bytes,3,rep,name=directives,proto3" json:"directives,omitempty"`
-	HeartbeatMs   int64                  `protobuf:"varint,4,opt,name=heartbeat_ms,json=heartbeatMs,proto3" json:"heartbeat_ms,omitempty"`
-	LeaseMs       int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Term        uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Leader      string                 `protobuf:"bytes,2,opt,name=leader,proto3" json:"leader,omitempty"`
+	Directives  []*Directive           `protobuf:"bytes,3,rep,name=directives,proto3" json:"directives,omitempty"`
+	HeartbeatMs int64                  `protobuf:"varint,4,opt,name=heartbeat_ms,json=heartbeatMs,proto3" json:"heartbeat_ms,omitempty"`
+	LeaseMs     int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
+	// Both sides understand Fragment and FragmentAck.
+	Fragments     bool `protobuf:"varint,6,opt,name=fragments,proto3" json:"fragments,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3088,7 +3319,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3101,7 +3332,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -3139,6 +3370,13 @@ func (x *Welcome) GetLeaseMs() int64 {
 	return 0
 }
 
+func (x *Welcome) GetFragments() bool {
+	if x != nil {
+		return x.Fragments
+	}
+	return false
+}
+
 type Directive struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Fence *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
@@ -3151,7 +3389,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3163,7 +3401,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3176,7 +3414,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -3227,7 +3465,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3239,7 +3477,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3252,7 +3490,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -3360,7 +3598,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3372,7 +3610,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3385,7 +3623,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -3421,7 +3659,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3671,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3684,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Seat) GetDevice() string {
@@ -3489,7 +3727,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3501,7 +3739,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3514,7 +3752,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -3550,7 +3788,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3562,7 +3800,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3575,7 +3813,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -3609,7 +3847,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3621,7 +3859,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3634,7 +3872,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -3713,22 +3951,25 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x14\n" +
 	"\x05build\x18\x03 \x01(\tR\x05build\x12\x1a\n" +
 	"\brejected\x18\x04 \x01(\tR\brejected\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"|\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"\xac\x01\n" +
 	"\fChunkRequest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\rR\x05index\x12\x10\n" +
 	"\x03job\x18\x03 \x01(\fR\x03job\x12,\n" +
-	"\x05fence\x18\x04 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\"R\n" +
+	"\x05fence\x18\x04 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
+	"\x06length\x18\x05 \x01(\rR\x06length\x12\x16\n" +
+	"\x06offset\x18\x06 \x01(\rR\x06offset\"p\n" +
 	"\rChunkResponse\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\rR\x05count\x12\x12\n" +
-	"\x04size\x18\x03 \x01(\x04R\x04size\"W\n" +
+	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x1c\n" +
+	"\tremaining\x18\x04 \x01(\rR\tremaining\"W\n" +
 	"\x10GossipKeyRequest\x12\x12\n" +
 	"\x04step\x18\x01 \x01(\tR\x04step\x12\x15\n" +
 	"\x03key\x18\x02 \x01(\fB\x03\x80\x01\x01R\x03key\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\"-\n" +
 	"\x11GossipKeyResponse\x12\x18\n" +
-	"\adigests\x18\x01 \x03(\tR\adigests\"\xff\x03\n" +
+	"\adigests\x18\x01 \x03(\tR\adigests\"\x97\x04\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -3748,7 +3989,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\binstance\x18\f \x01(\fR\binstance\x121\n" +
 	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x18\n" +
 	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
-	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\"\xa4\x04\n" +
+	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\x12\x16\n" +
+	"\x06status\x18\x16 \x01(\fR\x06status\"\xfc\x04\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -3767,7 +4009,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"assessment\x12%\n" +
 	"\x0eworkers_digest\x18\x14 \x01(\fR\rworkersDigest\x12\x18\n" +
 	"\aworkers\x18\x15 \x03(\fR\aworkers\x12!\n" +
-	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\"?\n" +
+	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\x12(\n" +
+	"\routbound_only\x18\x17 \x01(\bH\x00R\foutboundOnly\x88\x01\x01\x12\x1a\n" +
+	"\bsessions\x18\x18 \x03(\fR\bsessionsB\x10\n" +
+	"\x0e_outbound_only\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
 	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +
@@ -3794,13 +4039,19 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0egossip_address\x18\x04 \x01(\tR\rgossipAddress\"7\n" +
 	"\x05Fence\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xee\x01\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xea\x02\n" +
 	"\rWorkerMessage\x12.\n" +
 	"\x05hello\x18\x01 \x01(\v2\x16.rpp.internal.v1.HelloH\x00R\x05hello\x12:\n" +
 	"\theartbeat\x18\x02 \x01(\v2\x1a.rpp.internal.v1.HeartbeatH\x00R\theartbeat\x125\n" +
 	"\x06report\x18\x03 \x01(\v2\x1b.rpp.internal.v1.PartReportH\x00R\x06report\x124\n" +
-	"\adropped\x18\x04 \x01(\v2\x18.rpp.internal.v1.DroppedH\x00R\adroppedB\x04\n" +
-	"\x02of\"\xb8\x02\n" +
+	"\adropped\x18\x04 \x01(\v2\x18.rpp.internal.v1.DroppedH\x00R\adropped\x127\n" +
+	"\bfragment\x18\x05 \x01(\v2\x19.rpp.internal.v1.FragmentH\x00R\bfragment\x12A\n" +
+	"\ffragment_ack\x18\x06 \x01(\v2\x1c.rpp.internal.v1.FragmentAckH\x00R\vfragmentAckB\x04\n" +
+	"\x02of\"A\n" +
+	"\bFragment\x12\x17\n" +
+	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
+	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
+	"\vFragmentAck\"\xd6\x02\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -3809,7 +4060,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bdraining\x18\x05 \x01(\bR\bdraining\x12'\n" +
 	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
 	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
-	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\"\x81\x03\n" +
+	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
+	"\tfragments\x18\t \x01(\bR\tfragments\"\x81\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -3831,13 +4083,14 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\astarted\x18\x04 \x01(\bR\astarted\x12\x1a\n" +
 	"\bfinished\x18\x05 \x01(\bR\bfinished\x12\x14\n" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
-	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\x9a\x01\n" +
+	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\xbf\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xe1\x01\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\x12#\n" +
+	"\routbound_only\x18\x05 \x01(\bR\foutboundOnly\"\xe1\x01\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -3894,14 +4147,16 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0ereceived_bytes\x18\v \x01(\x04R\rreceivedBytes\"Q\n" +
 	"\aDropped\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x18\n" +
-	"\astarted\x18\x02 \x01(\bR\astarted\"\x94\x02\n" +
+	"\astarted\x18\x02 \x01(\bR\astarted\"\x90\x03\n" +
 	"\rLeaderMessage\x124\n" +
 	"\awelcome\x18\x01 \x01(\v2\x18.rpp.internal.v1.WelcomeH\x00R\awelcome\x12.\n" +
 	"\x05grant\x18\x02 \x01(\v2\x16.rpp.internal.v1.GrantH\x00R\x05grant\x121\n" +
 	"\x06revoke\x18\x03 \x01(\v2\x17.rpp.internal.v1.RevokeH\x00R\x06revoke\x124\n" +
 	"\arenewal\x18\x04 \x01(\v2\x18.rpp.internal.v1.RenewalH\x00R\arenewal\x12.\n" +
-	"\x05taken\x18\x05 \x01(\v2\x16.rpp.internal.v1.TakenH\x00R\x05takenB\x04\n" +
-	"\x02of\"\xaf\x01\n" +
+	"\x05taken\x18\x05 \x01(\v2\x16.rpp.internal.v1.TakenH\x00R\x05taken\x127\n" +
+	"\bfragment\x18\x06 \x01(\v2\x19.rpp.internal.v1.FragmentH\x00R\bfragment\x12A\n" +
+	"\ffragment_ack\x18\a \x01(\v2\x1c.rpp.internal.v1.FragmentAckH\x00R\vfragmentAckB\x04\n" +
+	"\x02of\"\xcd\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\tR\x06leader\x12:\n" +
@@ -3909,7 +4164,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"directives\x18\x03 \x03(\v2\x1a.rpp.internal.v1.DirectiveR\n" +
 	"directives\x12!\n" +
 	"\fheartbeat_ms\x18\x04 \x01(\x03R\vheartbeatMs\x12\x19\n" +
-	"\blease_ms\x18\x05 \x01(\x03R\aleaseMs\"\x99\x01\n" +
+	"\blease_ms\x18\x05 \x01(\x03R\aleaseMs\x12\x1c\n" +
+	"\tfragments\x18\x06 \x01(\bR\tfragments\"\x99\x01\n" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
@@ -3995,7 +4251,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
 	(Order)(0),                    // 1: rpp.internal.v1.Order
@@ -4026,103 +4282,109 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*Peer)(nil),                  // 26: rpp.internal.v1.Peer
 	(*Fence)(nil),                 // 27: rpp.internal.v1.Fence
 	(*WorkerMessage)(nil),         // 28: rpp.internal.v1.WorkerMessage
-	(*Hello)(nil),                 // 29: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 30: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 31: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 32: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 33: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 34: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 35: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 36: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 37: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 38: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 39: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 40: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 41: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 42: rpp.internal.v1.Crew
-	(*Seat)(nil),                  // 43: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 44: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 45: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 46: rpp.internal.v1.Taken
-	nil,                           // 47: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 48: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 49: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 50: rpp.v1.HealthFinding
+	(*Fragment)(nil),              // 29: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 30: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 31: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 32: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 33: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 34: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 35: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 36: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 37: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 38: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 39: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 40: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 41: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 42: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 43: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 44: rpp.internal.v1.Crew
+	(*Seat)(nil),                  // 45: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 46: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 47: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 48: rpp.internal.v1.Taken
+	nil,                           // 49: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 50: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 51: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 52: rpp.v1.HealthFinding
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	27, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
 	27, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	50, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	52, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
 	25, // 3: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
 	26, // 4: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
 	24, // 5: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
 	23, // 6: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	50, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	29, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	32, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	34, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	37, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	30, // 12: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	31, // 13: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	31, // 14: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	47, // 15: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	48, // 16: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	27, // 17: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	42, // 18: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	33, // 19: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	27, // 20: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	27, // 21: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	27, // 22: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 23: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	49, // 24: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	35, // 25: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	36, // 26: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	27, // 27: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	39, // 28: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	41, // 29: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	44, // 30: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	45, // 31: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	46, // 32: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	40, // 33: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	27, // 34: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 35: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	27, // 36: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	27, // 37: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	42, // 38: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	43, // 39: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	27, // 40: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	27, // 41: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	27, // 42: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	27, // 43: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 44: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 45: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 46: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 47: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 48: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 49: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	17, // 50: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	19, // 51: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	21, // 52: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 53: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	28, // 54: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 55: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 56: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 57: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 58: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 59: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 60: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 61: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	18, // 62: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	20, // 63: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	22, // 64: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 65: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	38, // 66: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 67: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	56, // [56:68] is the sub-list for method output_type
-	44, // [44:56] is the sub-list for method input_type
-	44, // [44:44] is the sub-list for extension type_name
-	44, // [44:44] is the sub-list for extension extendee
-	0,  // [0:44] is the sub-list for field type_name
+	52, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	31, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	34, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	36, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	39, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	29, // 12: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	30, // 13: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	32, // 14: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	33, // 15: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	33, // 16: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	49, // 17: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	50, // 18: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	27, // 19: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	44, // 20: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	35, // 21: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	27, // 22: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	27, // 23: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	27, // 24: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	0,  // 25: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	51, // 26: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	37, // 27: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	38, // 28: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	27, // 29: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	41, // 30: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	43, // 31: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	46, // 32: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	47, // 33: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	48, // 34: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	29, // 35: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	30, // 36: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	42, // 37: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	27, // 38: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 39: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	27, // 40: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	27, // 41: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	44, // 42: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	45, // 43: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	27, // 44: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	27, // 45: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	27, // 46: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	27, // 47: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 48: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 49: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 50: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 51: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 52: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 53: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	17, // 54: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	19, // 55: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	21, // 56: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 57: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	28, // 58: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 59: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 60: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 61: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 62: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 63: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 64: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 65: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	18, // 66: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	20, // 67: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	22, // 68: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 69: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	40, // 70: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 71: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	60, // [60:72] is the sub-list for method output_type
+	48, // [48:60] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -4130,18 +4392,23 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
+	file_rpp_internal_v1_internal_proto_msgTypes[20].OneofWrappers = []any{}
 	file_rpp_internal_v1_internal_proto_msgTypes[26].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
 		(*WorkerMessage_Dropped)(nil),
+		(*WorkerMessage_Fragment)(nil),
+		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[36].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[38].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
 		(*LeaderMessage_Renewal)(nil),
 		(*LeaderMessage_Taken)(nil),
+		(*LeaderMessage_Fragment)(nil),
+		(*LeaderMessage_FragmentAck)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4149,7 +4416,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   48,
+			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

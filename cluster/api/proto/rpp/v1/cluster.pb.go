@@ -1157,7 +1157,11 @@ type Member struct {
 	// The problems that the node reports about itself.
 	Findings []*HealthFinding `protobuf:"bytes,22,rep,name=findings,proto3" json:"findings,omitempty"`
 	// The pool of a worker that joined with a pool token.
-	Pool          string `protobuf:"bytes,30,opt,name=pool,proto3" json:"pool,omitempty"`
+	Pool string `protobuf:"bytes,30,opt,name=pool,proto3" json:"pool,omitempty"`
+	// The worker has a live session with the leader. It is then alive, whatever gossip says.
+	Session bool `protobuf:"varint,31,opt,name=session,proto3" json:"session,omitempty"`
+	// The leader cannot connect to the worker (NAT, a firewall), so it takes no part in splits.
+	OutboundOnly  bool `protobuf:"varint,32,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1351,6 +1355,20 @@ func (x *Member) GetPool() string {
 		return x.Pool
 	}
 	return ""
+}
+
+func (x *Member) GetSession() bool {
+	if x != nil {
+		return x.Session
+	}
+	return false
+}
+
+func (x *Member) GetOutboundOnly() bool {
+	if x != nil {
+		return x.OutboundOnly
+	}
+	return false
 }
 
 type Device struct {
@@ -4069,7 +4087,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xcf\x05\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\x8e\x06\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -4099,7 +4117,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\amachine\x18\x14 \x01(\v2\x0f.rpp.v1.MachineR\amachine\x12,\n" +
 	"\x12certificate_end_ms\x18\x15 \x01(\x03R\x10certificateEndMs\x121\n" +
 	"\bfindings\x18\x16 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x12\n" +
-	"\x04pool\x18\x1e \x01(\tR\x04pool\"\x85\x04\n" +
+	"\x04pool\x18\x1e \x01(\tR\x04pool\x12\x18\n" +
+	"\asession\x18\x1f \x01(\bR\asession\x12#\n" +
+	"\routbound_only\x18  \x01(\bR\foutboundOnly\"\x85\x04\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
