@@ -30,6 +30,7 @@ Architecture: %s
 Maintainer: rpp-node maintainers <maintainers@rpp-node.invalid>
 Installed-Size: %d
 Depends: libc6, passwd
+Recommends: ca-certificates
 Section: net
 Priority: optional
 Description: distributed Plonky3 proving cluster
@@ -39,6 +40,10 @@ Description: distributed Plonky3 proving cluster
 
 // deb makes a Debian package: an ar archive of a version and two tarballs.
 func (r *release) deb(files []file) ([]byte, error) {
+	files, err := r.debianFiles(files)
+	if err != nil {
+		return nil, err
+	}
 	size := 0
 	var sums bytes.Buffer
 	installed := make([]file, 0, len(files))

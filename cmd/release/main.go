@@ -63,7 +63,7 @@ func (r *release) make() error {
 	if err != nil {
 		return err
 	}
-	files = append(files, file{name: "share/doc/rpp-node/copyright", mode: 0o644, data: copyright(modules)})
+	files = append(files, file{name: copyrightFile, mode: 0o644, data: copyright(modules)})
 	archive, err := r.archive(files)
 	if err != nil {
 		return err
