@@ -35,9 +35,14 @@ type Door struct {
 	Calls               map[string]Call
 }
 
+// WithHistory gives a door the call that the plots of the last hour need.
+func WithHistory(history func(context.Context, *rppv1.HistoryQuery) (*rppv1.History, error)) func(*Door) {
+	return func(d *Door) { d.Calls["Console/History"] = Answer(history) }
+}
+
 // NodeDoor serves the console beside a node's other pages. Its streams end with ctx.
-func NodeDoor(ctx context.Context, status Status, others http.Handler) http.Handler {
-	d := Door{Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
+func NodeDoor(ctx context.Context, status Status, others http.Handler, options ...func(*Door)) http.Handler {
+	d := Door{Calls: map[string]Call{}, Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
 		s, err := status(ctx)
 		for _, m := range s.GetMembers() {
 			for _, d := range m.Devices {
@@ -46,6 +51,9 @@ func NodeDoor(ctx context.Context, status Status, others http.Handler) http.Hand
 		}
 		return s, err
 	}}
+	for _, apply := range options {
+		apply(&d)
+	}
 	mux := d.routes(ctx, "", func(h http.Handler) http.Handler { return h })
 	mux.Handle("/", localOnly(others))
 	return mux

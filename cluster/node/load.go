@@ -44,6 +44,7 @@ func (n *Node) shelveLoad(ctx context.Context) {
 	n.shelvingLoad.Lock()
 	defer n.shelvingLoad.Unlock()
 	lines := n.leader.TakeLoad(ctx, n.machines())
+	n.history.Observe(lines)
 	if len(lines) == 0 || n.data.Admit(0) != nil { // the last of a disk is for what was promised
 		return
 	}

@@ -22,6 +22,7 @@ func (n *Node) openLoops() error {
 		n.loop(n.upkeep)
 		n.loop(n.assessLoop)
 		n.loop(n.recordLoad)
+		n.loop(n.keepHistory)
 		n.loop(n.seek)
 		n.loop(n.keepIssuer)
 		n.loop(n.repairs)

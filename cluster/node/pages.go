@@ -147,7 +147,7 @@ func (n *Node) openPages() error {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 	n.httpAddr = l.Addr().String()
-	door := console.NodeDoor(n.ctx, n.ClusterStatus, health.Handler(n.sources(), health.Loopback))
+	door := console.NodeDoor(n.ctx, n.ClusterStatus, health.Handler(n.sources(), health.Loopback), console.WithHistory(n.recentHistory))
 	n.serve("http", &http.Server{
 		Handler: door, ReadHeaderTimeout: applyTimeout, ReadTimeout: applyTimeout,
 		WriteTimeout: replicateTimeout, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,

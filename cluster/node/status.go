@@ -19,7 +19,10 @@ import (
 	"rpp-node/scheduler"
 )
 
-func (c clusterService) Status(ctx context.Context, _ api.Caller, _ *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
+func (c clusterService) Status(ctx context.Context, _ api.Caller, req *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
+	if req.GetHistory() != nil {
+		return c.n.historyStatus(ctx, req.History)
+	}
 	return c.n.ClusterStatus(ctx)
 }
 

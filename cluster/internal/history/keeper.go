@@ -1,0 +1,108 @@
+package history
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/load"
+)
+
+const (
+	// Every is the time between two samples, and Span how long a sample is kept.
+	Every = 10 * time.Second
+	Span  = time.Hour
+	// SamplesMax leaves room for the extra samples around elections.
+	SamplesMax = int(Span/Every) + 40
+
+	// aheadMax is how far the clock of a sample's author may be ahead of this node's.
+	aheadMax = time.Minute
+	// latenciesMax jobs of one interval count for its latency.
+	latenciesMax = 1 << 14
+)
+
+// Keeper holds the samples. Its zero value is ready for use. Samples never change once they are taken.
+type Keeper struct {
+	mu        sync.Mutex             // guards the rest
+	samples   []*rppv1.HistorySample // oldest first
+	released  uint32                 // since the last sample
+	latencies []float64              // of those jobs, in milliseconds
+	refused   uint64                 // the status's count at the last sample
+}
+
+// Observe counts the released jobs among a leader's recorded lines towards the next sample.
+func (k *Keeper) Observe(lines []load.Line) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, l := range lines {
+		if l.Job == nil || l.Job.Outcome != load.Released {
+			continue
+		}
+		if k.released++; len(k.latencies) < latenciesMax {
+			k.latencies = append(k.latencies, float64(l.Job.Latency))
+		}
+	}
+}
+
+// Discard forgets the observed jobs. A node that no longer leads calls it, so that they do not appear in a later term.
+func (k *Keeper) Discard() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.released, k.latencies = 0, nil
+}
+
+// Sample adds a sample of the queue in this node's own status, and of the jobs observed since the last sample.
+func (k *Keeper) Sample(now time.Time, q *rppv1.Queue) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	s := &rppv1.HistorySample{
+		AtMs: now.UnixMilli(), Waiting: q.Waiting, Running: q.Running, Released: k.released,
+		Refused: uint32(min(q.Refused-min(k.refused, q.Refused), math.MaxUint32)),
+	}
+	if n := len(k.latencies); n > 0 {
+		slices.Sort(k.latencies)
+		s.LatencyP50Ms, s.LatencyP95Ms = k.latencies[(n*50+99)/100-1], k.latencies[(n*95+99)/100-1]
+	}
+	k.released, k.latencies, k.refused = 0, nil, q.Refused
+	k.add(now, s)
+}
+
+// Merge adds the samples of another node.
+func (k *Keeper) Merge(now time.Time, h *rppv1.History) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	samples := h.GetSamples()
+	k.add(now, samples[max(len(samples)-SamplesMax, 0):]...)
+}
+
+// add also drops what is too old, and what a clock that was ahead has dated in the future.
+func (k *Keeper) add(now time.Time, samples ...*rppv1.HistorySample) {
+	all := slices.DeleteFunc(append(k.samples, samples...), func(s *rppv1.HistorySample) bool {
+		return s.GetAtMs() < now.Add(-Span).UnixMilli() || s.GetAtMs() > now.Add(aheadMax).UnixMilli()
+	})
+	slices.SortStableFunc(all, func(a, b *rppv1.HistorySample) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	all = slices.CompactFunc(all, func(a, b *rppv1.HistorySample) bool { return a.AtMs == b.AtMs })
+	k.samples = slices.Delete(all, 0, max(len(all)-SamplesMax, 0))
+}
+
+// After returns the samples that are later than a time. The caller must not change them.
+func (k *Keeper) After(now time.Time, ms int64) *rppv1.History {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.add(now)
+	later := slices.DeleteFunc(slices.Clone(k.samples), func(s *rppv1.HistorySample) bool { return s.AtMs <= ms })
+	return &rppv1.History{EveryMs: Every.Milliseconds(), Samples: later}
+}
+
+// Latest is the time of the latest sample, or 0 if there is none.
+func (k *Keeper) Latest(now time.Time) int64 {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.add(now); len(k.samples) == 0 {
+		return 0
+	}
+	return k.samples[len(k.samples)-1].AtMs
+}
