@@ -2,104 +2,185 @@ package api
 
 import (
 	"sync"
-	"sync/atomic"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
 )
 
-// room is what one class of calls may take up.
+// room is what one class of calls may take up. Each role has these slots for itself, so no
+// number of tenants can take a slot from an operator or a node.
 type room struct {
 	slots     int
 	perCaller int   // 0: no bound of its own
-	perTenant int   // however many people call for it; 0: no bound
 	bytes     int64 // of bodies
 }
 
 // rooms has a row for every class. largeBytes bounds the bodies of clients.
 func rooms(largeBytes int64) [classCount]room {
 	return [classCount]room{
-		small:   {smallSlots, smallSlotsPerCaller, smallSlots / 2, smallBodyBytes},
-		joining: {joinSlots, 0, 0, joinSlots * smallBodyMax},
-		large:   {largeSlots, largeSlotsPerCaller, largeSlots / 2, largeBytes},
-		peer:    {peerSlots, peerSlotsPerCaller, 0, peerBodyBytes},
-		stream:  {streamSlots, streamSlotsPerCaller, streamSlots / 2, smallBodyBytes},
+		small:   {smallSlots, smallSlotsPerCaller, smallBodyBytes},
+		joining: {joinSlots, 0, joinSlots * smallBodyMax},
+		large:   {largeSlots, largeSlotsPerCaller, largeBytes},
+		peer:    {peerSlots, peerSlotsPerCaller, peerBodyBytes},
+		stream:  {streamSlots, streamSlotsPerCaller, smallBodyBytes},
+		report:  {reportSlots, reportSlotsPerCaller, smallBodyBytes},
+		page:    {pageSlots, pageSlotsPerCaller, 0},
 	}
 }
 
-// admission counts the calls that go on and the bytes that they hold. It never waits: who
-// finds no room is told to come back.
+// lane is the room of one role in one class.
+type lane struct {
+	slots     share.Pool
+	bytes     *share.Pool             // that have arrived
+	announced share.Pool              // bytes that calls have declared or sent; only counts
+	perCaller map[identity.NodeID]int // only callers with calls
+}
+
+type laneKey struct {
+	class class
+	role  identity.Role
+}
+
+// admission counts the calls that go on and the bytes that they hold. It never waits: a caller
+// that finds no room is told to come back.
+//
+// A tenant has at most half of the slots and bytes of its lane, and the last part of each is kept
+// for tenants that hold little. A declared length counts against the tenant's own half at once,
+// but takes common room only as the bytes arrive: declaring costs other tenants nothing.
 type admission struct {
 	rooms [classCount]room
-	bytes [classCount]atomic.Int64
 
-	mu        sync.Mutex // guards the rest
-	slots     [classCount]int
-	perCaller [classCount]map[identity.NodeID]int // only callers with calls
-	perTenant [classCount]map[string]int          // the same
+	mu    sync.Mutex // guards the rest, and every ticket
+	lanes map[laneKey]*lane
+	large share.Pool // the bytes of the large class, which the configuration bounds for all roles together
 }
 
 func newAdmission(largeBytes int64) *admission {
-	a := &admission{rooms: rooms(largeBytes)}
-	for c := range a.perCaller {
-		a.perCaller[c], a.perTenant[c] = map[identity.NodeID]int{}, map[string]int{}
+	return &admission{
+		rooms: rooms(largeBytes), lanes: map[laneKey]*lane{},
+		large: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
 	}
-	return a
 }
 
-// enter takes a slot; leave gives it back.
-func (a *admission) enter(c class, who identity.Identity) error {
-	room := a.rooms[c]
+func (a *admission) lane(c class, role identity.Role) *lane {
+	l := a.lanes[laneKey{c, role}]
+	if l == nil {
+		slots, bytes := int64(a.rooms[c].slots), a.rooms[c].bytes
+		l = &lane{
+			slots: share.Pool{Size: slots, Spare: slots / 4}, bytes: &share.Pool{Size: bytes, Spare: bytes / 8},
+			announced: share.Pool{Size: 1 << 62}, perCaller: map[identity.NodeID]int{},
+		}
+		if c == large {
+			l.bytes = &a.large
+		}
+		a.lanes[laneKey{c, role}] = l
+	}
+	return l
+}
+
+// partyOf names whose share a call takes: that of a tenant, of a worker, or of an auditor.
+// Operators and voters are trusted with all of their lanes, and nothing tells newcomers apart.
+func partyOf(who identity.Identity) string {
+	switch who.Role {
+	case identity.Validator:
+		return "tenant " + who.Tenant
+	case identity.Worker, identity.Auditor:
+		return who.Role.String() + " " + who.ID.String()
+	}
+	return share.Privileged
+}
+
+// ticket is what one call holds until it leaves.
+type ticket struct {
+	admission *admission
+	lane      *lane
+	caller    identity.NodeID
+	party     string
+
+	announced, arrived int64
+}
+
+// enter takes a slot.
+func (a *admission) enter(c class, who identity.Identity) (*ticket, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if room.perCaller > 0 && a.perCaller[c][who.ID] >= room.perCaller {
-		return overload("this caller has %d calls of this class already", room.perCaller)
+	room, l, party := a.rooms[c], a.lane(c, who.Role), partyOf(who)
+	switch {
+	case room.perCaller > 0 && l.perCaller[who.ID] >= room.perCaller:
+		return nil, overload("this caller has %d calls of this class already", room.perCaller)
+	case party != share.Privileged && l.slots.Held(party) >= l.slots.Size/2:
+		return nil, overload("this tenant has %d calls of this class already", l.slots.Held(party))
+	case !l.slots.Take(party, 1):
+		return nil, overload("%d calls of this class go on", l.slots.Used())
 	}
-	if room.perTenant > 0 && who.Tenant != "" && a.perTenant[c][who.Tenant] >= room.perTenant {
-		return overload("this tenant has %d calls of this class already", room.perTenant)
+	l.perCaller[who.ID]++
+	return &ticket{admission: a, lane: l, caller: who.ID, party: party}, nil
+}
+
+// leave gives back the slot and the bytes.
+func (t *ticket) leave() {
+	t.admission.mu.Lock()
+	defer t.admission.mu.Unlock()
+	l := t.lane
+	l.slots.Release(t.party, 1)
+	l.bytes.Release(t.party, t.arrived)
+	l.announced.Release(t.party, t.announced)
+	if l.perCaller[t.caller]--; l.perCaller[t.caller] == 0 {
+		delete(l.perCaller, t.caller)
 	}
-	if a.slots[c] >= room.slots {
-		return overload("%d calls of this class go on", room.slots)
+}
+
+// announce takes the declared length of the body, and refuses a body that would not fit now.
+func (t *ticket) announce(bytes int64) error {
+	t.admission.mu.Lock()
+	defer t.admission.mu.Unlock()
+	if !t.lane.bytes.Fits(t.party, bytes) {
+		return t.full()
 	}
-	a.slots[c]++
-	a.perCaller[c][who.ID]++
-	if who.Tenant != "" {
-		a.perTenant[c][who.Tenant]++
+	return t.claim(bytes)
+}
+
+// arrive takes room for bytes that have been read.
+func (t *ticket) arrive(bytes int64) error {
+	t.admission.mu.Lock()
+	defer t.admission.mu.Unlock()
+	if undeclared := t.arrived + bytes - t.announced; undeclared > 0 {
+		if err := t.claim(undeclared); err != nil {
+			return err
+		}
 	}
+	if !t.lane.bytes.Take(t.party, bytes) {
+		return t.full()
+	}
+	t.arrived += bytes
 	return nil
 }
 
-func (a *admission) leave(c class, who identity.Identity) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.slots[c]--
-	if a.perCaller[c][who.ID]--; a.perCaller[c][who.ID] == 0 {
-		delete(a.perCaller[c], who.ID)
+// claim counts bytes against the party's half. A party's only body may be larger than that.
+func (t *ticket) claim(bytes int64) error {
+	held, half := t.lane.announced.Held(t.party), t.lane.bytes.Size/2
+	if t.party != share.Privileged && held > t.announced && held+bytes > half {
+		return overload("the request bodies of this tenant fill its share of %d MiB", half>>20)
 	}
-	if who.Tenant == "" {
-		return
-	}
-	if a.perTenant[c][who.Tenant]--; a.perTenant[c][who.Tenant] == 0 {
-		delete(a.perTenant[c], who.Tenant)
-	}
-}
-
-// hold takes room for bytes of a body; release gives it back.
-func (a *admission) hold(c class, bytes int64) error {
-	if a.bytes[c].Add(bytes) > a.rooms[c].bytes {
-		a.bytes[c].Add(-bytes)
-		return overload("request bodies fill the %d MiB that are for them", a.rooms[c].bytes>>20)
-	}
+	t.lane.announced.Take(t.party, bytes)
+	t.announced += bytes
 	return nil
 }
 
-func (a *admission) release(c class, bytes int64) { a.bytes[c].Add(-bytes) }
+func (t *ticket) full() error {
+	return overload("request bodies fill the %d MiB that are for them", t.lane.bytes.Size>>20)
+}
 
 // held is how many bytes of bodies are in memory.
 func (a *admission) held() int64 {
-	var sum int64
-	for c := range a.bytes {
-		sum += a.bytes[c].Load()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	sum := a.large.Used()
+	for key, l := range a.lanes {
+		if key.class != large {
+			sum += l.bytes.Used()
+		}
 	}
 	return sum
 }

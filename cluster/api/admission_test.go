@@ -165,7 +165,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	}
 	eventually(t, "opening the streams", func() bool { return n.admission.count(stream) == streamSlotsPerCaller })
 	// HTTP/2 itself bounds the streams of one connection: ask for the same caller directly.
-	if err := n.admission.enter(stream, n.desk.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
+	if _, err := n.admission.enter(stream, n.desk.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one stream more: %v", err)
 	}
 	watch(w.client(identity.Validator, "two", n))
@@ -174,28 +174,22 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	ends.Wait()
 	eventually(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
 	n.desk.watched.Wait()
-	if len(n.admission.perCaller[stream]) != 0 {
-		t.Errorf("%d callers are remembered", len(n.admission.perCaller[stream]))
+	if callers := n.admission.lane(stream, identity.Validator).perCaller; len(callers) != 0 {
+		t.Errorf("%d callers are remembered", len(callers))
 	}
 }
 
 func TestSlotsOfEveryClass(t *testing.T) {
 	for c, room := range rooms(1 << 20) {
 		a := newAdmission(1 << 20)
-		entered, caller := 0, identity.Identity{}
-		for a.enter(class(c), caller) == nil {
-			entered++
-			if room.perCaller > 0 && entered%room.perCaller == 0 {
-				caller.ID[0], caller.ID[1] = byte(entered>>8)+1, caller.ID[1]+1
-			}
+		tickets := takeSlots(a, class(c), identity.Operator, "")
+		if len(tickets) != room.slots {
+			t.Errorf("class %d: %d calls entered, want %d", c, len(tickets), room.slots)
 		}
-		if entered != room.slots {
-			t.Errorf("class %d: %d calls entered, want %d", c, entered, room.slots)
-		}
-		if err := a.hold(class(c), room.bytes); err != nil {
+		if err := tickets[0].arrive(room.bytes); err != nil {
 			t.Errorf("class %d: %v", c, err)
 		}
-		if err := a.hold(class(c), 1); !fault.Is(err, fault.CodeOverload) {
+		if err := tickets[1].arrive(1); !fault.Is(err, fault.CodeOverload) {
 			t.Errorf("class %d: a byte too many: %v", c, err)
 		}
 	}
@@ -204,23 +198,18 @@ func TestSlotsOfEveryClass(t *testing.T) {
 // A tenant takes half of a class at most, however many people call for it.
 func TestSlotsOfATenant(t *testing.T) {
 	a := newAdmission(1 << 20)
-	person := func(tenant string, i int) identity.Identity {
-		return identity.Identity{Tenant: tenant, ID: identity.NodeID{1, byte(i)}}
+	loud := takeSlots(a, large, identity.Validator, "loud")
+	if len(loud) != largeSlots/2 {
+		t.Errorf("%d calls of one tenant, want %d", len(loud), largeSlots/2)
 	}
-	entered := 0
-	for ; a.enter(large, person("loud", entered)) == nil; entered++ {
-	}
-	if entered != largeSlots/2 {
-		t.Errorf("%d calls of one tenant, want %d", entered, largeSlots/2)
-	}
-	if err := a.enter(large, person("quiet", 99)); err != nil {
+	if _, err := a.enter(large, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
 		t.Errorf("another tenant: %v", err)
 	}
-	for i := range entered {
-		a.leave(large, person("loud", i))
+	for _, ticket := range loud {
+		ticket.leave()
 	}
-	if len(a.perTenant[large]) != 1 {
-		t.Errorf("%d tenants are remembered", len(a.perTenant[large]))
+	if n := a.count(large); n != 1 {
+		t.Errorf("%d calls are counted, want 1", n)
 	}
 }
 

@@ -1,9 +1,14 @@
 package api
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"time"
+
+	"connectrpc.com/connect"
 
 	"rpp-node/cluster/fault"
 )
@@ -12,10 +17,10 @@ import (
 // that connect passes on as they are. One goroutine reads at a time.
 type body struct {
 	io.ReadCloser
-	limit   int64 // bytes that may still come
-	total   int64
-	admit   func(bytes int64) error // nil: not kept in memory
-	drained func()                  // once, at the end of the body
+	limit int64 // bytes that may still come
+	total int64
+	admit func(bytes int64) error // nil: not kept in memory
+	pace  *pace                   // nil: no minimum rate
 }
 
 func (b *body) Read(p []byte) (int, error) {
@@ -32,9 +37,10 @@ func (b *body) Read(p []byte) (int, error) {
 			return 0, toWire(err, "")
 		}
 	}
-	if err == io.EOF && b.drained != nil {
-		b.drained()
-		b.drained = nil
+	if b.pace != nil {
+		if err = b.pace.read(n, err); err != nil {
+			b.pace = nil
+		}
 	}
 	return n, err
 }
@@ -51,34 +57,53 @@ func (r *route) bodyLimit(contentType string) int64 {
 	return r.bodyMax
 }
 
-// limitBody wraps the body of a call that is not a stream of requests. What it holds must
-// be given back when the call is over.
-func (s *Server) limitBody(w *response, r *http.Request, rt *route) (release func(), err error) {
+// limitBody wraps the body of a call that is not a stream of requests. The ticket holds its bytes.
+func limitBody(w *response, r *http.Request, rt *route, t *ticket) error {
 	limit := rt.bodyLimit(r.Header.Get("Content-Type"))
 	if r.ContentLength > limit {
-		return nil, tooBig(limit)
+		return tooBig(limit)
 	}
-	var held int64
-	take := func(bytes int64) error {
-		if err := s.admission.hold(rt.class, bytes); err != nil {
+	if r.ContentLength > 0 { // known: refuse before a byte is read
+		if err := t.announce(r.ContentLength); err != nil {
 			return err
 		}
-		held += bytes
-		return nil
 	}
-	admit := take
-	if r.ContentLength > 0 { // known: refuse before a byte is read
-		if err := take(r.ContentLength); err != nil {
-			return nil, err
-		}
-		admit = nil
-	}
+	b := &body{ReadCloser: r.Body, limit: limit, total: limit, admit: t.arrive}
 	if rt.read > 0 {
-		// A deadline that outlives the body would end the call itself on HTTP/1.1.
-		w.control.SetReadDeadline(time.Now().Add(rt.read))
+		b.pace = &pace{control: w.control, end: time.Now().Add(rt.read)}
+		b.pace.extend()
 	}
-	r.Body = &body{ReadCloser: r.Body, limit: limit, total: limit, admit: admit, drained: func() {
-		w.control.SetReadDeadline(time.Time{})
-	}}
-	return func() { s.admission.release(rt.class, held) }, nil
+	r.Body = b
+	return nil
+}
+
+// pace enforces the minimum upload rate: each uploadStepBytes of a body must arrive within
+// readTimeout, and all of it by the end of the route's time.
+type pace struct {
+	control *http.ResponseController
+	end     time.Time
+	pending int // bytes since the deadline was last extended
+}
+
+func (p *pace) extend() {
+	deadline := time.Now().Add(readTimeout)
+	if p.end.Before(deadline) {
+		deadline = p.end
+	}
+	p.pending = 0
+	p.control.SetReadDeadline(deadline)
+}
+
+// read takes the result of a read, and returns its error with the reason if the body was late.
+func (p *pace) read(n int, err error) error {
+	switch p.pending += n; {
+	case err == io.EOF: // a deadline that outlives the body would end the call itself on HTTP/1.1
+		p.control.SetReadDeadline(time.Time{})
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		return connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf(
+			"the request body arrived too slowly: send at least %d KiB every %s, and all of it within the time of the call", uploadStepBytes>>10, readTimeout))
+	case p.pending >= uploadStepBytes:
+		p.extend()
+	}
+	return err
 }

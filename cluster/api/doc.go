@@ -9,7 +9,7 @@
 //  2. who called: the certificate of the connection, or, from a voter that passes a call
 //     on, the certificate that the voter saw, which is verified again here;
 //  3. the table of rights (cluster/identity) grants the action to the role;
-//  4. there is room for it: slots and body bytes, per class and per caller;
+//  4. there is room for it: slots and body bytes, per class, role, tenant and caller;
 //  5. if only the leader can decide and this node does not lead, a person's call is passed
 //     on, once, and a node is told whom to ask;
 //  6. the message is decoded, within the route's bounds, and checked field by field;

@@ -51,10 +51,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return identity.Allow(caller.Identity, rt.action, "")
 	}
 	who := caller.Identity
-	if err := s.admission.enter(rt.class, who); err != nil {
+	ticket, err := s.admission.enter(rt.class, who)
+	if err != nil {
 		return err
 	}
-	defer s.admission.leave(rt.class, who)
+	defer ticket.leave()
 
 	ctx, cancel := s.bounded(r.Context(), rt, caller)
 	defer cancel()
@@ -76,13 +77,17 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return s.forward(w, r, rt, caller, address)
 	}
 	if !rt.manyRequests() {
-		release, err := s.limitBody(w, r, rt)
-		if err != nil {
+		if err := limitBody(w, r, rt, ticket); err != nil {
 			return err
 		}
-		defer release()
 	}
-	s.mux.ServeHTTP(w, r)
+	refund, err := s.recorded.charge(rt.action, who, s.Now())
+	if err != nil {
+		return err
+	}
+	if s.mux.ServeHTTP(w, r); c.ended != "" {
+		refund()
+	}
 	return nil
 }
 

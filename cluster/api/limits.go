@@ -51,13 +51,15 @@ const (
 	journalBytesMax = 1 << 20
 )
 
-// How much may go on at once, by class.
+// How much may go on at once, by class, for each role.
 const (
 	smallSlots, smallSlotsPerCaller   = 1024, 256
 	joinSlots                         = 16
 	largeSlots, largeSlotsPerCaller   = 32, 8
 	peerSlots, peerSlotsPerCaller     = 64, 32
 	streamSlots, streamSlotsPerCaller = 1024, 64
+	reportSlots, reportSlotsPerCaller = 1024, 8
+	pageSlots, pageSlotsPerCaller     = 128, 32
 
 	// Bodies are counted as they arrive. A message costs about four times its body while
 	// it is decoded (a doubling buffer, then the message itself), so 128 MiB of bodies
@@ -72,13 +74,23 @@ const (
 	electionRetry = 200 * time.Millisecond
 )
 
+// How many calls that only add an audit record may be made at once, and how often after that.
+const (
+	recordsPerCaller, recordIntervalOfCaller = 100, time.Minute
+	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
+	cancelInterval                           = time.Second
+)
+
+// uploadStepBytes of a body must arrive within each readTimeout.
+const uploadStepBytes = 64 << 10
+
 // How long things may take.
 const (
 	smallTimeout   = 30 * time.Second
 	largeTimeout   = 2 * time.Minute  // 64 MiB at half a MiB a second
 	patientTimeout = 10 * time.Minute // waits for other nodes on purpose
 
-	// readTimeout is for a small body.
+	// readTimeout is for a small body, and for each step of a large one.
 	readTimeout = 15 * time.Second
 	// writeTimeout is for one write to a stream: whoever reads slower loses it.
 	writeTimeout = 30 * time.Second

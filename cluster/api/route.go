@@ -31,6 +31,8 @@ const (
 	large // bodies of clients
 	peer  // bodies of nodes: clients cannot starve them
 	stream
+	report // what nodes tell the leader: their other calls cannot starve it
+	page   // the plain pages
 	classCount
 )
 
@@ -135,7 +137,7 @@ var routes = actions(map[identity.Action]route{
 	identity.PeerChunk:         short(here, repeatable),
 	identity.PeerTimeline:      short(here, repeatable),
 	identity.PeerGossipKey:     short(here, repeatable),
-	identity.PeerReport:        {where: leader, class: small, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable},
+	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable},
 
 	identity.WorkerSession: streaming(direct, proofBodyMax+journalBytesMax),
 	identity.ShardConduct:  streaming(here, pieceBodyMax),

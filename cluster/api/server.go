@@ -83,6 +83,7 @@ type Server struct {
 	Config
 	families  map[string]bool
 	admission *admission
+	recorded  *recorded
 	mux       *http.ServeMux
 	errors    *connect.ErrorWriter
 	httpLog   *log.Logger
@@ -107,6 +108,7 @@ func New(c Config) (*Server, error) {
 		Config:    c,
 		families:  map[string]bool{},
 		admission: newAdmission(c.BodyBytes),
+		recorded:  newRecorded(),
 		mux:       http.NewServeMux(),
 		httpLog:   slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
 	}

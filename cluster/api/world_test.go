@@ -233,5 +233,11 @@ func job(b byte) [32]byte { return [32]byte(digest(b)) }
 func (a *admission) count(c class) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.slots[c]
+	sum := 0
+	for key, l := range a.lanes {
+		if key.class == c {
+			sum += int(l.slots.Used())
+		}
+	}
+	return sum
 }

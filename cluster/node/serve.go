@@ -25,7 +25,7 @@ func (n *Node) openAPI() error {
 		return err
 	}
 	n.server.Store(server)
-	pages := health.Handler(n.sources(), health.ByRights(transport.PeerOf))
+	pages := server.Pages(health.Handler(n.sources(), health.ByRights(transport.PeerOf)))
 	both := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		n.tellVoters(w, r)
 		for _, p := range []string{"/status/", "/health", "/metrics"} {

@@ -34,7 +34,7 @@ func (h *handshakes) add(c *conn) (shed *conn, ok bool) {
 	case host != nil && host.Len() >= h.maxHost:
 		shed = host.Front().Value.(*conn)
 	case h.all.Len() >= h.max:
-		shed = h.all.Front().Value.(*conn)
+		shed = h.oldestOfBusiestHost()
 	}
 	if shed != nil {
 		h.drop(shed)
@@ -45,6 +45,19 @@ func (h *handshakes) add(c *conn) (shed *conn, ok bool) {
 	}
 	c.inAll, c.inHost = h.all.PushBack(c), host.PushBack(c)
 	return shed, true
+}
+
+// oldestOfBusiestHost picks the handshake that makes way when all places are taken, so that a
+// flood from some addresses does not push out the handshake from another address.
+func (h *handshakes) oldestOfBusiestHost() (oldest *conn) {
+	most := 0
+	for e := h.all.Front(); e != nil; e = e.Next() {
+		c := e.Value.(*conn)
+		if count := h.byHost[c.host].Len(); count > most {
+			oldest, most = c, count
+		}
+	}
+	return oldest
 }
 
 // remove ends a handshake. Once it has been shed, that is false.

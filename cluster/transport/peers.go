@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
 )
 
 // peers are the connections that stand, by whose they are.
@@ -15,6 +16,7 @@ type peers struct {
 	open      map[peer]map[*conn]struct{} // under mu
 	count     int                         // under mu
 	anonymous int                         // under mu
+	tenants   share.Pool                  // under mu; the connections of validators
 }
 
 // peer is an identity, or an address for those that have none.
@@ -30,7 +32,12 @@ func peerOf(c *conn) peer {
 	return peer{id: c.identity.ID}
 }
 
-func newPeers(l Limits) *peers { return &peers{limits: l, open: map[peer]map[*conn]struct{}{}} }
+// newPeers gives all tenants together half of the connections, and one tenant half of those.
+// The last sixteenth of all connections is reserved for operators and voters.
+func newPeers(l Limits) *peers {
+	size := int64(l.Connections+1) / 2
+	return &peers{limits: l, open: map[peer]map[*conn]struct{}{}, tenants: share.Pool{Size: size, Spare: size / 4}}
+}
 
 // admit counts a connection in, or says which limit forbids it. A peer's new connection
 // does not push out an old one, which may be carrying a stream.
@@ -43,13 +50,19 @@ func (p *peers) admit(c *conn) error {
 	if anonymous {
 		perPeer = p.limits.AnonymousPerHost
 	}
+	limit, role, tenant := p.limits.Connections, c.identity.Role, c.identity.Tenant
+	if role != identity.Operator && role != identity.Voter {
+		limit -= limit / 16
+	}
 	switch {
-	case p.count >= p.limits.Connections:
+	case p.count >= limit:
 		return fmt.Errorf("%d connections are open, the limit", p.count)
 	case anonymous && p.anonymous >= p.limits.Anonymous:
 		return fmt.Errorf("%d connections without a certificate are open, the limit", p.anonymous)
 	case mine >= perPeer:
 		return fmt.Errorf("%d connections of this peer are open, the limit", mine)
+	case role == identity.Validator && (2*p.tenants.Held(tenant) >= p.tenants.Size || !p.tenants.Take(tenant, 1)):
+		return fmt.Errorf("%d connections of tenant %s are open, and %d of all tenants: the limit", p.tenants.Held(tenant), tenant, p.tenants.Used())
 	}
 	if p.open[key] == nil {
 		p.open[key] = map[*conn]struct{}{}
@@ -75,6 +88,9 @@ func (p *peers) release(c *conn) {
 		delete(p.open, key)
 	}
 	p.count--
+	if c.identity.Role == identity.Validator {
+		p.tenants.Release(c.identity.Tenant, 1)
+	}
 	if c.identity.Role == identity.Anonymous {
 		p.anonymous--
 	}

@@ -1,0 +1,18 @@
+package api
+
+import "net/http"
+
+// Pages bounds the requests for the plain pages that share the port with the API. A page such
+// as the cluster's status costs the leader as much as a call does.
+func (s *Server) Pages(pages http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		t, err := s.admission.enter(page, s.Identity(r.Context()))
+		if err != nil {
+			w.Header().Set(headerRetryAfter, "1")
+			http.Error(w, err.Error(), http.StatusTooManyRequests)
+			return
+		}
+		defer t.leave()
+		pages.ServeHTTP(w, r)
+	})
+}

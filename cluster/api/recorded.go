@@ -1,0 +1,56 @@
+package api
+
+import (
+	"sync"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
+)
+
+// recorded bounds how often a caller and a tenant may make the calls that add a record to the
+// audit log at no other cost. That log is never shortened. Submissions need no rate here,
+// because the quota of jobs bounds them.
+type recorded struct {
+	mu    sync.Mutex // guards the rates
+	rates map[identity.Action]*recordRates
+}
+
+type recordRates struct{ caller, tenant share.Rate }
+
+func newRecorded() *recorded {
+	rare := func() *recordRates {
+		return &recordRates{
+			caller: share.Rate{Burst: recordsPerCaller, Interval: recordIntervalOfCaller},
+			tenant: share.Rate{Burst: recordsPerTenant, Interval: recordIntervalOfTenant},
+		}
+	}
+	cancels := share.Rate{Burst: recordsPerTenant, Interval: cancelInterval}
+	return &recorded{rates: map[identity.Action]*recordRates{
+		identity.KeyRegisterValidator: rare(),
+		identity.PeerRenew:            rare(),
+		identity.JobCancel:            {caller: cancels, tenant: cancels},
+	}}
+}
+
+// charge counts a call, or refuses it. refund is for a call that fails, and so records nothing.
+func (r *recorded) charge(action identity.Action, who identity.Identity, now time.Time) (refund func(), err error) {
+	rates, party, caller := r.rates[action], partyOf(who), who.ID.String()
+	if rates == nil || party == share.Privileged {
+		return func() {}, nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if wait := max(rates.caller.Wait(caller, now), rates.tenant.Wait(party, now)); wait > 0 {
+		return nil, fault.New(fault.CodeOverload, "this caller or its tenant has used up its share of audit records for this call").After(max(wait, overloadRetry))
+	}
+	rates.caller.Charge(caller, now)
+	rates.tenant.Charge(party, now)
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		rates.caller.Refund(caller)
+		rates.tenant.Refund(party)
+	}, nil
+}

@@ -1,0 +1,154 @@
+package api
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+)
+
+// takeSlots takes all slots that callers of a role and tenant can get, each for another caller.
+func takeSlots(a *admission, c class, role identity.Role, tenant string) (tickets []*ticket) {
+	for {
+		who := identity.Identity{Role: role, Tenant: tenant, ID: identity.NodeID{byte(len(tickets)), byte(len(tickets) >> 8)}}
+		copy(who.ID[2:], tenant)
+		t, err := a.enter(c, who)
+		if err != nil {
+			return tickets
+		}
+		tickets = append(tickets, t)
+	}
+}
+
+// Tenants take every slot and every byte that they can. A few of them leave room for another
+// tenant, and any number of them leave room for the other roles.
+func TestTenantsCannotStarveOthers(t *testing.T) {
+	for _, c := range []class{small, large, stream} {
+		a := newAdmission(256 << 20)
+		hog := func(from, to int) {
+			for i := from; i < to; i++ {
+				for _, ticket := range takeSlots(a, c, identity.Validator, fmt.Sprint("hog-", i)) {
+					for ticket.arrive(32<<10) == nil {
+					}
+				}
+			}
+		}
+		served := func(who identity.Identity) {
+			t.Helper()
+			ticket, err := a.enter(c, who)
+			if err == nil {
+				defer ticket.leave()
+				err = ticket.arrive(a.rooms[c].bytes / 64)
+			}
+			if err != nil {
+				t.Errorf("class %d: %s: %v", c, who.Role, err)
+			}
+		}
+		hog(0, 7)
+		served(identity.Identity{Role: identity.Validator, Tenant: "modest"})
+		hog(7, 100)
+		served(identity.Identity{Role: identity.Operator})
+		if c != large {
+			served(identity.Identity{Role: identity.Voter})
+			served(identity.Identity{Role: identity.Worker})
+			served(identity.Identity{Role: identity.Auditor})
+		}
+	}
+}
+
+func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
+	a := newAdmission(256 << 20)
+	for i := range 8 {
+		accepted := 0
+		for _, ticket := range takeSlots(a, large, identity.Validator, fmt.Sprint("stalled-", i)) {
+			if ticket.announce(64<<20) == nil {
+				accepted++
+			}
+		}
+		if accepted < 1 || accepted > 2 {
+			t.Errorf("tenant %d may declare %d bodies of a quarter of the room", i, accepted)
+		}
+	}
+	if held := a.held(); held != 0 {
+		t.Errorf("%d bytes are held, and none has arrived", held)
+	}
+}
+
+func TestLargestWitnessFitsTheSmallestRoom(t *testing.T) {
+	ticket := takeSlots(newAdmission(80<<20), large, identity.Validator, "one")[0]
+	if err := ticket.arrive(witnessBodyMax); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestMinimumUploadRate(t *testing.T) {
+	for step, want := range map[int]time.Duration{1: readTimeout, uploadStepBytes: largeTimeout} {
+		bubble(t, func(t *testing.T, _ *desk, p *pipes, _ *Server) {
+			c := p.dial()
+			io.WriteString(c, "POST /rpp.v1.JobService/Submit HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9000000\r\n\r\n")
+			started, sent := time.Now(), make(chan struct{})
+			go func() {
+				defer close(sent)
+				for err := error(nil); err == nil; time.Sleep(14 * time.Second) {
+					_, err = c.Write(make([]byte, step))
+				}
+			}()
+			answer, _ := io.ReadAll(readUntil{c, "too slowly"})
+			if took := time.Since(started); took != want || !strings.Contains(string(answer), "too slowly") {
+				t.Errorf("%d bytes at a time: after %v: %s", step, took, answer)
+			}
+			c.Close()
+			<-sent
+		})
+	}
+}
+
+func TestAuditRecordsAreShared(t *testing.T) {
+	w, n := solo(t)
+	register := func(c *Client, key []byte) error {
+		_, err := c.Keys.RegisterValidator(ctx, connect.NewRequest(&rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1}))
+		return err
+	}
+	loud := w.client(identity.Validator, "loud", n)
+	for range recordsPerCaller {
+		wantFault(t, register(loud, nil), fault.CodeField) // a call that fails is not counted
+		if err := register(loud, digest(1)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantFault(t, register(loud, digest(1)), fault.CodeOverload)
+	if err := register(w.client(identity.Validator, "quiet", n), digest(1)); err != nil {
+		t.Errorf("another tenant: %v", err)
+	}
+
+	r, now, allowed := newRecorded(), time.Now(), 0
+	for i := range 3 * recordsPerTenant {
+		who := identity.Identity{Role: identity.Validator, Tenant: "many", ID: identity.NodeID{byte(i)}}
+		if _, err := r.charge(identity.PeerRenew, who, now); err == nil {
+			allowed++
+		}
+	}
+	if allowed != recordsPerTenant {
+		t.Errorf("the callers of one tenant added %d records, want %d", allowed, recordsPerTenant)
+	}
+}
+
+func TestPagesAreShared(t *testing.T) {
+	_, n := solo(t)
+	pages := n.Pages(http.NotFoundHandler())
+	for _, want := range []int{http.StatusNotFound, http.StatusTooManyRequests} {
+		w := newRecorder()
+		if pages.ServeHTTP(w, new(http.Request)); w.status != want {
+			t.Errorf("status %d, want %d", w.status, want)
+		}
+		takeSlots(n.admission, page, identity.Anonymous, "")
+	}
+}
