@@ -3,6 +3,7 @@ package api
 import (
 	"io"
 	"slices"
+	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -20,10 +21,32 @@ func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 	if (role == identity.Validator) != (r.Tenant != "") {
 		return badField("tenant", "validators need one, nobody else has one")
 	}
-	if r.TtlMs < 0 || r.TtlMs > TokenLifetimeMax.Milliseconds() {
-		return badField("ttl_ms", "%d, want 0 (ten minutes) to %d", r.TtlMs, TokenLifetimeMax.Milliseconds())
+	lifetimeMax := TokenLifetimeMax
+	if r.Pool != "" || r.Limit != 0 {
+		if err := checkPool(r, role); err != nil {
+			return err
+		}
+		lifetimeMax = PoolTokenLifetimeMax
+	}
+	if r.TtlMs < 0 || r.TtlMs > lifetimeMax.Milliseconds() {
+		return badField("ttl_ms", "%d, want 0 (ten minutes) to %d", r.TtlMs, lifetimeMax.Milliseconds())
 	}
 	return checkTenant("tenant", r.Tenant)
+}
+
+// PoolTokenLifetimeMax is how long the reusable token of a pool of workers can be valid.
+const PoolTokenLifetimeMax = 366 * 24 * time.Hour
+
+func checkPool(r *rppv1.CreateTokenRequest, role identity.Role) error {
+	switch {
+	case role != identity.Worker:
+		return badField("pool", "only a token for workers has a pool and a limit")
+	case identity.CheckTenant(r.Pool) != nil:
+		return badField("pool", "%.64q, want 1 to %d of a-z, 0-9, '-', '_' and '.'", r.Pool, identity.MaxTenantBytes)
+	case r.Limit == 0:
+		return badField("limit", "a pool token needs the number of workers that the pool may have")
+	}
+	return nil
 }
 
 func checkRevokeToken(r *rppv1.RevokeTokenRequest) error { return checkName("id", r.Id) }

@@ -29,6 +29,10 @@ type Trust struct {
 	// has that voter's issuer could have made it, for anybody but those who have joined. Nil
 	// means that nobody is known.
 	Member func(Identity) bool
+
+	// Worker says that a worker is a member now. Pool workers are removed without a
+	// revocation, so the certificate of any other worker is refused. Nil accepts every worker.
+	Worker func(NodeID) bool
 }
 
 // Verifier decides whether a chain of certificates makes an identity of the cluster.
@@ -120,6 +124,9 @@ func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at 
 	}
 	if v.trust.Revoked != nil && v.trust.Revoked(id.ID) {
 		return Identity{}, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
+	}
+	if id.Role == Worker && v.trust.Worker != nil && !v.trust.Worker(id.ID) {
+		return Identity{}, fault.New(fault.CodeRetired, "worker %s is not a member of the cluster", id.ID.Short())
 	}
 	// One path whose issuers all count is enough.
 	for _, path := range paths {

@@ -83,11 +83,15 @@ func (c clusterService) Remove(ctx context.Context, caller api.Caller, req *rppv
 			return nil, err
 		}
 	}
+	tokens, err := n.revokeTokensOf(ctx, caller, m.ID)
+	if err != nil {
+		return nil, err
+	}
 	if _, err := n.propose(ctx, caller, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
 		return nil, err
 	}
 	n.record(caller, "node.remove", m.Name, "id", m.ID.String())
-	return &rppv1.RemoveResponse{}, nil
+	return &rppv1.RemoveResponse{RevokedTokens: tokens}, nil
 }
 
 func (c clusterService) TransferLeadership(ctx context.Context, caller api.Caller, req *rppv1.TransferLeadershipRequest) (*rppv1.TransferLeadershipResponse, error) {

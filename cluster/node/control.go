@@ -124,6 +124,12 @@ func (c controlService) SetApprovers(ctx context.Context, caller api.Caller, req
 	if err := n.approved(ctx, caller, "%s", act); err != nil {
 		return nil, err
 	}
+	if len(n.dualControl().Approvers) == 0 {
+		resp.RevokedTokens, err = n.revokeTokens(ctx, caller, "dual control is turned on", func(t fsm.Token) bool { return needsApproval(t.Role) })
+		if err != nil {
+			return nil, err
+		}
+	}
 	if _, err := n.propose(ctx, caller, &fsm.SetApprovers{Approvers: ids}); err != nil {
 		return nil, err
 	}

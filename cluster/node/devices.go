@@ -214,5 +214,6 @@ func (w workers) Session(ctx context.Context, caller api.Caller, stream api.Work
 	if m == nil {
 		return fault.New(fault.CodeUnauthenticated, "node %s is no member", caller.ID)
 	}
+	defer w.n.fleet.Connect(m.ID)()
 	return w.n.leader.Session(ctx, m.ID, m.Name, stream)
 }

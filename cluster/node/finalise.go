@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,10 +38,15 @@ func (c clusterService) Finalise(ctx context.Context, caller api.Caller, req *rp
 }
 
 // leavesBehind refuses a version that would leave workers without most of the work: they lack
-// the circuits that new jobs are for from then on.
+// the circuits that new jobs are for from then on. Workers that are gone do not count.
 func (n *Node) leavesBehind(version uint32) error {
 	var old []string
 	n.machine.View(func(s *fsm.State) { old = s.Behind(version) })
+	for _, m := range n.workerMembers() {
+		if n.gone(m) {
+			old = slices.DeleteFunc(old, func(name string) bool { return name == m.Name })
+		}
+	}
 	if len(old) == 0 {
 		return nil
 	}

@@ -37,6 +37,9 @@ type Joining struct {
 	// Peers are addresses of voters, or of a load balancer before them, that are asked before
 	// those in the token. A worker and a person keep them for later calls.
 	Peers []string
+	// Again has a worker join with the data directory and key that it had before the leader
+	// retired it. The directory stays as it is if the cluster refuses.
+	Again bool
 }
 
 // Join spends a token: it asks a node of the cluster for a certificate, and writes what it
@@ -95,9 +98,9 @@ func Join(ctx context.Context, j Joining) (*Membership, error) {
 }
 
 func (j Joining) prepare() (*identity.Dir, ed25519.PrivateKey, error) {
-	if _, err := ReadMembership(j.Disk, j.Data); err == nil {
+	if _, err := ReadMembership(j.Disk, j.Data); err == nil && !j.Again {
 		return nil, nil, fmt.Errorf("%s belongs to a cluster already: name another directory with --data", j.Data)
-	} else if err != ErrNotMember {
+	} else if err != nil && err != ErrNotMember {
 		return nil, nil, err
 	}
 	dir := identity.OpenDir(j.Disk, layout(j.Data).identity())
@@ -153,13 +156,14 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 		if err == nil {
 			return resp.Msg, nil
 		}
-		if e := api.FromError(err); !fault.Is(e, fault.CodeUnreachable) && !fault.Is(e, fault.CodeNoQuorum) && !fault.Is(e, fault.CodeOverload) {
+		e := fault.Of(api.FromError(err))
+		if e.RetryAfter == 0 && e.Code != fault.CodeUnreachable && e.Code != fault.CodeNoQuorum && e.Code != fault.CodeOverload {
 			return nil, e
 		}
 		select {
 		case <-end.Done():
 			return nil, api.FromError(err)
-		case <-time.After(joinPause/2 + time.Duration(random.Int63n(int64(joinPause)))):
+		case <-time.After(max(e.RetryAfter, joinPause/2) + time.Duration(random.Int63n(int64(joinPause)))):
 		}
 	}
 }

@@ -190,11 +190,12 @@ const (
 )
 
 // coverage says which node holds which key, by what the nodes have reported to this
-// leader. A node that has not reported lately is unknown.
+// leader. A node that has not reported lately is unknown, and a worker that is gone is left out.
 func (n *Node) coverage() []*rppv1.KeyCoverage {
 	var list []fsm.Key
 	var members []*fsm.Member
 	n.machine.View(func(s *fsm.State) { list, members = wantedKeys(s), s.Members() })
+	members = slices.DeleteFunc(members, n.gone)
 	now := n.cfg.Now()
 	var out []*rppv1.KeyCoverage
 	for _, k := range list {

@@ -43,6 +43,12 @@ const (
 	// upkeepPause lies between two rounds of the upkeep, checkPause between two checks that
 	// everything that is referenced is there, repairPause between two tries to get it.
 	upkeepPause = 500 * time.Millisecond
+	// fleetPause lies between two looks for workers that are gone.
+	fleetPause = time.Second
+	// farewellTimeout bounds the last report of a worker that shuts down.
+	farewellTimeout = time.Second
+	// workerSeedsMax bounds the workers that gossip is looked for at, after all voters.
+	workerSeedsMax = 8
 	// endedPause lies between two looks for connections whose certificates have ended.
 	endedPause = time.Second
 	// issuerPause lies between two questions to the other voters for a better issuer,

@@ -66,7 +66,7 @@ func (n *Node) openIdentity() error {
 		},
 	})
 	n.verifier = identity.NewVerifier(identity.Trust{
-		Cluster: n.member.Cluster, Roots: c.Roots(), Now: n.cfg.Now, Revoked: n.revoked, Member: n.isMember,
+		Cluster: n.member.Cluster, Roots: c.Roots(), Now: n.cfg.Now, Revoked: n.revoked, Member: n.isMember, Worker: n.isWorker,
 	})
 	if c.Identity().Ended(n.cfg.Now()) {
 		n.log.Info("the certificate ended while this node was down", "ended", c.Identity().NotAfter)

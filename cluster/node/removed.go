@@ -33,7 +33,11 @@ func (n *Node) standing(ctx context.Context) error {
 	defer cancel()
 	_, err = client.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{
 		Token: t.Text(), Csr: csr, IssuerCsr: csr, Name: n.member.Name, ApiAddress: n.APIAddress(), GossipAddress: n.GossipAddress(), Version: n.cfg.Version,
+		Standing: true,
 	}))
+	if fault.Is(api.FromError(err), fault.CodeRetired) {
+		return fault.New(fault.CodeRetired, "%s is no longer a member of cluster %s: the leader removes pool workers that have shut down or are unreachable", n.member.Name, n.member.Cluster)
+	}
 	if !fault.Is(api.FromError(err), fault.CodeRevoked) {
 		return nil
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -48,6 +49,21 @@ func (r *reports) put(id fsm.NodeID, rep report) {
 		r.all = map[fsm.NodeID]report{}
 	}
 	r.all[id] = rep
+}
+
+// last is when a node reported last.
+func (r *reports) last(id fsm.NodeID) (at time.Time, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	rep, ok := r.all[id]
+	return rep.at, ok
+}
+
+// keep forgets the reports of the nodes that are not wanted.
+func (r *reports) keep(wanted func(fsm.NodeID) bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.all, func(id fsm.NodeID, _ report) bool { return !wanted(id) })
 }
 
 // state says how a node stands with a key.
@@ -105,6 +121,10 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 	}
 	n.reports.put(fsm.NodeID(caller.ID), rep)
 	resp := n.tell()
+	if caller.Role == identity.Worker {
+		n.heardWorker(fsm.NodeID(caller.ID), req.Leaving)
+		n.tellRoster(req.WorkersDigest, resp)
+	}
 	n.machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			resp.AuditSequence, resp.AuditHead = m.AuditSequence, anchorBytes(m)
@@ -150,7 +170,7 @@ func (n *Node) tell() *internalv1.ReportResponse {
 func (n *Node) reportLoop(ctx context.Context) {
 	for failures := 1; ; failures++ {
 		pause := reportPause
-		if n.report(ctx) {
+		if n.reportNow(ctx) {
 			failures = 0
 		} else {
 			pause = reportAgain
@@ -182,6 +202,7 @@ func (n *Node) report(ctx context.Context) bool {
 	}
 	own := n.ownHealth()
 	req.Health, req.Findings = own.Level.String(), own.Report()
+	n.reporter.describe(req)
 	head := n.soundHead()
 	for _, d := range n.gossip.Keyring().Digests() {
 		req.GossipKeys = append(req.GossipKeys, d[:])
@@ -202,6 +223,7 @@ func (n *Node) report(ctx context.Context) bool {
 		return false
 	}
 	if n.role == identity.Worker {
+		n.reporter.learn(resp.Msg)
 		n.learn(resp.Msg)
 	}
 	if len(resp.Msg.AuditHead) == 32 {

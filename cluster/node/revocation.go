@@ -33,6 +33,11 @@ func (n *Node) cutOff() {
 	} else if t := n.known.Load(); t != nil {
 		removed = slices.Collect(maps.Keys(t.revoked))
 	}
+	for _, id := range n.listener.Connected(identity.Worker) {
+		if !n.onRoster(id) {
+			removed = append(removed, fsm.NodeID(id))
+		}
+	}
 	for _, id := range removed {
 		if count := n.listener.Disconnect(identity.NodeID(id)); count > 0 {
 			n.log.Info("connections of a removed node closed", "id", id, "count", count)

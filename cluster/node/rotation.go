@@ -157,8 +157,8 @@ func (n *Node) everywhere(ctx context.Context, req *internalv1.GossipKeyRequest)
 	n.machine.View(func(s *fsm.State) { members = s.Members() })
 	nodes := 0
 	for _, m := range members {
-		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker {
-			continue
+		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker || n.gone(m) {
+			continue // a worker that comes back gets the key with its first report
 		}
 		nodes++
 		if m.ID == n.id {

@@ -117,7 +117,7 @@ func (n *Node) replicated(resp *rppv1.StatusResponse) {
 			resp.Members = append(resp.Members, &rppv1.Member{
 				Id: m.ID.String(), Name: m.Name, Role: m.Role.String(), ApiAddress: m.APIAddress, Liveness: "unknown",
 				RaftState: raftState[m.ID.String()], Version: m.Version, Draining: m.Draining, Quarantined: bad[m.ID.String()],
-				AuditSequence: m.AuditSequence, AuditHead: anchorBytes(m),
+				AuditSequence: m.AuditSequence, AuditHead: anchorBytes(m), Pool: m.Pool,
 			})
 		}
 		frozenFamilies(resp, s)
@@ -132,7 +132,7 @@ func (n *Node) replicated(resp *rppv1.StatusResponse) {
 func (n *Node) overlay(resp *rppv1.StatusResponse) {
 	for _, g := range n.gossip.Members() {
 		id := fsm.NodeID(g.Meta.ID).String()
-		i := slices.IndexFunc(resp.Members, func(m *rppv1.Member) bool { return m.Id == id || m.Name == g.Name })
+		i := slices.IndexFunc(resp.Members, func(m *rppv1.Member) bool { return m.Id == id || g.MetaErr != nil && m.Name == g.Name })
 		if i < 0 {
 			if n.machine != nil || n.Leading() {
 				continue // not a member: gossip alone admits nobody
@@ -155,6 +155,11 @@ func (n *Node) overlay(resp *rppv1.StatusResponse) {
 			n.more(m, st.Payload)
 		}
 		settleHealth(m, health.Level(g.Meta.Health))
+	}
+	for _, m := range resp.Members { // gossip forgets that a worker left; the replicated state does not
+		if m.Role == identity.Worker.String() && m.ApiAddress == "" && m.Liveness != string(gossip.Alive) {
+			m.Liveness = string(gossip.Left)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"maps"
 	"sync"
 	"time"
 
@@ -34,6 +35,13 @@ type runs struct {
 	lastAt       time.Time
 	others       time.Time
 	wrong        instance
+}
+
+// keep forgets the nodes that are not wanted.
+func (t *twins) keep(wanted func(fsm.NodeID) bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.all, func(id fsm.NodeID, _ *runs) bool { return !wanted(id) })
 }
 
 // heard takes a word from one run of a node. It is an error if that must stop. sure is false

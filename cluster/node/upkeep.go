@@ -51,11 +51,17 @@ func (n *Node) gossipSeeds() []string {
 	n.memberMu.Unlock()
 	if n.machine != nil {
 		n.machine.View(func(s *fsm.State) {
+			var workers []string // every one that is gone costs a timeout
 			for _, m := range s.Members() {
-				if m.GossipAddress != "" && m.ID != n.id {
+				switch {
+				case m.GossipAddress == "" || m.ID == n.id:
+				case m.Role == fsm.RoleWorker:
+					workers = append(workers, m.GossipAddress)
+				default:
 					seeds = append(seeds, m.GossipAddress)
 				}
 			}
+			seeds = append(seeds, workers[:min(len(workers), workerSeedsMax)]...)
 		})
 	}
 	return seeds
@@ -149,7 +155,7 @@ func (n *Node) register(ctx context.Context) {
 		}
 		n.registerOperator(ctx)
 	}
-	n.makeRoom(ctx, n.id, n.APIAddress())
+	n.makeRoom(ctx, n.id, fsm.RoleVoter, n.APIAddress())
 	n.try(ctx, &fsm.PutMember{
 		NodeID: n.id, Name: n.member.Name, Role: fsm.RoleVoter, PublicKey: fsm.SPKI(publicKey(n.key)),
 		APIAddress: n.APIAddress(), GossipAddress: n.GossipAddress(), Version: n.cfg.Version,
@@ -167,7 +173,7 @@ func (n *Node) follow(ctx context.Context, now time.Time) {
 		if !ok || r.api == "" || !r.settled || r.api == m.APIAddress && r.gossip == m.GossipAddress && r.release == m.Version {
 			continue
 		}
-		if !n.makeRoom(ctx, m.ID, r.api) {
+		if !n.makeRoom(ctx, m.ID, m.Role, r.api) {
 			continue
 		}
 		n.try(ctx, &fsm.PutMember{

@@ -84,21 +84,38 @@ func (c *clusterDrainCmd) Run(e *env) error {
 
 type clusterRemoveCmd struct {
 	callFlags
-	Node string `arg:"" help:"Name or identifier of the node."`
+	Node string   `arg:"" help:"Name or identifier of the node or person."`
+	More []string `arg:"" optional:"" help:"Further members to remove."`
 }
 
 func (c *clusterRemoveCmd) Help() string {
-	return "A removed node comes back only with a new token and a fresh data directory.\n\nExample:\n  rpp-node cluster remove voter-3 --data a"
+	return "A removed node comes back only with a new token and a fresh data directory. The unused tokens that a removed\n" +
+		"operator created are revoked, pool tokens included. With --json, one object is printed for each member.\n\n" +
+		"Examples:\n  rpp-node cluster remove voter-3 --data a\n  rpp-node cluster remove worker-1 worker-2 --data a"
 }
 
 func (c *clusterRemoveCmd) Run(e *env) error {
-	return c.patiently(func(ctx context.Context, to *node.Caller) error {
-		resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: c.Node}))
+	for _, name := range append([]string{c.Node}, c.More...) {
+		err := c.patiently(func(ctx context.Context, to *node.Caller) error {
+			resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+			if err != nil {
+				return err
+			}
+			return c.show(e, resp.Msg, "%s is removed%s", name, revokedTokens(resp.Msg.RevokedTokens))
+		})
 		if err != nil {
 			return err
 		}
-		return c.show(e, resp.Msg, "%s is removed", c.Node)
-	})
+	}
+	return nil
+}
+
+// revokedTokens is the end of a message about a command that revoked tokens on its way.
+func revokedTokens(ids []string) string {
+	if len(ids) == 0 {
+		return ""
+	}
+	return "; these join tokens are revoked: " + strings.Join(ids, ", ")
 }
 
 type clusterTransferCmd struct {

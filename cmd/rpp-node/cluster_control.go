@@ -100,7 +100,7 @@ func (f *callFlags) setApprovers(e *env, names []string) error {
 		if err != nil {
 			return err
 		}
-		return f.show(e, resp.Msg, "%s", policyWords(resp.Msg.Approvers))
+		return f.show(e, resp.Msg, "%s%s", policyWords(resp.Msg.Approvers), revokedTokens(resp.Msg.RevokedTokens))
 	})
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -11,12 +12,13 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/node"
 )
 
 // tokenCmd is about join tokens.
 type tokenCmd struct {
-	Create tokenCreateCmd `cmd:"" help:"Create a token that lets one node or person join, once."`
+	Create tokenCreateCmd `cmd:"" help:"Create a token that lets one node or person join, or a pool of workers."`
 	List   tokenListCmd   `cmd:"" help:"List tokens; their secrets are not kept."`
 	Revoke tokenRevokeCmd `cmd:"" help:"Make a token worthless."`
 }
@@ -25,24 +27,40 @@ type tokenCreateCmd struct {
 	callFlags
 	Role   string        `arg:"" help:"voter, worker, validator, operator or auditor." enum:"voter,worker,validator,operator,auditor"`
 	Tenant string        `help:"Of a validator: whose jobs it submits."`
-	TTL    time.Duration `name:"ttl" help:"How long it is good for, 24h at most." default:"10m"`
+	TTL    time.Duration `name:"ttl" help:"How long the token is valid: at most 24h, or 8784h with --pool." default:"10m"`
+	Pool   string        `help:"Make the token reusable by the workers of this pool. The leader removes pool workers that are gone." placeholder:"NAME"`
+	Limit  uint32        `help:"With --pool: how many workers the pool may have at a time." placeholder:"N"`
 }
 
 func (c *tokenCreateCmd) Help() string {
 	return "Prints the token alone, so that a script can take it.\n\n" +
 		"Examples:\n" +
 		"  rpp-node cluster token create voter --data a\n" +
-		"  rpp-node cluster token create validator --tenant acme --ttl 1h --data a"
+		"  rpp-node cluster token create validator --tenant acme --ttl 1h --data a\n" +
+		"  rpp-node cluster token create worker --pool spot --limit 50 --ttl 2160h --data a"
 }
 
 func (c *tokenCreateCmd) Run(e *env) error {
-	if c.TTL > api.TokenLifetimeMax {
-		return usageError{fmt.Errorf("--ttl: %s, want %s at most", brief(c.TTL), brief(api.TokenLifetimeMax))}
+	ttlMax := api.TokenLifetimeMax
+	if c.Pool != "" {
+		ttlMax = api.PoolTokenLifetimeMax
+	}
+	switch {
+	case c.TTL > ttlMax:
+		return usageError{fmt.Errorf("--ttl: %s, want %s at most", brief(c.TTL), brief(ttlMax))}
+	case (c.Pool == "") != (c.Limit == 0):
+		return usageError{errors.New("--pool and --limit are used together, as in --pool spot --limit 50")}
 	}
 	return c.calling(func(ctx context.Context, to *node.Caller) error {
-		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds()}))
+		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit}))
 		if err != nil {
 			return err
+		}
+		if resp.Msg.Pool != c.Pool {
+			return fault.New(fault.CodeNotFinalised, "the leader runs a release without pool tokens")
+		}
+		if c.Pool != "" {
+			fmt.Fprintf(e.err, "Up to %d workers of pool %s can join with this token until %s. Removing your identity from the cluster revokes it.\n", c.Limit, c.Pool, clock(resp.Msg.ExpiresMs))
 		}
 		return c.show(e, resp.Msg, "%s", resp.Msg.Token)
 	})
@@ -63,9 +81,13 @@ func (c *tokenListCmd) Run(e *env) error {
 		if c.JSON {
 			return writeJSON(e.out, plain(resp.Msg))
 		}
-		t := newTable(e.out, "TOKEN", "ROLE", "TENANT", "EXPIRES", "SPENT BY", "CREATED BY")
+		t := newTable(e.out, "TOKEN", "ROLE", "TENANT", "EXPIRES", "SPENT BY", "CREATED BY", "POOL")
 		for _, k := range resp.Msg.Tokens {
-			t.row(k.Id, k.Role, k.Tenant, clock(k.ExpiresMs), fmt.Sprintf("%.16s", k.SpentBy), who(k.CreatedBy))
+			pool := ""
+			if k.Pool != "" {
+				pool = fmt.Sprintf("%s (%d of %d workers)", k.Pool, k.Workers, k.Limit)
+			}
+			t.row(k.Id, k.Role, k.Tenant, clock(k.ExpiresMs), fmt.Sprintf("%.16s", k.SpentBy), who(k.CreatedBy), pool)
 		}
 		return t.flush()
 	})
@@ -83,7 +105,7 @@ type tokenRevokeCmd struct {
 }
 
 func (c *tokenRevokeCmd) Help() string {
-	return "Example:\n  rpp-node cluster token revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
+	return "Workers that have joined with a pool token stay members.\n\nExample:\n  rpp-node cluster token revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
 }
 
 func (c *tokenRevokeCmd) Run(e *env) error {

@@ -146,7 +146,7 @@ func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Con
 
 // join spends a token.
 func join(ctx context.Context, t identity.Token, j node.Joining) (*node.Membership, error) {
-	if err := notMember(j.Data); err != nil {
+	if err := notMember(j.Data); err != nil && !j.Again {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)

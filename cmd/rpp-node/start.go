@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
@@ -55,7 +56,7 @@ func (c *workerCmd) Run(e *env) error { return c.run(e, identity.Worker, c.Devic
 type runFlags struct {
 	nodeFlags
 	entranceFlags
-	Join    string        `help:"Token to join with, if the data directory belongs to no cluster yet." env:"RPP_JOIN" placeholder:"TOKEN"`
+	Join    string        `help:"Token to join with, if the data directory belongs to no cluster yet. A pool worker that the leader has removed joins again with it." env:"RPP_JOIN" placeholder:"TOKEN"`
 	Threads *int          `help:"Worker threads of each device; all cores divided among them by default." placeholder:"N"`
 	Memory  byteSize      `help:"Most memory of each device, such as 4GiB; three quarters of the machine's divided among them by default."`
 	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for devices to finish when told to stop." default:"1m"`
@@ -90,7 +91,39 @@ func (f *runFlags) run(e *env, role identity.Role, devices *int) error {
 	if lacks := f.lacks(k); lacks != "" {
 		fmt.Fprintln(e.err, "warning:", lacks)
 	}
-	return runNode(e, k, f)
+	for {
+		err := runNode(e, k, f)
+		if !fault.Is(err, fault.CodeRetired) || f.Join == "" {
+			return err
+		}
+		fmt.Fprintf(e.err, "%s; joining again\n", fault.Of(err).Message)
+		if err := f.rejoin(k); err != nil {
+			return err
+		}
+	}
+}
+
+// rejoin has a pool worker that the leader retired join again with its token.
+func (f *runFlags) rejoin(k config.Config) error {
+	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	if err != nil {
+		return err
+	}
+	t, err := readToken(f.Join)
+	if err != nil {
+		return err
+	}
+	peers, err := f.entrances()
+	if err != nil {
+		return err
+	}
+	ctx, stop := interruptible()
+	defer stop()
+	_, err = join(ctx, t, node.Joining{
+		Data: k.Node.Data, Name: m.Name, Peers: peers, Again: true,
+		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
+	})
+	return err
 }
 
 // belong makes sure that the data directory is that of a node of the role, joining if it is

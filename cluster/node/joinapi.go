@@ -1,0 +1,144 @@
+package node
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+)
+
+// joiner is JoinService.
+type joiner struct{ n *Node }
+
+// newcomer is a node or a person that has shown a usable token.
+type newcomer struct {
+	*internalv1.JoinRequest
+	id    fsm.NodeID
+	spki  []byte
+	token fsm.Token
+}
+
+// Join lets a newcomer in whose token is the first to be spent, or is a pool's. Each step can
+// be taken again by the same newcomer, so that a join that broke off is repeated, not lost.
+func (j joiner) Join(ctx context.Context, _ api.Caller, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	n := j.n
+	if n.issuer.Load() == nil {
+		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", n.member.Name)
+	}
+	c, err := n.identify(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	role, name := identity.Role(c.token.Role), req.Name
+	if !role.Node() {
+		name = personName(role, c.id)
+	}
+	if err := n.makePlace(ctx, c); err != nil {
+		return nil, err
+	}
+	if err := n.founded(ctx); err != nil {
+		return nil, err
+	}
+	who := "rpp://" + n.member.Cluster + "/newcomer/" + c.id.String()
+	for _, command := range c.commands(name) {
+		if _, err := n.proposeAs(ctx, who, command); err != nil {
+			return nil, err
+		}
+	}
+	if role == identity.Worker {
+		n.fleet.Joined(c.id)
+	}
+	resp, err := n.welcome(ctx, role, c.token.Tenant, c.id, req)
+	if err == nil {
+		n.recordAs(who, "node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
+	}
+	return resp, err
+}
+
+// commands are those that make the newcomer a member.
+func (c *newcomer) commands(name string) []fsm.Command {
+	t := c.token
+	if t.Pool != "" {
+		return []fsm.Command{&fsm.JoinPool{
+			Token: t.ID, SecretHash: t.SecretHash, Name: name, PublicKey: c.spki,
+			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
+		}}
+	}
+	return []fsm.Command{
+		&fsm.SpendToken{ID: t.ID, SecretHash: t.SecretHash, Node: c.id},
+		&fsm.PutMember{
+			NodeID: c.id, Name: name, Role: t.Role, Tenant: t.Tenant, PublicKey: c.spki,
+			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
+		},
+	}
+}
+
+// identify checks the newcomer's key and token. Nothing is changed for a caller that fails here.
+func (n *Node) identify(ctx context.Context, req *internalv1.JoinRequest) (*newcomer, error) {
+	t, err := identity.ParseToken(req.Token)
+	if err != nil {
+		return nil, err
+	}
+	if t.Cluster != n.member.Cluster {
+		return nil, fault.New(fault.CodeWrongCluster, "the token is for cluster %q, this is %q", t.Cluster, n.member.Cluster)
+	}
+	key, spki, err := csrKey(req.Csr)
+	if err != nil {
+		return nil, err
+	}
+	if err := n.linearize(ctx); err != nil {
+		return nil, err
+	}
+	c := &newcomer{JoinRequest: req, id: fsm.NodeID(identity.NodeIDOf(key)), spki: spki}
+	var refusal *fault.Error
+	n.machine.View(func(s *fsm.State) {
+		_, member := s.Member(c.id)
+		switch {
+		case s.Revoked(c.id):
+			refusal = fault.New(fault.CodeRevoked, "node %s was removed", c.id)
+		case req.Standing && t.Role == identity.Worker && !member:
+			refusal = fault.New(fault.CodeRetired, "worker %s is not a member", c.id)
+		default:
+			c.token, refusal = s.UsableToken(t.ID.String(), t.SecretHash(), c.id, n.cfg.Now().UnixMilli())
+		}
+		if refusal == nil && s.Orphaned(c.token) { // before version 4, the state machine does not check it
+			refusal = fsm.OrphanedToken(c.token.ID)
+		}
+	})
+	if refusal != nil {
+		return nil, refusal
+	}
+	if identity.Role(c.token.Role) != t.Role {
+		return nil, fault.New(fault.CodeToken, "the token's text names role %s, it was made for another", t.Role)
+	}
+	return c, nil
+}
+
+// welcome issues what the newcomer needs.
+func (n *Node) welcome(ctx context.Context, role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	chain, err := n.issuer.Load().Issue(req.Csr, identity.Grant{Role: role, Tenant: tenant})
+	if err != nil {
+		return nil, err
+	}
+	resp := &internalv1.JoinResponse{
+		Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(n.keeper.Current().Roots()),
+		Cluster: n.member.Cluster, ChainId: n.member.ChainID, SecurityFloor: n.member.SecurityFloor, Voters: seedsOf(n.voterAddresses()),
+	}
+	if !role.Node() {
+		return resp, nil
+	}
+	g, err := readGossipKeys(n.cfg.Disk, n.dir)
+	if err != nil {
+		return nil, err
+	}
+	resp.GossipKeys, resp.GossipVersion = g.keys, g.version
+	resp.Seeds = seedsOf(append([]string{n.GossipAddress()}, n.gossipSeeds()...))
+	if role != identity.Voter {
+		return resp, nil
+	}
+	resp.IssuerChain, err = n.issuerFor(ctx, id, req.IssuerCsr)
+	return resp, err
+}
