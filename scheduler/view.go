@@ -18,6 +18,8 @@ type View struct {
 	Reserved                                   int // admitted, not yet accepted
 	// OldestUnproven is the age of the oldest job without a proof.
 	OldestUnproven time.Duration
+	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
+	WaitingWork time.Duration
 	// Backlog predicts how long the devices need for all unproved work.
 	Backlog   time.Duration
 	Decisions []Decision // newest first
@@ -114,7 +116,7 @@ func (s *Scheduler) View() View {
 			oldest = j.Accepted
 		}
 	}
-	v.OldestUnproven = s.now.Sub(oldest)
+	v.OldestUnproven, v.WaitingWork = s.now.Sub(oldest), s.waitingWork()
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
 		v.Classes = append(v.Classes, ClassView{

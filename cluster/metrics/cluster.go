@@ -33,7 +33,7 @@ func (m *Metrics) SetRaft(term, commit, applied uint64, leads bool) {
 type queue struct {
 	waiting         *prometheus.GaugeVec
 	running, leases prometheus.Gauge
-	oldest          prometheus.Gauge
+	oldest, work    prometheus.Gauge
 	wait            *prometheus.HistogramVec
 	jobs, events    *prometheus.CounterVec
 	receipts        *prometheus.CounterVec
@@ -49,6 +49,7 @@ func (m *Metrics) newQueue() queue {
 		running:  m.gauge("rpp_cluster_running_jobs", "Jobs on a device."),
 		leases:   m.gauge("rpp_cluster_leases", "Leases that run."),
 		oldest:   m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
+		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for the jobs that no device has yet. Divide it by the number of workers to autoscale."),
 		wait:     m.histograms("rpp_cluster_queue_wait_seconds", "From acceptance to the first grant.", waitSeconds, "class"),
 		jobs:     m.counters("rpp_cluster_jobs_total", "Jobs by what became of them.", "state"),
 		events:   m.counters("rpp_cluster_lease_events_total", "Decisions of the scheduler.", "event"),
@@ -77,6 +78,9 @@ func (m *Metrics) SetRunning(jobs, leases int, oldest time.Duration) {
 	m.queue.leases.Set(float64(leases))
 	m.queue.oldest.Set(oldest.Seconds())
 }
+
+// SetWaitingWork says how long one average worker would need for the jobs that wait.
+func (m *Metrics) SetWaitingWork(work time.Duration) { m.queue.work.Set(work.Seconds()) }
 
 // SetSessions says how many workers have an open stream.
 func (m *Metrics) SetSessions(count int) { m.queue.sessions.Set(float64(count)) }
@@ -147,6 +151,7 @@ func (m *Metrics) SetCoverage(family string, ratio float64) {
 func (m *Metrics) LeadsNot() {
 	m.members.coverage.Reset()
 	m.SetRunning(0, 0, 0)
+	m.SetWaitingWork(0)
 	m.SetSessions(0)
 	for _, c := range classes {
 		m.SetWaiting(c, 0)

@@ -91,6 +91,7 @@ func (n *Node) refresh(m *metrics.Metrics) {
 		m.LeaseEvents(event, total)
 	}
 	m.SetRunning(v.Leased, v.Leased, v.OldestUnproven)
+	m.SetWaitingWork(v.WaitingWork)
 	m.SetSessions(len(v.Workers))
 	for _, c := range v.Classes {
 		m.SetWaiting(c.Class.String(), c.Queued)

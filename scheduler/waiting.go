@@ -1,0 +1,25 @@
+package scheduler
+
+import "time"
+
+// waitingWork predicts how long one average worker would need for the queued jobs. An autoscaler
+// divides it by the number of workers. Running jobs do not count, because another worker would not
+// take them over. Without any worker, the prediction uses the default rate.
+func (s *Scheduler) waitingWork() time.Duration {
+	working := map[*worker]bool{}
+	for _, d := range s.devices {
+		if d.standing() {
+			working[d.worker] = true
+		}
+	}
+	var total time.Duration
+	for _, j := range s.jobs { // a sum: any order
+		if j.state == JobQueued {
+			total = min(total+s.nominal(j), durationMax)
+		}
+	}
+	if total == 0 {
+		return 0
+	}
+	return scale(float64(total) * float64(max(len(working), 1)))
+}
