@@ -107,6 +107,10 @@ func (c cluster) Finalise(ctx context.Context, req *connect.Request[rppv1.Finali
 	return answer(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
+func (c cluster) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
+	return answer(ctx, c.s, req, anything[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
+}
+
 func (c cluster) RequestIssuer(ctx context.Context, req *connect.Request[rppv1.RequestIssuerRequest]) (*connect.Response[rppv1.RequestIssuerResponse], error) {
 	return answer(ctx, c.s, req, anything[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
 }

@@ -165,6 +165,10 @@ func (d *desk) Finalise(ctx context.Context, c Caller, r *rppv1.FinaliseRequest)
 	return note(ctx, d, c, r, &rppv1.FinaliseResponse{LogVersion: 2, Former: 1})
 }
 
+func (d *desk) SetMinVersion(ctx context.Context, c Caller, r *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
+	return note(ctx, d, c, r, &rppv1.SetMinVersionResponse{Version: 2, Former: 1})
+}
+
 func (d *desk) RequestIssuer(ctx context.Context, c Caller, r *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error) {
 	return note(ctx, d, c, r, &rppv1.RequestIssuerResponse{})
 }

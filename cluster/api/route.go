@@ -101,6 +101,7 @@ var routes = actions(map[identity.Action]route{
 	identity.ClusterListQuarantine:     short(leader, repeatable),
 	identity.ClusterLiftQuarantine:     short(leader, repeatable),
 	identity.ClusterFinalise:           short(leader, repeatable),
+	identity.ClusterSetMinVersion:      short(leader, repeatable),
 	identity.ClusterRequestIssuer:      short(leader, repeatable),
 	identity.ClusterTakeIssuer:         short(leader, repeatable),
 

@@ -101,9 +101,11 @@ type StatusResponse struct {
 	// Absent while no leader answers, and if the leader is of a release that does not report it.
 	Admission *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
 	// Present only if the request asked for it, and the node is of a release that keeps a history.
-	History       *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	History *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
+	// Superseded circuit versions below this one are refused. Below 2, nothing is refused.
+	MinCircuitVersion uint32 `protobuf:"varint,24,opt,name=min_circuit_version,json=minCircuitVersion,proto3" json:"min_circuit_version,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -295,6 +297,13 @@ func (x *StatusResponse) GetHistory() *History {
 		return x.History
 	}
 	return nil
+}
+
+func (x *StatusResponse) GetMinCircuitVersion() uint32 {
+	if x != nil {
+		return x.MinCircuitVersion
+	}
+	return 0
 }
 
 // HealthFinding is one problem, or one note, of a health assessment.
@@ -733,6 +742,103 @@ func (x *TakeIssuerResponse) GetNotAfterMs() int64 {
 	return 0
 }
 
+type SetMinVersionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 accepts every version.
+	Version       uint32 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetMinVersionRequest) Reset() {
+	*x = SetMinVersionRequest{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetMinVersionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetMinVersionRequest) ProtoMessage() {}
+
+func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetMinVersionRequest.ProtoReflect.Descriptor instead.
+func (*SetMinVersionRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *SetMinVersionRequest) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+type SetMinVersionResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Former        uint32                 `protobuf:"varint,2,opt,name=former,proto3" json:"former,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetMinVersionResponse) Reset() {
+	*x = SetMinVersionResponse{}
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetMinVersionResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetMinVersionResponse) ProtoMessage() {}
+
+func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetMinVersionResponse.ProtoReflect.Descriptor instead.
+func (*SetMinVersionResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SetMinVersionResponse) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *SetMinVersionResponse) GetFormer() uint32 {
+	if x != nil {
+		return x.Former
+	}
+	return 0
+}
+
 type FinaliseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Also while workers, or voters without a vote, are of a release that can't read the version.
@@ -743,7 +849,7 @@ type FinaliseRequest struct {
 
 func (x *FinaliseRequest) Reset() {
 	*x = FinaliseRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -755,7 +861,7 @@ func (x *FinaliseRequest) String() string {
 func (*FinaliseRequest) ProtoMessage() {}
 
 func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -768,7 +874,7 @@ func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseRequest.ProtoReflect.Descriptor instead.
 func (*FinaliseRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *FinaliseRequest) GetForce() bool {
@@ -789,7 +895,7 @@ type FinaliseResponse struct {
 
 func (x *FinaliseResponse) Reset() {
 	*x = FinaliseResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -801,7 +907,7 @@ func (x *FinaliseResponse) String() string {
 func (*FinaliseResponse) ProtoMessage() {}
 
 func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -814,7 +920,7 @@ func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseResponse.ProtoReflect.Descriptor instead.
 func (*FinaliseResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *FinaliseResponse) GetLogVersion() uint32 {
@@ -851,7 +957,7 @@ type Queue struct {
 
 func (x *Queue) Reset() {
 	*x = Queue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -863,7 +969,7 @@ func (x *Queue) String() string {
 func (*Queue) ProtoMessage() {}
 
 func (x *Queue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -876,7 +982,7 @@ func (x *Queue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queue.ProtoReflect.Descriptor instead.
 func (*Queue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Queue) GetWaiting() uint32 {
@@ -962,7 +1068,7 @@ type ClassQueue struct {
 
 func (x *ClassQueue) Reset() {
 	*x = ClassQueue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -974,7 +1080,7 @@ func (x *ClassQueue) String() string {
 func (*ClassQueue) ProtoMessage() {}
 
 func (x *ClassQueue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -987,7 +1093,7 @@ func (x *ClassQueue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassQueue.ProtoReflect.Descriptor instead.
 func (*ClassQueue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ClassQueue) GetClass() string {
@@ -1042,7 +1148,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1054,7 +1160,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1067,7 +1173,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Decision) GetAtMs() int64 {
@@ -1168,7 +1274,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1180,7 +1286,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1193,7 +1299,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Member) GetId() string {
@@ -1397,7 +1503,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1409,7 +1515,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1422,7 +1528,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Device) GetName() string {
@@ -1517,7 +1623,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1529,7 +1635,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1542,7 +1648,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 type MembersResponse struct {
@@ -1554,7 +1660,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1566,7 +1672,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1579,7 +1685,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *MembersResponse) GetMembers() []*Member {
@@ -1608,7 +1714,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1620,7 +1726,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1633,7 +1739,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CreateTokenRequest) GetRole() string {
@@ -1685,7 +1791,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1697,7 +1803,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1710,7 +1816,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -1749,7 +1855,7 @@ type ListTokensRequest struct {
 
 func (x *ListTokensRequest) Reset() {
 	*x = ListTokensRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1761,7 +1867,7 @@ func (x *ListTokensRequest) String() string {
 func (*ListTokensRequest) ProtoMessage() {}
 
 func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1774,7 +1880,7 @@ func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensRequest.ProtoReflect.Descriptor instead.
 func (*ListTokensRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 type ListTokensResponse struct {
@@ -1786,7 +1892,7 @@ type ListTokensResponse struct {
 
 func (x *ListTokensResponse) Reset() {
 	*x = ListTokensResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1798,7 +1904,7 @@ func (x *ListTokensResponse) String() string {
 func (*ListTokensResponse) ProtoMessage() {}
 
 func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1811,7 +1917,7 @@ func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensResponse.ProtoReflect.Descriptor instead.
 func (*ListTokensResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListTokensResponse) GetTokens() []*Token {
@@ -1839,7 +1945,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1851,7 +1957,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1864,7 +1970,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Token) GetId() string {
@@ -1939,7 +2045,7 @@ type RevokeTokenRequest struct {
 
 func (x *RevokeTokenRequest) Reset() {
 	*x = RevokeTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1951,7 +2057,7 @@ func (x *RevokeTokenRequest) String() string {
 func (*RevokeTokenRequest) ProtoMessage() {}
 
 func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1964,7 +2070,7 @@ func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenRequest.ProtoReflect.Descriptor instead.
 func (*RevokeTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RevokeTokenRequest) GetId() string {
@@ -1982,7 +2088,7 @@ type RevokeTokenResponse struct {
 
 func (x *RevokeTokenResponse) Reset() {
 	*x = RevokeTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2100,7 @@ func (x *RevokeTokenResponse) String() string {
 func (*RevokeTokenResponse) ProtoMessage() {}
 
 func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2113,7 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 type DrainRequest struct {
@@ -2020,7 +2126,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2032,7 +2138,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2045,7 +2151,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2072,7 +2178,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2084,7 +2190,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2097,7 +2203,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *DrainResponse) GetRunning() uint32 {
@@ -2123,7 +2229,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2135,7 +2241,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2148,7 +2254,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RemoveRequest) GetNode() string {
@@ -2168,7 +2274,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2180,7 +2286,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2193,7 +2299,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RemoveResponse) GetRevokedTokens() []string {
@@ -2213,7 +2319,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2331,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2344,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TransferLeadershipRequest) GetNode() string {
@@ -2257,7 +2363,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2269,7 +2375,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2282,7 +2388,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TransferLeadershipResponse) GetLeader() string {
@@ -2300,7 +2406,7 @@ type SnapshotRequest struct {
 
 func (x *SnapshotRequest) Reset() {
 	*x = SnapshotRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2312,7 +2418,7 @@ func (x *SnapshotRequest) String() string {
 func (*SnapshotRequest) ProtoMessage() {}
 
 func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2325,7 +2431,7 @@ func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotRequest.ProtoReflect.Descriptor instead.
 func (*SnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 type SnapshotResponse struct {
@@ -2339,7 +2445,7 @@ type SnapshotResponse struct {
 
 func (x *SnapshotResponse) Reset() {
 	*x = SnapshotResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2351,7 +2457,7 @@ func (x *SnapshotResponse) String() string {
 func (*SnapshotResponse) ProtoMessage() {}
 
 func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2364,7 +2470,7 @@ func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResponse.ProtoReflect.Descriptor instead.
 func (*SnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *SnapshotResponse) GetNode() string {
@@ -2396,7 +2502,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2408,7 +2514,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2421,7 +2527,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 type BackupResponse struct {
@@ -2435,7 +2541,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2553,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2566,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *BackupResponse) GetData() []byte {
@@ -2489,7 +2595,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2501,7 +2607,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2514,7 +2620,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -2550,7 +2656,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2562,7 +2668,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2575,7 +2681,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -2611,7 +2717,7 @@ type RestoreProofRequest struct {
 
 func (x *RestoreProofRequest) Reset() {
 	*x = RestoreProofRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2623,7 +2729,7 @@ func (x *RestoreProofRequest) String() string {
 func (*RestoreProofRequest) ProtoMessage() {}
 
 func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2636,7 +2742,7 @@ func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
 func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RestoreProofRequest) GetDigest() []byte {
@@ -2662,7 +2768,7 @@ type RestoreProofResponse struct {
 
 func (x *RestoreProofResponse) Reset() {
 	*x = RestoreProofResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2674,7 +2780,7 @@ func (x *RestoreProofResponse) String() string {
 func (*RestoreProofResponse) ProtoMessage() {}
 
 func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2687,7 +2793,7 @@ func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
 func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RestoreProofResponse) GetStored() bool {
@@ -2705,7 +2811,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2717,7 +2823,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2730,7 +2836,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 type RotateGossipKeyResponse struct {
@@ -2743,7 +2849,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2755,7 +2861,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2768,7 +2874,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -2793,7 +2899,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2805,7 +2911,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2818,7 +2924,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 type ListQuarantineResponse struct {
@@ -2830,7 +2936,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2842,7 +2948,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2855,7 +2961,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -2881,7 +2987,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2893,7 +2999,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2906,7 +3012,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -2969,7 +3075,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2981,7 +3087,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2994,7 +3100,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -3026,7 +3132,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3038,7 +3144,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3051,7 +3157,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 type PreloadRequest struct {
@@ -3065,7 +3171,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3077,7 +3183,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3090,7 +3196,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -3118,7 +3224,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3130,7 +3236,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3143,7 +3249,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -3175,7 +3281,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3187,7 +3293,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3200,7 +3306,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 type CoverageResponse struct {
@@ -3213,7 +3319,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3225,7 +3331,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3238,7 +3344,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -3268,7 +3374,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3280,7 +3386,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3293,7 +3399,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -3339,7 +3445,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3351,7 +3457,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3364,7 +3470,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -3459,7 +3565,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3471,7 +3577,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3484,7 +3590,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -3519,7 +3625,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3531,7 +3637,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3544,7 +3650,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -3586,7 +3692,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3598,7 +3704,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3611,7 +3717,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -3659,7 +3765,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3671,7 +3777,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3684,7 +3790,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -3711,7 +3817,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3723,7 +3829,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3736,7 +3842,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -3761,7 +3867,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3773,7 +3879,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3786,7 +3892,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 type ListValidatorsRequest struct {
@@ -3799,7 +3905,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3811,7 +3917,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3824,7 +3930,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -3843,7 +3949,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3855,7 +3961,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3868,7 +3974,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -3897,7 +4003,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3909,7 +4015,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3922,7 +4028,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -3994,7 +4100,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"?\n" +
 	"\rStatusRequest\x12.\n" +
-	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\x9e\a\n" +
+	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xce\a\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bchain_id\x18\x02 \x01(\x04R\achainId\x12\x12\n" +
@@ -4020,7 +4126,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\bfindings\x18\x14 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12Q\n" +
 	"\x0ffrozen_since_ms\x18\x15 \x03(\v2).rpp.v1.StatusResponse.FrozenSinceMsEntryR\rfrozenSinceMs\x12/\n" +
 	"\tadmission\x18\x16 \x01(\v2\x11.rpp.v1.AdmissionR\tadmission\x12)\n" +
-	"\ahistory\x18\x17 \x01(\v2\x0f.rpp.v1.HistoryR\ahistory\x1a@\n" +
+	"\ahistory\x18\x17 \x01(\v2\x0f.rpp.v1.HistoryR\ahistory\x12.\n" +
+	"\x13min_circuit_version\x18\x18 \x01(\rR\x11minCircuitVersion\x1a@\n" +
 	"\x12FrozenSinceMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xa0\x01\n" +
@@ -4052,7 +4159,12 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x12TakeIssuerResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12 \n" +
 	"\fnot_after_ms\x18\x02 \x01(\x03R\n" +
-	"notAfterMs\"'\n" +
+	"notAfterMs\"0\n" +
+	"\x14SetMinVersionRequest\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\rR\aversion\"I\n" +
+	"\x15SetMinVersionResponse\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\rR\aversion\x12\x16\n" +
+	"\x06former\x18\x02 \x01(\rR\x06former\"'\n" +
 	"\x0fFinaliseRequest\x12\x14\n" +
 	"\x05force\x18\x01 \x01(\bR\x05force\"K\n" +
 	"\x10FinaliseResponse\x12\x1f\n" +
@@ -4308,7 +4420,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arevoked\x18\x06 \x01(\bR\arevoked\x12\x16\n" +
 	"\x06reason\x18\a \x01(\tR\x06reason\x12#\n" +
 	"\rregistered_ms\x18\b \x01(\x03R\fregisteredMs\x12\x1b\n" +
-	"\tnext_leaf\x18\t \x01(\rR\bnextLeaf2\xbf\t\n" +
+	"\tnext_leaf\x18\t \x01(\rR\bnextLeaf2\x8d\n" +
+	"\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
 	"\aMembers\x12\x16.rpp.v1.MembersRequest\x1a\x17.rpp.v1.MembersResponse\"\x03\x90\x02\x01\x12F\n" +
@@ -4325,7 +4438,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0fRotateGossipKey\x12\x1e.rpp.v1.RotateGossipKeyRequest\x1a\x1f.rpp.v1.RotateGossipKeyResponse\x12T\n" +
 	"\x0eListQuarantine\x12\x1d.rpp.v1.ListQuarantineRequest\x1a\x1e.rpp.v1.ListQuarantineResponse\"\x03\x90\x02\x01\x12O\n" +
 	"\x0eLiftQuarantine\x12\x1d.rpp.v1.LiftQuarantineRequest\x1a\x1e.rpp.v1.LiftQuarantineResponse\x12=\n" +
-	"\bFinalise\x12\x17.rpp.v1.FinaliseRequest\x1a\x18.rpp.v1.FinaliseResponse\x12Q\n" +
+	"\bFinalise\x12\x17.rpp.v1.FinaliseRequest\x1a\x18.rpp.v1.FinaliseResponse\x12L\n" +
+	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12Q\n" +
 	"\rRequestIssuer\x12\x1c.rpp.v1.RequestIssuerRequest\x1a\x1d.rpp.v1.RequestIssuerResponse\"\x03\x90\x02\x01\x12C\n" +
 	"\n" +
 	"TakeIssuer\x12\x19.rpp.v1.TakeIssuerRequest\x1a\x1a.rpp.v1.TakeIssuerResponse2\xb7\x03\n" +
@@ -4350,7 +4464,7 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
@@ -4361,143 +4475,147 @@ var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*RequestIssuerResponse)(nil),      // 6: rpp.v1.RequestIssuerResponse
 	(*TakeIssuerRequest)(nil),          // 7: rpp.v1.TakeIssuerRequest
 	(*TakeIssuerResponse)(nil),         // 8: rpp.v1.TakeIssuerResponse
-	(*FinaliseRequest)(nil),            // 9: rpp.v1.FinaliseRequest
-	(*FinaliseResponse)(nil),           // 10: rpp.v1.FinaliseResponse
-	(*Queue)(nil),                      // 11: rpp.v1.Queue
-	(*ClassQueue)(nil),                 // 12: rpp.v1.ClassQueue
-	(*Decision)(nil),                   // 13: rpp.v1.Decision
-	(*Member)(nil),                     // 14: rpp.v1.Member
-	(*Device)(nil),                     // 15: rpp.v1.Device
-	(*MembersRequest)(nil),             // 16: rpp.v1.MembersRequest
-	(*MembersResponse)(nil),            // 17: rpp.v1.MembersResponse
-	(*CreateTokenRequest)(nil),         // 18: rpp.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 19: rpp.v1.CreateTokenResponse
-	(*ListTokensRequest)(nil),          // 20: rpp.v1.ListTokensRequest
-	(*ListTokensResponse)(nil),         // 21: rpp.v1.ListTokensResponse
-	(*Token)(nil),                      // 22: rpp.v1.Token
-	(*RevokeTokenRequest)(nil),         // 23: rpp.v1.RevokeTokenRequest
-	(*RevokeTokenResponse)(nil),        // 24: rpp.v1.RevokeTokenResponse
-	(*DrainRequest)(nil),               // 25: rpp.v1.DrainRequest
-	(*DrainResponse)(nil),              // 26: rpp.v1.DrainResponse
-	(*RemoveRequest)(nil),              // 27: rpp.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 28: rpp.v1.RemoveResponse
-	(*TransferLeadershipRequest)(nil),  // 29: rpp.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 30: rpp.v1.TransferLeadershipResponse
-	(*SnapshotRequest)(nil),            // 31: rpp.v1.SnapshotRequest
-	(*SnapshotResponse)(nil),           // 32: rpp.v1.SnapshotResponse
-	(*BackupRequest)(nil),              // 33: rpp.v1.BackupRequest
-	(*BackupResponse)(nil),             // 34: rpp.v1.BackupResponse
-	(*RestoreRequest)(nil),             // 35: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 36: rpp.v1.RestoreResponse
-	(*RestoreProofRequest)(nil),        // 37: rpp.v1.RestoreProofRequest
-	(*RestoreProofResponse)(nil),       // 38: rpp.v1.RestoreProofResponse
-	(*RotateGossipKeyRequest)(nil),     // 39: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 40: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 41: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 42: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 43: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 44: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 45: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 46: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 47: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 48: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 49: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 50: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 51: rpp.v1.KeyCoverage
-	(*RotateRequest)(nil),              // 52: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 53: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 54: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 55: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 56: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 57: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 58: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 59: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 60: rpp.v1.ValidatorKeys
-	nil,                                // 61: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 62: rpp.v1.Device.RatesEntry
-	nil,                                // 63: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 64: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 65: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 66: rpp.v1.Capacity
-	(*History)(nil),                    // 67: rpp.v1.History
-	(*Machine)(nil),                    // 68: rpp.v1.Machine
+	(*SetMinVersionRequest)(nil),       // 9: rpp.v1.SetMinVersionRequest
+	(*SetMinVersionResponse)(nil),      // 10: rpp.v1.SetMinVersionResponse
+	(*FinaliseRequest)(nil),            // 11: rpp.v1.FinaliseRequest
+	(*FinaliseResponse)(nil),           // 12: rpp.v1.FinaliseResponse
+	(*Queue)(nil),                      // 13: rpp.v1.Queue
+	(*ClassQueue)(nil),                 // 14: rpp.v1.ClassQueue
+	(*Decision)(nil),                   // 15: rpp.v1.Decision
+	(*Member)(nil),                     // 16: rpp.v1.Member
+	(*Device)(nil),                     // 17: rpp.v1.Device
+	(*MembersRequest)(nil),             // 18: rpp.v1.MembersRequest
+	(*MembersResponse)(nil),            // 19: rpp.v1.MembersResponse
+	(*CreateTokenRequest)(nil),         // 20: rpp.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 21: rpp.v1.CreateTokenResponse
+	(*ListTokensRequest)(nil),          // 22: rpp.v1.ListTokensRequest
+	(*ListTokensResponse)(nil),         // 23: rpp.v1.ListTokensResponse
+	(*Token)(nil),                      // 24: rpp.v1.Token
+	(*RevokeTokenRequest)(nil),         // 25: rpp.v1.RevokeTokenRequest
+	(*RevokeTokenResponse)(nil),        // 26: rpp.v1.RevokeTokenResponse
+	(*DrainRequest)(nil),               // 27: rpp.v1.DrainRequest
+	(*DrainResponse)(nil),              // 28: rpp.v1.DrainResponse
+	(*RemoveRequest)(nil),              // 29: rpp.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 30: rpp.v1.RemoveResponse
+	(*TransferLeadershipRequest)(nil),  // 31: rpp.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 32: rpp.v1.TransferLeadershipResponse
+	(*SnapshotRequest)(nil),            // 33: rpp.v1.SnapshotRequest
+	(*SnapshotResponse)(nil),           // 34: rpp.v1.SnapshotResponse
+	(*BackupRequest)(nil),              // 35: rpp.v1.BackupRequest
+	(*BackupResponse)(nil),             // 36: rpp.v1.BackupResponse
+	(*RestoreRequest)(nil),             // 37: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 38: rpp.v1.RestoreResponse
+	(*RestoreProofRequest)(nil),        // 39: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 40: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 41: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 42: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 43: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 44: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 45: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 46: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 47: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 48: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 49: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 50: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 51: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 52: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 53: rpp.v1.KeyCoverage
+	(*RotateRequest)(nil),              // 54: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 55: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 56: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 57: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 58: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 59: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 60: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 61: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 62: rpp.v1.ValidatorKeys
+	nil,                                // 63: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 64: rpp.v1.Device.RatesEntry
+	nil,                                // 65: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 66: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 67: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 68: rpp.v1.Capacity
+	(*History)(nil),                    // 69: rpp.v1.History
+	(*Machine)(nil),                    // 70: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	65, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
-	14, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	11, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	13, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	51, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	66, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	67, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	16, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	13, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	15, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	53, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	68, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
 	2,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	61, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	63, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
 	3,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	67, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	69, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
 	4,  // 10: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
 	4,  // 11: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	12, // 12: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	15, // 13: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	68, // 14: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	14, // 12: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	17, // 13: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	70, // 14: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
 	2,  // 15: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	62, // 16: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	63, // 17: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	14, // 18: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	22, // 19: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	43, // 20: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	51, // 21: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	51, // 22: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	50, // 23: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	64, // 24: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	60, // 25: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	60, // 26: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	64, // 16: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	65, // 17: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	16, // 18: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	24, // 19: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	45, // 20: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	53, // 21: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	53, // 22: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	52, // 23: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	66, // 24: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	62, // 25: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	62, // 26: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
 	0,  // 27: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	16, // 28: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	18, // 29: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	20, // 30: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	23, // 31: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	25, // 32: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	27, // 33: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	29, // 34: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	31, // 35: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	33, // 36: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	35, // 37: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	39, // 38: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	41, // 39: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	44, // 40: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	9,  // 41: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	5,  // 42: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	7,  // 43: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	46, // 44: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	48, // 45: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	52, // 46: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	54, // 47: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	56, // 48: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	58, // 49: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 50: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	17, // 51: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	19, // 52: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	21, // 53: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	24, // 54: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	26, // 55: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	28, // 56: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	30, // 57: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	32, // 58: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	34, // 59: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	36, // 60: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	40, // 61: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	42, // 62: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	45, // 63: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	10, // 64: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	6,  // 65: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	8,  // 66: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	47, // 67: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	49, // 68: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	53, // 69: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	55, // 70: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	57, // 71: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	59, // 72: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	50, // [50:73] is the sub-list for method output_type
-	27, // [27:50] is the sub-list for method input_type
+	18, // 28: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	20, // 29: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	22, // 30: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	25, // 31: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	27, // 32: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	29, // 33: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	31, // 34: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	33, // 35: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	35, // 36: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	37, // 37: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	41, // 38: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	43, // 39: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	46, // 40: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	11, // 41: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	9,  // 42: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	5,  // 43: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	7,  // 44: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	48, // 45: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	50, // 46: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	54, // 47: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	56, // 48: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	58, // 49: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	60, // 50: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 51: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	19, // 52: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	21, // 53: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	23, // 54: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	26, // 55: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	28, // 56: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	30, // 57: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	32, // 58: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	34, // 59: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	36, // 60: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	38, // 61: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	42, // 62: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	44, // 63: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	47, // 64: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	12, // 65: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	10, // 66: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	6,  // 67: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	8,  // 68: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	49, // 69: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	51, // 70: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	55, // 71: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	57, // 72: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	59, // 73: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	61, // 74: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	51, // [51:75] is the sub-list for method output_type
+	27, // [27:51] is the sub-list for method input_type
 	27, // [27:27] is the sub-list for extension type_name
 	27, // [27:27] is the sub-list for extension extendee
 	0,  // [0:27] is the sub-list for field type_name
@@ -4509,14 +4627,14 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[52].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[54].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   65,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -98,6 +98,13 @@ type Spec struct {
 	// Public values by table, canonical.
 	Publics       []*Values `protobuf:"bytes,7,rep,name=publics,proto3" json:"publics,omitempty"`
 	WitnessDigest []byte    `protobuf:"bytes,8,opt,name=witness_digest,json=witnessDigest,proto3" json:"witness_digest,omitempty"`
+	// The fields below follow from those above and are not part of the encoding.
+	// The version of the circuit; 0 if the node does not know it.
+	Version uint32 `protobuf:"varint,9,opt,name=version,proto3" json:"version,omitempty"`
+	// Not empty if that version is superseded: what its proofs do not guarantee.
+	Weakness string `protobuf:"bytes,10,opt,name=weakness,proto3" json:"weakness,omitempty"`
+	// The public values by name, in the order in which the family declares them.
+	Statement     []*NamedValue `protobuf:"bytes,11,rep,name=statement,proto3" json:"statement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -188,6 +195,80 @@ func (x *Spec) GetWitnessDigest() []byte {
 	return nil
 }
 
+func (x *Spec) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Spec) GetWeakness() string {
+	if x != nil {
+		return x.Weakness
+	}
+	return ""
+}
+
+func (x *Spec) GetStatement() []*NamedValue {
+	if x != nil {
+		return x.Statement
+	}
+	return nil
+}
+
+// NamedValue is a public value as text: a digest in hexadecimal, a number in decimal.
+type NamedValue struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NamedValue) Reset() {
+	*x = NamedValue{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NamedValue) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NamedValue) ProtoMessage() {}
+
+func (x *NamedValue) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NamedValue.ProtoReflect.Descriptor instead.
+func (*NamedValue) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *NamedValue) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *NamedValue) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
 type Values struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Elements      []uint32               `protobuf:"varint,1,rep,packed,name=elements,proto3" json:"elements,omitempty"`
@@ -197,7 +278,7 @@ type Values struct {
 
 func (x *Values) Reset() {
 	*x = Values{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[1]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -209,7 +290,7 @@ func (x *Values) String() string {
 func (*Values) ProtoMessage() {}
 
 func (x *Values) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[1]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -222,7 +303,7 @@ func (x *Values) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Values.ProtoReflect.Descriptor instead.
 func (*Values) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{1}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Values) GetElements() []uint32 {
@@ -258,7 +339,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[2]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -270,7 +351,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[2]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -283,7 +364,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{2}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SubmitRequest) GetFamily() string {
@@ -360,7 +441,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[3]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -372,7 +453,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[3]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -385,7 +466,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{3}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *SubmitResponse) GetJob() *Job {
@@ -435,7 +516,7 @@ type Job struct {
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[4]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -447,7 +528,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[4]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -460,7 +541,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{4}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Job) GetId() []byte {
@@ -599,7 +680,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -611,7 +692,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[5]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -624,7 +705,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{5}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Subscription) GetTenant() string {
@@ -654,7 +735,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -666,7 +747,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -679,7 +760,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Receipt) GetVoter() []byte {
@@ -717,7 +798,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -729,7 +810,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -742,7 +823,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GetRequest) GetId() []byte {
@@ -784,7 +865,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -796,7 +877,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -809,7 +890,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *GetResponse) GetJob() *Job {
@@ -838,7 +919,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +931,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -863,7 +944,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Timeline) GetSpans() []*Span {
@@ -912,7 +993,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -924,7 +1005,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -937,7 +1018,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Span) GetKind() string {
@@ -1061,7 +1142,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1154,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1167,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1107,7 +1188,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1119,7 +1200,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1132,7 +1213,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1167,7 +1248,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1179,7 +1260,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1192,7 +1273,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1249,7 +1330,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1261,7 +1342,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1274,7 +1355,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -1309,7 +1390,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1321,7 +1402,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1334,7 +1415,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -1367,7 +1448,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1379,7 +1460,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1392,7 +1473,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -1411,7 +1492,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1423,7 +1504,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1436,7 +1517,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -1456,7 +1537,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1468,7 +1549,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1481,7 +1562,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -1508,7 +1589,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1520,7 +1601,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1533,7 +1614,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -1557,7 +1638,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1569,7 +1650,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1582,7 +1663,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -1614,15 +1695,20 @@ func (x *GetBundleResponse) GetAfter() []byte {
 }
 
 type VerifyRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	ProofFile     []byte                 `protobuf:"bytes,1,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A proof file or a bundle, at most 5 MiB. Send a larger bundle child by child.
+	ProofFile []byte `protobuf:"bytes,1,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
+	// Refuses superseded circuit versions below this one. The cluster's own minimum applies too.
+	MinVersion uint32 `protobuf:"varint,2,opt,name=min_version,json=minVersion,proto3" json:"min_version,omitempty"`
+	// The file is a child of a bundle whose links the caller checks, so it may be a segment of a block.
+	BundleChild   bool `protobuf:"varint,3,opt,name=bundle_child,json=bundleChild,proto3" json:"bundle_child,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1634,7 +1720,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1647,7 +1733,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -1657,22 +1743,42 @@ func (x *VerifyRequest) GetProofFile() []byte {
 	return nil
 }
 
+func (x *VerifyRequest) GetMinVersion() uint32 {
+	if x != nil {
+		return x.MinVersion
+	}
+	return 0
+}
+
+func (x *VerifyRequest) GetBundleChild() bool {
+	if x != nil {
+		return x.BundleChild
+	}
+	return false
+}
+
 type VerifyResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Accepted bool                   `protobuf:"varint,1,opt,name=accepted,proto3" json:"accepted,omitempty"`
 	// Of a rejection.
-	Code          string  `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
-	Reason        string  `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	Spec          *Spec   `protobuf:"bytes,4,opt,name=spec,proto3" json:"spec,omitempty"`
-	VerifyMs      float64 `protobuf:"fixed64,5,opt,name=verify_ms,json=verifyMs,proto3" json:"verify_ms,omitempty"`
-	ProvenBits    float64 `protobuf:"fixed64,6,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
+	Code       string  `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
+	Reason     string  `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Spec       *Spec   `protobuf:"bytes,4,opt,name=spec,proto3" json:"spec,omitempty"`
+	VerifyMs   float64 `protobuf:"fixed64,5,opt,name=verify_ms,json=verifyMs,proto3" json:"verify_ms,omitempty"`
+	ProvenBits float64 `protobuf:"fixed64,6,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
+	// Of a bundle: the children that were accepted, up to the first that is rejected. The bundle has no spec,
+	// and its proven bits are those of its weakest child.
+	Children []*VerifiedChild `protobuf:"bytes,7,rep,name=children,proto3" json:"children,omitempty"`
+	// Of an accepted bundle: the root or fold at which it begins, and the one at which it ends.
+	Before        []byte `protobuf:"bytes,8,opt,name=before,proto3" json:"before,omitempty"`
+	After         []byte `protobuf:"bytes,9,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1684,7 +1790,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1697,7 +1803,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -1742,6 +1848,87 @@ func (x *VerifyResponse) GetProvenBits() float64 {
 	return 0
 }
 
+func (x *VerifyResponse) GetChildren() []*VerifiedChild {
+	if x != nil {
+		return x.Children
+	}
+	return nil
+}
+
+func (x *VerifyResponse) GetBefore() []byte {
+	if x != nil {
+		return x.Before
+	}
+	return nil
+}
+
+func (x *VerifyResponse) GetAfter() []byte {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
+type VerifiedChild struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Spec          *Spec                  `protobuf:"bytes,1,opt,name=spec,proto3" json:"spec,omitempty"`
+	VerifyMs      float64                `protobuf:"fixed64,2,opt,name=verify_ms,json=verifyMs,proto3" json:"verify_ms,omitempty"`
+	ProvenBits    float64                `protobuf:"fixed64,3,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VerifiedChild) Reset() {
+	*x = VerifiedChild{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VerifiedChild) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VerifiedChild) ProtoMessage() {}
+
+func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
+func (*VerifiedChild) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *VerifiedChild) GetSpec() *Spec {
+	if x != nil {
+		return x.Spec
+	}
+	return nil
+}
+
+func (x *VerifiedChild) GetVerifyMs() float64 {
+	if x != nil {
+		return x.VerifyMs
+	}
+	return 0
+}
+
+func (x *VerifiedChild) GetProvenBits() float64 {
+	if x != nil {
+		return x.ProvenBits
+	}
+	return 0
+}
+
 // ErrorDetail goes with every error.
 type ErrorDetail struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1757,7 +1944,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1769,7 +1956,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1782,7 +1969,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -1817,7 +2004,7 @@ var File_rpp_v1_jobs_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\n" +
-	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xfb\x01\n" +
+	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xe3\x02\n" +
 	"\x04Spec\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -1826,7 +2013,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\bchain_id\x18\x05 \x01(\x04R\achainId\x12'\n" +
 	"\x0fkey_fingerprint\x18\x06 \x01(\fR\x0ekeyFingerprint\x12(\n" +
 	"\apublics\x18\a \x03(\v2\x0e.rpp.v1.ValuesR\apublics\x12%\n" +
-	"\x0ewitness_digest\x18\b \x01(\fR\rwitnessDigest\"$\n" +
+	"\x0ewitness_digest\x18\b \x01(\fR\rwitnessDigest\x12\x18\n" +
+	"\aversion\x18\t \x01(\rR\aversion\x12\x1a\n" +
+	"\bweakness\x18\n" +
+	" \x01(\tR\bweakness\x120\n" +
+	"\tstatement\x18\v \x03(\v2\x12.rpp.v1.NamedValueR\tstatement\"6\n" +
+	"\n" +
+	"NamedValue\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
 	"\belements\x18\x01 \x03(\rR\belements\"\xfe\x01\n" +
 	"\rSubmitRequest\x12\x16\n" +
@@ -1940,10 +2135,13 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x05state\x18\x01 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12'\n" +
 	"\bchildren\x18\x02 \x03(\v2\v.rpp.v1.JobR\bchildren\x12\x16\n" +
 	"\x06before\x18\x03 \x01(\fR\x06before\x12\x14\n" +
-	"\x05after\x18\x04 \x01(\fR\x05after\".\n" +
+	"\x05after\x18\x04 \x01(\fR\x05after\"r\n" +
 	"\rVerifyRequest\x12\x1d\n" +
 	"\n" +
-	"proof_file\x18\x01 \x01(\fR\tproofFile\"\xb8\x01\n" +
+	"proof_file\x18\x01 \x01(\fR\tproofFile\x12\x1f\n" +
+	"\vmin_version\x18\x02 \x01(\rR\n" +
+	"minVersion\x12!\n" +
+	"\fbundle_child\x18\x03 \x01(\bR\vbundleChild\"\x99\x02\n" +
 	"\x0eVerifyResponse\x12\x1a\n" +
 	"\baccepted\x18\x01 \x01(\bR\baccepted\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x16\n" +
@@ -1951,6 +2149,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04spec\x18\x04 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12\x1b\n" +
 	"\tverify_ms\x18\x05 \x01(\x01R\bverifyMs\x12\x1f\n" +
 	"\vproven_bits\x18\x06 \x01(\x01R\n" +
+	"provenBits\x121\n" +
+	"\bchildren\x18\a \x03(\v2\x15.rpp.v1.VerifiedChildR\bchildren\x12\x16\n" +
+	"\x06before\x18\b \x01(\fR\x06before\x12\x14\n" +
+	"\x05after\x18\t \x01(\fR\x05after\"o\n" +
+	"\rVerifiedChild\x12 \n" +
+	"\x04spec\x18\x01 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12\x1b\n" +
+	"\tverify_ms\x18\x02 \x01(\x01R\bverifyMs\x12\x1f\n" +
+	"\vproven_bits\x18\x03 \x01(\x01R\n" +
 	"provenBits\"w\n" +
 	"\vErrorDetail\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x16\n" +
@@ -1991,72 +2197,77 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
-	(*Values)(nil),             // 2: rpp.v1.Values
-	(*SubmitRequest)(nil),      // 3: rpp.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 4: rpp.v1.SubmitResponse
-	(*Job)(nil),                // 5: rpp.v1.Job
-	(*Subscription)(nil),       // 6: rpp.v1.Subscription
-	(*Receipt)(nil),            // 7: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 8: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 9: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 10: rpp.v1.Timeline
-	(*Span)(nil),               // 11: rpp.v1.Span
-	(*WatchRequest)(nil),       // 12: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 13: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 14: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 15: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 16: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 17: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 18: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 19: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 20: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 21: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 22: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 23: rpp.v1.VerifyResponse
-	(*ErrorDetail)(nil),        // 24: rpp.v1.ErrorDetail
+	(*NamedValue)(nil),         // 2: rpp.v1.NamedValue
+	(*Values)(nil),             // 3: rpp.v1.Values
+	(*SubmitRequest)(nil),      // 4: rpp.v1.SubmitRequest
+	(*SubmitResponse)(nil),     // 5: rpp.v1.SubmitResponse
+	(*Job)(nil),                // 6: rpp.v1.Job
+	(*Subscription)(nil),       // 7: rpp.v1.Subscription
+	(*Receipt)(nil),            // 8: rpp.v1.Receipt
+	(*GetRequest)(nil),         // 9: rpp.v1.GetRequest
+	(*GetResponse)(nil),        // 10: rpp.v1.GetResponse
+	(*Timeline)(nil),           // 11: rpp.v1.Timeline
+	(*Span)(nil),               // 12: rpp.v1.Span
+	(*WatchRequest)(nil),       // 13: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 14: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 15: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 16: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 17: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 18: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 19: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 20: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 21: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 22: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 23: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 24: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),      // 25: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),        // 26: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
-	2,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
-	5,  // 1: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
-	1,  // 2: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
-	0,  // 3: rpp.v1.Job.state:type_name -> rpp.v1.JobState
-	7,  // 4: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
-	6,  // 5: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
-	5,  // 6: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	10, // 7: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	11, // 8: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	5,  // 9: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 10: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	5,  // 11: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	5,  // 12: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 13: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	5,  // 14: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 15: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	3,  // 16: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	8,  // 17: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	12, // 18: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	14, // 19: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	16, // 20: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	18, // 21: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	22, // 22: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	20, // 23: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	4,  // 24: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	9,  // 25: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	13, // 26: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	15, // 27: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	17, // 28: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	19, // 29: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	23, // 30: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	21, // 31: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	24, // [24:32] is the sub-list for method output_type
-	16, // [16:24] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
+	2,  // 1: rpp.v1.Spec.statement:type_name -> rpp.v1.NamedValue
+	6,  // 2: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
+	1,  // 3: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
+	0,  // 4: rpp.v1.Job.state:type_name -> rpp.v1.JobState
+	8,  // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
+	7,  // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
+	6,  // 7: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
+	11, // 8: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	12, // 9: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	6,  // 10: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 11: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 12: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 13: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 14: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 15: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 16: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	25, // 17: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 18: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 19: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	9,  // 20: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	13, // 21: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	15, // 22: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	17, // 23: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	19, // 24: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	23, // 25: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	21, // 26: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 27: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	10, // 28: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	14, // 29: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	16, // 30: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	18, // 31: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	20, // 32: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	24, // 33: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	22, // 34: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	27, // [27:35] is the sub-list for method output_type
+	19, // [19:27] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -2070,7 +2281,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   24,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -72,6 +72,9 @@ const (
 	ClusterServiceLiftQuarantineProcedure = "/rpp.v1.ClusterService/LiftQuarantine"
 	// ClusterServiceFinaliseProcedure is the fully-qualified name of the ClusterService's Finalise RPC.
 	ClusterServiceFinaliseProcedure = "/rpp.v1.ClusterService/Finalise"
+	// ClusterServiceSetMinVersionProcedure is the fully-qualified name of the ClusterService's
+	// SetMinVersion RPC.
+	ClusterServiceSetMinVersionProcedure = "/rpp.v1.ClusterService/SetMinVersion"
 	// ClusterServiceRequestIssuerProcedure is the fully-qualified name of the ClusterService's
 	// RequestIssuer RPC.
 	ClusterServiceRequestIssuerProcedure = "/rpp.v1.ClusterService/RequestIssuer"
@@ -118,6 +121,8 @@ type ClusterServiceClient interface {
 	// Finalise puts the newest version of the log in force that every voter can read. Releases
 	// that do not know it can no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
+	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
+	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
 	// RequestIssuer has the leader ask for a certificate of the key with which it issues
 	// others. Whoever holds the root signs it, and TakeIssuer hands it over.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -229,6 +234,12 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("Finalise")),
 			connect.WithClientOptions(opts...),
 		),
+		setMinVersion: connect.NewClient[v1.SetMinVersionRequest, v1.SetMinVersionResponse](
+			httpClient,
+			baseURL+ClusterServiceSetMinVersionProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
+			connect.WithClientOptions(opts...),
+		),
 		requestIssuer: connect.NewClient[v1.RequestIssuerRequest, v1.RequestIssuerResponse](
 			httpClient,
 			baseURL+ClusterServiceRequestIssuerProcedure,
@@ -262,6 +273,7 @@ type clusterServiceClient struct {
 	listQuarantine     *connect.Client[v1.ListQuarantineRequest, v1.ListQuarantineResponse]
 	liftQuarantine     *connect.Client[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse]
 	finalise           *connect.Client[v1.FinaliseRequest, v1.FinaliseResponse]
+	setMinVersion      *connect.Client[v1.SetMinVersionRequest, v1.SetMinVersionResponse]
 	requestIssuer      *connect.Client[v1.RequestIssuerRequest, v1.RequestIssuerResponse]
 	takeIssuer         *connect.Client[v1.TakeIssuerRequest, v1.TakeIssuerResponse]
 }
@@ -341,6 +353,11 @@ func (c *clusterServiceClient) Finalise(ctx context.Context, req *connect.Reques
 	return c.finalise.CallUnary(ctx, req)
 }
 
+// SetMinVersion calls rpp.v1.ClusterService.SetMinVersion.
+func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
+	return c.setMinVersion.CallUnary(ctx, req)
+}
+
 // RequestIssuer calls rpp.v1.ClusterService.RequestIssuer.
 func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
 	return c.requestIssuer.CallUnary(ctx, req)
@@ -375,6 +392,8 @@ type ClusterServiceHandler interface {
 	// Finalise puts the newest version of the log in force that every voter can read. Releases
 	// that do not know it can no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
+	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
+	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
 	// RequestIssuer has the leader ask for a certificate of the key with which it issues
 	// others. Whoever holds the root signs it, and TakeIssuer hands it over.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -482,6 +501,12 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("Finalise")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterServiceSetMinVersionHandler := connect.NewUnaryHandler(
+		ClusterServiceSetMinVersionProcedure,
+		svc.SetMinVersion,
+		connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterServiceRequestIssuerHandler := connect.NewUnaryHandler(
 		ClusterServiceRequestIssuerProcedure,
 		svc.RequestIssuer,
@@ -527,6 +552,8 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceLiftQuarantineHandler.ServeHTTP(w, r)
 		case ClusterServiceFinaliseProcedure:
 			clusterServiceFinaliseHandler.ServeHTTP(w, r)
+		case ClusterServiceSetMinVersionProcedure:
+			clusterServiceSetMinVersionHandler.ServeHTTP(w, r)
 		case ClusterServiceRequestIssuerProcedure:
 			clusterServiceRequestIssuerHandler.ServeHTTP(w, r)
 		case ClusterServiceTakeIssuerProcedure:
@@ -598,6 +625,10 @@ func (UnimplementedClusterServiceHandler) LiftQuarantine(context.Context, *conne
 
 func (UnimplementedClusterServiceHandler) Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Finalise is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetMinVersion is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
