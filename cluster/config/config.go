@@ -42,7 +42,7 @@ type Devices struct {
 	Count     int      `toml:"count" comment:"Device processes; -1: one on a worker, none on a voter."`
 	Threads   int      `toml:"threads" comment:"Worker threads of each device; 0: all cores, divided by count."`
 	Memory    Bytes    `toml:"memory" comment:"Most memory of one device, such as 4GiB; 0: three quarters of the machine's, divided by count."`
-	TimeLimit Duration `toml:"time_limit" comment:"Longest time of one proof, such as 10m."`
+	TimeLimit Duration `toml:"time_limit" comment:"Longest time of one proof, such as 10m. The shorter of the worker's and the leader's value applies."`
 	UseGPU    bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs, each a device of its own; count = -1 then adds none. PLONKY3_GPU_DISABLE=1 overrides it."`
 	GPUs      []string `toml:"gpus" comment:"Which, such as cuda:0 or opencl:1; empty: all cards that 'rpp-node gpu list' shows."`
 }

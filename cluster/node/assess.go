@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"strings"
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -176,11 +177,24 @@ func causeLabels() (list []string) {
 	return list
 }
 
-// gpuFindings reports GPUs that the node was told to use and does not use. A node whose GPUs are
-// switched off has no such problem.
-func (n *Node) gpuFindings() []health.Finding {
+// deviceFindings reports devices that are stuck, and GPUs that the node was told to use and does
+// not use. A node whose GPUs are switched off has no such problem.
+func (n *Node) deviceFindings() (list []health.Finding) {
 	if missing := n.cfg.GPUs.Missing; missing != "" {
-		return []health.Finding{{Level: health.Degraded, Cause: health.GPUMissing, Reason: "a GPU that the node was told to use is missing: " + missing}}
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.GPUMissing, Reason: "a GPU that the node was told to use is missing: " + missing})
 	}
-	return nil
+	if stuck := n.stuckDevices(); len(stuck) > 0 {
+		list = append(list, health.Finding{
+			Level: health.Degraded, Cause: health.DeviceStuck,
+			Reason: "a device process hangs and cannot be killed, so no work goes to " + strings.Join(stuck, ", "),
+		})
+	}
+	return list
+}
+
+func (n *Node) stuckDevices() []string {
+	if n.worker == nil {
+		return nil
+	}
+	return n.worker.StuckDevices()
 }

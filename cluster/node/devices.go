@@ -35,7 +35,8 @@ func (n *Node) openDevices() error {
 	random := n.newRand()
 	w, err := worker.New(worker.Config{
 		Version: n.cfg.Version, Build: n.cfg.Build, Commands: fsm.CommandVersion, Leader: sessions{n}, Keys: provingKeys{n}, Witnesses: witnesses{n}, Peers: helpers{n},
-		Devices: n.devices, Families: quickFamilies(), Log: n.log, Now: n.cfg.Now, Chance: random.Float64,
+		Devices: n.devices, TimeLimit: time.Duration(n.cfg.Config.Devices.TimeLimit),
+		Families: quickFamilies(), Log: n.log, Now: n.cfg.Now, Chance: random.Float64,
 	})
 	if err != nil {
 		n.closeDevices()
@@ -72,6 +73,14 @@ func (n *Node) closeDevices() {
 type observed struct {
 	worker.Device
 	n *Node
+}
+
+// Stuck implements worker.Stickable. A device without a process of its own is never stuck.
+func (o observed) Stuck() (stuck bool, changed <-chan struct{}) {
+	if d, ok := o.Device.(worker.Stickable); ok {
+		return d.Stuck()
+	}
+	return false, nil
 }
 
 func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {

@@ -253,7 +253,7 @@ func (f facts) Findings() (list []health.Finding) {
 		list = append(list, health.Finding{Level: health.Degraded, Cause: health.Certificate, Reason: "certificate not renewed: " + err.Error()})
 	}
 	list = append(list, n.issuerFindings()...)
-	list = append(list, n.gpuFindings()...)
+	list = append(list, n.deviceFindings()...)
 	missing := 0
 	for _, k := range (registry{n}).Keys() {
 		if !n.keys.Holds(k) {

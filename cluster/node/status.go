@@ -213,11 +213,12 @@ func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *core.View) {
 	index := map[string]int{}
 	for i, m := range resp.Members {
 		index[m.Name] = i
+		standing := "not connected to the leader"
 		if w, ok := v.Workers[m.Name]; ok {
-			m.Version = w.Version
+			m.Version, standing = w.Version, "withdrawn by its worker"
 		}
-		for _, d := range m.Devices {
-			d.Standing = "not connected to the leader"
+		for _, d := range m.Devices { // They are replaced below if the scheduler has devices of this worker.
+			d.Standing = standing
 		}
 	}
 	for _, d := range v.Devices {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/zeebo/blake3"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -18,7 +19,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	calls := w.call(p)
 	witness, err := w.witness(p, g)
 	if err == nil {
-		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: p.TimeLimit, Alone: p.Alone}
+		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
 		in.task.Key, err = w.key(p)
 	}
 	links, unreached, lost := calls()
@@ -66,4 +67,9 @@ func (w *Worker) key(p *part) ([]byte, error) {
 		return nil, fault.New(fault.CodeTooBig, "key: %d bytes, at most %d", len(b), device.MaxKeyBytes)
 	}
 	return b, nil
+}
+
+// shorterLimit returns the shorter of two time limits, of which 0 means none.
+func shorterLimit(a, b time.Duration) time.Duration {
+	return min(cmp.Or(a, b), cmp.Or(b, a))
 }

@@ -83,6 +83,12 @@ type Device interface {
 	Close() error
 }
 
+// Stickable is a Device that can get stuck: its process hangs and cannot be killed.
+type Stickable interface {
+	// Stuck reports whether the device is stuck now. The channel is closed when that may have changed.
+	Stuck() (stuck bool, changed <-chan struct{})
+}
+
 // ErrBusy is a device's answer that it has something better to do.
 var ErrBusy = errors.New("worker: the device is busy")
 

@@ -1,10 +1,18 @@
 package worker
 
+import (
+	"slices"
+
+	"rpp-node/cluster/internal/books"
+)
+
 // NotReady says why the worker can get no work, and is empty while it has a session with the leader.
 func (w *Worker) NotReady() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
+	case !slices.ContainsFunc(w.books.Devices, func(d *books.Device) bool { return !d.Stuck() }):
+		return "every device of the worker is stuck"
 	case !w.calibrated:
 		return "the worker is calibrating its devices"
 	case !w.books.Connected():

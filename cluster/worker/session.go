@@ -49,7 +49,7 @@ func (w *Worker) session(ctx context.Context) error {
 	defer silence.Stop()
 
 	var s *books.Session
-	w.update(func() { s = w.books.Open() })
+	w.update(func() { s, w.endSession = w.books.Open(), cancel })
 	// Who does not want this worker may have said so before it took the hello: then Send says
 	// only that the stream is over, and Receive why.
 	if err := stream.Send(s.Hello); err != nil && !errors.Is(err, io.EOF) {

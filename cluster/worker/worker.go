@@ -26,6 +26,8 @@ type Config struct {
 	Peers     Peers // nil: it gets whole jobs only
 	// Devices are closed when Run returns.
 	Devices []Device
+	// TimeLimit bounds each part, whatever the leader allows. 0 leaves it to the leader.
+	TimeLimit time.Duration
 
 	// Families are measured on each device before the first session, but for those of
 	// which Rates remembers a figure (cells a second, by device and family; see
@@ -52,7 +54,8 @@ type Worker struct {
 	parts   map[*books.Part]*part // waiting or running
 	changed chan struct{}
 
-	calibrated bool // guarded by mu
+	calibrated bool                    // guarded by mu
+	endSession context.CancelCauseFunc // guarded by mu; of the latest session, nil before the first
 
 	ctx   context.Context // of Run
 	tasks sync.WaitGroup  // goroutines of Run
@@ -84,6 +87,11 @@ func New(cfg Config) (*Worker, error) {
 // called once.
 func (w *Worker) Run(ctx context.Context) error {
 	w.ctx = ctx
+	for _, d := range w.books.Devices {
+		if dev, ok := w.cfg.Devices[d.Index].(Stickable); ok {
+			w.tasks.Go(func() { w.watchStuck(d, dev) })
+		}
+	}
 	w.calibrate()
 	w.update(func() { w.calibrated = true })
 	for _, d := range w.books.Devices {
@@ -93,9 +101,9 @@ func (w *Worker) Run(ctx context.Context) error {
 	w.tasks.Go(w.sessions)
 	<-ctx.Done()
 	w.update(w.books.Close)
-	var errs []error
-	for _, d := range w.cfg.Devices {
-		errs = append(errs, d.Close())
+	errs := make([]error, len(w.cfg.Devices))
+	for i, d := range w.cfg.Devices { // All at once, because one that is stuck takes seconds.
+		w.tasks.Go(func() { errs[i] = d.Close() })
 	}
 	w.tasks.Wait()
 	return errors.Join(errs...)

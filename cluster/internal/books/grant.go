@@ -113,6 +113,8 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	}
 	isAlone := func(p *Part) bool { return p.Alone }
 	switch {
+	case d.stuck:
+		return fault.CodeNoDevice, reasonStuck
 	case b.drain:
 		return fault.CodeNoDevice, "the worker drains"
 	case d.resident(isAlone):

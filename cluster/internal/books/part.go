@@ -78,6 +78,7 @@ type Device struct {
 
 	queue []*Part // oldest first
 	busy  *Part
+	stuck bool
 }
 
 // Busy is the part that runs, if any does; Waiting counts those behind it.

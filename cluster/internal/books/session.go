@@ -50,7 +50,9 @@ func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
 	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
 	for _, d := range b.Devices {
-		h.Devices = append(h.Devices, d.offer())
+		if !d.stuck {
+			h.Devices = append(h.Devices, d.offer())
+		}
 	}
 	for _, p := range s.known {
 		list := &h.Resident

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -38,6 +39,10 @@ type Options struct {
 	CPUs []int // that it may run on; empty for all
 	Log  *slog.Logger
 	Now  func() time.Time
+
+	// Tests replace the signal, to have a process that cannot be killed, and the wait for its end.
+	kill        func(*os.Process)
+	killTimeout time.Duration
 }
 
 // DefaultNice is the priority of a device below its worker.
@@ -60,6 +65,7 @@ type Device struct {
 	pid    atomic.Int64            // of current, 0 for none
 	fed    atomic.Pointer[process] // current, for Next
 	gone   evictions
+	stuck  stuckState
 	ctx    context.Context
 	cancel context.CancelFunc
 }
@@ -70,6 +76,9 @@ var ErrClosed = errors.New("child: the device is closed")
 // Open starts a device's first process and waits until it is ready.
 func Open(ctx context.Context, o Options) (*Device, error) {
 	o.Log = o.Log.With("target", "plonky3")
+	if o.kill == nil {
+		o.kill = killGroup
+	}
 	d := &Device{o: o, turn: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	p, err := d.start(ctx)
@@ -150,6 +159,8 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return nil, ErrClosed
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
+	case !p.exited():
+		return nil, errStuck()
 	case limited.Err() != nil:
 		return nil, &device.Error{
 			Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(),
@@ -320,4 +331,7 @@ func (d *Device) Close() error {
 	return nil
 }
 
-var _ worker.Device = (*Device)(nil)
+var (
+	_ worker.Device    = (*Device)(nil)
+	_ worker.Stickable = (*Device)(nil)
+)

@@ -16,6 +16,8 @@ type ending struct {
 	words  string         // its last ones
 	// starved says that the system killed some process for its memory meanwhile.
 	starved bool
+	// stuck says that it has not ended, although it was killed.
+	stuck bool
 }
 
 // outOfMemory are words of a Go program that was refused memory.
@@ -25,6 +27,8 @@ var outOfMemory = []string{"out of memory", "cannot allocate memory"}
 func (e ending) failure() *device.Error {
 	f := &device.Error{Outcome: device.Crashed, Code: fault.CodeAttempts}
 	switch {
+	case e.stuck:
+		return errStuck()
 	case e.signal == syscall.SIGKILL && e.starved:
 		f.Outcome, f.Reason = device.OutOfMemory, "the system killed the device's process for its memory"
 		return f
@@ -42,4 +46,9 @@ func (e ending) failure() *device.Error {
 		f.Reason += ": " + e.words
 	}
 	return f
+}
+
+// errStuck is the failure of a device whose process cannot be killed. The job is not to blame.
+func errStuck() *device.Error {
+	return &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: "the device's process hangs and cannot be killed"}
 }

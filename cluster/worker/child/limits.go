@@ -13,6 +13,8 @@ const (
 	gpuStartTimeout = 5 * time.Minute
 	// closeTimeout is how long an idle process may take to end by itself.
 	closeTimeout = time.Second
+	// killTimeout is how long a killed process may take to end before the device counts as stuck.
+	killTimeout = 5 * time.Second
 	// pauseMin is the pause after one process that ended by itself; each further one
 	// doubles it up to pauseMax.
 	pauseMin = 50 * time.Millisecond

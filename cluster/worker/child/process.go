@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"slices"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -30,11 +31,15 @@ type process struct {
 
 	done  chan struct{} // closed when it has ended
 	state *os.ProcessState
+
+	device    *Device
+	killed    sync.Once
+	abandoned chan struct{} // closed when it has not ended within killTimeout of being killed
 }
 
 // start starts a process and waits until it is ready.
 func (d *Device) start(ctx context.Context) (*process, error) {
-	p := &process{words: &words{log: d.o.Log}, done: make(chan struct{}), starved: kills()}
+	p := &process{words: &words{log: d.o.Log}, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
 	p.gone = &d.gone
 	p.cmd = exec.Command(d.o.Command[0], d.o.Command[1:]...)
 	p.cmd.Env = append(slices.Clone(d.o.Env), "GOTRACEBACK=single")
@@ -110,13 +115,11 @@ func (p *process) settle(ctx context.Context, o Options) error {
 
 // kill ends the process and whatever it has started. It may be called at any time.
 func (p *process) kill() {
-	select {
-	case <-p.done:
-	default:
-		// Not reaped yet, so the number is still its own.
-		_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL)
-		_ = p.cmd.Process.Kill()
+	if p.exited() {
+		return
 	}
+	p.device.o.kill(p.cmd.Process)
+	p.killed.Do(func() { go p.awaitDeath() })
 }
 
 // end kills the process, waits for its end and gives back what it had.
@@ -125,9 +128,17 @@ func (p *process) end() {
 	p.reap()
 }
 
-// reap waits for the end and gives back what the process had.
+// reap waits until the process has ended or is abandoned, and gives back what it had.
 func (p *process) reap() {
-	<-p.done
+	select {
+	case <-p.done:
+	case <-p.abandoned:
+		go func() {
+			<-p.done
+			p.group.remove()
+		}()
+		return
+	}
 	p.in.Close()
 	p.out.Close()
 	p.group.remove()
@@ -141,8 +152,11 @@ func (p *process) close() {
 	p.reap()
 }
 
-// ended says how the process ended; it has.
+// ended says how the process ended, after it was reaped.
 func (p *process) ended() ending {
+	if !p.exited() {
+		return ending{stuck: true, words: p.words.last()}
+	}
 	status, _ := p.state.Sys().(syscall.WaitStatus)
 	e := ending{exit: p.state.ExitCode(), words: p.words.last(), starved: kills() > p.starved || p.group.starved()}
 	if status.Signaled() {
@@ -151,8 +165,11 @@ func (p *process) ended() ending {
 	return e
 }
 
-// usage is what the process took beyond what its answers told; it has ended.
+// usage is what the process took beyond what its answers told. It is known only once the process has ended.
 func (p *process) usage() device.Usage {
+	if !p.exited() {
+		return device.Usage{}
+	}
 	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reported, 0)}
 	if r, ok := p.state.SysUsage().(*syscall.Rusage); ok {
 		u.PeakBytes = uint64(r.Maxrss) * maxrssBytes

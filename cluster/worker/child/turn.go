@@ -38,6 +38,9 @@ func (d *Device) process(ctx context.Context) (*process, error) {
 			return p, nil
 		}
 	}
+	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
+		return nil, errStuck()
+	}
 	pause := time.NewTimer(d.notUntil.Sub(d.o.Now()))
 	defer pause.Stop()
 	select {

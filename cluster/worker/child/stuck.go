@@ -1,0 +1,75 @@
+package child
+
+import (
+	"cmp"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// stuckState counts the processes of a device that were killed and have not ended. A process
+// that waits inside a GPU driver ignores even SIGKILL.
+type stuckState struct {
+	mu      sync.Mutex
+	count   int           // guarded by mu
+	changed chan struct{} // guarded by mu; nil until somebody waits
+}
+
+func (s *stuckState) add(delta int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.count += delta
+	if s.changed != nil {
+		close(s.changed)
+		s.changed = nil
+	}
+}
+
+// Stuck implements worker.Stickable.
+func (d *Device) Stuck() (stuck bool, changed <-chan struct{}) {
+	s := &d.stuck
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.changed == nil {
+		s.changed = make(chan struct{})
+	}
+	return s.count > 0, s.changed
+}
+
+// killGroup sends SIGKILL to a process that has not been reaped, and to whatever it has started.
+func killGroup(p *os.Process) {
+	_ = syscall.Kill(-p.Pid, syscall.SIGKILL)
+	_ = p.Kill()
+}
+
+// awaitDeath gives up on a killed process that does not end in time: it releases everyone who
+// waits for the process, and marks the device as stuck until the process does end.
+func (p *process) awaitDeath() {
+	d := p.device
+	late := time.NewTimer(cmp.Or(d.o.killTimeout, killTimeout))
+	defer late.Stop()
+	select {
+	case <-p.done:
+		return
+	case <-late.C:
+	}
+	d.o.Log.Error("a device process cannot be killed, so the device gets no work until it ends", "device", d.o.Name, "pid", p.cmd.Process.Pid)
+	d.stuck.add(1)
+	close(p.abandoned)
+	p.in.Close()
+	p.out.Close()
+	<-p.done
+	d.o.Log.Info("the device process that could not be killed has ended", "device", d.o.Name, "pid", p.cmd.Process.Pid)
+	d.stuck.add(-1)
+}
+
+// exited reports whether the process has ended. Only then may its state be read.
+func (p *process) exited() bool {
+	select {
+	case <-p.done:
+		return true
+	default:
+		return false
+	}
+}

@@ -1,0 +1,40 @@
+package worker
+
+import (
+	"errors"
+
+	"rpp-node/cluster/internal/books"
+)
+
+// errDevicesChanged ends a session so that the next one offers the devices that work now.
+var errDevicesChanged = errors.New("worker: the set of working devices has changed")
+
+// watchStuck fences a device off while it is stuck. The leader learns of a worker's devices only
+// when a session begins, so each change ends the session. Parts on other devices continue.
+func (w *Worker) watchStuck(d *books.Device, dev Stickable) {
+	for {
+		stuck, changed := dev.Stuck()
+		w.update(func() {
+			if w.books.SetStuck(d, stuck) && w.endSession != nil {
+				w.endSession(errDevicesChanged)
+			}
+		})
+		select {
+		case <-changed:
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}
+
+// StuckDevices names the devices that are fenced off because their processes cannot be killed.
+func (w *Worker) StuckDevices() (names []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, d := range w.books.Devices {
+		if d.Stuck() {
+			names = append(names, d.Name)
+		}
+	}
+	return names
+}
