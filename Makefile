@@ -213,3 +213,8 @@ gate-monitoring: ## a real Prometheus scrapes a real cluster: every panel has da
 
 gate-slow: ## one of four workers ten times slower: 1.5 times the time at most
 	@$(call run-gate,slow,./cluster/local,TestSlowWorkerGate)
+
+# This gate is not in GATES: it downloads a control plane, so only scripts/nightly.sh runs it.
+.PHONY: gate-kubernetes
+gate-kubernetes: ## the manifests on a real API server: all voters at once, replicas left to the autoscaler, a lossless upgrade
+	@.ci/kubernetes

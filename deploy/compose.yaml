@@ -15,7 +15,7 @@ x-node: &node
   stop_grace_period: 90s # devices finish what they prove
   depends_on: [a]
 x-join: &join
-  RPP_IDENTITY: /founder/operator
+  RPP_JOINER: /founder/operator
   RPP_API: a:7400
 x-voter: &voter
   <<: *node

@@ -16,6 +16,7 @@ steps=(
   'arm64=ALL=1 make arm64'
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
+  'kubernetes=make gate-kubernetes'
   'release=make release-check'
 )
 keep=30

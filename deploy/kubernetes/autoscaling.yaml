@@ -1,10 +1,6 @@
-# More workers while the oldest job waits for its proof for longer than half a minute. The metric
-# comes from Prometheus by prometheus-adapter, with this among its values:
-#   rules:
-#     external:
-#       - seriesQuery: rpp_cluster_oldest_unproven_seconds
-#         metricsQuery: max(<<.Series>>)
-#         resources: {namespaced: false}
+# Adds workers until each has at most five seconds of waiting work. The cluster refuses jobs that
+# would wait for 30 seconds (queue_wait), so the target must stay well below that. The folder
+# monitoring has the Prometheus and the adapter that supply the metric.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
@@ -16,8 +12,8 @@ spec:
   metrics:
     - type: External
       external:
-        metric: {name: rpp_cluster_oldest_unproven_seconds}
-        target: {type: Value, value: "30"}
+        metric: {name: rpp_cluster_waiting_work_seconds}
+        target: {type: AverageValue, averageValue: "5"}
   behavior:
     scaleUp:
       stabilizationWindowSeconds: 30

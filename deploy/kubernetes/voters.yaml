@@ -1,5 +1,5 @@
-# Three voters, each on a machine and a disk of its own. The first founds the cluster; the others
-# wait for the identity in the secret rpp-joiner to ask for their tokens.
+# Three voters, each on a machine and a disk of its own. The first founds the cluster. The others
+# wait for their tokens in the secret rpp-voter-tokens, or ask for them as the operator in rpp-joiner.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,6 +29,7 @@ metadata:
 spec:
   serviceName: rpp-voter
   replicas: 3
+  podManagementPolicy: Parallel # one voter alone has no quorum, and never becomes ready
   selector:
     matchLabels: {app: rpp-voter}
   template:
@@ -54,15 +55,18 @@ spec:
       containers:
         - name: node
           image: rpp-node
+          imagePullPolicy: IfNotPresent
           command: [rpp-container, voter]
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: RPP_ADVERTISE, value: $(POD).rpp-voter}
+            # The pod finds its full name in its own hosts file, while DNS may still have its old address.
+            - {name: RPP_ADVERTISE, value: $(POD).rpp-voter.rpp.svc.cluster.local}
             - {name: RPP_FOUNDER, value: rpp-voter-0}
             - {name: RPP_CLUSTER, value: prod}
             - {name: RPP_CHAIN_ID, value: "7"}
             - {name: RPP_PASSPHRASE, valueFrom: {secretKeyRef: {name: rpp-root, key: passphrase}}}
-            - {name: RPP_IDENTITY, value: /joiner}
+            - {name: RPP_TOKEN_FILE, value: /tokens/$(POD)}
+            - {name: RPP_JOINER, value: /joiner}
             - {name: RPP_API, value: "rpp-voter-0.rpp-voter:7400,rpp-voter-1.rpp-voter:7400,rpp-voter-2.rpp-voter:7400"}
           ports:
             - {name: api, containerPort: 7400}
@@ -83,14 +87,21 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/rpp}
+            - {name: tokens, mountPath: /tokens, readOnly: true}
             - {name: joiner, mountPath: /joiner, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - name: tokens # Any token here keeps rpp-voter-0 from founding a second cluster.
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret: {name: rpp-voter-tokens, optional: true}
+              - secret: {name: rpp-worker-token, optional: true}
         - name: joiner
           secret:
             secretName: rpp-joiner
-            optional: true # there is none before the cluster is founded
+            optional: true # only for installations that join by an operator's identity
             defaultMode: 0440
             items:
               - {key: member.json, path: member.json}

@@ -1,11 +1,13 @@
-# Workers keep nothing: each joins when it starts. Only the container that joins has the identity
-# that it takes.
+# Workers keep nothing: each joins with the pool token in the secret rpp-worker-token when it starts,
+# and the leader removes it after it has gone. Without that token, the container that joins uses the
+# operator's identity in rpp-joiner. There is no replica count, because the autoscaler owns it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: rpp-worker
 spec:
-  replicas: 2
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 25%}
   selector:
     matchLabels: {app: rpp-worker}
   template:
@@ -24,9 +26,11 @@ spec:
       initContainers:
         - name: join
           image: rpp-node
+          imagePullPolicy: IfNotPresent
           command: [rpp-container, join-worker]
           env:
             - {name: RPP_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: RPP_TOKEN_FILE, value: /tokens/worker}
             - {name: RPP_IDENTITY, value: /joiner}
             - {name: RPP_API, value: "rpp-voter-0.rpp-voter:7400,rpp-voter-1.rpp-voter:7400,rpp-voter-2.rpp-voter:7400"}
           resources: &resources
@@ -38,11 +42,20 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/rpp}
+            - {name: tokens, mountPath: /tokens, readOnly: true}
             - {name: joiner, mountPath: /joiner, readOnly: true}
       containers:
         - name: node
           image: rpp-node
+          imagePullPolicy: IfNotPresent
           command: [rpp-container, worker]
+          env:
+            - {name: RPP_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: RPP_TOKEN_FILE, value: /tokens/worker}
+          ports:
+            - {name: api, containerPort: 7400}
+            - {name: gossip, containerPort: 7401}
+            - {name: gossip-udp, containerPort: 7401, protocol: UDP}
           readinessProbe:
             exec:
               command: [sh, -c, "rpp-node validator health --http 127.0.0.1:7402; case $? in 0|20) ;; *) exit 1 ;; esac"]
@@ -52,13 +65,17 @@ spec:
           securityContext: *security
           volumeMounts:
             - {name: data, mountPath: /var/lib/rpp}
+            - {name: tokens, mountPath: /tokens, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: data, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
+        - name: tokens
+          secret: {secretName: rpp-worker-token, optional: true, defaultMode: 0440}
         - name: joiner
           secret:
             secretName: rpp-joiner
+            optional: true
             defaultMode: 0440
             items:
               - {key: member.json, path: member.json}
