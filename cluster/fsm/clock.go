@@ -10,7 +10,8 @@ import (
 const maxLeapMS = int64(time.Hour / time.Millisecond)
 
 // CheckTime refuses an encoded command that is dated too far ahead of a voter's own clock: a
-// majority of those decides what time it is. One that is behind refuses nobody.
+// majority of those decides what time it is. One that is behind is refused only if it would set
+// the clock back.
 func CheckTime(command []byte, now time.Time) error {
 	if len(command) < 10 { // version, kind, time
 		return nil // nobody will read it
@@ -18,6 +19,9 @@ func CheckTime(command []byte, now time.Time) error {
 	ahead := int64(binary.LittleEndian.Uint64(command[2:])) - now.UnixMilli()
 	if ahead > maxLeapMS {
 		return fmt.Errorf("it dates a command %s ahead of this node's clock: set the clocks of both", time.Duration(min(ahead, 1<<43))*time.Millisecond)
+	}
+	if kind(command[1]) == kindRewind && ahead < -maxLeapMS {
+		return fmt.Errorf("it sets the cluster's clock to %s behind this node's clock: set the clocks of both", time.Duration(min(-ahead, 1<<43))*time.Millisecond)
 	}
 	return nil
 }

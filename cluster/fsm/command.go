@@ -85,6 +85,7 @@ const (
 	kindRecordRoots       kind = 130
 	kindRevokeStranger    kind = 131
 	kindSetMinVersion     kind = 140
+	kindRewind            kind = 145
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -108,6 +109,7 @@ var later = map[kind]uint8{
 	kindRecordRoots:     4,
 	kindRevokeStranger:  4,
 	kindSetMinVersion:   4,
+	kindRewind:          4,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -157,6 +159,7 @@ var commands = map[kind]func() Command{
 	kindRecordRoots:       func() Command { return new(RecordRoots) },
 	kindRevokeStranger:    func() Command { return new(RevokeStranger) },
 	kindSetMinVersion:     func() Command { return new(SetMinVersion) },
+	kindRewind:            func() Command { return new(Rewind) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -48,11 +48,18 @@ func (t *change) expireIntakes() {
 }
 
 func (t *change) expireJobs() {
-	for range maxForgotten {
-		j := t.ended.first()
-		if j == nil || j.FinishedMS+t.config.RetentionMS > t.nowMS {
-			return
+	var over []*Job
+	for j := range t.ended.jobs() {
+		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
+			over = append(over, j)
+		} else if t.peakMS == 0 || j.FinishedMS > t.peakMS {
+			break // the rest have finished later; up to the peak, a Rewind has mixed the dates
 		}
+		if len(over) == maxForgotten {
+			break
+		}
+	}
+	for _, j := range over {
 		t.forget(j)
 		t.result.Expired++
 	}

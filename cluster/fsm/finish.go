@@ -116,7 +116,7 @@ func (t *change) withdraw(j *Job, why Interest, reason string, match func(Subscr
 // finish ends a live job and lets the longest finished one go if there are too many.
 func (t *change) finish(old, next *Job, state JobState) {
 	next.State = state
-	next.FinishedMS, next.FinishIndex = t.nowMS, t.applied
+	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied // it may be from before a Rewind
 	t.replace(old, next)
 	switch state {
 	case Released:

@@ -122,11 +122,11 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		return fmt.Errorf("live, and nobody wants it")
 	case (j.State == Cancelled || j.State == Quarantined) && wanted:
 		return fmt.Errorf("%s, and somebody wants it", j.State)
-	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.nowMS:
+	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.latestMS():
 		return fmt.Errorf("accepted at %d, applied is %d", j.AcceptIndex, s.applied)
 	case j.Live() == final || j.Live() && j.FinishedMS != 0:
 		return fmt.Errorf("%s, finished at %d", j.State, j.FinishIndex)
-	case final && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.nowMS):
+	case final && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
 		return fmt.Errorf("accepted at %d, finished at %d, applied is %d", j.AcceptIndex, j.FinishIndex, s.applied)
 	case (j.State == Released) != (j.Release != nil):
 		return fmt.Errorf("%s, release %v", j.State, j.Release)

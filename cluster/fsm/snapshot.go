@@ -25,6 +25,7 @@ type Frozen struct {
 	applied    uint64
 	nowMS      int64
 	leap       leap
+	peakMS     int64
 	version    uint32 // of the log, and so of the snapshot
 	config     Configuration
 	voters     []NodeID
@@ -50,7 +51,7 @@ type Frozen struct {
 // Freeze is the state as it is now: a copy of pointers.
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
-		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, leap: s.leap, version: s.CommandVersion(), config: s.config,
+		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, leap: s.leap, peakMS: s.peakMS, version: s.CommandVersion(), config: s.config,
 		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, origin: s.origin, minVersion: s.minVersion,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
@@ -217,6 +218,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	if f.version >= 4 {
 		c.U32(&f.minVersion, "minimum circuit version")
 		f.origin.walk(c)
+		c.Millis(&f.peakMS, "peak")
 	}
 }
 

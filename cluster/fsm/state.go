@@ -11,6 +11,7 @@ type State struct {
 	applied uint64
 	nowMS   int64
 	leap    leap
+	peakMS  int64  // the latest time that a Rewind has left; 0 without one
 	version uint32 // in force; 0 before the first Finalise
 	config  Configuration
 	voters  []NodeID // sorted

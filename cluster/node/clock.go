@@ -14,17 +14,17 @@ type proposer struct {
 
 // Apply commits a command. If this node's clock is far ahead of the state's, as after months
 // in which the cluster was off, it has the clock told first: one command alone would be dated
-// by the clock as it stood, and what it ends would be forgotten at once.
+// by the clock as it stood, and what it ends would be forgotten at once. If the state's
+// clock is ahead, because the voters' clocks were, it has that clock set back first.
 func (p proposer) Apply(ctx context.Context, command []byte) (any, error) {
 	p.n.restoring.RLock()
 	defer p.n.restoring.RUnlock()
 	for range 2 {
-		now, leaps := p.n.cfg.Now().UnixMilli(), false
-		p.n.machine.View(func(s *fsm.State) { leaps = s.Leaps(now) })
-		if !leaps {
+		correction := p.clockCorrection()
+		if correction == nil {
 			break
 		}
-		tick, err := fsm.Encode(&fsm.Expire{Header: fsm.Header{NowMS: now, Actor: p.n.member.Name}})
+		tick, err := fsm.Encode(correction)
 		if err != nil {
 			return nil, err
 		}
@@ -33,4 +33,19 @@ func (p proposer) Apply(ctx context.Context, command []byte) (any, error) {
 		}
 	}
 	return p.raftAdapter.Apply(ctx, command)
+}
+
+// clockCorrection is the command that brings the state's clock to this node's; nil if none is
+// needed, or if the log's version does not allow it yet.
+func (p proposer) clockCorrection() (c fsm.Command) {
+	h := fsm.Header{NowMS: p.n.cfg.Now().UnixMilli(), Actor: p.n.member.Name}
+	p.n.machine.View(func(s *fsm.State) {
+		switch rewind := (&fsm.Rewind{Header: h}); {
+		case s.Leaps(h.NowMS):
+			c = &fsm.Expire{Header: h}
+		case s.Ahead(h.NowMS) > 0 && s.Allows(rewind) == nil:
+			c = rewind
+		}
+	})
+	return c
 }

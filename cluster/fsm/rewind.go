@@ -1,0 +1,102 @@
+package fsm
+
+import (
+	"slices"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm/internal/wire"
+)
+
+// maxAheadMS is how far the state's clock may be ahead of the leader's before it is set back.
+// New tokens last ten minutes by default, and must not be expired when they are created.
+const maxAheadMS = int64(time.Minute / time.Millisecond)
+
+// Ahead is how far the state's clock is ahead of a node's clock; zero if that is too little to
+// matter. It happens after a majority of the voters has run with clocks that were ahead.
+func (s *State) Ahead(nowMS int64) time.Duration {
+	if s.nowMS-nowMS <= maxAheadMS {
+		return 0
+	}
+	return time.Duration(min(s.nowMS-nowMS, 1<<43)) * time.Millisecond
+}
+
+// latestMS is the latest time that the clock has shown. No job has a later date.
+func (s *State) latestMS() int64 { return max(s.nowMS, s.peakMS) }
+
+// Rewind sets the clock back to the command's time. Voters acknowledge it only if their own
+// clocks agree (CheckTime). What began after that time keeps the time that it had left, and a
+// grace period that is over stays over. Jobs keep their dates: if the voters' clocks are in fact
+// behind, an earlier date would end the retention of a proof too soon.
+type Rewind struct{ Header }
+
+func (*Rewind) kind() kind { return kindRewind }
+
+func (*Rewind) walk(*wire.Coder) {}
+
+func (c *Rewind) apply(t *change) *fault.Error {
+	r := rewinding{change: t, toMS: max(c.NowMS, 1)}
+	if r.toMS >= t.nowMS {
+		return nil
+	}
+	r.tokens()
+	r.keys()
+	r.intakes()
+	r.requests()
+	t.peakMS, t.nowMS, t.leap = t.latestMS(), r.toMS, leap{}
+	return nil
+}
+
+// rewinding is a change that sets the clock back. Records are replaced, never modified, because
+// snapshots in progress share them. The order of the maps does not matter.
+type rewinding struct {
+	*change
+	toMS int64
+}
+
+// deadline moves a deadline back with the clock, but never ahead.
+func (r rewinding) deadline(ms int64) int64 { return min(ms, r.toMS+max(ms-r.nowMS, 0)) }
+
+func (r rewinding) tokens() {
+	for id, k := range r.State.tokens {
+		if k.CreatedMS > r.toMS {
+			next := *k
+			next.CreatedMS, next.SpentMS, next.ExpiresMS = r.toMS, min(k.SpentMS, r.toMS), r.deadline(k.ExpiresMS)
+			r.State.tokens[id] = &next
+		}
+	}
+	r.event(Event{Kind: TokensChanged})
+}
+
+func (r rewinding) keys() {
+	for id, list := range r.State.keys {
+		list = slices.Clone(list)
+		for i, k := range list {
+			if r.graceOver(k) || r.families[id.Family].RotatedMS > r.toMS {
+				next := *k
+				next.GraceUntilMS = r.deadline(k.GraceUntilMS)
+				list[i] = &next
+			}
+		}
+		r.State.keys[id] = list
+	}
+	r.event(Event{Kind: KeysChanged})
+}
+
+func (r rewinding) intakes() {
+	for key, q := range r.quarantine {
+		if q.Kind == ClosedTenant && q.AtMS > r.toMS {
+			next := *q
+			next.AtMS, next.UntilMS = r.toMS, r.deadline(q.UntilMS)
+			r.quarantine[key] = &next
+		}
+	}
+	r.event(Event{Kind: QuarantineChanged})
+}
+
+func (r rewinding) requests() {
+	r.control.Requests = slices.Clone(r.control.Requests)
+	for i := range r.control.Requests {
+		r.control.Requests[i].UntilMS = r.deadline(r.control.Requests[i].UntilMS)
+	}
+}
