@@ -160,6 +160,7 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 		if e.RetryAfter == 0 && e.Code != fault.CodeUnreachable && e.Code != fault.CodeNoQuorum && e.Code != fault.CodeOverload {
 			return nil, e
 		}
+		http.CloseIdleConnections() // a fleet behind one address has few connections to share
 		select {
 		case <-end.Done():
 			return nil, api.FromError(err)

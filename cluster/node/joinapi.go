@@ -76,7 +76,7 @@ func (c *newcomer) commands(name string) []fsm.Command {
 	}
 }
 
-// identify checks the newcomer's key and token. Nothing is changed for a caller that fails here.
+// identify checks the newcomer's key, token and request. Nothing is changed for a caller that fails here.
 func (n *Node) identify(ctx context.Context, req *internalv1.JoinRequest) (*newcomer, error) {
 	t, err := identity.ParseToken(req.Token)
 	if err != nil {
@@ -111,7 +111,13 @@ func (n *Node) identify(ctx context.Context, req *internalv1.JoinRequest) (*newc
 	if refusal != nil {
 		return nil, refusal
 	}
-	if identity.Role(c.token.Role) != t.Role {
+	role := identity.Role(c.token.Role)
+	if role.Node() {
+		if err := n.checkNode(c); err != nil {
+			return nil, err
+		}
+	}
+	if role != t.Role {
 		return nil, fault.New(fault.CodeToken, "the token's text names role %s, it was made for another", t.Role)
 	}
 	return c, nil

@@ -21,9 +21,6 @@ const placePause = time.Second
 // that are gone give way: the newcomer gets their name, their address or their seat.
 func (n *Node) makePlace(ctx context.Context, c *newcomer) error {
 	if identity.Role(c.token.Role).Node() {
-		if err := n.checkNode(c); err != nil {
-			return err
-		}
 		if err := n.freeAddress(ctx, c); err != nil {
 			return err
 		}
