@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"connectrpc.com/connect"
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/pacing"
 )
 
 // join serves JoinService.
@@ -67,12 +69,14 @@ func (h shards) Conduct(ctx context.Context, stream *connect.BidiStream[internal
 type workers struct{ s *Server }
 
 func (w workers) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
-	return w.s.ended(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: stream}))
+	paced := pacing.NewLeaderEnd(stream, proofBodyMax+journalBytesMax, time.Now)
+	defer paced.Close()
+	return w.s.ended(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }
 
-// checkedStream is a WorkerStream over connect's.
+// checkedStream checks each whole message that a worker sends.
 type checkedStream struct {
-	stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]
+	stream WorkerStream
 	checks session // of the goroutine that receives
 }
 

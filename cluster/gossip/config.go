@@ -30,6 +30,8 @@ type Config struct {
 	Bind         string
 	Advertise    string
 	CIDRsAllowed []netip.Prefix // empty: all
+	// Resolve finds at least one address of the name in Advertise; nil means hosts.Resolve.
+	Resolve func(ctx context.Context, name string) ([]netip.Addr, error)
 
 	Seeds []string // "host:port", asked again whenever this node sees nobody else
 
@@ -61,6 +63,9 @@ func (c *Config) fill() error {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+	if c.Resolve == nil {
+		c.Resolve = hosts.Resolve
+	}
 	c.Meta.ID = c.ID
 	switch {
 	case c.Cluster == "" || !printable(c.Cluster, NameBytesMax):
@@ -79,7 +84,7 @@ func (c *Config) fill() error {
 // everybody, at most 1.4 s after the first probe, and four to eight probe intervals of
 // suspicion, in which it may protest: below 10 s. A probe that gets no answer in time is
 // repeated by three others and over a stream.
-func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) (*memberlist.Config, error) {
+func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) *memberlist.Config {
 	m := memberlist.DefaultLANConfig()
 	m.Name = c.Name
 	m.Label = c.Cluster
@@ -104,14 +109,7 @@ func (c *Config) library(d *delegate, k *Keyring, t memberlist.Transport) (*memb
 			IP: p.Addr().AsSlice(), Mask: net.CIDRMask(p.Bits(), p.Addr().BitLen()),
 		})
 	}
-	if c.Advertise != "" {
-		host, port, err := splitAddress(c.Advertise)
-		if err != nil {
-			return nil, err
-		}
-		m.AdvertiseAddr, m.AdvertisePort = host, port
-	}
-	return m, nil
+	return m
 }
 
 func splitAddress(s string) (host string, port int, err error) {

@@ -22,6 +22,7 @@
 // docs/formats/gossip-meta.md has the bytes.
 //
 // Goroutines: one that merges what peers push, one that announces a changed Meta, one that
-// delivers events, one that looks for lost members, one that takes in streams, one for each join or leave in flight, and
-// memberlist's own. Close waits for all of them.
+// delivers events, one that looks for lost members, one that resolves an advertised name
+// again, one that takes in streams, one for each join or leave in flight, and memberlist's
+// own. Close waits for all of them.
 package gossip

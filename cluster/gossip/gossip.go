@@ -28,7 +28,7 @@ type Gossip struct {
 	table *table
 	del   *delegate
 	trans *tracked
-	list  *memberlist.Memberlist
+	list  atomic.Pointer[memberlist.Memberlist] // replaced when the advertised address changes
 
 	address string
 	cancel  context.CancelFunc
@@ -84,20 +84,19 @@ func Open(c Config) (*Gossip, error) {
 	g.del = &delegate{table: g.table, events: newEvents(), merges: make(chan []byte, mergeCountMax), stats: &counters{}}
 	g.del.meta.Store(&meta)
 	g.trans = newTracked(t)
-	conf, err := c.library(g.del, ring, g.trans)
+	var list *memberlist.Memberlist
+	at, settled, err := g.firstAddress()
 	if err == nil {
-		err = allowsSelf(conf)
-	}
-	if err == nil {
-		g.list, err = memberlist.Create(conf)
+		list, err = g.create(at)
 	}
 	if err != nil {
 		_ = g.trans.Shutdown()
 		g.trans.open.Wait()
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
+	g.list.Store(list)
 	if g.address = c.Advertise; g.address == "" { // a name is passed on as such: it may come to mean another address
-		g.address = g.list.LocalNode().Address()
+		g.address = at.String()
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	g.cancel = cancel
@@ -105,16 +104,10 @@ func Open(c Config) (*Gossip, error) {
 	g.work.Go(func() { g.announce(ctx) })
 	g.work.Go(func() { g.reconnect(ctx) })
 	g.work.Go(func() { g.del.events.run(ctx, g.table) })
-	return g, nil
-}
-
-// allowsSelf refuses ranges that leave this node out: memberlist would not find itself.
-func allowsSelf(c *memberlist.Config) error {
-	ip, _, err := c.Transport.FinalAdvertiseAddr(c.AdvertiseAddr, c.AdvertisePort)
-	if err != nil {
-		return err
+	if c.advertisedName() != "" {
+		g.work.Go(func() { g.followName(ctx, at, settled) })
 	}
-	return c.IPAllowed(ip)
+	return g, nil
 }
 
 // merge takes in what peers pushed.
@@ -157,7 +150,7 @@ func (g *Gossip) announce(ctx context.Context) {
 func (g *Gossip) updateNode(timeout time.Duration) error {
 	<-g.update
 	defer func() { g.update <- struct{}{} }()
-	return g.list.UpdateNode(timeout)
+	return g.list.Load().UpdateNode(timeout)
 }
 
 // SetMeta changes what the others see of this node; its ID stays. It does not wait. What
@@ -248,7 +241,7 @@ func (g *Gossip) call(ctx context.Context, f func() error) error {
 // enough.
 func (g *Gossip) Join(ctx context.Context, seeds []string) error {
 	err := g.call(ctx, func() error {
-		_, err := g.list.Join(seeds)
+		_, err := g.list.Load().Join(seeds)
 		return err
 	})
 	if err != nil {
@@ -280,10 +273,10 @@ func (g *Gossip) Leave(ctx context.Context) error {
 		// Gossip may miss somebody, who would take us for dead: tell each of them.
 		for _, m := range g.table.list() {
 			if m.Liveness == Alive && m.Name != g.conf.Name && ctx.Err() == nil {
-				_, _ = g.list.Join([]string{m.Address})
+				_, _ = g.list.Load().Join([]string{m.Address})
 			}
 		}
-		return g.list.Leave(timeout)
+		return g.list.Load().Leave(timeout)
 	})
 }
 
@@ -297,13 +290,14 @@ func (g *Gossip) Close() error {
 	}
 	g.closed = true
 	g.mu.Unlock()
-	g.calls.Wait() // each is bounded by memberlist's timeouts
-	err := g.list.Shutdown()
+	g.calls.Wait()            // each is bounded by memberlist's timeouts
+	err := g.trans.Shutdown() // while memberlist still takes what arrives
+	err = errors.Join(err, g.list.Load().Shutdown())
 	g.cancel()
 	g.work.Wait()
 	g.trans.open.Wait()
 	// memberlist does not say when its last probe has ended. One takes an interval, which
 	// grows with the troubles that this node had.
-	time.Sleep(time.Duration(g.list.GetHealthScore()+1)*g.conf.ProbeInterval + g.conf.ProbeTimeout)
+	time.Sleep(time.Duration(g.list.Load().GetHealthScore()+1)*g.conf.ProbeInterval + g.conf.ProbeTimeout)
 	return err
 }

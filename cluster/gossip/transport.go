@@ -1,15 +1,12 @@
 package gossip
 
 import (
-	"context"
 	"errors"
 	"net"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/memberlist"
-
-	"rpp-node/cluster/hosts"
 )
 
 // tracked is a transport that knows its open streams, so that Close can end them and wait
@@ -55,18 +52,6 @@ func (k *tracked) accept() {
 			return
 		}
 	}
-}
-
-// FinalAdvertiseAddr finds the IP address of a name, which is what memberlist spreads.
-func (k *tracked) FinalAdvertiseAddr(host string, port int) (net.IP, int, error) {
-	if host != "" {
-		ips, err := hosts.Resolve(context.Background(), host)
-		if err != nil {
-			return nil, 0, err
-		}
-		host = ips[0].String()
-	}
-	return k.Transport.FinalAdvertiseAddr(host, port)
 }
 
 func (k *tracked) StreamCh() <-chan net.Conn { return k.streams }

@@ -42,9 +42,7 @@ func Own(ctx context.Context, host string) ([]netip.Addr, error) {
 	}
 	var own []netip.Addr
 	for _, ip := range all {
-		var p net.PacketConn
-		if p, err = net.ListenPacket("udp", netip.AddrPortFrom(ip, 0).String()); err == nil {
-			p.Close()
+		if err = bindable(ip); err == nil {
 			own = append(own, ip)
 		}
 	}
@@ -52,4 +50,15 @@ func Own(ctx context.Context, host string) ([]netip.Addr, error) {
 		return nil, fmt.Errorf("host %q: none of its addresses is this machine's: %w", host, err)
 	}
 	return own, nil
+}
+
+// IsOwn says whether this machine can listen on an address.
+func IsOwn(ip netip.Addr) bool { return bindable(ip) == nil }
+
+func bindable(ip netip.Addr) error {
+	p, err := net.ListenPacket("udp", netip.AddrPortFrom(ip, 0).String())
+	if err != nil {
+		return err
+	}
+	return p.Close()
 }

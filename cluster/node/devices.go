@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/pacing"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
@@ -155,7 +156,7 @@ func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 	}
 	ctx, opened.cancel = context.WithCancel(ctx)
 	opened.stream = client.Workers.Session(ctx)
-	return opened, nil
+	return pacing.NewWorkerEnd(opened, opened.Close, time.Now), nil
 }
 
 // greetTimeout is how long a node may take to answer at all: as long as for its welcome. One

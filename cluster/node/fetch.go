@@ -7,9 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
-	"rpp-node/cluster/api"
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -57,14 +54,9 @@ func (n *Node) fetchFrom(ctx context.Context, address string, kind artifact.Kind
 	if kind == artifact.Key {
 		client = n.peers.anyAt(n, address)
 	}
+	from := n.download(client)
 	ask := func(index int) (*internalv1.ChunkResponse, error) {
-		ctx, cancel := context.WithTimeout(ctx, chunkTimeout)
-		defer cancel()
-		resp, err := client.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest[:], Index: uint32(index)}))
-		if err != nil {
-			return nil, api.FromError(err)
-		}
-		return resp.Msg, nil
+		return from.chunk(ctx, &internalv1.ChunkRequest{Digest: digest[:], Index: uint32(index)})
 	}
 	first, err := ask(0)
 	if err != nil {

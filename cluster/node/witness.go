@@ -80,18 +80,19 @@ func (w witnesses) Witness(ctx context.Context, digest fsm.Digest) ([]byte, erro
 // lease.
 func (w witnesses) Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error) {
 	req := &internalv1.ChunkRequest{Digest: g.WitnessDigest, Job: g.Job, Fence: g.Fence}
+	from := w.n.download(w.n.cluster)
 	var b []byte
 	for count := uint32(1); req.Index < count; req.Index++ {
-		resp, err := w.n.cluster.Peer.Chunk(ctx, connect.NewRequest(req))
+		resp, err := from.chunk(ctx, req)
 		if err != nil {
-			return nil, api.FromError(err)
+			return nil, err
 		}
-		if resp.Msg.Size > witnessBytes {
-			return nil, fault.New(fault.CodeTooBig, "a witness of %d bytes, at most %d", resp.Msg.Size, witnessBytes)
+		if resp.Size > witnessBytes {
+			return nil, fault.New(fault.CodeTooBig, "a witness of %d bytes, at most %d", resp.Size, witnessBytes)
 		}
-		count = resp.Msg.Count
-		b = append(b, resp.Msg.Data...)
-		if uint64(len(b)) > resp.Msg.Size {
+		count = resp.Count
+		b = append(b, resp.Data...)
+		if uint64(len(b)) > resp.Size {
 			return nil, fault.New(fault.CodeCorrupt, "a witness with more bytes than its size says")
 		}
 	}

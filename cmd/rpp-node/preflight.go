@@ -68,7 +68,7 @@ func (c *preflightCmd) Run(e *env) error {
 	if lacks := c.lacks(k); lacks != "" {
 		checks = append(checks, check{"files", checkWarn, lacks})
 	}
-	looks := []func(config.Config) []check{checkPorts, checkDisk, checkMemory, checkIdentity, checkAdvertised}
+	looks := []func(config.Config) []check{checkPorts, checkDisk, checkMemory, checkIdentity, checkAdvertised, checkReach}
 	if err := alreadyRuns(k.Node.Data); err != nil {
 		checks = append(checks, check{"node", checkFail, err.Error()})
 		looks = looks[1:] // it has the ports

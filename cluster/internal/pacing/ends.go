@@ -1,0 +1,133 @@
+package pacing
+
+import (
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+)
+
+type (
+	up   = *internalv1.WorkerMessage
+	down = *internalv1.LeaderMessage
+)
+
+const (
+	// grantBytesMax bounds a message of the leader. The largest is a grant with a witness of 1 MiB.
+	grantBytesMax = 8 << 20
+	// intakeTime is how long a worker may take to list a grant that it has received.
+	intakeTime = 3 * time.Second
+)
+
+// WorkerEnd is a worker's end of a session.
+type WorkerEnd struct {
+	link    link[up, down]
+	partial assembly
+	reports transit
+	end     func() error
+}
+
+// NewWorkerEnd wraps a stream. end closes that stream, and ends calls that wait.
+func NewWorkerEnd(stream Stream[up, down], end func() error, now func() time.Time) *WorkerEnd {
+	w := &WorkerEnd{end: end, link: link[up, down]{
+		stream: stream, now: now, bytesMax: grantBytesMax,
+		fragment: func(f *internalv1.Fragment) up {
+			return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Fragment{Fragment: f}}
+		},
+		ack:   &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_FragmentAck{FragmentAck: &internalv1.FragmentAck{}}},
+		empty: func() down { return &internalv1.LeaderMessage{} },
+	}}
+	w.link.start()
+	return w
+}
+
+// Send takes over a message. Only large reports keep their order; all else overtakes them.
+func (w *WorkerEnd) Send(m up) error {
+	if h := m.GetHello(); h != nil {
+		h.Fragments = true
+	}
+	if h := m.GetHeartbeat(); h != nil {
+		w.reports.list(h, w.link.now())
+	}
+	r := m.GetReport()
+	if r == nil || proto.Size(m) <= PieceMin {
+		return w.link.sendNow(m)
+	}
+	return w.link.sendInOrder(m, func() func() {
+		end := w.reports.add(r.Device, r.Fence)
+		return func() { end(w.link.now()) }
+	})
+}
+
+// Receive returns the leader's next message.
+func (w *WorkerEnd) Receive() (down, error) {
+	m, err := w.link.receive(&w.partial)
+	if m.GetWelcome().GetFragments() {
+		w.link.enable(m.GetWelcome())
+	}
+	return m, err
+}
+
+// Close may be called from any goroutine, more than once.
+func (w *WorkerEnd) Close() error {
+	defer w.link.close()
+	return w.end()
+}
+
+// LeaderEnd is the leader's end of a session.
+type LeaderEnd struct {
+	link    link[down, up]
+	partial assembly
+	grants  transit
+	offered atomic.Bool // the worker understands fragments
+}
+
+// NewLeaderEnd wraps a stream whose messages may have up to bytesMax bytes.
+func NewLeaderEnd(stream Stream[down, up], bytesMax int, now func() time.Time) *LeaderEnd {
+	l := &LeaderEnd{link: link[down, up]{
+		stream: stream, now: now, bytesMax: bytesMax,
+		fragment: func(f *internalv1.Fragment) down {
+			return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Fragment{Fragment: f}}
+		},
+		ack:   &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_FragmentAck{FragmentAck: &internalv1.FragmentAck{}}},
+		empty: func() up { return &internalv1.WorkerMessage{} },
+	}}
+	l.link.start()
+	return l
+}
+
+// Send takes over a message. Only renewals overtake: a revocation must follow its grant.
+func (l *LeaderEnd) Send(m down) error {
+	if w := m.GetWelcome(); w != nil && l.offered.Load() {
+		w.Fragments = true
+		l.link.enable(w)
+	}
+	if m.GetRenewal() != nil {
+		return l.link.sendNow(m)
+	}
+	return l.link.sendInOrder(m, func() func() {
+		g := m.GetGrant()
+		if g == nil {
+			return func() {}
+		}
+		end := l.grants.add(g.Device, g.Fence)
+		return func() { end(l.link.now().Add(intakeTime)) }
+	})
+}
+
+// Receive returns the worker's next message, unchecked.
+func (l *LeaderEnd) Receive() (up, error) {
+	m, err := l.link.receive(&l.partial)
+	if m.GetHello().GetFragments() {
+		l.offered.Store(true)
+	}
+	if h := m.GetHeartbeat(); h != nil {
+		l.grants.list(h, l.link.now())
+	}
+	return m, err
+}
+
+// Close ends the sending. It must be called before the stream's handler returns.
+func (l *LeaderEnd) Close() { l.link.close() }

@@ -1,0 +1,219 @@
+package pacing
+
+import (
+	"bytes"
+	"io"
+	"math"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+)
+
+// wire is one direction of a link with a fixed rate and an unlimited buffer, the worst case
+// for a heartbeat.
+type wire[M proto.Message] struct {
+	rate   float64 // bytes a second
+	queue  chan M
+	closed chan struct{}
+	count  int // of messages sent
+}
+
+type pipe[Out, In proto.Message] struct {
+	out *wire[Out]
+	in  *wire[In]
+}
+
+func (p pipe[Out, In]) Send(m Out) error {
+	p.out.count++
+	p.out.queue <- proto.CloneOf(m)
+	return nil
+}
+
+func (p pipe[Out, In]) Receive() (m In, err error) {
+	select {
+	case m = <-p.in.queue:
+		time.Sleep(time.Duration(float64(proto.Size(m)) / p.in.rate * float64(time.Second)))
+		return m, nil
+	case <-p.in.closed:
+		return m, io.EOF
+	}
+}
+
+const lease = 10 * time.Second
+
+var (
+	fence = &internalv1.Fence{Term: 1, Sequence: 7}
+	big   = bytes.Repeat([]byte("0123456789"), 100_000)
+)
+
+func hello() up {
+	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{}}}
+}
+
+func welcome() down {
+	return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{LeaseMs: lease.Milliseconds()}}}
+}
+
+func report() up {
+	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Report{Report: &internalv1.PartReport{Device: "w/0", Fence: fence, ProofFile: big}}}
+}
+
+func grant() down {
+	return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: &internalv1.Grant{Device: "w/0", Fence: fence, Witness: big}}}
+}
+
+func pipes(rate float64) (pipe[up, down], pipe[down, up]) {
+	closed := make(chan struct{})
+	u, d := &wire[up]{rate: rate, queue: make(chan up, 1024), closed: closed}, &wire[down]{rate: rate, queue: make(chan down, 1024), closed: closed}
+	return pipe[up, down]{u, d}, pipe[down, up]{d, u}
+}
+
+// session has exchanged Hello and Welcome. What each end receives later arrives in a channel.
+type session struct {
+	worker  *WorkerEnd
+	leader  *LeaderEnd
+	uplink  *wire[up]
+	atLead  chan up
+	atWork  chan down
+	readers sync.WaitGroup
+}
+
+func open(t *testing.T, rate float64) *session {
+	a, b := pipes(rate)
+	s := &session{
+		worker: NewWorkerEnd(a, func() error { close(a.in.closed); return nil }, time.Now), leader: NewLeaderEnd(b, 2*len(big), time.Now),
+		uplink: a.out, atLead: make(chan up, 1024), atWork: make(chan down, 1024),
+	}
+	s.readers.Go(func() { forward(s.leader.Receive, s.atLead) })
+	s.readers.Go(func() { forward(s.worker.Receive, s.atWork) })
+	t.Cleanup(func() { s.worker.Close(); s.leader.Close(); s.readers.Wait() })
+	s.worker.Send(hello())
+	<-s.atLead
+	s.leader.Send(welcome())
+	<-s.atWork
+	return s
+}
+
+func forward[M any](receive func() (M, error), to chan<- M) {
+	for m, err := receive(); err == nil; m, err = receive() {
+		to <- m
+	}
+}
+
+// At 256 kbit/s each message takes three leases. Until it has arrived, every heartbeat must
+// list its fence and be answered well within a lease.
+func TestSlowLinkKeepsTheLease(t *testing.T) {
+	for _, direction := range []string{"upload", "download"} {
+		synctest.Test(t, func(t *testing.T) {
+			s := open(t, 32_000)
+			if direction == "upload" {
+				s.worker.Send(report())
+			} else {
+				s.leader.Send(grant())
+			}
+			var arrived []byte
+			for beats := 0; arrived == nil; beats++ {
+				began := time.Now()
+				s.worker.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{
+					Heartbeat: &internalv1.Heartbeat{Devices: []*internalv1.DeviceState{{Name: "w/0"}}},
+				}})
+				m := <-s.atLead
+				if r := m.GetReport(); r != nil {
+					arrived = r.ProofFile
+					break
+				}
+				if w := m.GetHeartbeat().Devices[0].Waiting; len(w) != 1 || !proto.Equal(w[0], fence) {
+					t.Fatalf("%s: heartbeat %d lists %v", direction, beats, w)
+				}
+				s.leader.Send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{}}})
+				arrived = (<-s.atWork).GetGrant().GetWitness()
+				if took := time.Since(began); took > lease/4 {
+					t.Fatalf("%s: heartbeat %d was answered after %s", direction, beats, took)
+				}
+				time.Sleep(lease / 10)
+			}
+			if !bytes.Equal(arrived, big) {
+				t.Errorf("%s: the message has changed", direction)
+			}
+		})
+	}
+}
+
+func TestRevocationFollowsItsGrant(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, 32_000)
+		s.leader.Send(grant())
+		s.leader.Send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: fence}}})
+		if (<-s.atWork).GetGrant() == nil || (<-s.atWork).GetRevoke() == nil {
+			t.Error("the order has changed")
+		}
+	})
+}
+
+func TestFastLinkSendsWholeMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, 1e9)
+		s.worker.Send(report())
+		<-s.atLead
+		time.Sleep(memory / 10)
+		before := s.uplink.count
+		s.worker.Send(report())
+		if <-s.atLead; s.uplink.count != before+1 {
+			t.Errorf("the second report took %d messages", s.uplink.count-before)
+		}
+	})
+}
+
+func TestOlderReleasesGetWholeMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, oldLeader := pipes(1e9)
+		w := NewWorkerEnd(a, func() error { return nil }, time.Now)
+		defer w.Close()
+		oldLeader.Send(welcome())
+		w.Receive()
+		w.Send(report())
+		if m, _ := oldLeader.Receive(); m.GetReport() == nil {
+			t.Errorf("an older leader got %T", m.Of)
+		}
+		oldWorker, b := pipes(1e9)
+		l := NewLeaderEnd(b, len(big), time.Now)
+		defer l.Close()
+		oldWorker.Send(hello())
+		l.Receive()
+		l.Send(welcome())
+		l.Send(grant())
+		oldWorker.Receive()
+		if m, _ := oldWorker.Receive(); m.GetGrant() == nil {
+			t.Errorf("an older worker got %T", m.Of)
+		}
+	})
+}
+
+func TestInvalidFragments(t *testing.T) {
+	for name, c := range map[string]struct {
+		fragments []*internalv1.Fragment
+		want      fault.Code
+	}{
+		"too large":       {[]*internalv1.Fragment{{Data: []byte{1}, Remaining: 100}}, fault.CodeTooBig},
+		"an overflow":     {[]*internalv1.Fragment{{Data: []byte{1}, Remaining: math.MaxUint64}}, fault.CodeTooBig},
+		"empty":           {[]*internalv1.Fragment{{Remaining: 5}}, fault.CodeField},
+		"a changing size": {[]*internalv1.Fragment{{Data: []byte{1}, Remaining: 5}, {Data: []byte{1}, Remaining: 5}}, fault.CodeField},
+		"no message":      {[]*internalv1.Fragment{{Data: []byte{0xff}}}, fault.CodeField},
+	} {
+		worker, b := pipes(1e9)
+		l := NewLeaderEnd(b, 100, time.Now)
+		for _, f := range c.fragments {
+			worker.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Fragment{Fragment: f}})
+		}
+		if _, err := l.Receive(); !fault.Is(err, c.want) {
+			t.Errorf("%s: %v, want %s", name, err, c.want)
+		}
+		l.Close()
+	}
+}
