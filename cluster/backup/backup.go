@@ -77,14 +77,12 @@ type File struct {
 
 // Open reads the state and checks it. The proofs are read one by one, as they are asked for.
 func Open(r io.Reader) (*File, error) {
-	b := bufio.NewReader(r)
-	var raw bytes.Buffer
-	f := &File{}
-	var err error
-	if f.Index, f.Term, f.State, err = raft.ReadBackup(io.TeeReader(b, &raw)); err != nil {
+	state, err := raft.ReadBackup(r)
+	if err != nil {
 		return nil, err
 	}
-	f.Restorable = raw.Bytes()
+	f := &File{Index: state.Index, Term: state.Term, State: state.State, Restorable: state.Bytes}
+	b := bufio.NewReader(r)
 	if _, err := b.Peek(1); errors.Is(err, io.EOF) {
 		f.end = io.EOF
 		return f, nil

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm/internal/wire"
@@ -36,6 +37,9 @@ func (c *Configuration) check() *fault.Error {
 	}
 	return nil
 }
+
+// RetentionMS converts a retention to milliseconds, limited to the longest that Configure accepts.
+func RetentionMS(d time.Duration) int64 { return min(d, maxRetention).Milliseconds() }
 
 // Configure replaces the configuration. Jobs beyond new limits stay.
 type Configure struct {

@@ -3,6 +3,8 @@ package fsm
 import (
 	"maps"
 	"slices"
+
+	"rpp-node/cluster/fault"
 )
 
 // ArtifactKind is what an artifact is for.
@@ -40,11 +42,34 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 
 // JobArtifacts calls visit for the witness of every job and for every released proof. endedMS is
 // when the job ended, or 0 if it is live. An artifact may be visited more than once.
-func (s *State) JobArtifacts(visit func(kind ArtifactKind, d Digest, endedMS int64)) {
+func (s *State) JobArtifacts(visit func(d Digest, endedMS int64)) {
 	for j := range s.all.jobs() {
-		visit(WitnessArtifact, j.WitnessDigest, j.FinishedMS)
+		visit(j.WitnessDigest, j.FinishedMS)
 		if j.State == Released {
-			visit(ProofArtifact, j.Release.ProofDigest, j.FinishedMS)
+			visit(j.Release.ProofDigest, j.FinishedMS)
 		}
 	}
 }
+
+// LostJobs counts the jobs that have failed because their witness or proof was lost.
+func (s *State) LostJobs() (count int) {
+	for j := range s.ended.jobs() {
+		if j.State == Failed && j.Code == fault.CodeLost {
+			count++
+		}
+	}
+	return count
+}
+
+// HasWitness reports whether any job in the state has that witness.
+func (s *State) HasWitness(d Digest) bool {
+	for j := range s.all.jobs() {
+		if j.WitnessDigest == d {
+			return true
+		}
+	}
+	return false
+}
+
+// WitnessQuarantined reports whether the quarantine has an entry for that witness.
+func (s *State) WitnessQuarantined(d Digest) bool { return s.notSetAside(d) != nil }

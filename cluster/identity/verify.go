@@ -30,6 +30,10 @@ type Trust struct {
 	// means that nobody is known.
 	Member func(Identity) bool
 
+	// Lost says that an issuer, which a root signed at that time, belongs to a voter that was
+	// lost before a recovery. Such a voter counts as removed. Nil means that none was lost.
+	Lost func(owner NodeID, signed time.Time) bool
+
 	// Worker says that a worker is a member now. Pool workers are removed without a
 	// revocation, so the certificate of any other worker is refused. Nil accepts every worker.
 	Worker func(NodeID) bool
@@ -151,11 +155,21 @@ func (v *Verifier) issuers(id Identity, path []*x509.Certificate) error {
 		if n.kind != want {
 			return unauthenticated("signed by %s, want %s", n.kind, want)
 		}
-		if v.trust.Revoked != nil && want == kindIssuer && v.trust.Revoked(n.id) && (v.trust.Member == nil || !v.trust.Member(id)) {
+		if want == kindIssuer && v.removed(n.id, c, path[i+1]) && (v.trust.Member == nil || !v.trust.Member(id)) {
 			return fault.New(fault.CodeRevoked, "%s %s is no member, and voter %s, which was removed, stands above its certificate", id.Role, id.ID.Short(), n.id.Short())
 		}
 	}
 	return nil
+}
+
+// removed reports whether the owner of an issuer was removed or lost. Only a root's signature has
+// a date that the owner cannot choose.
+func (v *Verifier) removed(owner NodeID, issuer, parent *x509.Certificate) bool {
+	if v.trust.Revoked != nil && v.trust.Revoked(owner) {
+		return true
+	}
+	// A root has the same kind of subject as a bridge.
+	return v.trust.Lost != nil && !isBridge(issuer) && isBridge(parent) && v.trust.Lost(owner, issuer.NotBefore.Add(backdate))
 }
 
 // pinned finds the root of the token in the chain that the server presented.

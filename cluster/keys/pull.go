@@ -69,14 +69,15 @@ func kindName(k keycache.Kind) string {
 	return "proving"
 }
 
-// pullBlob gets one blob, unless its bytes are there already. One that no peer has is derived: a leader
-// may be lost before anybody has pulled what it has registered.
+// pullBlob gets one blob, unless its bytes are there already. A blob that no reachable peer has is
+// derived: a leader may be lost before anybody has pulled what it has registered, and a recovered
+// cluster starts without any.
 func (c *Cache) pullBlob(ctx context.Context, k fsm.Key, b blob) error {
 	if have, err := c.cfg.Blobs.Has(artifact.Digest(b.digest)); err != nil || have {
 		return err
 	}
 	absent := c.cfg.Peers.Fetch(ctx, b.digest, int64(b.bytes))
-	if !fault.Is(absent, fault.CodeNotFound) {
+	if ctx.Err() != nil || !fault.Is(absent, fault.CodeNotFound) && !fault.Is(absent, fault.CodeUnreachable) {
 		return absent
 	}
 	vk, data, err := c.compute(k.VariantID)

@@ -1,12 +1,10 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -15,6 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/raft"
 	"rpp-node/scheduler"
 )
@@ -65,6 +64,9 @@ func (c clusterService) Remove(ctx context.Context, caller api.Caller, req *rppv
 	n := c.n
 	m, err := n.memberOf(req.Node)
 	if err != nil {
+		if id, bad := identity.ParseNodeID(req.Node); bad == nil {
+			return n.removeStranger(ctx, caller, fsm.NodeID(id))
+		}
 		return nil, err
 	}
 	if m.ID == n.id {
@@ -149,6 +151,7 @@ func (c clusterService) Snapshot(ctx context.Context, caller api.Caller, _ *rppv
 }
 
 func (c clusterService) Backup(ctx context.Context, caller api.Caller, _ *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error {
+	c.n.recordRoots(ctx)
 	sum := blake3.New()
 	w := &sender{send: func(b []byte) error {
 		sum.Write(b)
@@ -187,75 +190,6 @@ func (s *sender) flush() error {
 		return nil
 	}
 	return s.send(s.buffer)
-}
-
-func (c clusterService) Restore(ctx context.Context, caller api.Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error) {
-	first, err := receive()
-	if err != nil {
-		return nil, err
-	}
-	r := &receiver{pending: first.Data, receive: receive}
-	b, err := io.ReadAll(io.LimitReader(r, maxBackupBytes+1))
-	if err != nil {
-		return nil, err
-	}
-	if len(b) > maxBackupBytes {
-		return nil, fault.New(fault.CodeTooBig, "a backup of more than %d bytes", maxBackupBytes)
-	}
-	if d := digestOf(b); string(d[:]) != string(first.Digest) {
-		return nil, fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
-	}
-	if err := c.n.approved(ctx, caller, "restore the backup with digest %x", first.Digest); err != nil {
-		return nil, err
-	}
-	// What outlives the restore must be all that there is: nothing is proposed meanwhile.
-	c.n.restoring.Lock()
-	defer c.n.restoring.Unlock()
-	if err := c.n.linearize(ctx); err != nil {
-		return nil, err
-	}
-	if err := c.n.raft.Restore(ctx, bytes.NewReader(b)); err != nil {
-		return nil, err // Raft tells a bad backup from a lost leadership
-	}
-	resp := &rppv1.RestoreResponse{Index: c.n.raft.AppliedIndex()}
-	c.n.machine.View(func(s *fsm.State) { k := s.Counters(); resp.Jobs = uint32(k.Live + k.Finished) })
-	c.n.record(caller, "cluster.restore", hex.EncodeToString(first.Digest))
-	return resp, nil
-}
-
-// adaptBackup makes of a backup's state the one that the cluster goes on with.
-func (n *Node) adaptBackup(state []byte) ([]byte, error) {
-	s, err := fsm.ReadSnapshot(bytes.NewReader(state))
-	if err != nil {
-		return nil, err
-	}
-	var refused *fault.Error
-	n.machine.View(func(present *fsm.State) { refused = s.Succeed(present) })
-	if refused != nil {
-		return nil, refused
-	}
-	var b bytes.Buffer
-	_, err = s.Freeze().WriteTo(&b)
-	return b.Bytes(), err
-}
-
-// receiver reads messages as a stream of bytes.
-type receiver struct {
-	pending []byte
-	receive func() (*rppv1.RestoreRequest, error)
-}
-
-func (r *receiver) Read(p []byte) (int, error) {
-	for len(r.pending) == 0 {
-		m, err := r.receive()
-		if err != nil {
-			return 0, err // io.EOF at the end
-		}
-		r.pending = m.Data
-	}
-	n := copy(p, r.pending)
-	r.pending = r.pending[n:]
-	return n, nil
 }
 
 func (c clusterService) ListQuarantine(ctx context.Context, _ api.Caller, _ *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {

@@ -29,16 +29,25 @@ func (s keyService) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Ro
 	if err := n.linearize(ctx); err != nil {
 		return nil, err
 	}
-	if err := n.approved(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
-		return nil, err
-	}
 	now := n.familyOf(f.Name)
-	until := n.cfg.Now().Add(grace).UnixMilli()
-	if _, err := n.propose(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: max(now.Epoch, 1) + 1, GraceUntilMS: until}); err != nil {
-		return nil, err
+	next, until := max(now.Epoch, 1)+1, n.cfg.Now().Add(grace).UnixMilli()
+	switch {
+	case req.Epoch == now.Epoch && now.RotatedMS != 0:
+		// This is a retry. The first call may have ended before it wrote its audit record.
+		until = n.formerGrace(now)
+		n.record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "repeated", "true")
+	case req.Epoch != 0 && req.Epoch != next:
+		return nil, fault.New(fault.CodeField, "epoch: %d, but the next epoch of %s is %d", req.Epoch, f.Name, next)
+	default:
+		if err := n.approved(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
+			return nil, err
+		}
+		if _, err := n.propose(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: next, GraceUntilMS: until}); err != nil {
+			return nil, err
+		}
+		now = n.familyOf(f.Name)
+		n.record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "grace", grace.String())
 	}
-	now = n.familyOf(f.Name)
-	n.record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "grace", grace.String())
 	n.endEpochs(ctx)
 	for _, id := range keys.Wanted(f, n.commands()) {
 		_, err := n.ensureKey(ctx, id)
@@ -53,6 +62,19 @@ func (s keyService) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Ro
 		}
 	}
 	return &rppv1.RotateResponse{Epoch: now.Epoch, RotatedMs: now.RotatedMS, GraceUntilMs: until}, nil
+}
+
+// formerGrace is when the grace of the epoch before a family's present one ends.
+func (n *Node) formerGrace(f fsm.Family) int64 {
+	until := f.RotatedMS // it is over if the keys of that epoch are forgotten
+	n.machine.View(func(s *fsm.State) {
+		for _, k := range s.Keys() {
+			if k.Family == f.Name {
+				until = max(until, k.GraceUntilMS)
+			}
+		}
+	})
+	return until
 }
 
 // familyOf is how a family's keys stand; zero if it has none yet.

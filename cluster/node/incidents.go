@@ -119,9 +119,16 @@ func (i incidentService) Lift(ctx context.Context, caller api.Caller, req *rppv1
 
 func (i incidentService) Quarantine(ctx context.Context, caller api.Caller, req *rppv1.QuarantineRequest) (*rppv1.QuarantineResponse, error) {
 	n := i.n
+	if err := n.linearize(ctx); err != nil {
+		return nil, err
+	}
 	c, err := i.quarantine(req)
 	if err != nil {
 		return nil, err
+	}
+	resp := &rppv1.QuarantineResponse{Subject: req.Subject, Warning: i.unmatched(ctx, c)}
+	if w, ok := c.(*fsm.QuarantineWitness); ok {
+		resp.Subject = w.Witness.String()
 	}
 	ended := func() (total uint64) {
 		n.machine.View(func(s *fsm.State) { total = s.Counters().Totals.Quarantined })
@@ -131,8 +138,51 @@ func (i incidentService) Quarantine(ctx context.Context, caller api.Caller, req 
 	if _, err := n.propose(ctx, caller, c); err != nil {
 		return nil, err
 	}
-	n.record(caller, "quarantine.add", req.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
-	return &rppv1.QuarantineResponse{Ended: uint32(ended() - before)}, nil
+	n.record(caller, "quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
+	resp.Ended = uint32(ended() - before)
+	return resp, nil
+}
+
+// unmatched returns a warning if a quarantine command matches nothing that the cluster knows. Such
+// an entry is still added, because it also applies to what comes later.
+func (i incidentService) unmatched(ctx context.Context, c fsm.Command) (warning string) {
+	if c, ok := c.(*fsm.QuarantineDevice); ok {
+		view, _ := i.n.leader.View(ctx)
+		for _, d := range view.Devices {
+			if string(d.ID) == c.Device {
+				return ""
+			}
+		}
+		return fmt.Sprintf("no device %s is connected; 'rpp-node cluster status' lists the devices", c.Device)
+	}
+	i.n.machine.View(func(s *fsm.State) {
+		switch c := c.(type) {
+		case *fsm.QuarantineWitness:
+			if !s.HasWitness(c.Witness) {
+				warning = "no job has this witness or this ID; 'rpp-node validator proofs get' shows the digest of a job's witness"
+			}
+		case *fsm.QuarantineSpec:
+			if j, ok := s.Job(fsm.JobID(c.Spec)); !ok || !j.Known(c.Tenant) {
+				warning = fmt.Sprintf("tenant %s has no job with this ID; 'rpp-node validator proofs list' lists the jobs", c.Tenant)
+			}
+		case *fsm.QuarantineNode:
+			if m, ok := s.Member(c.Node); ok && m.Role != fsm.RoleWorker && m.Role != fsm.RoleVoter {
+				warning = fmt.Sprintf("%s is not a node and has no devices; to shut it out, run 'rpp-node cluster remove'", m.Name)
+			}
+		}
+	})
+	return warning
+}
+
+// witnessOf returns the witness of the job with that ID, or d itself if there is no such job. Job
+// IDs and witness digests look alike.
+func (n *Node) witnessOf(d fsm.Digest) fsm.Digest {
+	n.machine.View(func(s *fsm.State) {
+		if j, ok := s.Job(fsm.JobID(d)); ok {
+			d = j.WitnessDigest
+		}
+	})
+	return d
 }
 
 // quarantine is the command that a request comes to.
@@ -146,7 +196,7 @@ func (i incidentService) quarantine(req *rppv1.QuarantineRequest) (fsm.Command, 
 		if req.Kind == "spec" {
 			return &fsm.QuarantineSpec{Tenant: req.Tenant, Spec: d, Reason: req.Reason}, nil
 		}
-		return &fsm.QuarantineWitness{Witness: d, Reason: req.Reason}, nil
+		return &fsm.QuarantineWitness{Witness: i.n.witnessOf(d), Reason: req.Reason}, nil
 	case "device":
 		name, _, ok := strings.Cut(req.Subject, "/")
 		if !ok {
@@ -178,8 +228,12 @@ func (n *Node) liftWitness(ctx context.Context, caller api.Caller, subject strin
 	if err != nil {
 		return err
 	}
+	var listed bool
+	if n.machine.View(func(s *fsm.State) { listed = s.WitnessQuarantined(d) }); !listed {
+		d = n.witnessOf(d)
+	}
 	if _, err = n.propose(ctx, caller, &fsm.QuarantineWitness{Witness: d, Lift: true}); err == nil {
-		n.record(caller, "quarantine.lift", subject, "kind", "witness")
+		n.record(caller, "quarantine.lift", d.String(), "kind", "witness")
 	}
 	return err
 }

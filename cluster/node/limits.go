@@ -68,10 +68,9 @@ const (
 	// newsPatience is how long who calls waits for the news that it has joined.
 	newsPatience = 2 * time.Second
 	// expirePause lies between two rounds of forgetting what is over.
-	expirePause  = 5 * time.Second
-	collectPause = time.Minute
-	checkPause   = time.Hour
-	repairPause  = 2 * time.Second
+	expirePause = 5 * time.Second
+	checkPause  = time.Hour
+	repairPause = 2 * time.Second
 	// meetPause lies between two looks whether gossip knows anybody.
 	meetPause = 2 * time.Second
 	// seekPause lies between two looks for voters while nobody leads, keepPause between two

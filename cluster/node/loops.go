@@ -20,6 +20,7 @@ func (n *Node) openLoops() error {
 		n.loop(n.readLog)
 		n.loop(n.leader.Run)
 		n.loop(n.upkeep)
+		n.loop(n.collectLoop)
 		n.loop(n.tendFleet)
 		n.loop(n.assessLoop)
 		n.loop(n.recordLoad)

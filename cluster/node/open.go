@@ -66,7 +66,7 @@ func (n *Node) openIdentity() error {
 		},
 	})
 	n.verifier = identity.NewVerifier(identity.Trust{
-		Cluster: n.member.Cluster, Roots: c.Roots(), Now: n.cfg.Now, Revoked: n.revoked, Member: n.isMember, Worker: n.isWorker,
+		Cluster: n.member.Cluster, Roots: c.Roots(), Now: n.cfg.Now, Revoked: n.revoked, Member: n.isMember, Lost: n.lostIssuer, Worker: n.isWorker,
 	})
 	if c.Identity().Ended(n.cfg.Now()) {
 		n.log.Info("the certificate ended while this node was down", "ended", c.Identity().NotAfter)
@@ -122,10 +122,7 @@ func (n *Node) openData() (err error) {
 	if quota == 0 {
 		quota = 1 << 60 // the head-room is the limit
 	}
-	n.artifacts, err = artifact.New(n.data, artifact.Options{QuotaBytes: quota, Now: n.cfg.Now, Rand: n.cfg.Rand, Sealer: seal,
-		// What nothing refers to any more, such as the witness of a job that has ended.
-		Grace: time.Duration(n.cfg.Config.Store.KeepWitnesses),
-	})
+	n.artifacts, err = artifact.New(n.data, artifact.Options{QuotaBytes: quota, Now: n.cfg.Now, Rand: n.cfg.Rand, Sealer: seal})
 	if err != nil {
 		return err
 	}

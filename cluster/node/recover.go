@@ -42,6 +42,8 @@ type Recovered struct {
 	Jobs    int
 	Proofs  int           // that have come back
 	Members []*fsm.Member // but for the new voter and its operator
+	// RootChecked is false if the backup is too old to name its roots.
+	RootChecked bool
 }
 
 // Recover makes the data directory of a voter that goes on as the cluster of a backup: with
@@ -61,13 +63,17 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, fault.New(fault.CodeBackup, "%w", err)
 	case state.Cluster() != r.Cluster:
 		return nil, fault.New(fault.CodeWrongCluster, "the backup is of cluster %s, the root of %s", state.Cluster(), r.Cluster)
+	case len(state.Roots()) > 0 && !r.Root.Continues(state.Roots()):
+		refusal := fault.New(fault.CodeWrongCluster, "the root belongs to another cluster that is also named %s: no member of the backup would trust it", r.Cluster)
+		refusal.Remedy = "give --root the root.sealed of the cluster that made the backup"
+		return nil, refusal
 	}
 	for _, m := range state.Members() {
 		if m.Name == r.Config.Node.Name && m.Role != fsm.RoleVoter {
 			return nil, fault.New(fault.CodeNameTaken, "name %q is that of a %s in the backup", m.Name, m.Role)
 		}
 	}
-	out := &Recovered{TakenMS: state.NowMS()}
+	out := &Recovered{TakenMS: state.NowMS(), RootChecked: len(state.Roots()) > 0}
 	if out.ChainID, err = r.chain(state); err != nil {
 		return nil, err
 	}

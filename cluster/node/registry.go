@@ -16,6 +16,8 @@ type told struct {
 	voters []*internalv1.Peer
 	// rotatedMS is when the cluster last rotated a key.
 	rotatedMS int64
+	// recoveredMS is when the cluster was last recovered from a backup.
+	recoveredMS int64
 	// revoked are those who were removed.
 	revoked map[fsm.NodeID]struct{}
 }

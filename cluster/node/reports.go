@@ -126,6 +126,7 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 		n.tellRoster(req.WorkersDigest, resp)
 	}
 	n.machine.View(func(s *fsm.State) {
+		resp.RecoveredMs = s.RecoveredMS()
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			resp.AuditSequence, resp.AuditHead = m.AuditSequence, anchorBytes(m)
 			resp.Assessment = n.assessmentFor(m)
@@ -239,7 +240,7 @@ func (n *Node) report(ctx context.Context) bool {
 
 // learn takes in what a leader has told.
 func (n *Node) learn(m *internalv1.ReportResponse) {
-	t := &told{voters: m.Voters, rotatedMS: m.LastKeyRotationMs, revoked: map[fsm.NodeID]struct{}{}}
+	t := &told{voters: m.Voters, rotatedMS: m.LastKeyRotationMs, recoveredMS: m.RecoveredMs, revoked: map[fsm.NodeID]struct{}{}}
 	for _, r := range m.Revoked {
 		if len(r.Id) == 32 {
 			t.revoked[fsm.NodeID(r.Id)] = struct{}{}

@@ -69,7 +69,7 @@ func (n *Node) gossipSeeds() []string {
 
 // upkeep is the leader's housekeeping, and each voter's.
 func (n *Node) upkeep(ctx context.Context) {
-	var collected, expired, anchored time.Time
+	var expired, anchored time.Time
 	for {
 		now := n.cfg.Now()
 		n.cutOff()
@@ -81,15 +81,6 @@ func (n *Node) upkeep(ctx context.Context) {
 			}
 			if now.Sub(anchored) >= anchorPause && n.anchorAll(ctx, now) {
 				anchored = now
-			}
-		}
-		if now.Sub(collected) >= collectPause {
-			collected = now
-			if err := n.collect(ctx, now); err != nil && ctx.Err() == nil {
-				n.log.Warn("collecting artifacts", "error", err)
-			}
-			if !n.data.BallastHeld() {
-				n.data.RestoreBallast()
 			}
 		}
 		select {
@@ -191,7 +182,7 @@ func (n *Node) configure(ctx context.Context) {
 	want := now
 	want.LiveJobsMax = uint32(n.cfg.Config.Limits.QueueJobs)
 	want.JobsPerTenantMax = uint32(n.cfg.Config.Limits.TenantJobs)
-	want.RetentionMS = time.Duration(n.cfg.Config.Store.KeepProofs).Milliseconds()
+	want.RetentionMS = fsm.RetentionMS(time.Duration(n.cfg.Config.Store.KeepProofs))
 	if want != now {
 		n.try(ctx, &fsm.Configure{Configuration: want})
 	}
@@ -252,44 +243,6 @@ func (n *Node) referenced() map[artifact.Digest]artifact.Kind {
 		})
 	})
 	return set
-}
-
-// collect deletes what nothing refers to, by a plan that is written down first. A state that
-// is behind the leader's, as at the start, does not know of jobs whose bytes are here; what
-// is put later is pinned.
-func (n *Node) collect(ctx context.Context, now time.Time) error {
-	if n.catchUp(ctx) != nil {
-		return nil
-	}
-	if err := n.expireTimelines(now); err != nil {
-		n.log.Warn("expiring timelines", "error", err)
-	}
-	if err := n.loadShelf().Expire(now); err != nil {
-		n.log.Warn("expiring the recorded load", "error", err)
-	}
-	keep, err := n.keyIndex.Blobs()
-	if err != nil {
-		return err
-	}
-	refs := n.referenced()
-	referenced := func(d artifact.Digest) bool { _, ok := refs[d]; return ok || keep[d] }
-	plan, pending, err := n.artifacts.PendingPlan()
-	if err != nil {
-		return err
-	}
-	if !pending {
-		if plan, err = n.artifacts.Plan(now, referenced); err != nil {
-			return err
-		}
-	}
-	if len(plan.Items) == 0 {
-		return nil
-	}
-	done, err := n.artifacts.Execute(ctx, plan, referenced)
-	if done.DeletedCount > 0 {
-		n.log.Info("artifacts collected", "count", done.DeletedCount, "bytes", done.DeletedBytes)
-	}
-	return err
 }
 
 // repairs gets what the state refers to and this node lacks: it was away, or in the

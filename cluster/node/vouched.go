@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -82,11 +83,17 @@ func (n *Node) vouch(ctx context.Context, j *fsm.Job, file []byte) error {
 	return err
 }
 
+// verifyingKeyPatience bounds the wait for a verifying key from other nodes, which may all be gone.
+const verifyingKeyPatience = 5 * time.Second
+
 // verifyingKey is the key that a job's proof is judged by. Those of former epochs are no longer
-// kept, and derived anew.
+// kept, and derived anew. So is a key that the other nodes do not deliver in time.
 func (n *Node) verifyingKey(ctx context.Context, j *fsm.Job) (*key.Verifying, error) {
-	vk, err := n.keys.Verifying(ctx, j.Fingerprint)
-	if !fault.Is(err, fault.CodeKeyMissing) {
+	pull, cancel := context.WithTimeout(ctx, verifyingKeyPatience)
+	defer cancel()
+	vk, err := n.keys.Verifying(pull, j.Fingerprint)
+	late := err != nil && pull.Err() != nil && ctx.Err() == nil
+	if !late && !fault.Is(err, fault.CodeKeyMissing) {
 		return vk, err
 	}
 	return n.named.Named(j.Family, j.Variant, j.Profile, j.Hash, key.Digest(j.Fingerprint))

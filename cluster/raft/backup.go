@@ -121,60 +121,89 @@ func (n *Node) Restore(ctx context.Context, r io.Reader) error {
 	return err
 }
 
-// ReadBackup reads what Backup wrote without a cluster: the state, and which index and term
-// it is of. It reads no further than that.
-func ReadBackup(r io.Reader) (index, term uint64, state []byte, err error) {
-	meta, state, err := readState(r)
+// Backup is what Node.Backup wrote, read and checked.
+type Backup struct {
+	Index, Term uint64
+	State       []byte // a part of Bytes
+	Bytes       []byte // the header, the state and the digest
+}
+
+// ReadBackup reads what Node.Backup wrote without a cluster, and reads no further than that. It
+// checks the header first. If r can seek, it also checks the size and the digest before it
+// allocates memory for the state.
+func ReadBackup(r io.Reader) (*Backup, error) {
+	b, err := readState(r)
 	if err != nil {
-		return 0, 0, nil, fault.New(fault.CodeBackup, "%w", err)
+		return nil, fault.New(fault.CodeBackup, "%w", err)
 	}
-	return meta.Index, meta.Term, state, nil
+	return b, nil
 }
 
 // readBackup reads a whole file and checks it before anything is touched.
 func readBackup(r io.Reader) (*hraft.SnapshotMeta, []byte, error) {
-	meta, state, err := readState(r)
+	b, err := readState(r)
 	if err != nil {
 		return nil, nil, err
 	}
 	if n, _ := io.ReadFull(r, make([]byte, 1)); n > 0 {
-		return nil, nil, fmt.Errorf("%w: state: more than its %d bytes and a digest", ErrBackup, len(state))
+		return nil, nil, fmt.Errorf("%w: state: more than its %d bytes and a digest", ErrBackup, len(b.State))
 	}
-	return meta, state, nil
+	return &hraft.SnapshotMeta{Version: hraft.SnapshotVersionMax, Index: b.Index, Term: b.Term, Size: int64(len(b.State))}, b.State, nil
 }
 
-func readState(r io.Reader) (*hraft.SnapshotMeta, []byte, error) {
+func readState(r io.Reader) (*Backup, error) {
 	head := make([]byte, backupHeaderBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return nil, nil, fmt.Errorf("%w: header: %w", ErrBackup, err)
+		return nil, fmt.Errorf("%w: header: %w", ErrBackup, err)
 	}
 	if string(head[:len(backupMagic)]) != backupMagic {
-		return nil, nil, fmt.Errorf("%w: magic: not a backup", ErrBackup)
+		return nil, fmt.Errorf("%w: magic: not a backup", ErrBackup)
 	}
 	b := head[len(backupMagic):]
 	if v := binary.LittleEndian.Uint32(b); v != backupVersion {
-		return nil, nil, fmt.Errorf("%w: version: %d, this release reads %d", ErrBackup, v, backupVersion)
+		return nil, fmt.Errorf("%w: version: %d, this release reads %d", ErrBackup, v, backupVersion)
 	}
 	index, term, size := binary.LittleEndian.Uint64(b[4:]), binary.LittleEndian.Uint64(b[12:]), binary.LittleEndian.Uint64(b[20:])
 	if size > SnapshotBytesMax {
-		return nil, nil, fmt.Errorf("%w: size: %d bytes, at most %d", ErrBackup, size, SnapshotBytesMax)
+		return nil, fmt.Errorf("%w: size: %d bytes, at most %d", ErrBackup, size, SnapshotBytesMax)
 	}
-	// What is read grows with what is there, not with what the header says.
-	rest, err := io.ReadAll(io.LimitReader(r, int64(size)+blake3Bytes))
-	if err != nil {
-		return nil, nil, fmt.Errorf("%w: state: %w", ErrBackup, err)
+	// From a pipe, the buffer grows with the bytes that arrive, not with the size in the header.
+	whole := bytes.NewBuffer(bytes.Clone(head))
+	if file, ok := r.(io.Seeker); ok {
+		if start, err := file.Seek(0, io.SeekCurrent); err == nil {
+			if err := copyState(io.Discard, r, head, int64(size)); err != nil {
+				return nil, err
+			}
+			if _, err := file.Seek(start, io.SeekStart); err != nil {
+				return nil, err
+			}
+			whole.Grow(int(size) + blake3Bytes)
+		}
 	}
-	if uint64(len(rest)) != size+blake3Bytes {
-		return nil, nil, fmt.Errorf("%w: state: %d bytes and a digest expected, %d bytes found", ErrBackup, size, len(rest))
+	if err := copyState(whole, r, head, int64(size)); err != nil {
+		return nil, err
 	}
-	state := rest[:size]
+	return &Backup{Index: index, Term: term, State: whole.Bytes()[len(head):][:size], Bytes: whole.Bytes()}, nil
+}
+
+// copyState copies the state and the digest that follow a header, and checks the digest.
+func copyState(w io.Writer, r io.Reader, head []byte, size int64) error {
 	h := blake3.New()
 	_, _ = h.Write(head)
-	_, _ = h.Write(state)
-	if !bytes.Equal(h.Sum(nil), rest[size:]) {
-		return nil, nil, fmt.Errorf("%w: digest: the file is damaged", ErrBackup)
+	var digest bytes.Buffer
+	found, err := io.Copy(io.MultiWriter(w, h), io.LimitReader(r, size))
+	if err == nil {
+		_, err = io.Copy(io.MultiWriter(w, &digest), io.LimitReader(r, blake3Bytes))
 	}
-	return &hraft.SnapshotMeta{Version: hraft.SnapshotVersionMax, Index: index, Term: term, Size: int64(size)}, state, nil
+	switch found += int64(digest.Len()); {
+	case err != nil:
+		return fmt.Errorf("%w: state: %w", ErrBackup, err)
+	case found != size+blake3Bytes:
+		return fmt.Errorf("%w: state: %d bytes and a digest expected, %d bytes found", ErrBackup, size, found)
+	case !bytes.Equal(h.Sum(nil), digest.Bytes()):
+		return fmt.Errorf("%w: digest: the file is damaged", ErrBackup)
+	}
+	return nil
 }
 
 const blake3Bytes = 32

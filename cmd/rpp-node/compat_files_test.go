@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -18,6 +19,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/votekey"
+	"rpp-node/prover/circuit/gadget"
 )
 
 // filesOfRelease copies the files that a release wrote for its users from its data fixture to a
@@ -73,8 +75,17 @@ func TestCompatFiles(t *testing.T) {
 			_, _, err = evidence.Verify(f)
 			return err
 		},
-		"5.validator": func(string) error {
-			_, err := votekey.Dir{Path: dir, Disk: identity.OS}.Load(5)
+		"5.validator": func(file string) error {
+			var named struct {
+				PublicKey gadget.Digest `json:"public_key"`
+			}
+			b, err := os.ReadFile(file)
+			if err == nil {
+				err = json.Unmarshal(b, &named)
+			}
+			if err == nil {
+				_, err = votekey.Dir{Path: dir, Disk: identity.OS}.Load(5, named.PublicKey.AppendCanonical(nil))
+			}
 			return err
 		},
 		"root.sealed": func(file string) error {

@@ -9,6 +9,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/node"
 )
 
@@ -17,6 +19,7 @@ type keysRotateCmd struct {
 	callFlags
 	Family   string         `name:"family" help:"Circuit family." placeholder:"FAMILY"`
 	Grace    *time.Duration `help:"How long jobs and leases of the former epoch still count; 0s ends them at once. Without it limits.key_grace of the leader, an hour by default." placeholder:"DURATION"`
+	Epoch    uint64         `help:"The epoch to begin; the next one by default. If the family is already in that epoch, nothing changes, so the command can be repeated safely." placeholder:"N"`
 	Position string         `arg:"" optional:"" name:"family" help:"The same as --family."`
 }
 
@@ -43,21 +46,71 @@ func (c *keysRotateCmd) Run(e *env) error {
 	if _, err := familyFlag(family); err != nil {
 		return err
 	}
-	req := &rppv1.RotateRequest{Family: family}
+	req := &rppv1.RotateRequest{Family: family, Epoch: c.Epoch}
 	if c.Grace != nil {
 		ms := c.Grace.Milliseconds()
 		req.GraceMs = &ms
 	}
 	return c.patiently(func(ctx context.Context, to *node.Caller) error {
-		resp, err := to.Keys.Rotate(ctx, connect.NewRequest(req))
+		m, err := rotateOnce(ctx, to.Keys, req)
 		if err != nil {
 			return err
 		}
-		m := resp.Msg
 		until := "does not count any more"
 		if m.GraceUntilMs > m.RotatedMs {
 			until = "counts until " + clock(m.GraceUntilMs)
 		}
 		return c.show(e, m, "%s is in epoch %d; the former one %s", family, m.Epoch, until)
 	})
+}
+
+// rotateTries bounds the calls of one rotation whose outcome stays unknown.
+const rotateTries = 3
+
+// rotateOnce begins exactly one epoch. It names the epoch in the request, so a call that the client
+// repeats changes nothing. After a call with an unknown outcome it reads the family's epoch before
+// it calls again, because a leader of an earlier release ignores the epoch in the request.
+func rotateOnce(ctx context.Context, keys rppv1connect.KeyServiceClient, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
+	var uncertain error
+	for try := 0; ; try++ {
+		present, err := presentEpoch(ctx, keys, req.Family)
+		switch {
+		case err != nil && uncertain == nil:
+			return nil, err
+		case err == nil && req.Epoch > 1 && present.Epoch == req.Epoch:
+			return present, nil
+		case err != nil || try == rotateTries:
+			return nil, fmt.Errorf("the rotation may have taken place; repeat it safely with --epoch %d: %w", req.Epoch, uncertain)
+		case req.Epoch == 0:
+			req.Epoch = present.Epoch + 1
+		}
+		resp, err := keys.Rotate(ctx, connect.NewRequest(req))
+		if err == nil {
+			return resp.Msg, nil
+		}
+		if ctx.Err() == nil && !fault.Is(err, fault.CodeNoQuorum) && !fault.Is(err, fault.CodeUnreachable) {
+			return nil, err
+		}
+		uncertain = err
+	}
+}
+
+// presentEpoch describes a family's present epoch like the answer to the rotation that began it.
+func presentEpoch(ctx context.Context, keys rppv1connect.KeyServiceClient, family string) (*rppv1.RotateResponse, error) {
+	resp, err := keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	present := &rppv1.RotateResponse{Epoch: 1}
+	for _, f := range resp.Msg.Families {
+		if f.Family == family {
+			present = &rppv1.RotateResponse{Epoch: f.Epoch, RotatedMs: f.RotatedMs, GraceUntilMs: f.RotatedMs}
+		}
+	}
+	for _, k := range resp.Msg.Keys {
+		if k.Family == family {
+			present.GraceUntilMs = max(present.GraceUntilMs, k.GraceUntilMs)
+		}
+	}
+	return present, nil
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"connectrpc.com/connect"
@@ -20,7 +21,7 @@ type quarantineAddCmd struct {
 
 func (c *quarantineAddCmd) Help() string {
 	return "What is quarantined stays so until it is lifted, whoever leads and whatever is restarted. A witness is proved for nobody: " +
-		"its jobs end, and new ones are refused. 'validator proofs list --json' has the digest of every job's witness.\n\n" +
+		"its jobs end, and new ones are refused. Name the witness by its digest, which 'validator proofs get' shows, or by the ID of a job that has it.\n\n" +
 		"Examples:\n  rpp-node cluster quarantine add witness 5f3a... --reason \"forged ballots\" --data a\n" +
 		"  rpp-node cluster quarantine add node worker-1 --reason \"wrong proofs\" --data a"
 }
@@ -36,6 +37,12 @@ func (c *quarantineAddCmd) Run(e *env) error {
 		}))
 		if err != nil {
 			return err
+		}
+		if resp.Msg.Warning != "" {
+			fmt.Fprintf(e.err, "warning: the entry was added, but it matches nothing yet: %s\n", resp.Msg.Warning)
+		}
+		if resolved := resp.Msg.Subject; resolved != "" && resolved != subject {
+			subject = resolved + " of job " + subject
 		}
 		return c.show(e, resp.Msg, "%s %s is set aside; %d jobs were ended by it", c.Kind, subject, resp.Msg.Ended)
 	})

@@ -29,7 +29,7 @@ type recoverCmd struct {
 func (c *recoverCmd) Help() string {
 	return "For the loss of every voter, their disks included; as long as a majority can be started, start that. Makes in DATA\n" +
 		"a voter that goes on as the same cluster: with its name, root, members, keys and jobs. Workers, validators and\n" +
-		"operators of before are let in; the lost voters never again. Needs no other node, and may be repeated until it ends.\n\n" +
+		"operators in the backup are let in; lost voters and later members are not. Needs no other node, and may be repeated until it ends.\n\n" +
 		"What cannot come back is listed: jobs that were under way, and released proofs that the backup lacks. Submitted\n" +
 		"again, with the same witness and key, they are proved again. Whoever was removed after the backup is a member again.\n\n" +
 		"Example:\n" +
@@ -99,6 +99,10 @@ func (c *recoverCmd) Run(e *env) error {
 	})
 	if err != nil {
 		return err
+	}
+	if !got.RootChecked {
+		fmt.Fprintln(e.err, "warning: this backup does not record its root, so only the cluster's name was compared. "+
+			"If former members are refused with C101, the root belongs to another cluster: recover again with the right one.")
 	}
 	r.take(got)
 	if c.JSON {

@@ -4,16 +4,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"rpp-node/store"
 )
 
-// Plan lists what may be deleted at a time, and why. referenced says whether a live job,
-// a released proof within retention or a current key needs an artifact; it is asked from
-// this call only. Nothing is changed.
+// Plan lists what may be deleted at a time, and why, up to MaxPlanItems. referenced says whether
+// a live job, a released proof within retention or a current key needs an artifact; it is asked
+// from this call only. Nothing is changed.
 func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (Plan, error) {
-	p := Plan{CreatedMS: now.UnixMilli()}
+	old := now.Add(-s.opt.Grace).UnixMilli()
+	plans, err := s.Plans(now, func(info Info) bool {
+		return info.Created.UnixMilli() <= old && info.PinnedUntil.Before(now) && !referenced(info.Digest)
+	})
+	if len(plans) == 0 {
+		return Plan{CreatedMS: now.UnixMilli()}, err
+	}
+	return plans[0], nil
+}
+
+// Plans reads the store once and returns as many plans as it takes to delete the artifacts for
+// which due returns true, incomplete ones, and damaged ones whose grace is over. Nothing is
+// changed. Execute skips an artifact that is still pinned: see Unpin.
+func (s *Store) Plans(now time.Time, due func(Info) bool) ([]Plan, error) {
+	var p Plan
 	old := now.Add(-s.opt.Grace).UnixMilli()
 	items, err := s.incomplete()
 	if err == nil {
@@ -33,7 +48,7 @@ func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (Plan, error) 
 	}
 	if err == nil {
 		err = s.List(func(info Info) error {
-			if info.Created.UnixMilli() <= old && info.PinnedUntil.Before(now) && !referenced(info.Digest) {
+			if due(info) {
 				p.Items = append(p.Items, Item{
 					Digest: info.Digest, Instance: info.instance, Kind: info.Kind,
 					Reason: Unreferenced, SizeBytes: info.SizeBytes,
@@ -43,10 +58,13 @@ func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (Plan, error) 
 		})
 	}
 	if err != nil {
-		return Plan{}, fmt.Errorf("artifact: planning a collection: %w", err)
+		return nil, fmt.Errorf("artifact: planning a collection: %w", err)
 	}
-	p.Items = p.Items[:min(len(p.Items), MaxPlanItems)]
-	return p, nil
+	var plans []Plan
+	for items := range slices.Chunk(p.Items, MaxPlanItems) {
+		plans = append(plans, Plan{CreatedMS: now.UnixMilli(), Items: items})
+	}
+	return plans, nil
 }
 
 // Collected is what executing a plan came to.
@@ -76,17 +94,16 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 	if len(p.Items) > MaxPlanItems {
 		return done, fmt.Errorf("artifact: %w: %d items, at most %d", ErrPlan, len(p.Items), MaxPlanItems)
 	}
-	batch := s.db.NewBatch()
-	batch.Set([]byte(tablePlan), p.Encode())
-	if err := batch.Commit(true); err != nil {
-		return done, fmt.Errorf("artifact: writing a plan down: %w", err)
+	if err := s.writePlan(p); err != nil {
+		return done, err
 	}
 	secrets := false
+	var files []Item
 	for _, item := range p.Items {
 		if err := ctx.Err(); err != nil {
-			return done, err
+			return done, errors.Join(err, s.removeFiles(p, files))
 		}
-		deleted, err := s.collect(item, referenced)
+		deleted, err := s.collect(item, referenced, &files)
 		if err != nil {
 			return done, fmt.Errorf("artifact: collecting %v: %w", item.Digest, err)
 		}
@@ -98,12 +115,15 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 		done.DeletedBytes += item.SizeBytes
 		secrets = secrets || item.Kind == Witness
 	}
+	if err := s.removeFiles(p, files); err != nil {
+		return done, err
+	}
 	if secrets {
 		if err := s.Shred(ctx); err != nil {
 			return done, err
 		}
 	}
-	batch = s.db.NewBatch()
+	batch := s.db.NewBatch()
 	batch.Delete([]byte(tablePlan))
 	if err := batch.Commit(true); err != nil {
 		return done, fmt.Errorf("artifact: ending a plan: %w", err)
@@ -111,8 +131,36 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 	return done, nil
 }
 
-// collect deletes one item, if it is still as the plan saw it.
-func (s *Store) collect(item Item, referenced func(Digest) bool) (bool, error) {
+func (s *Store) writePlan(p Plan) error {
+	batch := s.db.NewBatch()
+	batch.Set([]byte(tablePlan), p.Encode())
+	if err := batch.Commit(true); err != nil {
+		return fmt.Errorf("artifact: writing a plan down: %w", err)
+	}
+	return nil
+}
+
+// removeFiles deletes the files of artifacts whose records a plan has deleted. A file must outlive
+// its record, so the store is synced first: once for the whole plan, which makes deleting much
+// faster than storing. New removes the files that a crash leaves behind.
+func (s *Store) removeFiles(p Plan, files []Item) error {
+	if len(files) == 0 {
+		return nil
+	}
+	if err := s.writePlan(p); err != nil {
+		return err
+	}
+	for _, f := range files {
+		if err := s.removeFile(f.Digest, f.Instance); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// collect deletes one item, if it is still as the plan saw it. If the artifact has a file, collect
+// adds the item to files and leaves the file to removeFiles.
+func (s *Store) collect(item Item, referenced func(Digest) bool, files *[]Item) (bool, error) {
 	release := s.claims.claim(item.Digest)
 	defer release()
 	switch item.Reason {
@@ -138,7 +186,10 @@ func (s *Store) collect(item Item, referenced func(Digest) bool) (bool, error) {
 	if err != nil || until >= s.nowMS() || referenced(item.Digest) {
 		return false, err
 	}
-	return true, s.remove(item.Digest, r, false)
+	if r.file {
+		*files = append(*files, item)
+	}
+	return true, s.removeRecord(item.Digest, r, false)
 }
 
 func (s *Store) collectAside(item Item) (bool, error) {

@@ -20,6 +20,31 @@ func (s *Store) Pin(d Digest, until time.Time) error {
 	return s.extendPin(d, until.UnixMilli())
 }
 
+// Unpin removes the pin that info describes. If the artifact was put or pinned again since info
+// was read, the pin stays.
+func (s *Store) Unpin(info Info) error {
+	release := s.claims.claim(info.Digest)
+	defer release()
+	until, err := s.pinnedUntil(info.Digest)
+	if err != nil || until != info.PinnedUntil.UnixMilli() {
+		return err
+	}
+	batch := s.db.NewBatch()
+	batch.Delete(tablePin.key(info.Digest))
+	if err := batch.Commit(false); err != nil {
+		return fmt.Errorf("artifact: %w", err)
+	}
+	return nil
+}
+
+// LastPut is when an artifact was last put, as far as its pin tells.
+func (s *Store) LastPut(info Info) time.Time {
+	if put := info.PinnedUntil.Add(-s.opt.Pin); put.After(info.Created) {
+		return put
+	}
+	return info.Created
+}
+
 func (s *Store) uploadPin() int64 { return s.opt.Now().Add(s.opt.Pin).UnixMilli() }
 
 // extendPin never shortens. The caller has claimed the artifact.

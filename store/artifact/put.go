@@ -136,22 +136,21 @@ func (s *Store) DropWitness(d Digest) error {
 	case r.kind != Witness:
 		return fmt.Errorf("artifact: %w: %v is a %v", ErrKind, d, r.kind)
 	}
-	return s.remove(d, r, true)
+	if err := s.removeRecord(d, r, true); err != nil || !r.file {
+		return err
+	}
+	return s.removeFile(d, r.instance)
 }
 
-// remove deletes an artifact with its record and pin. The caller has claimed it.
-func (s *Store) remove(d Digest, r *record, sync bool) error {
+// removeRecord deletes an artifact with its record and pin, but not its file. The caller has
+// claimed the artifact.
+func (s *Store) removeRecord(d Digest, r *record, sync bool) error {
 	batch := s.db.NewBatch()
 	batch.Delete(tableRecord.key(d))
 	batch.Delete(tablePin.key(d))
 	deleteInstance(batch, d, r.instance)
-	if err := batch.Commit(sync || r.file); err != nil {
+	if err := batch.Commit(sync); err != nil {
 		return fmt.Errorf("artifact: %w", err)
-	}
-	if r.file {
-		if err := s.removeFile(d, r.instance); err != nil {
-			return err
-		}
 	}
 	s.known.remove(d)
 	s.account(r.kind, -r.sizeBytes)

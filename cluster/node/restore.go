@@ -1,0 +1,98 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"fmt"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/raft"
+	"rpp-node/store/artifact"
+)
+
+func (c clusterService) Restore(ctx context.Context, caller api.Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error) {
+	n := c.n
+	first, err := receive()
+	if err != nil {
+		return nil, err
+	}
+	if first.Size > maxBackupBytes {
+		return nil, fault.New(fault.CodeTooBig, "a backup of more than %d bytes", maxBackupBytes)
+	}
+	r := &receiver{pending: first.Data, receive: receive}
+	b, err := raft.ReadBackup(r)
+	if err != nil {
+		return nil, err
+	}
+	if d := digestOf(b.Bytes); uint64(len(b.Bytes)) != first.Size || string(d[:]) != string(first.Digest) {
+		return nil, fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
+	}
+	if err := n.approved(ctx, caller, "restore the backup with digest %x", first.Digest); err != nil {
+		return nil, err
+	}
+	n.collector.Hold(n.cfg.Now())
+	// What outlives the restore must be all that there is: nothing is proposed meanwhile.
+	n.restoring.Lock()
+	defer n.restoring.Unlock()
+	if err := n.linearize(ctx); err != nil {
+		return nil, err
+	}
+	if err := n.raft.Restore(ctx, bytes.NewReader(b.Bytes)); err != nil {
+		return nil, err // Raft tells a bad backup from a lost leadership
+	}
+	resp := &rppv1.RestoreResponse{Index: n.raft.AppliedIndex()}
+	n.machine.View(func(s *fsm.State) {
+		k := s.Counters()
+		resp.Jobs, resp.Lost = uint32(k.Live+k.Finished), uint32(s.LostJobs())
+	})
+	n.record(caller, "cluster.restore", hex.EncodeToString(first.Digest), "lost", fmt.Sprint(resp.Lost))
+	return resp, nil
+}
+
+// adaptBackup makes of a backup's state the one that the cluster goes on with. A job whose witness
+// or proof is gone fails, so that it can be submitted again.
+func (n *Node) adaptBackup(state []byte) ([]byte, error) {
+	s, err := fsm.ReadSnapshot(bytes.NewReader(state))
+	if err != nil {
+		return nil, err
+	}
+	var refused *fault.Error
+	n.machine.View(func(present *fsm.State) { refused = s.Succeed(present) })
+	if refused != nil {
+		return nil, refused
+	}
+	current := n.referenced() // these are on a quorum of voters, even if this one lacks them
+	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool {
+		if _, ok := current[artifact.Digest(d)]; ok {
+			return true
+		}
+		stored, err := n.artifacts.Has(artifact.Digest(d))
+		return stored && err == nil
+	})
+	var b bytes.Buffer
+	_, err = s.Freeze().WriteTo(&b)
+	return b.Bytes(), err
+}
+
+// receiver reads messages as a stream of bytes.
+type receiver struct {
+	pending []byte
+	receive func() (*rppv1.RestoreRequest, error)
+}
+
+func (r *receiver) Read(p []byte) (int, error) {
+	for len(r.pending) == 0 {
+		m, err := r.receive()
+		if err != nil {
+			return 0, err // io.EOF at the end
+		}
+		r.pending = m.Data
+	}
+	n := copy(p, r.pending)
+	r.pending = r.pending[n:]
+	return n, nil
+}
