@@ -187,20 +187,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 			}
 		}
 	})
-	records(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
-		k.walk(c)
-		if f.version >= 4 {
-			c.Text(&k.Pool, maxNameBytes, "pool")
-			c.U32(&k.Limit, "limit")
-		}
-	})
-	records(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
-		m.walk(c)
-		if f.version >= 4 {
-			c.Text(&m.Pool, maxNameBytes, "pool")
-		}
-	})
-	records(c, &f.revoked, maxRevoked, "revoked", (*Revocation).walk)
+	f.walkMembership(c)
 	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
 	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs, "jobs", func(j *Job, c *wire.Coder) {
 		j.walk(c)
@@ -220,6 +207,30 @@ func (f *Frozen) walk(c *wire.Coder) {
 		f.origin.walk(c)
 		c.Millis(&f.peakMS, "peak")
 	}
+}
+
+func (f *Frozen) walkMembership(c *wire.Coder) {
+	records(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
+		k.walk(c)
+		if f.version >= 4 {
+			c.Text(&k.Pool, maxNameBytes, "pool")
+			c.U32(&k.Limit, "limit")
+		}
+	})
+	records(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
+		m.walk(c)
+		if f.version >= 4 {
+			c.Text(&m.Pool, maxNameBytes, "pool")
+		}
+	})
+	records(c, &f.revoked, maxRevoked, "revoked", (*Revocation).walk)
+}
+
+// MembershipBytes is the size of the tokens, members and revocations in the snapshot.
+func (f *Frozen) MembershipBytes() int {
+	c := wire.NewWriter()
+	f.walkMembership(c)
+	return len(c.Written())
 }
 
 func records[T any](c *wire.Coder, list *[]*T, limit int, what string, walk func(*T, *wire.Coder)) {
