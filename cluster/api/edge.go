@@ -44,6 +44,9 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return err
 	}
 	c.caller = caller
+	if caller.Premature && rt.action != identity.PeerRenew {
+		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the clock that issued it was ahead or this node's clock is behind: it can be renewed ('rpp-node renew'), and nothing else")
+	}
 	if caller.Ended(s.Now()) && rt.action != identity.PeerRenew {
 		return fault.New(fault.CodeUnauthenticated, "the certificate ended at %s: it can be renewed ('rpp-node renew'), and nothing else", caller.NotAfter.Format(time.RFC3339))
 	}

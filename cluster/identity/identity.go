@@ -16,6 +16,8 @@ type Identity struct {
 	Tenant   string // of validators only
 	Serial   string // hexadecimal, for logs and the audit
 	NotAfter time.Time
+	// Premature says that the certificate was not valid yet when it was verified.
+	Premature bool
 }
 
 // URI is the name in the certificate.
@@ -23,8 +25,10 @@ func (i Identity) URI() string {
 	return name{i.Cluster, i.Role.String(), i.ID, i.Tenant}.String()
 }
 
-// Ended says that the certificate has: its holder may have it renewed, and nothing else.
-func (i Identity) Ended(now time.Time) bool { return i.Role != Anonymous && now.After(i.NotAfter) }
+// Ended says that the certificate has, or is premature: its holder may have it renewed, and nothing else.
+func (i Identity) Ended(now time.Time) bool {
+	return i.Role != Anonymous && (i.Premature || now.After(i.NotAfter))
+}
 
 func (i Identity) String() string {
 	if i.Role == Anonymous {
@@ -51,7 +55,7 @@ func FromCertificate(c *x509.Certificate, cluster string) (Identity, error) {
 	if NodeIDOf(key) != n.id {
 		return Identity{}, unauthenticated("the name %s is not that of the key", n.id.Short())
 	}
-	return Identity{cluster, n.id, role, n.tenant, c.SerialNumber.Text(16), c.NotAfter}, nil
+	return Identity{cluster, n.id, role, n.tenant, c.SerialNumber.Text(16), c.NotAfter, false}, nil
 }
 
 // nameIn finds the one name of a certificate. The cluster comes first: whoever dialled

@@ -75,6 +75,8 @@ func (ca *CA) IssueIssuer(csr []byte, owner NodeID) ([]*x509.Certificate, error)
 		return nil, err
 	}
 	signsOthers(template, below)
+	// An issuer is kept for years, so it must be valid even if this clock is ahead today.
+	template.NotBefore = ca.chain[0].NotBefore
 	return ca.signed(template, key)
 }
 

@@ -118,25 +118,27 @@ func (k *Keeper) Close() {
 
 func (k *Keeper) run(ctx context.Context, r Renewer) {
 	jitter := rand.New(k.cfg.Rand)
-	for due := k.due(jitter); ; {
-		wait := due.Sub(k.cfg.Now())
-		if wait > 0 {
-			if !sleep(ctx, min(wait, renewLook)) {
+	for held, due := k.Current(), k.due(jitter); ; {
+		if c := k.Current(); c != held { // replaced from outside
+			held, due = c, k.due(jitter)
+		}
+		needed := func() bool { return !k.cfg.Now().Before(due) || k.Current().Premature(k.cfg.Now()) }
+		if !needed() {
+			if !sleep(ctx, min(due.Sub(k.cfg.Now()), renewLook)) {
 				return
 			}
 			continue
 		}
-		for backoff := renewBackoffMin; ; backoff = min(2*backoff, renewBackoffMax) {
+		for backoff := renewBackoffMin; needed(); backoff = min(2*backoff, renewBackoffMax) {
 			err := k.renew(ctx, r)
 			if ctx.Err() != nil {
 				return
 			}
 			if err == nil {
-				k.failure.Store(nil)
 				break
 			}
 			k.failure.Store(&err)
-			if k.Identity().Ended(k.cfg.Now()) {
+			if k.Current().Invalid(k.cfg.Now()) {
 				backoff = min(backoff, renewBackoffEnded)
 			}
 			// Half of it is drawn, so that nodes which failed together come back apart.
@@ -146,7 +148,8 @@ func (k *Keeper) run(ctx context.Context, r Renewer) {
 				return
 			}
 		}
-		due = k.due(jitter)
+		k.failure.Store(nil) // it is renewed, or the clock was set right
+		held, due = k.Current(), k.due(jitter)
 		if soonest := k.cfg.Now().Add(renewBackoffMin); due.Before(soonest) {
 			due = soonest // the issuer's clock is far behind: do not spin
 		}
@@ -200,6 +203,12 @@ func (k *Keeper) Answered(chain, roots []*x509.Certificate) (*Credential, error)
 	c, err := NewCredential(old.identity.Cluster, old.key, chain, FollowRoots(old.roots, roots, chain, k.cfg.Now()))
 	if err != nil {
 		return nil, err
+	}
+	if now := k.cfg.Now(); old.Premature(now) {
+		if c.Premature(now) {
+			return nil, fault.New(fault.CodeIssuer, "the new certificate is not valid before %s either: this node's clock is behind, or that of the voter is ahead", c.ValidFrom().Format(time.RFC3339))
+		}
+		return c, nil
 	}
 	if !c.identity.NotAfter.After(old.identity.NotAfter) {
 		return nil, fault.New(fault.CodeIssuer, "the new certificate ends at %s, no later than the old one", c.identity.NotAfter.Format(time.RFC3339))

@@ -78,11 +78,15 @@ func (v *Verifier) Server(chain []*x509.Certificate) (Identity, error) {
 // long ago, of a person up to ReturnMax ago. Such a caller may have its certificate renewed
 // and nothing else, which is for who asks here to see to: Identity.Ended tells. Everything
 // that was true in the certificate's last second must have been, and a holder that was
-// removed since is refused.
+// removed since is refused. A premature certificate is treated in the same way.
 func (v *Verifier) Returning(chain []*x509.Certificate) (Identity, error) {
 	now := v.trust.Now()
 	if len(chain) == 0 || !now.After(chain[0].NotAfter) {
-		return v.Client(chain)
+		id, err := v.Client(chain)
+		if err != nil && now.Before(validFrom(chain)) {
+			return v.premature(chain)
+		}
+		return id, err
 	}
 	end := chain[0].NotAfter
 	id, err := v.verify(chain, x509.ExtKeyUsageClientAuth, end)

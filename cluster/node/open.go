@@ -68,8 +68,8 @@ func (n *Node) openIdentity() error {
 	n.verifier = identity.NewVerifier(identity.Trust{
 		Cluster: n.member.Cluster, Roots: c.Roots(), Now: n.cfg.Now, Revoked: n.revoked, Member: n.isMember, Lost: n.lostIssuer, Worker: n.isWorker,
 	})
-	if c.Identity().Ended(n.cfg.Now()) {
-		n.log.Info("the certificate ended while this node was down", "ended", c.Identity().NotAfter)
+	if c.Invalid(n.cfg.Now()) {
+		n.log.Info("the certificate is not valid by this node's clock", "valid_from", c.ValidFrom(), "expires", c.Identity().NotAfter)
 		if n.issuer.Load() != nil { // others have to ask, which the keeper does
 			if err := n.keeper.Renew(n.ctx, renewer{n}); err != nil {
 				n.log.Warn("certificate not renewed", "error", err)

@@ -124,7 +124,7 @@ func asVoter(data string, o Calling) (*Membership, *identity.Credential, error) 
 	}
 	dir := identity.OpenDir(o.Disk, layout(data).identity())
 	c, err := dir.Load(m.Cluster)
-	if err != nil || !c.Identity().Ended(o.Now()) {
+	if err != nil || !c.Invalid(o.Now()) {
 		return m, c, err
 	}
 	issuer, err := dir.LoadIssuer(m.Cluster, o.Now, o.Rand)

@@ -118,6 +118,10 @@ type Calling struct {
 // ErrEnded says that a certificate has ended, which can be renewed for a while.
 var ErrEnded = errors.New("the certificate has ended: 'rpp-node renew' renews it")
 
+// prematureMax is how far a caller's clock may be behind its certificate before the caller renews
+// it. Within that time the caller's own clock is more likely to be wrong, and the node decides.
+const prematureMax = time.Hour
+
 // Call opens a person's, or a node's, access to its cluster.
 func Call(o Calling) (*Caller, error) {
 	m, err := ReadMembership(o.Disk, o.Dir)
@@ -130,6 +134,9 @@ func Call(o Calling) (*Caller, error) {
 	}
 	if end := c.Identity().NotAfter; c.Identity().Ended(o.Now()) && (!o.Ended || o.Now().Sub(end) > identity.ReturnMax) {
 		return nil, fmt.Errorf("%s, %s: %w", o.Dir, end.Format(time.RFC3339), ErrEnded)
+	}
+	if c.Premature(o.Now().Add(prematureMax)) && !o.Ended {
+		return nil, fmt.Errorf("%s: by this machine's clock the certificate is not valid before %s: %w", o.Dir, c.ValidFrom().Format(time.RFC3339), ErrEnded)
 	}
 	entrances, err := readEntrances(o.Disk, layout(o.Dir))
 	if err != nil {

@@ -16,18 +16,18 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// renewer gets certificates: a voter issues its own. A worker, and a voter whose issuer has
-// ended, ask the voters.
+// renewer gets certificates: a voter issues its own. A worker, and a voter whose issuer is
+// not valid, ask the voters.
 type renewer struct{ n *Node }
 
 func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Certificate, err error) {
 	n := r.n
-	if ca := n.issuer.Load(); ca != nil && n.cfg.Now().Before(ca.NotAfter()) {
+	if ca := n.issuer.Load(); ca != nil && ca.Valid(n.cfg.Now()) {
 		chain, err = ca.Issue(csr, identity.Grant{Role: n.role})
 		return chain, []*x509.Certificate{ca.Root()}, err
 	}
 	if n.cluster == nil {
-		return nil, nil, fault.New(fault.CodeIssuer, "the issuer of this voter has ended")
+		return nil, nil, fault.New(fault.CodeIssuer, "the issuer of this voter has ended, or is not valid yet")
 	}
 	var voters addresses
 	for _, a := range append([]string{n.cluster.Address()}, n.voterHints()...) {

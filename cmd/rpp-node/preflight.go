@@ -251,19 +251,26 @@ func checkIdentity(k config.Config) []check {
 	i, now := c.Identity(), time.Now()
 	x := check{"certificate", checkOK, fmt.Sprintf("%s, until %s", i.URI(), i.NotAfter.Format(time.RFC3339))}
 	switch left := i.NotAfter.Sub(now); {
+	case c.Premature(now):
+		x.Verdict = checkWarn
+		x.Detail += fmt.Sprintf("; it is not valid before %s: if this machine's clock is right, it was issued by a clock that was ahead, and the node replaces it by itself when it starts", c.ValidFrom().Format(time.RFC3339))
 	case left <= 0:
 		x.Verdict = checkWarn
-		x.Detail += "; it has ended: a voter renews its own, a worker joins again with a new token"
+		x.Detail += "; it has ended: the node renews it by itself when it starts"
 	case left < certificateShort:
 		x.Verdict = checkWarn
 		x.Detail += "; it is renewed when the node runs"
 	}
-	return []check{x, checkClock(k, m, c.Certificate().Leaf.NotBefore, now)}
+	return []check{x, checkClock(k, m, c, now)}
 }
 
-func checkClock(k config.Config, m *node.Membership, issued, now time.Time) check {
-	if now.Before(issued) {
-		return check{"clock", checkFail, fmt.Sprintf("%s is before the certificate was issued (%s); set the clock", now.Format(time.RFC3339), issued.Format(time.RFC3339))}
+func checkClock(k config.Config, m *node.Membership, c *identity.Credential, now time.Time) check {
+	if founded := c.Roots()[len(c.Roots())-1].NotBefore; now.Before(founded) {
+		return check{"clock", checkFail, fmt.Sprintf("%s is before the cluster's root certificate was created (%s); set the clock, or, if the cluster was founded with a clock that was ahead, found it again",
+			now.Format(time.RFC3339), founded.Format(time.RFC3339))}
+	}
+	if c.Premature(now) {
+		return check{"clock", checkWarn, fmt.Sprintf("it says %s, and no node can be asked with a certificate that is not valid yet; if that is the right time, start the node", now.Format(time.RFC3339))}
 	}
 	to, err := node.Call(node.Calling{Dir: k.Node.Data, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 	if err != nil || len(m.Voters) == 0 {
