@@ -157,17 +157,6 @@ func (g *Gather) Receipts() []fsm.Receipt {
 	return list
 }
 
-// Waiting counts the voters that owe an answer.
-func (g *Gather) Waiting() int {
-	n := 0
-	for _, v := range g.voters {
-		if v.receipt == nil && v.rejected == "" {
-			n++
-		}
-	}
-	return n
-}
-
 // Rejection says who refuses the proof and why: empty if nobody does.
 func (g *Gather) Rejection() (code, reason string) {
 	for _, id := range g.order {

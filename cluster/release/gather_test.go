@@ -129,3 +129,34 @@ func TestReleaseNeedsQuorum(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstAnswerOfAVoterStands(t *testing.T) {
+	g := NewGather(id(9), ids(4))
+	g.Signed(fsm.Receipt{Voter: id(1), Build: "first"})
+	g.Rejected(id(2), "V001")
+	g.Rejected(id(3), "V002")
+	for _, v := range ids(3) {
+		g.Signed(fsm.Receipt{Voter: v})
+		g.Rejected(v, "V999")
+	}
+	if r := g.Receipts(); len(r) != 1 || r[0].Build != "first" {
+		t.Errorf("receipts: %v", r)
+	}
+	if code, reason := g.Rejection(); code != "V001" || reason != "voter 02000000: V001; voter 03000000: V002; " {
+		t.Errorf("rejection: %s, %s", code, reason)
+	}
+	if ask, _ := g.Next(time.Unix(1, 0)); len(ask) != 1 || ask[0].Voter != id(4) {
+		t.Errorf("asks %v, want only the voter that has not answered", ask)
+	}
+}
+
+func TestWakesForTheEarliestVoter(t *testing.T) {
+	now := time.Unix(1, 0)
+	g := NewGather(id(9), ids(3))
+	for i, later := range []time.Duration{time.Second, 0, 2 * time.Second} {
+		g.Failed(id(byte(i+1)), now.Add(later))
+	}
+	if _, wake := g.Next(now); !wake.Equal(now.Add(retryMin)) {
+		t.Errorf("wakes at %v", wake)
+	}
+}

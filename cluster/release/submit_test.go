@@ -4,6 +4,9 @@ import (
 	"io"
 	"math/bits"
 	"testing"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
 )
 
 // Three of five decide, once, whichever way.
@@ -21,5 +24,30 @@ func TestSubmitWaitsForAQuorum(t *testing.T) {
 				t.Errorf("failing %05b, after voter %d: %d", failing, voter, got)
 			}
 		}
+	}
+}
+
+func TestRefusedSubmitStoresNothing(t *testing.T) {
+	if NewSubmit(1).Admitted(nil) != Store || NewSubmit(1).Admitted(io.EOF) != Answer {
+		t.Error("only an admitted job is stored")
+	}
+}
+
+func TestSubmitNamesAFullDisk(t *testing.T) {
+	for cause, want := range map[error]fault.Code{io.EOF: fault.CodeNoQuorum, fault.New(fault.CodeDiskFull, "full"): fault.CodeDiskFull} {
+		s := NewSubmit(1)
+		s.Admitted(nil)
+		s.Stored(cause)
+		if _, err := s.Outcome(); fault.Of(err).Code != want {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
+func TestOnlyALiveJobKeepsItsPlace(t *testing.T) {
+	job := func(state fsm.JobState) *fsm.Result { return &fsm.Result{Job: &fsm.Job{State: state}} }
+	s := NewSubmit(1)
+	if s.Proposed(job(fsm.Accepted), nil) != Answer || s.Proposed(job(fsm.Released), nil) != Forget || s.Proposed(nil, io.EOF) != Forget {
+		t.Error("a place is kept without a live job, or given back with one")
 	}
 }

@@ -2,6 +2,7 @@ package core
 
 import (
 	"io"
+	"slices"
 	"testing"
 	"time"
 
@@ -95,4 +96,58 @@ func TestFewerVotersNeedFewerReceipts(t *testing.T) {
 	r.voters = []fsm.NodeID{questions[0].Voter}
 	r.Changed(fsm.Event{Kind: fsm.VotersChanged})
 	proposal[*fsm.ReleaseJob](r)
+}
+
+func TestVotersGetTheProofThatWasChosen(t *testing.T) {
+	r := newRig(t)
+	job := r.submit("job")
+	choose := func(digest byte) {
+		r.perform(scheduler.Assembled{Job: scheduler.JobID(job), ProofDigest: [32]byte{digest}})
+	}
+	r.keep(job, &arrival{digest: fsm.Digest{1}})
+	r.keep(job, &arrival{digest: fsm.Digest{2}})
+	choose(1)
+	choose(1)
+	none(t, told[scheduler.ProofLost](r))
+	if q := take[Question](r); len(q) != 3 || q[0].Ask.Digest != (fsm.Digest{1}) {
+		t.Errorf("%v", q)
+	}
+	choose(2) // its bytes were let go
+	one(t, told[scheduler.ProofLost](r))
+}
+
+func TestNoVoterIsAskedOnceReceiptsSuffice(t *testing.T) {
+	r, _, questions := assembling(t)
+	r.sign(questions[0])
+	r.sign(questions[1])
+	r.Answered(questions[2], fsm.Receipt{}, io.EOF)
+	r.wait(time.Second)
+	none(t, take[Question](r))
+}
+
+// Whichever of several proofs is due first decides the next tick.
+func TestEarliestQuestionSetsTheTick(t *testing.T) {
+	for first := range 3 {
+		r := newRig(t)
+		s := r.join("a")
+		for _, name := range []string{"one", "two", "three"} {
+			r.submit(name)
+			r.hand(s, proof(r.granted(s), "proof"))
+		}
+		questions := take[Question](r) // three for each job; one job's stay open
+		r.Answered(questions[3*first], fsm.Receipt{}, io.EOF)
+		_, want := r.Effects()
+		r.wait(time.Millisecond)
+		r.Answered(questions[3*((first+1)%3)], fsm.Receipt{}, io.EOF)
+		if _, tick := r.Effects(); tick != want-time.Millisecond || want >= tickMost {
+			t.Errorf("job %d: a tick in %v, want %v", first, tick, want-time.Millisecond)
+		}
+	}
+}
+
+func TestLogLineNamesTheFamily(t *testing.T) {
+	r := newRig(t)
+	if known, gone := r.about(r.submit("job")), r.about(fsm.JobID{}); !slices.Contains(known, any(variant.Family)) || slices.Contains(gone, any("family")) {
+		t.Errorf("%v and %v", known, gone)
+	}
 }

@@ -80,3 +80,73 @@ func TestWrongResultQuarantinesTheDevice(t *testing.T) {
 		}
 	}
 }
+
+// The scheduler hears of each entry once, and of its end once, also among entries that are alike.
+func TestQuarantineListIsFollowed(t *testing.T) {
+	r := newRig(t)
+	spec := fsm.Digest{1}
+	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: spec})
+	r.commit(&fsm.QuarantineSpec{Tenant: "other", Spec: spec})
+	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest{2}})
+	r.commit(&fsm.QuarantineNode{Node: idOf("b")})
+	r.commit(&fsm.QuarantineDevice{Device: "a/0", Node: idOf("a")})
+	r.commit(&fsm.CloseIntake{Tenant: "a/0", UntilMS: r.clock.UnixMilli() + 1000})
+	r.commit(&fsm.CloseIntake{Tenant: "a/0", UntilMS: r.clock.UnixMilli() + 2000}) // replaces the entry
+	if specs, closed := told[scheduler.SpecQuarantined](r), told[scheduler.IntakeClosed](r); len(specs) != 3 || len(closed) != 2 {
+		t.Errorf("specs %v, intakes %v", specs, closed)
+	}
+	if e := one(t, told[scheduler.WorkerQuarantined](r)); e.Worker != "b" {
+		t.Errorf("%+v", e)
+	}
+	r.commit(&fsm.LiftQuarantine{Kind: fsm.QuarantinedSpec, Subject: spec.String(), Tenant: "t"})
+	one(t, told[scheduler.SpecLifted](r))
+	r.commit(&fsm.LiftQuarantine{Kind: fsm.QuarantinedDevice, Subject: "a/0"})
+	one(t, told[scheduler.DeviceLifted](r))
+
+	invalid := fsm.Quarantine{Kind: fsm.QuarantinedSpec, Subject: spec.String() + "x"}
+	r.steps = nil
+	r.ban(invalid)
+	r.lift(invalid)
+	none(t, r.steps)
+}
+
+// Only a witness that comes or goes makes the leader read all jobs again.
+func TestQuarantinedWitnessRereadsTheJobs(t *testing.T) {
+	r := newRig(t)
+	for i, c := range []struct {
+		change  fsm.Command
+		rereads bool
+	}{
+		{&fsm.QuarantineWitness{Witness: fsm.Digest{2}}, true},
+		{&fsm.QuarantineWitness{Witness: fsm.Digest{3}}, true},
+		{&fsm.QuarantineWitness{Witness: fsm.Digest{1}}, true},
+		{&fsm.QuarantineDevice{Device: "a/0"}, false},
+		{&fsm.LiftQuarantine{Kind: fsm.QuarantinedDevice, Subject: "a/0"}, false},
+		{&fsm.PutKey{VariantID: fsm.VariantID{Family: "state", Variant: "v", Profile: "production", Hash: "poseidon2"}, Build: "build"}, false},
+		{&fsm.QuarantineWitness{Witness: fsm.Digest{1}, Lift: true}, true},
+	} {
+		r.unheard(submission("t", string(rune('a'+i))))
+		r.commit(c.change)
+		if rereads := told[scheduler.JobAccepted](r) != nil; rereads != c.rereads {
+			t.Errorf("%+v: jobs are read again: %v", c.change, rereads)
+		}
+	}
+}
+
+func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
+	r, a, g := running(t)
+	r.commit(submission("other", "job"))
+	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
+	none(t, take[Propose](r))
+	r.say(a, droppedMessage(g.Fence, true))
+	r.granted(a)
+	r.elect()
+	if e := one(t, told[scheduler.JobAccepted](r)); e.Job.Tenant != "other" {
+		t.Errorf("the next leader counts the job for %q", e.Job.Tenant)
+	}
+
+	r, _, g = running(t)
+	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
+	one(t, take[Shelve](r)) // nobody else wants it: it ends as usual
+	r.wantState("job", 0)
+}

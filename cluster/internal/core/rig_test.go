@@ -12,6 +12,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
@@ -351,6 +352,11 @@ func (r *rig) release(s *Session, g *internalv1.Grant) {
 
 func (r *rig) reads(worker string, g *internalv1.Grant) bool {
 	return r.MayRead(worker, fsm.JobID(g.Job), fenceOf(g.Fence)) == nil
+}
+
+// spans lists the spans of one kind in the timeline of a grant's job.
+func (r *rig) spans(g *internalv1.Grant, kind string) []*rppv1.Span {
+	return slices.DeleteFunc(r.Timeline(fsm.JobID(g.Job)).Spans, func(s *rppv1.Span) bool { return s.Kind != kind })
 }
 
 // wantState checks where the scheduler has a job; zero if it must not know the job.
