@@ -143,7 +143,7 @@ generate-check: ## fail if a generated file is not what its generator makes
 # bound is missed. Each is a target gate-NAME in the list GATES; it divides its
 # work by SCALE, which is 1 for the full run and 10 in CI.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet
 SCALE ?= 1
 export SCALE
 
@@ -151,7 +151,7 @@ export SCALE
 gates: $(GATES) ## run every gate at full size
 
 # These judge no time at that size, and leave a core idle: two run side by side.
-untimed := gate-memory gate-gpu gate-years gate-circuits gate-verifier
+untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier
 gates-small: ## run every gate at a tenth of its size
 	@$(MAKE) --no-print-directory -j2 $(untimed) SCALE=10
 	@$(MAKE) --no-print-directory $(filter-out $(untimed),$(GATES)) SCALE=10
@@ -195,6 +195,9 @@ gate-circuits: ## what no family may prove, manipulated proofs, circuits that la
 
 gate-cluster: ## nodes in one process: kills under load, a flipped bit in every kind of file, 64 clients too many
 	@$(call run-gate,cluster,./cluster/local,TestClusterGate)
+
+gate-fleet: ## 2,000 workers join with one token and vanish while jobs run: nothing lost, no operator, no growth
+	@$(call run-gate,fleet,./cluster/processtest,TestFleetGate)
 
 gate-years: ## ten years of certificates: nobody locked out, none taken that ended or was removed, one recovery
 	@$(call run-gate,years,./cluster/local,TestYearsGate)
