@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
@@ -57,19 +54,17 @@ type ID [32]byte
 func (id ID) String() string { return fmt.Sprintf("%x", id[:]) }
 
 // Submit has a job accepted. When it returns, the job survives the loss of any minority of
-// the voters.
+// the voters. Submit checks that the identifier stands for this very request, so the proof that
+// Fetch returns for it is the proof of the witness.
 func (c *Client) Submit(ctx context.Context, r Request) (ID, error) {
-	resp, err := c.caller.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+	resp, err := c.caller.Submit(ctx, &rppv1.SubmitRequest{
 		Family: r.Family, Witness: r.Witness, Profile: r.Profile, Hash: r.Hash,
 		ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
-	}))
+	})
 	if err != nil {
 		return ID{}, err
 	}
-	if len(resp.Msg.GetJob().GetId()) != len(ID{}) {
-		return ID{}, fault.New(fault.CodeInternal, "the answer names no job")
-	}
-	return ID(resp.Msg.Job.Id), nil
+	return ID(resp.Job.Id), nil
 }
 
 // Watch calls see with the job each time that it changes, and returns it when it has ended:
@@ -87,7 +82,7 @@ func (c *Client) Fetch(ctx context.Context, id ID) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.caller.FetchProof(ctx, job)
+	return c.caller.FetchProofOf(ctx, id[:], job)
 }
 
 func (c *Client) released(ctx context.Context, id ID) (*rppv1.Job, error) {

@@ -21,14 +21,15 @@ const (
 	CodeNoApprover      Code = "C113-no-approver"
 	CodeRetired         Code = "C114-retired"
 
-	CodeField   Code = "C201-field"
-	CodeTooBig  Code = "C202-too-big"
-	CodeFamily  Code = "C203-family"
-	CodeWitness Code = "C204-witness"
-	CodeChain   Code = "C205-chain-id"
-	CodeFloor   Code = "C206-below-floor"
-	CodeIdemKey Code = "C207-idempotency-key"
-	CodeLink    Code = "C208-bundle-link"
+	CodeField      Code = "C201-field"
+	CodeTooBig     Code = "C202-too-big"
+	CodeFamily     Code = "C203-family"
+	CodeWitness    Code = "C204-witness"
+	CodeChain      Code = "C205-chain-id"
+	CodeFloor      Code = "C206-below-floor"
+	CodeIdemKey    Code = "C207-idempotency-key"
+	CodeLink       Code = "C208-bundle-link"
+	CodeMinVersion Code = "C209-min-version"
 
 	CodeQueueFull    Code = "C301-queue-full"
 	CodeTenantQuota  Code = "C302-tenant-quota"
@@ -99,14 +100,15 @@ var codes = map[Code]struct {
 	CodeApproval:        {Denied, "have it approved ('rpp-node cluster dual-control approve'), then do it again"},
 	CodeNoApprover:      {Denied, "ask somebody else whom 'rpp-node cluster dual-control show' names"},
 
-	CodeField:   {Invalid, ""},
-	CodeTooBig:  {Invalid, ""},
-	CodeFamily:  {Invalid, "see 'rpp-node circuits list'"},
-	CodeWitness: {Invalid, "check the file with 'rpp-node witness check'"},
-	CodeChain:   {Invalid, "submit with the cluster's chain id ('rpp-node cluster status')"},
-	CodeFloor:   {Invalid, "choose profile production, or ask the operator to lower security_floor"},
-	CodeIdemKey: {Conflict, "use a new idempotency key for another job"},
-	CodeLink:    {Rejected, "put the children in order, each made from the state that the one before leaves"},
+	CodeField:      {Invalid, ""},
+	CodeTooBig:     {Invalid, ""},
+	CodeFamily:     {Invalid, "see 'rpp-node circuits list'"},
+	CodeWitness:    {Invalid, "check the file with 'rpp-node witness check'"},
+	CodeChain:      {Invalid, "submit with the cluster's chain id ('rpp-node cluster status')"},
+	CodeFloor:      {Invalid, "choose profile production, or ask the operator to lower security_floor"},
+	CodeIdemKey:    {Conflict, "use a new idempotency key for another job"},
+	CodeLink:       {Rejected, "put the children in order, each made from the state that the one before leaves"},
+	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' says what it lacks"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for jobs of this tenant to finish, or ask for a larger quota"},

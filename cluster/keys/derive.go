@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
 	"rpp-node/store/keycache"
 )
 
@@ -66,7 +67,11 @@ func (c *Cache) compute(id fsm.VariantID) (vk *key.Verifying, proving []byte, er
 		return nil, nil, err
 	}
 	dev := device.NewCPU(c.cfg.Workers)
-	if vk, err = derive.Verifying(v, profile, hash, dev); err != nil {
+	if vk, err = derive.Verifying(v, profile, hash, dev); errors.Is(err, system.ErrHeights) {
+		unfit := fault.New(fault.CodeField, "profile: %w", err)
+		unfit.Remedy = "choose another profile, or a larger variant"
+		return nil, nil, unfit
+	} else if err != nil {
 		return nil, nil, err
 	}
 	pk, err := derive.Proving(vk, v.Circuit(), 0, dev)

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -11,12 +10,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
-	"rpp-node/prover/key"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/verifier"
 	"rpp-node/store/artifact"
 )
 
@@ -272,78 +265,4 @@ func (j jobs) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, 
 			return fault.New(fault.CodeNoJob, "job %s is past its retention", job.ID)
 		}
 	}
-}
-
-// Verify judges a proof file by the key that this node derives for what the file names.
-func (j jobs) Verify(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
-	n := j.n
-	f, err := container.Decode(req.ProofFile)
-	if err != nil {
-		n.refused("proof", "", err.Error())
-		return &rppv1.VerifyResponse{Code: string(proving.CodeFile), Reason: err.Error()}, nil
-	}
-	resp := &rppv1.VerifyResponse{Spec: fileMessage(f)}
-	done, err := n.judging.take(ctx, turnOf(caller.Tenant, caller.ID.String())) // for deriving its key, too
-	if err != nil {
-		return nil, err
-	}
-	defer done()
-	vk, err := n.named.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
-	if err != nil {
-		n.refused("key", f.Family, err.Error())
-		resp.Code, resp.Reason = string(proving.CodeFingerprint), err.Error()
-		return resp, nil
-	}
-	began := n.cfg.Now()
-	report, err := judgeFile(vk, f, n.member.ChainID, n.member.SecurityFloor)
-	took := n.cfg.Now().Sub(began)
-	resp.VerifyMs, resp.ProvenBits = took.Seconds()*1000, report
-	code := ""
-	if err != nil {
-		code = verdictCode(err)
-		resp.Code, resp.Reason = code, err.Error()
-		n.refused("proof", f.Family, err.Error())
-	}
-	resp.Accepted = err == nil
-	n.tracker.VerifiedForClient(f.Family, took, code)
-	return resp, nil
-}
-
-// judgeFile verifies a file that nobody has asked for: the key decides everything that the
-// file says about itself.
-func judgeFile(vk *key.Verifying, f *container.File, chainID uint64, floor float64) (bits float64, err error) {
-	switch {
-	case vk.Family != f.Family || vk.Variant != f.Variant:
-		return 0, &proving.Rejection{Code: proving.CodeFamily, Err: fmt.Errorf("the file says %s/%s, its key is of %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
-	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
-		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file says %s, %s, %s, its key %s, %s, %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
-	case f.ChainID != chainID:
-		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, this cluster is of chain %d", f.ChainID, chainID)}
-	}
-	if err := bundle.Alone(bundle.Of(f)); err != nil {
-		return 0, &proving.Rejection{Code: proving.CodeStatement, Err: err}
-	}
-	judgement, err := proving.Begin(vk, chainID, f.LogHeights, floor)
-	if err != nil {
-		return 0, err
-	}
-	return judgement.Report.Proven().Bits(), judgement.Verify(f.Publics, f.Proof)
-}
-
-func verdictCode(err error) string {
-	if code := rejectionCode(err); code != "" {
-		return code
-	}
-	var v *verifier.Error
-	if errors.As(err, &v) {
-		return string(v.Code)
-	}
-	var below *soundness.BelowFloorError
-	if errors.As(err, &below) {
-		return string(proving.CodeFloor)
-	}
-	if errors.Is(err, key.ErrHeights) {
-		return string(proving.CodeHeights)
-	}
-	return string(fault.CodeProofRejected)
 }

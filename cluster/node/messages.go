@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/keys"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
 	"rpp-node/prover/spec"
@@ -25,6 +26,8 @@ func (n *Node) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	}
 	if s, err := spec.Decode(j.Spec); err == nil {
 		m.Spec = specMessage(s)
+		_, version := keys.Shown(j.VariantID)
+		Describe(m.Spec, version)
 	}
 	if r := j.Release; r != nil {
 		m.ProofDigest, m.ProofBytes = r.ProofDigest[:], r.ProofBytes

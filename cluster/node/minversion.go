@@ -41,3 +41,17 @@ func minVersionIn(m *fsm.Machine) (version uint32) {
 	m.View(func(s *fsm.State) { version = s.MinCircuitVersion() })
 	return version
 }
+
+// minVersion is the cluster's minimum circuit version: the leader's if the leader answers, and
+// otherwise the last that this voter has applied. A worker has no state to fall back on.
+func (n *Node) minVersion(ctx context.Context) (uint32, error) {
+	if !n.Leading() {
+		if s, ok := n.askLeader(ctx); ok {
+			return s.MinCircuitVersion, nil
+		}
+	}
+	if n.machine == nil {
+		return 0, fault.New(fault.CodeNoLeader, "this worker cannot learn whether the cluster accepts a superseded circuit version")
+	}
+	return minVersionIn(n.machine), nil
+}

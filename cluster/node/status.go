@@ -106,6 +106,7 @@ func (n *Node) replicated(resp *rppv1.StatusResponse) {
 	}
 	n.machine.View(func(s *fsm.State) {
 		resp.LogVersion, resp.LogVersionReadable = s.CommandVersion(), s.Announced()
+		resp.MinCircuitVersion = s.MinCircuitVersion()
 		bad := map[string]bool{}
 		for _, q := range s.Quarantine() {
 			bad[q.Subject] = true

@@ -129,6 +129,9 @@ func (n *Node) order(ctx context.Context, req *rppv1.SubmitRequest) (*order, err
 	case err != nil:
 		return nil, err
 	}
+	if err := p.Variant.CheckMinVersion(minVersionIn(n.machine)); err != nil {
+		return nil, fault.New(fault.CodeMinVersion, "%w", err)
+	}
 	o := &order{variant: fsm.VariantID{
 		Family: req.Family, Variant: p.Variant.KeyName(), Profile: or(req.Profile, keys.DefaultProfile), Hash: or(req.Hash, keys.DefaultHash),
 	}, class: ClassOf(req.Family)}

@@ -16,19 +16,20 @@ import (
 
 // clusterCmd operates a cluster.
 type clusterCmd struct {
-	Status     clusterStatusCmd   `cmd:"" help:"Show members, devices, queue, decisions and keys."`
-	Members    clusterMembersCmd  `cmd:"" help:"List nodes."`
-	Token      tokenCmd           `cmd:"" help:"Create, list and revoke join tokens."`
-	Drain      clusterDrainCmd    `cmd:"" help:"Give a node no more work."`
-	Remove     clusterRemoveCmd   `cmd:"" help:"Take a node out for good: its certificate is revoked."`
-	Transfer   clusterTransferCmd `cmd:"" help:"Make another voter the leader."`
-	Finalise   clusterFinaliseCmd `cmd:"" aliases:"finalize" help:"End an upgrade: use what every voter can read."`
-	Snapshot   clusterSnapshotCmd `cmd:"" help:"Have the node that is asked snapshot its state."`
-	Backup     backupCmd          `cmd:"" help:"Write the replicated state to a file."`
-	Restore    restoreCmd         `cmd:"" help:"Replace the replicated state by a backup."`
-	RotateKey  rotateGossipCmd    `cmd:"" name:"rotate-gossip-key" help:"Replace the key that gossip is encrypted with."`
-	Quarantine quarantineCmd      `cmd:"" help:"List, add to and lift quarantine."`
-	Control    controlCmd         `cmd:"" name:"dual-control" help:"Have dangerous acts need two people; approve them."`
+	Status     clusterStatusCmd     `cmd:"" help:"Show members, devices, queue, decisions and keys."`
+	Members    clusterMembersCmd    `cmd:"" help:"List nodes."`
+	Token      tokenCmd             `cmd:"" help:"Create, list and revoke join tokens."`
+	Drain      clusterDrainCmd      `cmd:"" help:"Give a node no more work."`
+	Remove     clusterRemoveCmd     `cmd:"" help:"Take a node out for good: its certificate is revoked."`
+	Transfer   clusterTransferCmd   `cmd:"" help:"Make another voter the leader."`
+	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"End an upgrade: use what every voter can read."`
+	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Refuse superseded circuit versions."`
+	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Have the node that is asked snapshot its state."`
+	Backup     backupCmd            `cmd:"" help:"Write the replicated state to a file."`
+	Restore    restoreCmd           `cmd:"" help:"Replace the replicated state by a backup."`
+	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that gossip is encrypted with."`
+	Quarantine quarantineCmd        `cmd:"" help:"List, add to and lift quarantine."`
+	Control    controlCmd           `cmd:"" name:"dual-control" help:"Have dangerous acts need two people; approve them."`
 }
 
 // show prints an answer: as JSON, or in words.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
 
 	"connectrpc.com/connect"
 
@@ -13,14 +12,15 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// submit takes a witness of no named family for one of the family that can read it.
+// submit takes the family from the witness file if the request names none. The cluster then says
+// what is wrong with the rest of the file.
 func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
-	if m, all := req.Msg, circuit.Families(); m.Family == "" {
-		i := slices.IndexFunc(all, func(f circuit.Family) bool { _, err := f.Decode(m.Witness); return err == nil })
-		if i < 0 {
-			return nil, fault.New(fault.CodeWitness, "no family can read this file: choose the one that it is of, to learn why not")
+	if m := req.Msg; m.Family == "" {
+		f, err := circuit.FamilyOf(m.Witness)
+		if err != nil {
+			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see what its reader expects", err)
 		}
-		m.Family = all[i].Name
+		m.Family = f.Name
 	}
 	return v.Jobs.Submit(ctx, req)
 }
@@ -31,7 +31,7 @@ func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 	if err != nil {
 		return nil, err
 	}
-	file, err := v.FetchProof(ctx, resp.Msg.Job)
+	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job)
 	return &consolev1.Download{Data: file}, err
 }
 

@@ -17,40 +17,88 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// readFile reads a file of at most limit bytes, - being standard input. A file that is not
-// there, is a directory or may not be read is a mistake in the command line; a failing disk
-// is not.
-func readFile(name string, limit int64) ([]byte, error) {
-	return readFileBy(name, func([]byte) int64 { return limit })
+// input is an open file whose first bytes are known before the rest is read.
+type input struct {
+	io.Reader // from the first byte; it can seek if the file is regular
+	name      string
+	head      []byte // the first headBytes, or all of a shorter file
+	size      int64  // -1 for a pipe or a device
+	close     func()
 }
 
-// readFileBy is readFile for a limit that depends on how the file begins.
-func readFileBy(name string, limitOf func(first []byte) int64) ([]byte, error) {
-	f := os.Stdin
-	if name == "-" {
-		name = "standard input"
-	} else {
+// headBytes is how much of a file is read to check its header.
+const headBytes = 4096
+
+// openInput opens a file, - being standard input. A file that is not there, is a directory or
+// may not be read is a mistake in the command line; a failing disk is not.
+func openInput(name string) (*input, error) {
+	f, in := os.Stdin, &input{name: "standard input", size: -1, close: func() {}}
+	if name != "-" {
 		var err error
 		if f, err = os.Open(name); err != nil {
 			return nil, usageError{err}
 		}
-		defer f.Close()
+		in.name, in.close = name, func() { _ = f.Close() } // The file was only read.
 	}
-	const magicBytes = 8
-	b, err := io.ReadAll(io.LimitReader(f, magicBytes))
-	limit := limitOf(b)
-	if err == nil && len(b) == magicBytes {
-		b, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(b), f), limit+1))
-	}
-	switch {
-	case errors.Is(err, syscall.EISDIR):
-		return nil, usageError{fmt.Errorf("%s: is a directory, want a file", name)}
-	case err != nil:
+	var err error
+	if in.head, err = io.ReadAll(io.LimitReader(f, headBytes)); err != nil {
+		in.close()
+		if errors.Is(err, syscall.EISDIR) {
+			err = usageError{fmt.Errorf("%s: is a directory, want a file", in.name)}
+		}
 		return nil, err
-	case int64(len(b)) > limit:
-		return nil, usageError{fmt.Errorf("%s: more than %d bytes", name, limit)}
 	}
-	return b, nil
+	if len(in.head) < headBytes {
+		in.Reader, in.size = bytes.NewReader(in.head), int64(len(in.head))
+		return in, nil
+	}
+	in.Reader = io.MultiReader(bytes.NewReader(in.head), f)
+	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() >= headBytes { // Files of /proc have size 0.
+		if start, err := f.Seek(-headBytes, io.SeekCurrent); err == nil {
+			in.Reader, in.size = f, info.Size()-start
+		}
+	}
+	return in, nil
+}
+
+// all reads the whole file. It refuses a regular file of more than limit bytes without reading it.
+func (in *input) all(limit int64) ([]byte, error) {
+	var b []byte
+	var err error
+	switch {
+	case in.size > limit:
+	case in.size >= 0:
+		buffer := bytes.NewBuffer(make([]byte, 0, in.size+bytes.MinRead))
+		_, err = buffer.ReadFrom(io.LimitReader(in, limit+1))
+		b = buffer.Bytes()
+	default:
+		b, err = io.ReadAll(io.LimitReader(in, limit+1))
+	}
+	if max(in.size, int64(len(b))) > limit {
+		return nil, usageError{fmt.Errorf("%s: more than %d bytes", in.name, limit)}
+	}
+	return b, err
+}
+
+// readFile reads a file of at most limit bytes, - being standard input.
+func readFile(name string, limit int64) ([]byte, error) {
+	return readChecked(name, limit, func([]byte) error { return nil })
+}
+
+// readChecked is readFile for a format with a large limit. If the file is longer than headBytes,
+// check sees its first bytes before the rest is read. Shorter files are left to their decoders.
+func readChecked(name string, limit int64, check func(head []byte) error) ([]byte, error) {
+	in, err := openInput(name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.close()
+	if len(in.head) == headBytes && in.size <= limit {
+		if err := check(in.head); err != nil {
+			return nil, fmt.Errorf("%s: %w", in.name, err)
+		}
+	}
+	return in.all(limit)
 }
 
 // readText is readFile for what people write, in the encodings that their editors use.

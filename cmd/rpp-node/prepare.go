@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/plaintext"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -84,12 +85,35 @@ func witnessError(err error) error {
 	return err
 }
 
-// loadWitness reads a witness file of a family and finds the variant that it is for.
-func loadWitness(family, file string) (*proving.Prepared, error) {
-	if _, err := familyFlag(family); err != nil {
-		return nil, err
+// readWitness reads a witness file. If family is empty, it returns the family that the file names.
+func readWitness(family, file string) (string, []byte, error) {
+	b, err := readChecked(file, circuit.MaxWitnessBytes, func(head []byte) error {
+		if plaintext.MayBeJSON(head) {
+			return nil
+		}
+		if _, err := circuit.FamilyOf(head); err != nil {
+			return fmt.Errorf("%w: %w", errRejected, err)
+		}
+		return nil
+	})
+	if err != nil || family != "" {
+		return family, b, err
 	}
-	b, err := readFile(file, circuit.MaxWitnessBytes)
+	f, err := circuit.FamilyOf(b)
+	if err != nil {
+		return "", nil, usageError{fmt.Errorf("%s: %w; pass --family to see what the family's reader expects", file, err)}
+	}
+	return f.Name, b, nil
+}
+
+// loadWitness reads a witness file and finds the variant that it is for. family may be empty.
+func loadWitness(family, file string) (*proving.Prepared, error) {
+	if family != "" {
+		if _, err := familyFlag(family); err != nil {
+			return nil, err
+		}
+	}
+	family, b, err := readWitness(family, file)
 	if err != nil {
 		return nil, err
 	}

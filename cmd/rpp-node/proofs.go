@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
-	"math"
 	"strings"
 	"time"
 
@@ -26,7 +25,7 @@ type proofsCmd struct {
 	List    proofsListCmd    `cmd:"" help:"List jobs, newest first."`
 	Cancel  proofsCancelCmd  `cmd:"" help:"Take a request back."`
 	Fetch   proofsFetchCmd   `cmd:"" help:"Fetch a released proof."`
-	Verify  proofsVerifyCmd  `cmd:"" help:"Have a node verify a proof file; exit 1 if it rejects it."`
+	Verify  proofsVerifyCmd  `cmd:"" help:"Have a node verify a proof file or a bundle; exit 1 if it rejects it."`
 	Preload proofsPreloadCmd `cmd:"" help:"Have every node hold the keys of all or some families."`
 }
 
@@ -93,6 +92,9 @@ func (j *jobFlags) get(ctx context.Context, from *node.Caller) (*rppv1.Job, erro
 		return nil, err
 	}
 	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant}))
+	if err == nil && id != nil {
+		err = node.SameJob(id, resp.Msg.Job)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -124,6 +126,12 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	t := newTable(w)
 	t.row("  state", stateName(j.State))
 	t.row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), shortHex(s.GetKeyFingerprint())))
+	if s.GetVersion() != 0 {
+		t.row("  circuit", fmt.Sprintf("version %d", s.Version))
+	}
+	if s.GetWeakness() != "" {
+		t.row("  warning", fmt.Sprintf("version %d is superseded: %s", s.Version, s.Weakness))
+	}
 	t.row("  accepted", clock(j.AcceptedMs))
 	if j.FinishedMs != 0 {
 		t.row("  finished", fmt.Sprintf("%s (after %s)", clock(j.FinishedMs), time.Duration(j.FinishedMs-j.AcceptedMs)*time.Millisecond))
@@ -143,7 +151,12 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if len(j.ProofDigest) > 0 {
 		t.row("  proof", fmt.Sprintf("%x, %d bytes, %d receipts", j.ProofDigest, j.ProofBytes, len(j.Receipts)))
 	}
-	return t.flush()
+	values := statementOf(s)
+	if err := t.flush(); err != nil || len(values) == 0 {
+		return err
+	}
+	fmt.Fprintln(w, "public values")
+	return printStatement(w, values)
 }
 
 type proofsGetCmd struct {
@@ -279,46 +292,11 @@ func (c *proofsFetchCmd) Run(e *env) error {
 		if err := fetchProof(ctx, to, job, c.Out); err != nil {
 			return err
 		}
+		warnSuperseded(e.err, c.Out, job.Spec.Version, job.Spec.Weakness, remedyOfJob)
 		if c.JSON {
 			return writeJSON(e.out, plain(job))
 		}
 		_, err = fmt.Fprintf(e.out, "wrote %s: %d bytes\n", c.Out, job.ProofBytes)
-		return err
-	})
-}
-
-type proofsVerifyCmd struct {
-	callFlags
-	Proof string `arg:"" help:"Proof file." type:"path"`
-}
-
-func (c *proofsVerifyCmd) Help() string {
-	return "The node that is asked verifies, by the cluster's key; 'rpp-node verify' does the same here, offline.\n\nExample:\n  rpp-node validator proofs verify block.proof --as me"
-}
-
-func (c *proofsVerifyCmd) Run(e *env) error {
-	b, err := readFile(c.Proof, api.ProofBytesMax)
-	if err != nil {
-		return err
-	}
-	return c.calling(func(ctx context.Context, to *node.Caller) error {
-		resp, err := to.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: b}))
-		if err != nil {
-			return err
-		}
-		r := resp.Msg
-		if c.JSON {
-			if err := writeJSON(e.out, plain(r)); err != nil {
-				return err
-			}
-		}
-		if !r.Accepted {
-			return &fault.Error{Kind: fault.Rejected, Code: fault.Code(r.Code), Message: fmt.Sprintf("%s: %s", c.Proof, r.Reason)}
-		}
-		if !c.JSON {
-			s := r.GetSpec()
-			_, err = fmt.Fprintf(e.out, "verified %s/%s %s, %s tree, chain %d: %.1f ms, %.2f bits proven\n", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), r.VerifyMs, math.Floor(r.ProvenBits*100)/100) // bits are never rounded up
-		}
 		return err
 	})
 }

@@ -30,10 +30,11 @@ func (c *proofsSubmitCmd) runBundle(e *env) error {
 	n := terminal.NewNotes(e.err)
 	defer n.Clear()
 	n.Say(fmt.Sprintf("checking %d witnesses", len(c.Children)))
-	witnesses, err := loadChain(c.Family, c.Children)
+	family, witnesses, err := loadChain(c.Family, c.Children)
 	if err != nil {
 		return c.nameChild(err)
 	}
+	c.Family = family
 	ctx, stop := interruptible()
 	defer stop()
 	chain, err := c.proveBundle(ctx, n, to, witnesses)
@@ -42,7 +43,11 @@ func (c *proofsSubmitCmd) runBundle(e *env) error {
 		return interruption("interrupted; what was accepted goes on, and the same command finds it")
 	case err != nil:
 		return c.nameChild(answered(ctx, err))
-	case c.JSON:
+	}
+	for i, job := range chain.Children {
+		warnSuperseded(e.err, childName(i), job.GetSpec().GetVersion(), job.GetSpec().GetWeakness(), remedyOfJob)
+	}
+	if c.JSON {
 		return writeJSON(e.out, plain(chain))
 	}
 	for i, job := range chain.Children {
@@ -62,7 +67,8 @@ func (c *proofsSubmitCmd) nameChild(err error) error {
 }
 
 // loadChain reads witnesses on all cores, and refuses them before any is proved if they are no chain.
-func loadChain(family string, files []string) ([][]byte, error) {
+// It returns their family, which the files may name themselves.
+func loadChain(family string, files []string) (string, [][]byte, error) {
 	witnesses, stated, errs := make([][]byte, len(files)), make([]bundle.Statement, len(files)), make([]error, len(files))
 	var all sync.WaitGroup
 	cores := runtime.GOMAXPROCS(0)
@@ -79,10 +85,10 @@ func loadChain(family string, files []string) ([][]byte, error) {
 	}
 	all.Wait()
 	if err := cmp.Or(errs...); err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	_, err := bundle.Check(stated)
-	return witnesses, err
+	return stated[0].Family, witnesses, err
 }
 
 func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *node.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {

@@ -11,9 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
-	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
@@ -22,7 +19,7 @@ import (
 
 type proofsSubmitCmd struct {
 	callFlags
-	Family   string   `help:"Circuit family; see 'circuits list'." required:""`
+	Family   string   `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
 	Witness  string   `help:"Witness file, JSON or binary; - for standard input." placeholder:"FILE" type:"path"`
 	Bundle   bool     `help:"Instead of --witness: the files that follow are a chain, each beginning where the one before ends. They are proved side by side, into one file. Implies --retry."`
 	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order."`
@@ -54,10 +51,11 @@ func (c *proofsSubmitCmd) Run(e *env) error {
 	case c.Witness == "":
 		return usageError{errors.New("missing flags: --witness=FILE")}
 	}
-	witness, err := readFile(c.Witness, api.WitnessBytesMax)
+	family, witness, err := readWitness(c.Family, c.Witness)
 	if err != nil {
 		return err
 	}
+	c.Family = family
 	to, err := c.access(c.Retry)
 	if err != nil {
 		return err
@@ -78,23 +76,24 @@ func (c *proofsSubmitCmd) request(to *node.Caller, witness []byte) *rppv1.Submit
 func (c *proofsSubmitCmd) run(ctx context.Context, e *env, to *node.Caller, witness []byte) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
-	resp, err := to.Jobs.Submit(submitting, connect.NewRequest(c.request(to, witness)))
+	resp, err := to.Submit(submitting, c.request(to, witness))
 	if ctx.Err() != nil {
 		return interruption("interrupted before the cluster had answered: it may have the job; see 'rpp-node validator proofs list" + c.words() + "'")
 	}
 	if err != nil {
 		return err
 	}
-	job := resp.Msg.Job
+	job := resp.Job
+	warnSuperseded(e.err, c.Witness, job.Spec.Version, job.Spec.Weakness, remedyOfJob)
 	if !c.Wait && c.Out == "" {
 		if c.JSON {
-			return writeJSON(e.out, plain(resp.Msg))
+			return writeJSON(e.out, plain(resp))
 		}
-		if !resp.Msg.Existing && noWorker(submitting, to) {
+		if !resp.Existing && noWorker(submitting, to) {
 			defer fmt.Fprintln(e.err, waitsForWorker)
 		}
 		known := ""
-		if resp.Msg.Existing {
+		if resp.Existing {
 			known = ", known already"
 		}
 		_, err := fmt.Fprintf(e.out, "job %x is %s%s\n", job.Id, stateName(job.State), known)
@@ -102,7 +101,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *env, to *node.Caller, witn
 	}
 	id := job.Id
 	if job, err = watchJob(ctx, e.err, to, id); err == nil {
-		err = c.finish(ctx, e, to, job)
+		err = c.finish(ctx, e, to, id, job)
 	}
 	if err != nil && ctx.Err() != nil {
 		return c.goesOn(id)
@@ -121,7 +120,10 @@ func (c *proofsSubmitCmd) goesOn(id []byte) error {
 }
 
 // finish shows a job that has ended and fetches its proof.
-func (c *proofsSubmitCmd) finish(ctx context.Context, e *env, to *node.Caller, job *rppv1.Job) error {
+func (c *proofsSubmitCmd) finish(ctx context.Context, e *env, to *node.Caller, id []byte, job *rppv1.Job) error {
+	if err := node.SameJob(id, job); err != nil {
+		return err
+	}
 	if c.JSON {
 		if err := writeJSON(e.out, plain(job)); err != nil {
 			return err

@@ -24,7 +24,7 @@ import (
 
 // proveCmd proves a witness of a family, or the traces of a user's own circuit.
 type proveCmd struct {
-	Family   string   `help:"Circuit family; see 'circuits list'. Required without --circuit."`
+	Family   string   `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
 	Witness  string   `help:"Witness file, JSON or binary. Required without --circuit." type:"path"`
 	Out      string   `short:"o" help:"Proof file to write. Required." type:"output"`
 	Upstream string   `name:"upstream-out" help:"Also write the bare proof in upstream's encoding, and FILE.instance.json." type:"output"`
@@ -60,6 +60,8 @@ func (c *proveCmd) Help() string {
 type proveResult struct {
 	Family      string             `json:"family"`
 	Variant     string             `json:"variant"`
+	Version     uint32             `json:"version"`            // of the circuit
+	Weakness    string             `json:"weakness,omitempty"` // of a superseded version
 	Profile     string             `json:"profile"`
 	Hash        string             `json:"hash"`
 	ChainID     uint64             `json:"chain_id"`
@@ -158,7 +160,7 @@ func (c *proveCmd) Run(e *env, ctx *kong.Context) error {
 		}
 		return c.proveCircuit(e)
 	}
-	if err := cmp.Or(refuseFlags(ctx, "this flag needs --circuit", "statement", "traces"), requireFlags(ctx, "family", "witness", "out")); err != nil {
+	if err := cmp.Or(refuseFlags(ctx, "this flag needs --circuit", "statement", "traces"), requireFlags(ctx, "witness", "out")); err != nil {
 		return err
 	}
 	return c.proveFamily(e)
@@ -183,6 +185,7 @@ func (c *proveCmd) proveFamily(e *env) error {
 	if err != nil {
 		return err
 	}
+	warnSuperseded(e.err, c.Witness, in.Variant.Version, in.Variant.Weakness, remedyOfWitness)
 	var others helpers
 	defer others.stop()
 	if err := others.start(c.Participants-1, in.Variant, c.Profile, c.Hash, c.ChainID, dev); err != nil {
@@ -214,7 +217,7 @@ func (c *proveCmd) proveFamily(e *env) error {
 		}
 	}
 	r := proveResult{
-		Family: v.Family, Variant: v.Name, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
+		Family: v.Family, Variant: v.Name, Version: v.Version, Weakness: v.Weakness, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
 		ProveMS: p.took, Stages: p.watch.Took, PeakBytes: ownPeak(), Pages: memory.Pages(), Soundness: p.Report,
 		Helpers: others.report(e.err), GPU: e.gpuUsage(),

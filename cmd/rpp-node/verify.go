@@ -21,13 +21,14 @@ import (
 
 // verifyCmd verifies a proof file.
 type verifyCmd struct {
-	Proof   string   `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
-	VK      string   `name:"vk" help:"Verifying key file that the proof must be of. It counts only if this release derives the same key from its own circuit." type:"path"`
-	ChainID uint64   `name:"chain-id" help:"Chain that the proof must be bound to." default:"0"`
-	Keys    string   `help:"Key directory." env:"RPP_KEYS" type:"path"`
-	Profile string   `help:"Profile that the proof must have. Naming a development profile (fast, bench) accepts its few bits."`
-	Floor   *float64 `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse."`
-	JSON    bool     `help:"Print the result as JSON."`
+	Proof      string   `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
+	VK         string   `name:"vk" help:"Verifying key file that the proof must be of. It counts only if this release derives the same key from its own circuit." type:"path"`
+	ChainID    uint64   `name:"chain-id" help:"Chain that the proof must be bound to." default:"0"`
+	Keys       string   `help:"Key directory." env:"RPP_KEYS" type:"path"`
+	Profile    string   `help:"Profile that the proof must have. Naming a development profile (fast, bench) accepts its few bits."`
+	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse."`
+	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Refuse superseded circuit versions below N, also in a bundle. Families that have no later version are not affected."`
+	JSON       bool     `help:"Print the result as JSON."`
 
 	Circuit   string `help:"Verify a bare Plonky3 proof of your own circuit: its definition file." type:"path"`
 	Statement string `help:"With --circuit: the statement file." type:"path"`
@@ -35,6 +36,7 @@ type verifyCmd struct {
 
 func (c *verifyCmd) Help() string {
 	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
+		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
 		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
 }
 
@@ -43,12 +45,14 @@ type verifyResult struct {
 	Verdict     string           `json:"verdict"`
 	Family      string           `json:"family"`
 	Variant     string           `json:"variant"`
-	Version     uint32           `json:"version"` // of the circuit
+	Version     uint32           `json:"version"`            // of the circuit
+	Weakness    string           `json:"weakness,omitempty"` // of a superseded version
 	Profile     string           `json:"profile"`
 	Hash        string           `json:"hash"`
 	ChainID     uint64           `json:"chain_id"`
 	Fingerprint string           `json:"fingerprint"`
 	Publics     [][]uint32       `json:"public_values"`
+	Statement   []circuit.Value  `json:"statement"`
 	ProofBytes  int              `json:"proof_bytes"`
 	VerifyMS    float64          `json:"verify_ms"`
 	Soundness   soundness.Report `json:"soundness"`
@@ -103,7 +107,7 @@ func (c *verifyCmd) Run(e *env, ctx *kong.Context) error {
 		}
 		return c.verifyFamily(e)
 	}
-	familyFlags := refuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile")
+	familyFlags := refuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version")
 	if err := cmp.Or(familyFlags, requireFlags(ctx, "statement")); err != nil {
 		return err
 	}
@@ -111,17 +115,17 @@ func (c *verifyCmd) Run(e *env, ctx *kong.Context) error {
 }
 
 func (c *verifyCmd) verifyFamily(e *env) error {
-	b, err := readFileBy(c.Proof, func(first []byte) int64 {
-		if bundle.Is(first) {
-			return bundle.MaxBytes
-		}
-		return container.MaxBytes
-	})
+	in, err := openInput(c.Proof)
 	if err != nil {
 		return err
 	}
-	if bundle.Is(b) {
-		return c.verifyBundle(e, b)
+	defer in.close()
+	if bundle.Is(in.head) {
+		return c.verifyBundle(e, in.Reader)
+	}
+	b, err := in.all(container.MaxBytes)
+	if err != nil {
+		return err
 	}
 	f, err := container.Decode(b)
 	if err == nil {
@@ -134,10 +138,14 @@ func (c *verifyCmd) verifyFamily(e *env) error {
 	if err != nil {
 		return err
 	}
+	warnSuperseded(e.err, c.Proof, r.Version, r.Weakness, remedyOfProof)
 	if c.JSON {
 		return writeJSON(e.out, r)
 	}
-	fmt.Fprintf(e.out, "verified %s/%s %s, %s tree, chain %d, key %.16s: %.1f ms, %d bytes\n", r.Family, r.Variant, r.Profile, r.Hash, r.ChainID, r.Fingerprint, r.VerifyMS, r.ProofBytes)
+	fmt.Fprintf(e.out, "verified %s/%s %s, %s tree, chain %d, key %.16s: %.1f ms, %d bytes\ncircuit version %d\n", r.Family, r.Variant, r.Profile, r.Hash, r.ChainID, r.Fingerprint, r.VerifyMS, r.ProofBytes, r.Version)
+	if err := printStatement(e.out, r.Statement); err != nil {
+		return err
+	}
 	for _, line := range r.Soundness.Lines() {
 		fmt.Fprintln(e.out, line)
 	}
@@ -175,6 +183,9 @@ func (c *verifyCmd) judge(e *env, own *derive.Keeper, f *container.File) (*verif
 	if err != nil {
 		return nil, err
 	}
+	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
+		return nil, err
+	}
 	start := time.Now()
 	if err := j.Verify(f.Publics, f.Proof); err != nil {
 		return nil, err
@@ -186,7 +197,13 @@ func (c *verifyCmd) judge(e *env, own *derive.Keeper, f *container.File) (*verif
 	e.log.Info("verified", "family", r.Family, "variant", r.Variant, "profile", r.Profile, "hash", r.Hash, "chain_id", r.ChainID,
 		"fingerprint", r.Fingerprint, "ms", r.VerifyMS, "bytes", r.ProofBytes)
 	r.Publics = canonical(field.ByName(f.Field), f.Publics)
-	return &r, nil
+	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return nil, err
+	}
+	r.Weakness = v.Weakness
+	r.Statement, err = v.Values(f.Publics)
+	return &r, err
 }
 
 // canonical returns public values as the integers that they stand for.

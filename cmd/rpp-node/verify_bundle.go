@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -19,11 +20,11 @@ type bundleResult struct {
 	Children []*verifyResult `json:"children"`
 }
 
-// verifyBundle judges each child as it would a file of its own, and then the links.
-func (c *verifyCmd) verifyBundle(e *env, file []byte) (err error) {
+// verifyBundle judges each child as it would a file of its own, and checks the links.
+func (c *verifyCmd) verifyBundle(e *env, file io.Reader) (err error) {
 	var own derive.Keeper
 	r := bundleResult{Verdict: "verified"}
-	r.Span, err = bundle.Verify(file, func(f *container.File) error {
+	r.Span, err = bundle.VerifyStream(file, func(f *container.File) error {
 		child, err := c.judge(e, &own, f)
 		r.Family, r.Children = f.Family, append(r.Children, child)
 		return err
@@ -31,13 +32,22 @@ func (c *verifyCmd) verifyBundle(e *env, file []byte) (err error) {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}
+	for i, child := range r.Children {
+		warnSuperseded(e.err, childName(i), child.Version, child.Weakness, remedyOfProof)
+	}
 	if c.JSON {
 		return writeJSON(e.out, &r)
 	}
 	weakest := slices.MinFunc(r.Children, func(a, b *verifyResult) int {
 		return cmp.Compare(a.Soundness.Proven().Bits(), b.Soundness.Proven().Bits())
 	})
-	_, err = fmt.Fprintf(e.out, "verified a bundle of %d %s proofs, chain %d: from %s to %s\n%s\n",
-		len(r.Children), r.Family, c.ChainID, r.Before, r.After, strings.Join(weakest.Soundness.Lines(), "\n"))
+	fmt.Fprintf(e.out, "verified a bundle of %d %s proofs, chain %d: from %s to %s\n", len(r.Children), r.Family, c.ChainID, r.Before, r.After)
+	for i, child := range r.Children {
+		fmt.Fprintf(e.out, "%s: %s/%s %s, circuit version %d\n", childName(i), child.Family, child.Variant, child.Profile, child.Version)
+		if err := printStatement(e.out, child.Statement); err != nil {
+			return err
+		}
+	}
+	_, err = fmt.Fprintln(e.out, strings.Join(weakest.Soundness.Lines(), "\n"))
 	return err
 }

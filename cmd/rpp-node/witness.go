@@ -114,13 +114,13 @@ func sampleSize(f *circuit.Family, variant string, size int) (int, error) {
 }
 
 type witnessCheckCmd struct {
-	Family  string `help:"Circuit family." required:""`
+	Family  string `help:"Circuit family. By default, the family that the file names."`
 	Witness string `arg:"" help:"Witness file, JSON or binary." type:"path"`
 	JSON    bool   `help:"Print the result as JSON."`
 }
 
 func (c *witnessCheckCmd) Help() string {
-	return "Example:\n  rpp-node witness check --family pruning block.json"
+	return "Example:\n  rpp-node witness check block.json"
 }
 
 func (c *witnessCheckCmd) Run(e *env) error {
@@ -136,5 +136,24 @@ func (c *witnessCheckCmd) Run(e *env) error {
 	if err := v.Circuit().Check(traces, publics); err != nil {
 		return err
 	}
-	return (&witnessResult{"ok", v.Family, v.Name, w.Summary(), 0}).print(e, c.JSON)
+	r := checkedWitness{witnessResult: witnessResult{"ok", v.Family, v.Name, w.Summary(), 0}, Version: v.Version, Weakness: v.Weakness}
+	if r.Statement, err = v.Values(publics); err != nil {
+		return fmt.Errorf("%w: %w", errRejected, err)
+	}
+	warnSuperseded(e.err, c.Witness, v.Version, v.Weakness, remedyOfWitness)
+	if c.JSON {
+		return writeJSON(e.out, &r)
+	}
+	if err := r.print(e, false); err != nil {
+		return err
+	}
+	return printStatement(e.out, r.Statement)
+}
+
+// checkedWitness is what witness check prints: also what a proof of the witness would state.
+type checkedWitness struct {
+	witnessResult
+	Version   uint32          `json:"version"`            // of the circuit
+	Weakness  string          `json:"weakness,omitempty"` // of a superseded version
+	Statement []circuit.Value `json:"statement"`
 }

@@ -93,3 +93,8 @@ func IsJSON(b []byte) bool {
 	b = bytes.TrimLeft(b, " \t\r\n\x00\u00a0\u202f\u200b")
 	return len(b) > 0 && (b[0] == '{' || b[0] == '[' || b[0] == '/' || b[0] == '#')
 }
+
+// MayBeJSON is IsJSON for the first bytes of a longer file, which may all be white space.
+func MayBeJSON(head []byte) bool {
+	return IsJSON(head) || bytes.ContainsAny(head, " \t\r\n") && IsJSON(append(bytes.Clone(head), '{'))
+}
