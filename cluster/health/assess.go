@@ -16,6 +16,9 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 		if m.Liveness == livenessAlive && now.Sub(time.UnixMilli(m.SeenMs)) > staleAfter {
 			m.Liveness = livenessStale
 		}
+		if m.Liveness == livenessDead || m.Liveness == livenessLeft { // What it said last no longer holds.
+			m.Health, m.Reasons, m.Findings = "", nil, nil
+		}
 	}
 	a := assessment{status: s}
 	a.quorum()

@@ -24,6 +24,7 @@ func printCapacity(w io.Writer, s *rppv1.StatusResponse) error {
 	if err != nil || len(c.Workers) == 0 {
 		return err
 	}
+	_ = say(w, 2, "The total counts released proofs. The rows count, over the same time, the proofs of the workers that take work now, repeated ones included.")
 	t := newTable(w, "WORKER", "PROOFS/H", "UTILISATION", "AT MOST/H", "ANOTHER SUCH WORKER")
 	for _, k := range c.Workers {
 		most, another := "", ""

@@ -28,7 +28,9 @@ type clusterStatusCmd struct {
 }
 
 func (c *clusterStatusCmd) Help() string {
-	return "Any node answers for all. With --wait-healthy the command waits until there is a leader, every node that has not " +
+	return "Any node answers for all. The cluster is unhealthy if it refuses every valid job, and degraded if it refuses some or if " +
+		"a part of it does not work. Each problem is shown with the time when it began and its remedy.\n\n" +
+		"With --wait-healthy the command waits until there is a leader, every node that has not " +
 		"been shut down is healthy and holds its keys, and the workers take work.\n\n" +
 		"Examples:\n" +
 		"  rpp-node cluster status --data a\n" +
@@ -95,9 +97,7 @@ func (c *clusterStatusCmd) print(e *env, s *rppv1.StatusResponse) error {
 func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
 	_ = say(w, 0, "cluster %s, chain %d: %s; leader %s, term %d, applied %d of %d; told by %s",
 		s.Cluster, s.ChainId, s.Health, or(s.Leader, "none"), s.Term, s.AppliedIndex, s.CommitIndex, s.Node)
-	for _, r := range s.Reasons {
-		_ = say(w, 2, "%s", r)
-	}
+	_ = printFindings(w, s.Reasons, health.FromMessages(s.Findings))
 	if s.LogVersionReadable > s.LogVersion && s.LogVersion > 0 {
 		_ = say(w, 2, "an upgrade can be finalised: 'rpp-node cluster finalise'")
 	}
@@ -134,34 +134,63 @@ func printMembers(w io.Writer, members []*rppv1.Member) error {
 		if m.Quarantined {
 			state += ", quarantined"
 		}
-		t.row(m.Name, m.Role, state, m.RaftState, m.Health, fmt.Sprintf("%d/%d", m.KeysReady, m.KeysWanted), inUnits(m.DiskFreeBytes), m.Version, m.ApiAddress)
+		level := m.Health
+		if !present(m) { // An older leader reports what the node said last.
+			level = ""
+		}
+		t.row(m.Name, m.Role, state, m.RaftState, level, fmt.Sprintf("%d/%d", m.KeysReady, m.KeysWanted), inUnits(m.DiskFreeBytes), m.Version, m.ApiAddress)
 	}
 	return t.flush()
 }
 
+// present reports whether a node is known to run, so that what it says about itself still holds.
+func present(m *rppv1.Member) bool { return m.Liveness == "alive" }
+
 func printDevices(w io.Writer, s *rppv1.StatusResponse) error {
 	t := newTable(w, "DEVICE", "KERNELS", "THREADS", "QUEUED", "RUNNING", "CELLS/S")
 	for _, m := range s.Members {
+		if m.Liveness == "left" {
+			continue
+		}
 		for _, d := range m.Devices {
-			running := jobName(d.Running)
+			running := cmp.Or(jobName(d.Running), d.Standing)
 			if d.Quarantined {
 				running = "quarantined"
+			} else if m.Liveness == "dead" {
+				running = "its worker is dead"
 			}
-			var rates []string
-			for _, family := range slices.Sorted(maps.Keys(d.Rates)) {
-				rates = append(rates, fmt.Sprintf("%s %.3g", family, cmp.Or(d.SustainedRates[family], d.Rates[family])))
-			}
-			t.row(d.Name, d.Kind, d.Threads, d.Queued, running, strings.Join(rates, ", "))
+			t.row(d.Name, d.Kind, d.Threads, d.Queued, running, rateRange(d))
 		}
 	}
 	return t.flush()
 }
 
+// rateRange is a device's lowest and highest rate. A GPU has one for every variant; --json lists them.
+func rateRange(d *rppv1.Device) string {
+	var rates []float64
+	for key, rate := range d.Rates {
+		rates = append(rates, cmp.Or(d.SustainedRates[key], rate))
+	}
+	if len(rates) == 0 {
+		return ""
+	}
+	return strings.Join(slices.Compact([]string{shortNumber(slices.Min(rates)), shortNumber(slices.Max(rates))}), " to ")
+}
+
+// shortNumber writes three significant digits and a metric prefix, such as 3.74k or 25M.
+func shortNumber(x float64) string {
+	prefixes := []string{"", "k", "M", "G", "T"}
+	for x >= 999.5 && len(prefixes) > 1 {
+		x, prefixes = x/1000, prefixes[1:]
+	}
+	return fmt.Sprintf("%.3g%s", x, prefixes[0])
+}
+
 func printQueue(w io.Writer, s *rppv1.StatusResponse) error {
 	q := s.Queue
-	_ = say(w, 0, "queue: %d waiting, %d running, %d assembled, the oldest %s; released %d, failed %d, cancelled %d; steals %d",
+	_ = say(w, 0, "queue: %d waiting, %d running, %d assembled, the oldest %s; released %d, failed %d, cancelled %d; steals %d; refused by this leader %d",
 		q.GetWaiting(), q.GetRunning(), q.GetAssembled(), time.Duration(q.GetOldestUnprovenMs())*time.Millisecond,
-		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals())
+		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals(), q.GetRefused())
 	if len(q.GetClasses()) == 0 {
 		return nil
 	}

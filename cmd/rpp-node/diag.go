@@ -27,7 +27,8 @@ type diagCmd struct {
 type diagLatencyCmd struct{ callFlags }
 
 func (c *diagLatencyCmd) Help() string {
-	return "Asks every voter. Keys that had to be loaded again, witnesses that have grown, a full disk and devices that are slower than the others come first, as findings.\n\n" +
+	return "Asks every voter. The findings come first, the likeliest cause at the top: problems of the cluster's health, such as missing workers " +
+		"or a full disk, then keys that had to be loaded again, devices that are slower than the others, and witnesses that have grown.\n\n" +
 		"Example:\n  rpp-node diag latency --data a"
 }
 
@@ -94,7 +95,7 @@ func diagnose(ctx context.Context, to *node.Caller) (*latencyReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &latencyReport{Findings: []string{}, Families: familiesOf(jobs.Msg.Jobs), Nodes: []nodeLatency{}, Devices: devicesOf(s.Members)}
+	r := &latencyReport{Findings: append([]string{}, s.Reasons...), Families: familiesOf(jobs.Msg.Jobs), Nodes: []nodeLatency{}, Devices: devicesOf(s.Members)}
 	for _, m := range s.Members {
 		if m.Role == "voter" {
 			r.Nodes = append(r.Nodes, nodeOf(ctx, to, m))
@@ -209,7 +210,7 @@ func total(f *dto.MetricFamily) (t float64) {
 	return t
 }
 
-// find says what stands out.
+// find adds what stands out, after the problems of the cluster's health, which explain more.
 func (r *latencyReport) find() {
 	add := func(format string, args ...any) { r.Findings = append(r.Findings, fmt.Sprintf(format, args...)) }
 	for _, n := range r.Nodes {
@@ -220,14 +221,14 @@ func (r *latencyReport) find() {
 			add("%s has dropped keys from memory %.0f times: raise store.key_cache, or preload again", n.Node, n.Evictions)
 		}
 	}
-	for _, f := range r.Families {
-		if f.WitnessWas > 0 && f.WitnessBytes > f.WitnessWas*3/2 {
-			add("witnesses of %s have grown from %d to %d bytes", f.Family, f.WitnessWas, f.WitnessBytes)
-		}
-	}
 	for _, d := range r.Devices {
 		if d.Speed > 0 && d.Speed < stragglerSpeed {
 			add("%s has %.0f %% of the median speed: see what else runs there, or drain it", d.Device, 100*d.Speed)
+		}
+	}
+	for _, f := range r.Families {
+		if f.WitnessWas > 0 && f.WitnessBytes > f.WitnessWas*3/2 {
+			add("witnesses of %s have grown from %d to %d bytes", f.Family, f.WitnessWas, f.WitnessBytes)
 		}
 	}
 }

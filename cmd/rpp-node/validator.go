@@ -37,7 +37,8 @@ type healthCmd struct {
 }
 
 func (c *healthCmd) Help() string {
-	return "Who does not answer within five seconds is unhealthy.\n\n" +
+	return "A node that does not answer within five seconds is unhealthy. With --http the exit code is that of the node itself: a voter " +
+		"also prints the problems of the cluster, but stays healthy while only workers are missing. With --as it is that of the cluster.\n\n" +
 		"Examples:\n" +
 		"  rpp-node validator health --http 127.0.0.1:7402\n" +
 		"  rpp-node validator health --http 127.0.0.1:7402 --wait-healthy 5m\n" +
@@ -114,8 +115,7 @@ func (c *healthCmd) askCluster(ctx context.Context) (h health.Health, err error)
 	if c.WaitHealthy > 0 {
 		requireWorkers(s)
 	}
-	h.Reasons = append([]string{}, s.Reasons...)
-	return h, h.Level.UnmarshalText([]byte(s.Health))
+	return health.OfStatus(s)
 }
 
 func status(ctx context.Context, c *node.Caller) (*rppv1.StatusResponse, error) {
@@ -124,14 +124,4 @@ func status(ctx context.Context, c *node.Caller) (*rppv1.StatusResponse, error) 
 		return nil, api.FromError(err)
 	}
 	return resp.Msg, nil
-}
-
-func printHealth(w io.Writer, h health.Health) error {
-	_, err := fmt.Fprintln(w, h.Level)
-	for _, r := range h.Reasons {
-		if err == nil {
-			err = say(w, 2, "%s", r)
-		}
-	}
-	return err
 }

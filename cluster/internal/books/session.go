@@ -35,6 +35,9 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
 		Rates: map[string]float64{}, VariantRates: map[string]float64{},
 	}
+	if d.stuck {
+		o.Stuck, o.MemoryBytes = true, 1
+	}
 	for key, rate := range d.Rates {
 		if strings.Contains(key, "/") {
 			o.VariantRates[key] = rate
@@ -50,9 +53,7 @@ func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
 	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
 	for _, d := range b.Devices {
-		if !d.stuck {
-			h.Devices = append(h.Devices, d.offer())
-		}
+		h.Devices = append(h.Devices, d.offer())
 	}
 	for _, p := range s.known {
 		list := &h.Resident

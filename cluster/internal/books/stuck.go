@@ -6,7 +6,7 @@ const reasonStuck = "the device's process hangs and cannot be killed"
 func (d *Device) Stuck() bool { return d.stuck }
 
 // SetStuck fences a device off, or returns it to service, and reports whether that is a change.
-// A stuck device hands its parts back, declines grants, and is left out of the next hello.
+// A stuck device hands its parts back, declines grants, and is marked in the next hello.
 func (b *Books) SetStuck(d *Device, stuck bool) (changed bool) {
 	changed, d.stuck = d.stuck != stuck, stuck
 	for stuck && len(d.queue) > 0 {

@@ -16,6 +16,7 @@ type Session struct {
 	node    fsm.NodeID
 	version string
 	hello   scheduler.WorkerJoined
+	slow    slowRates
 	// resident is what Hello names, until the scheduler has said which of it counts; directives
 	// are its answers, collected while it takes the worker in.
 	resident   map[scheduler.Fence]*part
@@ -39,6 +40,7 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 		return nil, err
 	}
 	s := &Session{worker: e.Worker, node: node, version: h.Version, hello: e, resident: map[scheduler.Fence]*part{}}
+	s.slow = slowRatesOf(h.Devices)
 	said := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
 		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, crew: said[i].Crew}

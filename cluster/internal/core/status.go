@@ -23,6 +23,11 @@ func (t *Term) View() View {
 	for w, s := range t.sessions {
 		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build}
 	}
+	for _, d := range v.Devices {
+		if s := t.sessions[d.Worker]; s != nil {
+			s.slow.show(d)
+		}
+	}
 	return v
 }
 

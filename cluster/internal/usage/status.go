@@ -37,7 +37,7 @@ func (r *Recorder) Describe(now time.Time, status *rppv1.StatusResponse) {
 		busy, most := min(1, (sum(own).busy+d.running(now).Seconds())/seconds(d.came)), perHour(released, own, line.Rates, s)
 		w.Devices++
 		w.SharesCores = w.SharesCores || shares
-		w.ProofsPerHour += 3600 * sum(own).proofs / seconds(d.came)
+		w.ProofsPerHour += 3600 * sum(own).proofs / seconds(r.began) // Over the same time as the total.
 		w.Utilisation += (busy - w.Utilisation) / float64(w.Devices)
 		w.MostPerHour += most
 		w.AnotherPerHour += perHour(released, own, line.Rates, apart[d])

@@ -2359,7 +2359,10 @@ type DeviceOffer struct {
 	// Cells a second by family, measured or remembered.
 	Rates map[string]float64 `protobuf:"bytes,5,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// The same by family/variant. They are more than the first release takes in rates.
-	VariantRates  map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	VariantRates map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
+	// The device's process cannot be killed, so it takes no work. It is still listed, because names
+	// are checked by position, with one byte of memory so that an older leader finds no job that fits.
+	Stuck         bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2434,6 +2437,13 @@ func (x *DeviceOffer) GetVariantRates() map[string]float64 {
 		return x.VariantRates
 	}
 	return nil
+}
+
+func (x *DeviceOffer) GetStuck() bool {
+	if x != nil {
+		return x.Stuck
+	}
+	return false
 }
 
 type Resident struct {
@@ -4061,14 +4071,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
 	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
 	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
-	"\tfragments\x18\t \x01(\bR\tfragments\"\x81\x03\n" +
+	"\tfragments\x18\t \x01(\bR\tfragments\"\x97\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
 	"\athreads\x18\x03 \x01(\rR\athreads\x12!\n" +
 	"\fmemory_bytes\x18\x04 \x01(\x04R\vmemoryBytes\x12=\n" +
 	"\x05rates\x18\x05 \x03(\v2'.rpp.internal.v1.DeviceOffer.RatesEntryR\x05rates\x12S\n" +
-	"\rvariant_rates\x18\x06 \x03(\v2..rpp.internal.v1.DeviceOffer.VariantRatesEntryR\fvariantRates\x1a8\n" +
+	"\rvariant_rates\x18\x06 \x03(\v2..rpp.internal.v1.DeviceOffer.VariantRatesEntryR\fvariantRates\x12\x14\n" +
+	"\x05stuck\x18\a \x01(\bR\x05stuck\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
