@@ -48,6 +48,7 @@ type Cluster interface {
 	// Restore reads messages until receive returns io.EOF. The first names digest and size;
 	// that the data has that size is checked, that it has that digest is not.
 	Restore(ctx context.Context, caller Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error)
+	RestoreProof(context.Context, Caller, *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error)
 	RotateGossipKey(context.Context, Caller, *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error)
 	ListQuarantine(context.Context, Caller, *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error)
 	LiftQuarantine(context.Context, Caller, *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error)

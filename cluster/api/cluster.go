@@ -75,6 +75,10 @@ func (c cluster) Restore(ctx context.Context, in *connect.ClientStream[rppv1.Res
 	return connect.NewResponse(res), nil
 }
 
+func (c cluster) RestoreProof(ctx context.Context, req *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
+	return answer(ctx, c.s, req, func(r *rppv1.RestoreProofRequest) error { return checkDigest("digest", r.Digest) }, c.s.Cluster.RestoreProof)
+}
+
 func (c cluster) CreateToken(ctx context.Context, req *connect.Request[rppv1.CreateTokenRequest]) (*connect.Response[rppv1.CreateTokenResponse], error) {
 	return answer(ctx, c.s, req, checkCreateToken, c.s.Cluster.CreateToken)
 }

@@ -189,6 +189,10 @@ func (d *desk) Backup(ctx context.Context, c Caller, r *rppv1.BackupRequest, sen
 	return errors.Join(send(res), send(&rppv1.BackupResponse{Digest: digest(3)}))
 }
 
+func (d *desk) RestoreProof(ctx context.Context, c Caller, r *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
+	return note(ctx, d, c, r, &rppv1.RestoreProofResponse{})
+}
+
 func (d *desk) Restore(ctx context.Context, c Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error) {
 	for {
 		m, err := receive()

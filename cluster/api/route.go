@@ -97,6 +97,7 @@ var routes = actions(map[identity.Action]route{
 	identity.ClusterSnapshot:           long(voter, repeatable),
 	identity.ClusterBackup:             streaming(leader, smallBodyMax),
 	identity.ClusterRestore:            streaming(leader, restoreBodyMax),
+	identity.ClusterRestoreProof:       heavy(leader, large, proofBodyMax),
 	identity.ClusterRotateGossipKey:    long(leader, once),
 	identity.ClusterListQuarantine:     short(leader, repeatable),
 	identity.ClusterLiftQuarantine:     short(leader, repeatable),

@@ -30,6 +30,7 @@ const (
 	ClusterSnapshot           Action = "/rpp.v1.ClusterService/Snapshot"
 	ClusterBackup             Action = "/rpp.v1.ClusterService/Backup"
 	ClusterRestore            Action = "/rpp.v1.ClusterService/Restore"
+	ClusterRestoreProof       Action = "/rpp.v1.ClusterService/RestoreProof"
 	ClusterRotateGossipKey    Action = "/rpp.v1.ClusterService/RotateGossipKey"
 	ClusterListQuarantine     Action = "/rpp.v1.ClusterService/ListQuarantine"
 	ClusterLiftQuarantine     Action = "/rpp.v1.ClusterService/LiftQuarantine"
@@ -149,6 +150,7 @@ var rights = map[Action]map[Role]Scope{
 	ClusterSnapshot:           {Operator: All},
 	ClusterBackup:             {Operator: All},
 	ClusterRestore:            {Operator: All},
+	ClusterRestoreProof:       {Operator: All},
 	ClusterRotateGossipKey:    {Operator: All},
 	ClusterListQuarantine:     {Validator: OwnTenant, Operator: All, Auditor: All},
 	ClusterLiftQuarantine:     {Operator: All},

@@ -46,5 +46,5 @@ func (n *Node) removeStranger(ctx context.Context, caller api.Caller, id fsm.Nod
 		return nil, err
 	}
 	n.record(caller, "node.remove", id.String(), "id", id.String(), "member", "false")
-	return &rppv1.RemoveResponse{}, nil
+	return &rppv1.RemoveResponse{NotMember: true}, nil
 }

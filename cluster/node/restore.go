@@ -2,9 +2,12 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"io"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -26,7 +29,7 @@ func (c clusterService) Restore(ctx context.Context, caller api.Caller, receive 
 	r := &receiver{pending: first.Data, receive: receive}
 	b, err := raft.ReadBackup(r)
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(r.failed, err)
 	}
 	if d := digestOf(b.Bytes); uint64(len(b.Bytes)) != first.Size || string(d[:]) != string(first.Digest) {
 		return nil, fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
@@ -51,6 +54,25 @@ func (c clusterService) Restore(ctx context.Context, caller api.Caller, receive 
 	})
 	n.record(caller, "cluster.restore", hex.EncodeToString(first.Digest), "lost", fmt.Sprint(resp.Lost))
 	return resp, nil
+}
+
+// RestoreProof stores a proof ahead of the restore that refers to it. The other voters fetch it
+// after the restore. A proof that no restored job refers to is collected.
+func (c clusterService) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
+	n, d := c.n, artifact.Digest(req.Digest)
+	n.collector.Hold(n.cfg.Now())
+	if len(req.ProofFile) == 0 {
+		stored, err := n.artifacts.Has(d)
+		return &rppv1.RestoreProofResponse{Stored: stored}, err
+	}
+	if artifact.Digest(digestOf(req.ProofFile)) != d {
+		return nil, fault.New(fault.CodeBackup, "the proof is not what its digest says: it was damaged on the way")
+	}
+	err := n.admit(int64(len(req.ProofFile)))
+	if err == nil {
+		err = n.artifacts.PutChecked(artifact.Proof, d, req.ProofFile)
+	}
+	return &rppv1.RestoreProofResponse{Stored: err == nil}, n.diskError(err)
 }
 
 // adaptBackup makes of a backup's state the one that the cluster goes on with. A job whose witness
@@ -82,13 +104,17 @@ func (n *Node) adaptBackup(state []byte) ([]byte, error) {
 type receiver struct {
 	pending []byte
 	receive func() (*rppv1.RestoreRequest, error)
+	failed  error // of the stream, as opposed to the backup in it
 }
 
 func (r *receiver) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
 		m, err := r.receive()
 		if err != nil {
-			return 0, err // io.EOF at the end
+			if !errors.Is(err, io.EOF) {
+				r.failed = err
+			}
+			return 0, err
 		}
 		r.pending = m.Data
 	}

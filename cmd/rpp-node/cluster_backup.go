@@ -32,7 +32,7 @@ const (
 type backupCmd struct {
 	callFlags
 	Out    string `short:"o" help:"File to write." required:"" type:"output"`
-	Proofs bool   `help:"Take the released proofs along, so that 'rpp-node recover' brings them back too."`
+	Proofs bool   `help:"Take the released proofs along, so that 'cluster restore' and 'rpp-node recover' bring them back too."`
 }
 
 func (c *backupCmd) Help() string {
@@ -44,13 +44,15 @@ func (c *backupCmd) Help() string {
 
 // backupResult is what backup and restore print.
 type backupResult struct {
-	File   string `json:"file" type:"path"`
-	Bytes  int    `json:"bytes"`
-	Digest string `json:"digest"`
-	Index  uint64 `json:"index,omitempty"`
-	Jobs   uint32 `json:"jobs,omitempty"`
-	Proofs *int   `json:"proofs,omitempty"` // taken along, with --proofs
-	Lacks  *int   `json:"proofs_missing,omitempty"`
+	File     string `json:"file" type:"path"`
+	Bytes    int    `json:"bytes"`
+	Digest   string `json:"digest"`
+	Index    uint64 `json:"index,omitempty"`
+	Jobs     uint32 `json:"jobs,omitempty"`
+	Proofs   *int   `json:"proofs,omitempty"` // taken along, with --proofs
+	Lacks    *int   `json:"proofs_missing,omitempty"`
+	Returned int    `json:"proofs_restored,omitempty"` // that the cluster no longer had
+	Lost     uint32 `json:"jobs_lost,omitempty"`
 }
 
 func (c *backupCmd) Run(e *env) error {
@@ -168,7 +170,9 @@ type restoreCmd struct {
 }
 
 func (c *restoreCmd) Help() string {
-	return "Examples:\n  rpp-node cluster restore cluster.backup --yes --data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
+	return "Proofs that the cluster has deleted come back if the backup was made with --proofs. A job whose proof or witness is\n" +
+		"gone fails with C410-lost and can be submitted again. Members, quarantine and voting keys stay as they are.\n\n" +
+		"Examples:\n  rpp-node cluster restore cluster.backup --yes --data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
 }
 
 func (c *restoreCmd) Run(e *env) error {
@@ -179,24 +183,67 @@ func (c *restoreCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	close() // proofs behind the state are for 'recover'
+	defer close()
 	b := f.Restorable
 	if sum := blake3.Sum256(b); c.Digest != "" && !strings.EqualFold(strings.TrimSpace(c.Digest), hex.EncodeToString(sum[:])) {
 		return fault.New(fault.CodeBackup, "%s is another backup than the one with digest %s: its own is %x", c.File, c.Digest, sum)
 	}
-	return c.patiently(func(ctx context.Context, to *node.Caller) error {
+	return c.waiting(func(ctx context.Context, to *node.Caller) error { // there may be many proofs
 		digest := blake3.Sum256(b)
+		r := backupResult{File: c.File, Bytes: len(b), Digest: hex.EncodeToString(digest[:])}
+		if r.Returned, err = c.returnProofs(ctx, e, to, f); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, patientTimeout))
+		defer cancel()
 		resp, err := sendBackup(ctx, to, b, digest[:])
 		if err != nil {
 			return err
 		}
-		r := backupResult{File: c.File, Bytes: len(b), Digest: hex.EncodeToString(digest[:]), Index: resp.Index, Jobs: resp.Jobs}
+		if r.Index, r.Jobs, r.Lost = resp.Index, resp.Jobs, resp.Lost; r.Lost > 0 {
+			fmt.Fprintf(e.err, "warning: %d jobs have lost their proof or witness and have failed with %s. Submit them again to have them proved; "+
+				"'rpp-node validator proofs list --state failed' lists them.\n", r.Lost, fault.CodeLost)
+		}
 		if c.JSON {
 			return writeJSON(e.out, &r)
+		}
+		if r.Returned > 0 {
+			fmt.Fprintf(e.out, "%d proofs are back from the backup\n", r.Returned)
 		}
 		_, err = fmt.Fprintf(e.out, "restored %s: %d jobs, applied up to index %d\n", r.File, r.Jobs, r.Index)
 		return err
 	})
+}
+
+// returnProofs sends the leader the proofs of a backup that it lacks, and counts them.
+func (c *restoreCmd) returnProofs(ctx context.Context, e *env, to *node.Caller, f *backup.File) (count int, _ error) {
+	offer := func(digest [32]byte, proof []byte) (stored bool, err error) {
+		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, patientTimeout))
+		defer cancel()
+		resp, err := to.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: proof}))
+		return err == nil && resp.Msg.Stored, err
+	}
+	for {
+		digest, proof, err := f.Proof()
+		if err != nil {
+			if err != io.EOF { // the state has its own digest, and is sound
+				fmt.Fprintf(e.err, "warning: %s: the remaining proofs cannot be read: %v\n", c.File, err)
+			}
+			return count, nil
+		}
+		stored, err := offer(digest, nil)
+		if err == nil && !stored {
+			_, err = offer(digest, proof)
+			count++
+		}
+		if fault.Is(err, fault.CodeVersion) {
+			fmt.Fprintln(e.err, "warning: the cluster runs an earlier release, which restores no proofs. Restore again after the upgrade.")
+			return 0, nil
+		}
+		if err != nil {
+			return count, err
+		}
+	}
 }
 
 // openBackup opens a backup file. The caller ends reading with close.

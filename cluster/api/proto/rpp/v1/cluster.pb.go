@@ -2268,6 +2268,8 @@ type RemoveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// IDs of the unused tokens that the member had created, which are now revoked.
 	RevokedTokens []string `protobuf:"bytes,1,rep,name=revoked_tokens,json=revokedTokens,proto3" json:"revoked_tokens,omitempty"`
+	// No member had this ID. Its certificates are revoked all the same.
+	NotMember     bool `protobuf:"varint,2,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2307,6 +2309,13 @@ func (x *RemoveResponse) GetRevokedTokens() []string {
 		return x.RevokedTokens
 	}
 	return nil
+}
+
+func (x *RemoveResponse) GetNotMember() bool {
+	if x != nil {
+		return x.NotMember
+	}
+	return false
 }
 
 type TransferLeadershipRequest struct {
@@ -4293,9 +4302,11 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arunning\x18\x01 \x01(\rR\arunning\x12\x14\n" +
 	"\x05moved\x18\x02 \x01(\rR\x05moved\"#\n" +
 	"\rRemoveRequest\x12\x12\n" +
-	"\x04node\x18\x01 \x01(\tR\x04node\"7\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\"V\n" +
 	"\x0eRemoveResponse\x12%\n" +
-	"\x0erevoked_tokens\x18\x01 \x03(\tR\rrevokedTokens\"/\n" +
+	"\x0erevoked_tokens\x18\x01 \x03(\tR\rrevokedTokens\x12\x1d\n" +
+	"\n" +
+	"not_member\x18\x02 \x01(\bR\tnotMember\"/\n" +
 	"\x19TransferLeadershipRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\"4\n" +
 	"\x1aTransferLeadershipResponse\x12\x16\n" +
@@ -4420,7 +4431,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\arevoked\x18\x06 \x01(\bR\arevoked\x12\x16\n" +
 	"\x06reason\x18\a \x01(\tR\x06reason\x12#\n" +
 	"\rregistered_ms\x18\b \x01(\x03R\fregisteredMs\x12\x1b\n" +
-	"\tnext_leaf\x18\t \x01(\rR\bnextLeaf2\x8d\n" +
+	"\tnext_leaf\x18\t \x01(\rR\bnextLeaf2\xd8\n" +
 	"\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
@@ -4434,7 +4445,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x12TransferLeadership\x12!.rpp.v1.TransferLeadershipRequest\x1a\".rpp.v1.TransferLeadershipResponse\x12=\n" +
 	"\bSnapshot\x12\x17.rpp.v1.SnapshotRequest\x1a\x18.rpp.v1.SnapshotResponse\x129\n" +
 	"\x06Backup\x12\x15.rpp.v1.BackupRequest\x1a\x16.rpp.v1.BackupResponse0\x01\x12<\n" +
-	"\aRestore\x12\x16.rpp.v1.RestoreRequest\x1a\x17.rpp.v1.RestoreResponse(\x01\x12R\n" +
+	"\aRestore\x12\x16.rpp.v1.RestoreRequest\x1a\x17.rpp.v1.RestoreResponse(\x01\x12I\n" +
+	"\fRestoreProof\x12\x1b.rpp.v1.RestoreProofRequest\x1a\x1c.rpp.v1.RestoreProofResponse\x12R\n" +
 	"\x0fRotateGossipKey\x12\x1e.rpp.v1.RotateGossipKeyRequest\x1a\x1f.rpp.v1.RotateGossipKeyResponse\x12T\n" +
 	"\x0eListQuarantine\x12\x1d.rpp.v1.ListQuarantineRequest\x1a\x1e.rpp.v1.ListQuarantineResponse\"\x03\x90\x02\x01\x12O\n" +
 	"\x0eLiftQuarantine\x12\x1d.rpp.v1.LiftQuarantineRequest\x1a\x1e.rpp.v1.LiftQuarantineResponse\x12=\n" +
@@ -4577,45 +4589,47 @@ var file_rpp_v1_cluster_proto_depIdxs = []int32{
 	33, // 35: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
 	35, // 36: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
 	37, // 37: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	41, // 38: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	43, // 39: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	46, // 40: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	11, // 41: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	9,  // 42: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	5,  // 43: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	7,  // 44: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	48, // 45: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	50, // 46: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	54, // 47: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	56, // 48: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	58, // 49: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	60, // 50: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 51: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	19, // 52: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	21, // 53: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	23, // 54: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	26, // 55: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	28, // 56: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	30, // 57: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	32, // 58: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	34, // 59: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	36, // 60: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	38, // 61: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	42, // 62: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	44, // 63: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	47, // 64: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	12, // 65: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	10, // 66: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	6,  // 67: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	8,  // 68: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	49, // 69: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	51, // 70: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	55, // 71: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	57, // 72: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	59, // 73: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	61, // 74: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	51, // [51:75] is the sub-list for method output_type
-	27, // [27:51] is the sub-list for method input_type
+	39, // 38: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	41, // 39: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	43, // 40: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	46, // 41: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	11, // 42: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	9,  // 43: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	5,  // 44: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	7,  // 45: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	48, // 46: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	50, // 47: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	54, // 48: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	56, // 49: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	58, // 50: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	60, // 51: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 52: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	19, // 53: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	21, // 54: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	23, // 55: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	26, // 56: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	28, // 57: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	30, // 58: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	32, // 59: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	34, // 60: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	36, // 61: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	38, // 62: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	40, // 63: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	42, // 64: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	44, // 65: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	47, // 66: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	12, // 67: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	10, // 68: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	6,  // 69: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	8,  // 70: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	49, // 71: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	51, // 72: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	55, // 73: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	57, // 74: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	59, // 75: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	61, // 76: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	52, // [52:77] is the sub-list for method output_type
+	27, // [27:52] is the sub-list for method input_type
 	27, // [27:27] is the sub-list for extension type_name
 	27, // [27:27] is the sub-list for extension extendee
 	0,  // [0:27] is the sub-list for field type_name

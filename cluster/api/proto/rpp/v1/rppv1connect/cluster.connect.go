@@ -61,6 +61,9 @@ const (
 	ClusterServiceBackupProcedure = "/rpp.v1.ClusterService/Backup"
 	// ClusterServiceRestoreProcedure is the fully-qualified name of the ClusterService's Restore RPC.
 	ClusterServiceRestoreProcedure = "/rpp.v1.ClusterService/Restore"
+	// ClusterServiceRestoreProofProcedure is the fully-qualified name of the ClusterService's
+	// RestoreProof RPC.
+	ClusterServiceRestoreProofProcedure = "/rpp.v1.ClusterService/RestoreProof"
 	// ClusterServiceRotateGossipKeyProcedure is the fully-qualified name of the ClusterService's
 	// RotateGossipKey RPC.
 	ClusterServiceRotateGossipKeyProcedure = "/rpp.v1.ClusterService/RotateGossipKey"
@@ -114,6 +117,8 @@ type ClusterServiceClient interface {
 	Backup(context.Context, *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error)
 	// Restore replaces the replicated state. The first message names the digest.
 	Restore(context.Context) *connect.ClientStreamForClient[v1.RestoreRequest, v1.RestoreResponse]
+	// RestoreProof stores a proof of a backup on the leader. Call it for each proof before Restore.
+	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
 	// RotateGossipKey installs a new gossip key everywhere, uses it, removes the old one.
 	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
 	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
@@ -209,6 +214,12 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("Restore")),
 			connect.WithClientOptions(opts...),
 		),
+		restoreProof: connect.NewClient[v1.RestoreProofRequest, v1.RestoreProofResponse](
+			httpClient,
+			baseURL+ClusterServiceRestoreProofProcedure,
+			connect.WithSchema(clusterServiceMethods.ByName("RestoreProof")),
+			connect.WithClientOptions(opts...),
+		),
 		rotateGossipKey: connect.NewClient[v1.RotateGossipKeyRequest, v1.RotateGossipKeyResponse](
 			httpClient,
 			baseURL+ClusterServiceRotateGossipKeyProcedure,
@@ -269,6 +280,7 @@ type clusterServiceClient struct {
 	snapshot           *connect.Client[v1.SnapshotRequest, v1.SnapshotResponse]
 	backup             *connect.Client[v1.BackupRequest, v1.BackupResponse]
 	restore            *connect.Client[v1.RestoreRequest, v1.RestoreResponse]
+	restoreProof       *connect.Client[v1.RestoreProofRequest, v1.RestoreProofResponse]
 	rotateGossipKey    *connect.Client[v1.RotateGossipKeyRequest, v1.RotateGossipKeyResponse]
 	listQuarantine     *connect.Client[v1.ListQuarantineRequest, v1.ListQuarantineResponse]
 	liftQuarantine     *connect.Client[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse]
@@ -333,6 +345,11 @@ func (c *clusterServiceClient) Restore(ctx context.Context) *connect.ClientStrea
 	return c.restore.CallClientStream(ctx)
 }
 
+// RestoreProof calls rpp.v1.ClusterService.RestoreProof.
+func (c *clusterServiceClient) RestoreProof(ctx context.Context, req *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error) {
+	return c.restoreProof.CallUnary(ctx, req)
+}
+
 // RotateGossipKey calls rpp.v1.ClusterService.RotateGossipKey.
 func (c *clusterServiceClient) RotateGossipKey(ctx context.Context, req *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error) {
 	return c.rotateGossipKey.CallUnary(ctx, req)
@@ -385,6 +402,8 @@ type ClusterServiceHandler interface {
 	Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error
 	// Restore replaces the replicated state. The first message names the digest.
 	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error)
+	// RestoreProof stores a proof of a backup on the leader. Call it for each proof before Restore.
+	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
 	// RotateGossipKey installs a new gossip key everywhere, uses it, removes the old one.
 	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
 	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
@@ -476,6 +495,12 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("Restore")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterServiceRestoreProofHandler := connect.NewUnaryHandler(
+		ClusterServiceRestoreProofProcedure,
+		svc.RestoreProof,
+		connect.WithSchema(clusterServiceMethods.ByName("RestoreProof")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterServiceRotateGossipKeyHandler := connect.NewUnaryHandler(
 		ClusterServiceRotateGossipKeyProcedure,
 		svc.RotateGossipKey,
@@ -544,6 +569,8 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceBackupHandler.ServeHTTP(w, r)
 		case ClusterServiceRestoreProcedure:
 			clusterServiceRestoreHandler.ServeHTTP(w, r)
+		case ClusterServiceRestoreProofProcedure:
+			clusterServiceRestoreProofHandler.ServeHTTP(w, r)
 		case ClusterServiceRotateGossipKeyProcedure:
 			clusterServiceRotateGossipKeyHandler.ServeHTTP(w, r)
 		case ClusterServiceListQuarantineProcedure:
@@ -609,6 +636,10 @@ func (UnimplementedClusterServiceHandler) Backup(context.Context, *connect.Reque
 
 func (UnimplementedClusterServiceHandler) Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Restore is not implemented"))
+}
+
+func (UnimplementedClusterServiceHandler) RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RestoreProof is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error) {
