@@ -27,6 +27,9 @@ const (
 const (
 	NotReady    Cause = "not-ready"
 	DiskFull    Cause = "disk-full"
+	DiskStalled Cause = "disk-stalled"
+	DiskSlow    Cause = "disk-slow"
+	ClockAhead  Cause = "clock-ahead"
 	KeysMissing Cause = "keys-missing"
 	GPUMissing  Cause = "gpu-missing"
 	DeviceStuck Cause = "device-stuck"
@@ -52,6 +55,9 @@ var remedies = map[Cause]string{
 
 	NotReady:    "this is normal while a node starts and during an election; if it lasts, check that NAME can reach the voters and that a majority of them runs",
 	DiskFull:    "free disk space on NAME, or shorten the retention (see \"A disk fills\" in the runbook)",
+	DiskStalled: "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
+	DiskSlow:    "move the data directory of NAME to a faster disk, or stop other programs that write to it",
+	ClockAhead:  "if the clock of NAME is wrong, set it; otherwise run 'rpp-node cluster finalise', after which the leader sets the cluster's clock back",
 	KeysMissing: "the node fetches its keys by itself; if this lasts, run 'rpp-node validator proofs preload --wait'",
 	GPUMissing:  "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",

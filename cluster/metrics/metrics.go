@@ -31,6 +31,7 @@ type Metrics struct {
 	queue   queue
 	members members
 	disk    disk
+	stores  stores
 	request request
 
 	assessment assessment
@@ -50,6 +51,7 @@ func New(o Options) *Metrics {
 	m.queue = m.newQueue()
 	m.members = m.newMembers()
 	m.disk = m.newDisk()
+	m.stores = m.newStores()
 	m.request = m.newRequest()
 	m.assessment = m.newAssessment(o.Causes)
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",

@@ -74,6 +74,7 @@ func touch(m *Metrics) {
 	m.SetVoters(5, 4)
 	m.SetDisk(10, 11)
 	m.SetReserve(13, 14)
+	m.SetStore("raft", true, 2*time.Second)
 	m.SetCertificateEnd("node", at)
 	m.Requested("/a/B", "ok", time.Second)
 	m.SetBodies(12)
@@ -186,6 +187,8 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_key_coverage_ratio{proof="pruning"}`:              0.75,
 		`rpp_cluster_voters{}`:                                         5,
 		`rpp_cluster_voters_alive{}`:                                   4,
+		`rpp_cluster_disk_stalled{store="raft"}`:                       1,
+		`rpp_cluster_disk_sync_seconds{store="raft"}`:                  2,
 		`rpp_cluster_disk_free_bytes{}`:                                10,
 		`rpp_cluster_disk_total_bytes{}`:                               13,
 		`rpp_cluster_disk_reserve_bytes{}`:                             14,

@@ -2,8 +2,11 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
 )
 
 // proposer is Raft as the leader and the services propose through it.
@@ -48,4 +51,19 @@ func (p proposer) clockCorrection() (c fsm.Command) {
 		}
 	})
 	return c
+}
+
+// clockFindings reports a replicated clock that is ahead, if this leader cannot set it back.
+func (n *Node) clockFindings() (list []health.Finding) {
+	if !n.Leading() {
+		return nil
+	}
+	now := n.cfg.Now().UnixMilli()
+	n.machine.View(func(s *fsm.State) {
+		if ahead := s.Ahead(now); ahead > 0 && s.Allows(&fsm.Rewind{}) != nil {
+			list = append(list, health.Finding{Level: health.Degraded, Cause: health.ClockAhead, Reason: fmt.Sprintf(
+				"the cluster's clock is %s ahead of this leader's clock, so new join tokens may be expired at once", ahead.Round(time.Minute))})
+		}
+	})
+	return list
 }

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/diskwatch"
+	"rpp-node/cluster/metrics"
 )
 
 // workerProbePause lies between two probes of a worker's disk, on which no election depends.
@@ -38,13 +39,20 @@ func (n *Node) diskFindings() (list []health.Finding) {
 	for _, d := range n.disks.Conditions() {
 		switch {
 		case d.Stalled:
-			list = append(list, health.Finding{Level: health.Unhealthy, Reason: fmt.Sprintf(
-				"the disk of the %s store in %s is stalled and completes no write: check the volume and the kernel log, or replace this node", d.Store, n.dir)})
+			list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.DiskStalled, Reason: fmt.Sprintf(
+				"the disk of the %s store in %s is stalled and completes no write", d.Store, n.dir)})
 		case d.Slow && n.role == identity.Voter:
-			list = append(list, health.Finding{Level: health.Degraded, Reason: fmt.Sprintf(
-				"the disk of the %s store in %s is slow, with about %s for each sync: move the data directory to a faster disk",
+			list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskSlow, Reason: fmt.Sprintf(
+				"the disk of the %s store in %s is slow, with about %s for each sync",
 				d.Store, n.dir, d.Usual.Round(50*time.Millisecond))})
 		}
 	}
 	return list
+}
+
+// refreshDisks sets the gauges of the watched stores.
+func (n *Node) refreshDisks(m *metrics.Metrics) {
+	for _, d := range n.disks.Conditions() {
+		m.SetStore(d.Store, d.Stalled, d.Usual)
+	}
 }

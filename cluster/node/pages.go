@@ -49,6 +49,7 @@ func (n *Node) refresh(m *metrics.Metrics) {
 		m.GPUWork(strconv.Itoa(i), d.Tasks, d.Fallbacks)
 	}
 	n.refreshCertificates(m)
+	n.refreshDisks(m)
 	if n.raft != nil {
 		m.SetRaft(n.raft.Term(), n.raft.CommitIndex(), n.raft.AppliedIndex(), n.Leading())
 		m.SetVoters(n.votersAlive())
@@ -236,6 +237,11 @@ func (f facts) Findings() (list []health.Finding) {
 	if err := n.Fault(); err != nil {
 		list = append(list, health.Finding{Level: health.Unhealthy, Reason: err.Error()})
 	}
+	list = append(list, n.diskFindings()...)
+	if n.disks.Stalled() {
+		return list // The other checks read the disk, and might not return.
+	}
+	list = append(list, n.clockFindings()...)
 	room := n.data.Admit
 	if n.machine != nil {
 		room = n.admit // A voter also keeps room for the proofs of the accepted jobs.
