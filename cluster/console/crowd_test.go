@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -34,6 +35,7 @@ func crowd(context.Context) (*rppv1.StatusResponse, error) {
 	held := map[string]string{}
 	for i := range int64(3 + crowdWorkers) {
 		m := &rppv1.Member{Name: fmt.Sprint("voter-", i+1), Role: "voter", Liveness: "alive", Health: "healthy", SeenMs: now, CertificateEndMs: (now/1e8+2)*1e8 + i}
+		m.ApiAddress, m.Version, m.DiskFreeBytes = fmt.Sprintf("10.0.0.%d:7400", i+1), "1.0.0", uint64(400e9+i*1e9)
 		if at := now + 61*i; i >= 3 {
 			m.Name, m.Role = fmt.Sprint("worker-", i-2), "worker"
 			m.Devices = []*rppv1.Device{{Name: m.Name + "/0", Kind: "cpu-avx512", Running: jobID(at/4000*100 + i), Load: float64(min(rng.IntN(20), 1)), LeftMs: 4000 - at%4000}}
@@ -67,4 +69,19 @@ func crowdList(_ context.Context, req *rppv1.ListRequest) (*rppv1.ListResponse, 
 		})
 	}
 	return resp, nil
+}
+
+// crowdHistory is a full hour with one burst, and a minute without a leader.
+func crowdHistory(context.Context, *rppv1.HistoryQuery) (*rppv1.History, error) {
+	h := &rppv1.History{EveryMs: 10_000}
+	for i := range int64(360) {
+		burst := math.Exp(-math.Pow(float64(i-220)/30, 2))
+		if waiting := 2000 + 8000*burst; i < 90 || i > 96 {
+			h.Samples = append(h.Samples, &rppv1.HistorySample{
+				AtMs: time.Now().UnixMilli() - (359-i)*h.EveryMs, Waiting: uint32(waiting), Running: crowdWorkers, Released: 160,
+				Refused: uint32(max(200*burst-120, 0)), LatencyP50Ms: 2 * waiting, LatencyP95Ms: 3*waiting + float64(i%7*300),
+			})
+		}
+	}
+	return h, nil
 }

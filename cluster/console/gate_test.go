@@ -36,6 +36,7 @@ func TestConsoleGate(t *testing.T) {
 		t.Fatalf("%v: install it, or name it in CHROMIUM", err)
 	}
 	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{"Job/List": Answer(crowdList)}}
+	WithHistory(crowdHistory)(&door)
 	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
 	t.Cleanup(simulated.Close)
 	dir, said := t.TempDir(), []byte(nil)

@@ -10,8 +10,11 @@ import (
 	"rpp-node/cluster/health"
 )
 
-// movesShown is how many steals and their like an update has.
-const movesShown = 6
+const (
+	// movesShown is how many steals and their like an update has.
+	movesShown = 6
+	alive      = "alive"
+)
 
 // updateOf cuts a status down to what the page shows, so that a node differs only if it looks different.
 func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
@@ -49,7 +52,7 @@ func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 		case cause == health.NodeDrained:
 			level = "drained"
 		}
-		list = append(list, &consolev1.Finding{Level: level, Reason: f.Reason, Remedy: f.Remedy})
+		list = append(list, &consolev1.Finding{Level: level, Reason: f.Reason, Remedy: f.Remedy, SinceMs: f.SinceMs})
 	}
 	return list
 }
@@ -61,6 +64,10 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 	n := &consolev1.NodeUpdate{
 		Name: m.Name, Role: cmp.Or(m.RaftState, m.Role), Liveness: m.Liveness, State: cmp.Or(m.Health, "unknown"), Draining: m.Draining,
 		CertificateEndMs: m.CertificateEndMs, Keys: make([]string, len(families)),
+		Address: m.ApiAddress, Version: m.Version, DiskFreeBytes: threeDigits(m.DiskFreeBytes),
+	}
+	if m.Liveness != alive {
+		n.SeenMs = m.SeenMs
 	}
 	if m.Quarantined {
 		n.State = "quarantined"
@@ -73,20 +80,41 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, families []string) *consol
 		}
 	}
 	for _, d := range m.Devices {
-		state := "idle"
-		if !fromLeader(s) {
-			state = "unknown"
-		} else if d.Quarantined {
-			state = "quarantined"
-		} else if d.Load > 0 {
-			state = "running"
-		}
-		n.Devices = append(n.Devices, &consolev1.DeviceUpdate{Name: d.Name, Kind: d.Kind, State: state, Job: d.Running, LeftMs: float64(d.LeftMs)})
+		n.Devices = append(n.Devices, &consolev1.DeviceUpdate{Name: d.Name, Kind: d.Kind, State: deviceState(s, m, d), Job: d.Running, LeftMs: float64(d.LeftMs)})
 	}
 	for _, w := range s.Capacity.GetWorkers() {
-		if w.Name == m.Name {
+		if w.Name == m.Name && m.Liveness == alive {
+			n.Measured = true
 			n.BusyPercent, n.ProofsPerHour, n.AnotherPerHour = uint32(100*w.Utilisation+0.5), uint32(w.ProofsPerHour+0.5), uint32(w.AnotherPerHour+0.5)
 		}
 	}
 	return n
+}
+
+// deviceState calls a device idle only if it could take a job now.
+func deviceState(s *rppv1.StatusResponse, m *rppv1.Member, d *rppv1.Device) string {
+	switch {
+	case d.Quarantined || m.Quarantined:
+		return "quarantined"
+	case m.Liveness == "dead" || m.Liveness == "left":
+		return "offline"
+	case !fromLeader(s):
+		return "unknown"
+	case d.Load > 0:
+		return "running"
+	case m.Draining:
+		return "drained"
+	case d.Standing == "" && m.Liveness != alive:
+		return "unknown"
+	}
+	return cmp.Or(d.Standing, "idle")
+}
+
+// threeDigits rounds down, so that a node does not change with every write to its disk.
+func threeDigits(n uint64) float64 {
+	unit := uint64(1)
+	for n/unit >= 1000 {
+		unit *= 10
+	}
+	return float64(n / unit * unit)
 }

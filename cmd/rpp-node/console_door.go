@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"connectrpc.com/connect"
 
@@ -23,6 +24,19 @@ type viewer struct {
 	*node.Caller
 	flags callFlags
 	costs proving.Predictor
+	tails auditTails
+}
+
+// readTimeout bounds what a page asks for by itself. Without a quorum it shows the error soon, and asks again.
+const readTimeout = 5 * time.Second
+
+// prompt bounds a call by readTimeout.
+func prompt[Req, Resp any](call func(context.Context, Req) (Resp, error)) func(context.Context, Req) (Resp, error) {
+	return func(ctx context.Context, req Req) (Resp, error) {
+		ctx, cancel := context.WithTimeout(ctx, readTimeout)
+		defer cancel()
+		return call(ctx, req)
+	}
 }
 
 // door has the calls that the page makes, as far as the person has the right. The cluster asks again.
@@ -39,29 +53,38 @@ func (v *viewer) door() console.Door {
 	}
 	for name, c := range map[string]console.Call{
 		"Job/Submit":             console.Pass(v.submit),
-		"Job/Get":                console.Pass(v.Jobs.Get),
-		"Job/List":               console.Pass(v.Jobs.List),
+		"Job/Get":                console.Pass(prompt(v.Jobs.Get)),
+		"Job/List":               console.Pass(prompt(v.Jobs.List)),
 		"Job/Cancel":             console.Pass(v.Jobs.Cancel),
 		"Cluster/Drain":          console.Pass(v.Cluster.Drain),
 		"Cluster/Remove":         console.Pass(v.Cluster.Remove),
-		"Cluster/ListQuarantine": console.Pass(v.Cluster.ListQuarantine),
+		"Cluster/ListQuarantine": console.Pass(prompt(v.Cluster.ListQuarantine)),
 		"Cluster/LiftQuarantine": console.Pass(v.Cluster.LiftQuarantine),
 		"Key/Rotate":             console.Pass(v.Keys.Rotate),
-		"Incident/ListIncidents": console.Pass(v.Incidents.ListIncidents),
+		"Incident/ListIncidents": console.Pass(prompt(v.Incidents.ListIncidents)),
 		"Incident/Lift":          console.Pass(v.Incidents.Lift),
-		"Control/GetControl":     console.Pass(v.Control.GetControl),
+		"Control/GetControl":     console.Pass(prompt(v.Control.GetControl)),
 		"Control/Approve":        console.Pass(v.Control.Approve),
 		"Control/Reject":         console.Pass(v.Control.Reject),
 	} {
 		add(name, name, c)
 	}
-	add("Console/Statement", "Job/Get", console.Answer(v.statement))
+	add("Console/Statement", "Job/Get", console.Answer(prompt(v.statement)))
 	add("Console/Trace", "Job/Get", console.Answer(v.trace))
 	add("Console/Proof", "Job/FetchProof", console.Answer(v.proof))
 	add("Console/Contain", "Incident/Contain", console.Answer(v.contain))
 	add("Console/Audit", "Audit/ReadAudit", console.Answer(v.audit))
 	add("Console/Forecast", "Capacity/ReadLoad", console.Answer(v.forecast))
+	console.WithHistory(prompt(v.history))(&d)
 	return d
+}
+
+func (v *viewer) history(ctx context.Context, q *rppv1.HistoryQuery) (*rppv1.History, error) {
+	resp, err := v.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{History: q}))
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(resp.Msg.History, &rppv1.History{}), nil // A node of an earlier release has none.
 }
 
 // status also learns of voters that the identity's directory does not know: a console stays open while they change.
@@ -100,7 +123,7 @@ func (v *viewer) forecast(ctx context.Context, _ *consolev1.Nothing) (*consolev1
 	}
 	s, err := capacity.Simulate(ctx, capacity.Question{Load: r, Rates: r, Chance: capacity.Chance{Seed: 1, Seeds: 9}, Trying: func(string) {}})
 	if err != nil {
-		return &consolev1.Forecast{Notes: []string{"No curve: " + err.Error()}}, nil
+		return &consolev1.Forecast{Notes: []string{"There is no curve yet: " + err.Error()}}, nil
 	}
 	f := &consolev1.Forecast{Notes: s.Notes}
 	for _, c := range s.Curves {

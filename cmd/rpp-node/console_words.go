@@ -1,11 +1,7 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -18,7 +14,8 @@ import (
 	"rpp-node/prover/field"
 )
 
-// publicsInWords says in a sentence what a spec states, and then gives its public values by their names.
+// publicsInWords says in a sentence what a spec states, and then gives its public values by their names,
+// in the order in which the family declares them.
 func publicsInWords(s *rppv1.Spec) ([]*consolev1.Value, error) {
 	var values []field.Elem
 	for _, table := range s.Publics {
@@ -26,52 +23,52 @@ func publicsInWords(s *rppv1.Spec) ([]*consolev1.Value, error) {
 			values = append(values, field.KoalaBear.FromUint(uint64(e)))
 		}
 	}
-	typed, sentence, err := decodePublics(s.Family, s.Variant, values)
+	sentence, err := publicsInShort(s.Family, s.Variant, values)
 	if err != nil {
 		return nil, err
 	}
-	b, err := json.Marshal(typed)
-	return append([]*consolev1.Value{{Name: "In short", Value: sentence}}, namedValues("", b)...), err
+	f, err := circuit.ByName(s.Family)
+	if err != nil {
+		return nil, err
+	}
+	v, err := f.Variant(s.Variant)
+	if err != nil {
+		return nil, err
+	}
+	named, err := v.Values([][]field.Elem{values})
+	list := []*consolev1.Value{{Name: "In short", Value: sentence}}
+	for _, value := range named {
+		list = append(list, &consolev1.Value{Name: value.Name, Value: value.Value})
+	}
+	return list, err
 }
 
-func decodePublics(family, variant string, values []field.Elem) (typed any, sentence string, err error) {
+func publicsInShort(family, variant string, values []field.Elem) (string, error) {
 	ledger := state.Family
 	switch family {
 	case consensus.Family:
 		p, err := consensus.DecodePublics(values)
-		return p, fmt.Sprintf("Validators with %d of %d in power have signed this vote at height %d.", p.Support, p.Total, p.Vote.Height), err
+		return fmt.Sprintf("Validators with %d of %d in power have signed this vote at height %d.", p.Support, p.Total, p.Vote.Height), err
 	case pruning.Family:
 		p, err := pruning.DecodePublics(values)
-		return p, fmt.Sprintf("Of the transactions at heights %d to %d, %d are removed and %d kept.", p.From, p.To, p.Removed, p.Kept), err
+		return fmt.Sprintf("Of the transactions at heights %d to %d, %d are removed and %d kept.", p.From, p.To, p.Removed, p.Kept), err
 	case uptime.Family:
 		v, err := uptime.VariantByName(variant)
 		if err != nil {
-			return nil, "", err
+			return "", err
 		}
 		p, err := uptime.DecodePublics(v, values)
-		return p, fmt.Sprintf("Signed heartbeats of epoch %d lead from the timetoke records before to those after.", p.Epoch), err
+		return fmt.Sprintf("Signed heartbeats of epoch %d lead from the timetoke records before to those after.", p.Epoch), err
 	case transaction.Family.Name:
 		ledger = transaction.Family
 	case state.Family.Name:
 	default:
-		return nil, "", fmt.Errorf("%w: family %.64q", circuit.ErrUnknown, family)
+		return "", fmt.Errorf("%w: family %.64q", circuit.ErrUnknown, family)
 	}
 	v, err := ledger.Variant(variant)
 	if err != nil {
-		return nil, "", err
+		return "", err
 	}
 	p, err := v.DecodePublics(values)
-	return p, fmt.Sprintf("Signed transactions, %d in all, lead from the accounts before to those after.", p.Count), err
-}
-
-// namedValues lists the leaves of a JSON value. They stay text: a browser would round large numbers.
-func namedValues(name string, value json.RawMessage) (list []*consolev1.Value) {
-	var fields map[string]json.RawMessage
-	if json.Unmarshal(value, &fields) != nil {
-		return []*consolev1.Value{{Name: strings.TrimSpace(name), Value: strings.Trim(string(value), `"`)}}
-	}
-	for _, key := range slices.Sorted(maps.Keys(fields)) {
-		list = append(list, namedValues(name+" "+strings.ReplaceAll(key, "_", " "), fields[key])...)
-	}
-	return list
+	return fmt.Sprintf("Signed transactions, %d in all, lead from the accounts before to those after.", p.Count), err
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
@@ -33,6 +34,12 @@ func TestPublicsInWords(t *testing.T) {
 		words, failed := publicsInWords(&rppv1.Spec{Family: f.Name, Variant: w.Variant(), Publics: []*rppv1.Values{values}})
 		if err != nil || failed != nil || len(words) < 6 || !strings.Contains(words[0].Value, want[f.Name]) {
 			t.Errorf("%s: %v, %v, %v", f.Name, words, err, failed)
+		}
+		place := func(name string) int {
+			return slices.IndexFunc(words, func(v *consolev1.Value) bool { return v.Name == name })
+		}
+		if place("before") > place("after") {
+			t.Errorf("%s: the values are not in their declared order: %v", f.Name, words)
 		}
 	}
 }

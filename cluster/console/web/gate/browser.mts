@@ -1,9 +1,10 @@
 import axe from "axe-core";
-import { chromium, type Page } from "playwright-core";
+import { chromium, type Locator, type Page } from "playwright-core";
 
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu"] });
 export const faults: string[] = [];
 export const seen = new Set<string>();
+export const phone = { width: 390, height: 664 };
 export const desk = { width: 1280, height: 720 };
 
 export async function open(address: string): Promise<Page> {
@@ -33,10 +34,22 @@ export async function judge(page: Page, name: string) {
   for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}: ${v.id}: ${v.nodes[0]?.html}`);
 }
 
+/** A phone shows a view's content without scrolling, below a header of two rows. */
+async function checkFirstScreen(page: Page, name: string, content: string) {
+  await page.setViewportSize(phone);
+  await page.evaluate("scrollTo(0, 0)");
+  await drawn(page);
+  for (const [what, most] of [["header", 90], [content, phone.height]] as const) {
+    const { y, height } = (await page.locator(what).first().boundingBox())!;
+    if (y + height > most) faults.push(`${name}: on a phone, ${what} ends at ${y + height} px, want at most ${most}`);
+  }
+}
+
 /** Keeps pictures of a view, dark on a phone and light on a desk, and has axe judge both. */
-export async function inspect(page: Page, name: string) {
+export async function inspect(page: Page, name: string, content: string) {
+  await checkFirstScreen(page, name, content);
   seen.add(await page.locator("h1").innerText());
-  for (const [ending, colorScheme, size] of [["-phone", "dark", { width: 375, height: 700 }], ["", "light", desk]] as const) {
+  for (const [ending, colorScheme, size] of [["-phone", "dark", phone], ["", "light", desk]] as const) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(size);
     await shot(page, name + ending);
@@ -46,8 +59,8 @@ export async function inspect(page: Page, name: string) {
 }
 
 /** Does a deed by keyboard, and returns the command line that was shown for it. */
-export async function confirm(page: Page, label: string, outcome = /^Done/): Promise<string> {
-  await page.getByRole("button", { name: `${label}…`, exact: true }).press("Enter");
+export async function confirm(page: Page, label: string, outcome = /^Done/, within: Page | Locator = page): Promise<string> {
+  await within.getByRole("button", { name: `${label}…`, exact: true }).press("Enter");
   const dialog = page.getByRole("dialog"), command = await dialog.locator("pre").innerText();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");

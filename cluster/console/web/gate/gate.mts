@@ -1,7 +1,7 @@
 // What people do with the console, in Chromium, on a cluster of processes. TestConsoleGate starts it.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
@@ -14,8 +14,9 @@ const consoleOf = async (...flags: string[]) => open((await start("console", "--
 const pageOf = (node: string) => `http://${nodes.get(node)!.said.http}/`;
 const sees = (page: Page, text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor();
 const figure = (page: Page) => page.locator(".figures dd").first();
+const cardOf = (page: Page, node: string) => page.getByRole("listitem", { name: node, exact: true });
 
-async function drop(page: Page, file: string, key: string): Promise<string> {
+async function dropFile(page: Page, file: string, key: string) {
   await go(page, "Jobs");
   await page.getByLabel("With key").fill(key);
   await drawn(page);
@@ -23,6 +24,10 @@ async function drop(page: Page, file: string, key: string): Promise<string> {
   for (const type of ["dragEnter", "dragOver", "drop"] as const) {
     await tools.send("Input.dispatchDragEvent", { type, x: 600, y: 80, data: { items: [], files: [file], dragOperationsMask: 1 } });
   }
+}
+
+async function drop(page: Page, file: string, key: string): Promise<string> {
+  await dropFile(page, file, key);
   await page.waitForURL(/#job\//);
   return page.url().split("/").at(-1)!;
 }
@@ -64,41 +69,58 @@ await acme.getByLabel("Job or idempotency key").fill("secret");
 await sees(acme, "No such job.");
 await acme.evaluate((id) => (location.hash = `job/${id}`), foreign);
 await sees(acme, "C401-no-such-job");
+const damaged = witness("pruning", 4);
+writeFileSync(damaged, readFileSync(damaged, "utf8").replace(/("parent": ?")[0-9a-fx]+/, `$1${"f".repeat(64)}`));
+await dropFile(acme, damaged, "");
+await sees(acme, /parent.*invalid digest/);
 await drop(acme, witness("consensus", 2), "height-903627");
 await figure(acme).getByText("released").waitFor();
 await sees(acme, /bits are proven/);
-await inspect(acme, "job");
+await inspect(acme, "job", ".gantt");
+const { spans } = JSON.parse(run("validator", "proofs", "get", own, "--timeline", "--json", "--as", "acme")).timeline as { spans: Record<string, string>[] };
+const total = (kind: string) => spans.filter((s) => s.kind === kind).reduce((sum, s) => sum + +s.duration_us!, 0);
+assert.ok(total("lease") > 0 && total("step") >= total("lease"), `steps account for ${total("step")} of ${total("lease")} µs`);
 
 // An operator sees all, and acts.
 const op = await consoleOf("--data", "voter-1");
 await go(op, "Jobs");
 await sees(op, "secret-1");
-await inspect(op, "jobs");
+await inspect(op, "jobs", "tbody tr:nth-child(3)");
+assert.match(await op.locator('td[data-head="Duration"]').first().innerText(), /^[\d.]+ m?s$/);
 await op.getByLabel("Job or idempotency key").fill(own.slice(0, 10).toUpperCase());
 await op.getByText("secret-1").waitFor({ state: "detached" });
 await sees(op, markup);
 assert.equal(await op.locator("tbody tr").count(), 1);
 await go(op, "Capacity");
 await op.locator("canvas").first().waitFor();
-await inspect(op, "capacity");
+await inspect(op, "capacity", ".figures");
+await go(op, "Cluster");
+await cardOf(op, "worker-1").getByText(/iB free$/).waitFor();
+assert.match(await cardOf(op, "worker-1").innerText(), /Address\s+127\.74\.\S+:7400\s+Version\s+(?!unknown)\S+[^]*Last contact\s+just now/);
+assert.match(await confirm(op, "Drain", /^Done/, cardOf(op, "worker-1")), /^rpp-node cluster drain worker-1 --data \S*voter-1$/);
 await go(op, "Audit and incidents");
-await op.getByLabel(/^Node/).selectOption("worker-1");
-assert.match(await confirm(op, "Drain"), /^rpp-node cluster drain worker-1 --data \S*voter-1$/);
 const entry = await op.getByRole("row", { name: /node\.drain worker-1/ }).locator("td").last().innerText();
 const [keeper = "", sequence] = entry.split(" #");
 assert.match(operator("audit", "show", "--api", nodes.get(keeper)!.said.api!), new RegExp(`\\b${sequence}\\b.*node\\.drain.*worker-1`));
+assert.doesNotMatch(await op.locator("table.audit").innerText(), /proof\.verify|rpp:\/\//);
+await op.getByRole("button", { name: "routine records" }).click();
+await sees(op, "proof.verify");
+await op.getByRole("button", { name: "routine records" }).click();
 
 // Containment never waits; to lift it takes two.
 await op.getByLabel(/^Family/).selectOption("pruning");
 await confirm(op, "Rotate keys");
 const contain = await confirm(op, "Freeze and contain", /Of 2 proofs 0 are false/);
 assert.match(run(...contain.split(" ").slice(1)), /^pruning is frozen/); // the same incident: one lift ends it
+assert.throws(() => submit(5), /C409/);
 operator("cluster", "dual-control", "on", ...JSON.parse(operator("cluster", "dual-control", "show", "--json")).candidates);
 await confirm(op, "Lift", /C112-approval-needed/);
 await sees(op, "Reject…");
-await inspect(op, "audit");
+await inspect(op, "audit", ".card");
 const door = await open(pageOf("worker-1"));
 await sees(door, "pruning is frozen");
+await door.locator(".finding", { hasText: "pruning is frozen" }).getByText(/^since .*Z, for \d+ (s|min)$/).waitFor();
+await sees(door, /^\d+ refused in all/); // a page that was opened later, at a worker, has the past
 await shot(door, "staged-1");
 const auditor = await consoleOf("--as", "auditor");
 await go(auditor, "Audit and incidents");
@@ -115,7 +137,7 @@ await acme.close();
 operator("cluster", "quarantine", "add", "device", "worker-2/0", "--reason", "its memory fails");
 await go(op, "Cluster");
 await sees(op, "its memory fails");
-await inspect(op, "cluster");
+await inspect(op, "cluster", ".node");
 await sees(door, "no device takes work");
 await shot(door, "staged-2");
 await door.close();
@@ -131,11 +153,39 @@ await sees(orphan, /stale, as of/);
 await shot(orphan, "stale");
 await judge(orphan, "stale");
 await sees(op, `${leader} is dead`);
-await inspect(op, "now");
-await go(op, "Audit and incidents");
-await op.getByLabel(/^Node/).selectOption("worker-2");
-await confirm(op, "Remove");
-await op.getByRole("button", { name: "Remove…" }).waitFor({ state: "detached" });
+await op.reload();
+await sees(op, /^\d+ released; the highest p95/); // the history has outlasted the leader that took it
+assert.equal(await op.locator(".plots canvas").count(), 3);
+await inspect(op, "now", ".finding p");
+
+// A worker dies, and another is removed once its name has been typed.
+nodes.get("worker-1")!.child.kill("SIGKILL");
+await go(op, "Cluster");
+await cardOf(op, "worker-2").getByRole("button", { name: "Remove…" }).click();
+const removal = op.getByRole("button", { name: "Remove worker-2 permanently" });
+await op.getByLabel("Type worker-2").fill("worker-1");
+await drawn(op);
+assert.ok(await removal.isDisabled());
+await op.getByLabel("Type worker-2").fill("worker-2");
+await drawn(op);
+await judge(op, "remove");
+await op.getByRole("dialog").screenshot({ path: `${process.env.SHOTS}/remove.png`, caret: "initial" });
+await removal.click();
+await cardOf(op, "worker-2").waitFor({ state: "detached" });
+await op.keyboard.press("Escape");
+await cardOf(op, "worker-1").getByText("dead", { exact: true }).waitFor();
+assert.doesNotMatch(await cardOf(op, "worker-1").innerText(), /idle|just now|busy/);
+await shot(op, "dead");
+
+// Without a quorum the page says so, and calls unknown what it does not know.
+nodes.get([...nodes.keys()].find((name) => name.startsWith("voter") && name !== leader)!)!.child.kill("SIGKILL");
+await sees(op, "No leader answers");
+await go(op, "Jobs");
+await op.locator(".card [role=alert]").waitFor({ timeout: 20e3 }); // sooner than a call of the command line gives up
+await shot(op, "no-quorum");
+await go(op, "Now");
+await op.locator(".figures > div", { hasText: "Jobs waiting" }).getByText("unknown").waitFor();
+await shot(op, "no-quorum-now");
 
 await browser.close();
 console.log(faults.join("\n"));

@@ -2,7 +2,7 @@ import { type ComponentType, options, render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Calls } from "./contracts";
 import { moment } from "./format";
-import { type Live, may, useLive } from "./live";
+import { led, type Live, may, useLive } from "./live";
 import { Mark, Trouble } from "./parts";
 import { Audit } from "./views/audit";
 import { Capacity } from "./views/capacity";
@@ -19,6 +19,11 @@ const views: { path: string; title: string; needs: keyof Calls; View: ComponentT
   { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },
   { path: "audit", title: "Audit and incidents", needs: "Console/Audit", View: Audit },
 ];
+
+const leaderless = {
+  code: "C501-no-leader", message: "No leader answers, so jobs, quarantine and incidents cannot be read or changed.",
+  remedy: "an election takes a few seconds; if this stays, start the voters that are down until a majority runs",
+};
 
 function Console() {
   const { live, problem } = useLive();
@@ -38,14 +43,19 @@ function Console() {
   return (
     <>
       <header>
-        <b>rpp-node <span class="quiet">{live && `cluster ${live.status.cluster}`}</span></b>
+        <b>rpp-node <span class="quiet"><span class="roomy">{live && "cluster "}</span>{live?.status.cluster}</span></b>
         <output><Mark is={health} /></output>
-        <nav>{open.map((v) => v.path !== "job" && <a href={`#${v.path}`} aria-current={v === view && "page"}>{v.title}</a>)}</nav>
-        <span class="quiet">{live && (live.viewer.name || `as ${live.status.node} sees it, read-only`)}</span>
+        <nav>
+          {open.map((v) => {
+            const [word, rest] = v.title.split(/( .*)/);
+            return v.path !== "job" && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
+          })}
+        </nav>
+        <span class="quiet viewer">{live && (live.viewer.name || `as ${live.status.node} sees it, read-only`)}</span>
       </header>
       <main class={problem ? "stale" : ""}>
-        <h1 tabIndex={-1} class="wide">{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
-        <Trouble problem={problem} />
+        <h1 tabIndex={-1} class={problem || view.path === "job" ? "wide" : "wide roomy"}>{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
+        <Trouble problem={problem ?? (live && !led(live.status) && view.path !== "now" ? leaderless : undefined)} />
         {live && <view.View key={id} live={live} id={id} />}
       </main>
       {live && !live.viewer.name && <footer class="quiet">For jobs and actions: <code>rpp-node console --as DIR</code>, with the folder of your identity.</footer>}

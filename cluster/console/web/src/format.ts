@@ -1,4 +1,4 @@
-import type { JobState } from "./contracts";
+import type { Job, JobState } from "./contracts";
 
 export const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 const pairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
@@ -30,3 +30,26 @@ export const moment = (ms: string | number) => (+ms ? `${new Date(+ms).toISOStri
 export const visible = (text: string) => text.replace(/[\p{Cc}\p{Cf}]/gu, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);
 
 export const shellWord = (word: string) => (/^[\w./:=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+export const unknown = "unknown";
+
+export function size(bytes: number): string {
+  const step = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), 5);
+  return `${+(bytes / 1024 ** step).toPrecision(3)} ${["B", "KiB", "MiB", "GiB", "TiB", "PiB"][step]}`;
+}
+
+/** How long ago something was, in steps that are slow enough to read. */
+export function age(ms: string | number, nowMs: string): string {
+  const passed = Math.max(+nowMs - +ms, 0);
+  return passed < 6e4 ? `${Math.floor(passed / 1e3)} s` : passed < 6e6 ? `${Math.floor(passed / 6e4)} min` : duration(passed);
+}
+
+/** A moment without its date if that is today's. */
+export const clock = (ms: string | number, nowMs: string) => moment(ms).replace(moment(nowMs).slice(0, 11), "");
+
+/** Shortens the URIs of certificates in a text to role, tenant and the start of the ID. */
+export const person = (text: string) =>
+  text.replace(/rpp:\/\/[a-z0-9-]+\/([a-z]+)\/([0-9a-f]{16})[0-9a-f]*(?:\?tenant=([\w.-]+))?/g, (_, role, id, tenant) => (tenant ? `${role} of ${tenant} (${id})` : `${role}-${id}`));
+
+/** From a job's acceptance to its end, or until now. */
+export const lasted = (job: Job, nowMs: string) => duration(Math.max((+job.finishedMs || +nowMs) - +job.acceptedMs, 0));

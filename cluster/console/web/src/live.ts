@@ -13,6 +13,9 @@ export interface Live {
 
 export const may = (live: Live, name: keyof Calls) => live.viewer.calls.includes(name);
 
+/** Whether the status has the scheduler's figures. Without them the queue is unknown, not empty. */
+export const led = (status: StatusResponse) => !!status.queue?.classes.length;
+
 /** Changes whenever a job may have. */
 export const jobStamp = ({ status: s }: Live) => (s.queue?.running ? s.nowMs : s.commitIndex);
 

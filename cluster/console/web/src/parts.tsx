@@ -1,9 +1,10 @@
 import type { ComponentChildren as Children } from "preact";
-import type { Problem } from "./contracts";
+import type { Problem, Spec } from "./contracts";
 import { hex, visible } from "./format";
 
-export const Card = ({ title, wide, children }: { title: string; wide?: boolean; children: Children }) => (
-  <section class={wide ? "card wide" : "card"}>
+/** A late card comes last on a phone. */
+export const Card = ({ title, wide, late, children }: { title: string; wide?: boolean; late?: boolean; children: Children }) => (
+  <section class={`card${wide ? " wide" : ""}${late ? " late" : ""}`}>
     <h2>{title}</h2>
     {children}
   </section>
@@ -12,7 +13,7 @@ export const Card = ({ title, wide, children }: { title: string; wide?: boolean;
 const tones: Record<string, string> = Object.fromEntries(
   Object.entries({
     good: "healthy alive ready released",
-    busy: "accepted running assembled fetching",
+    busy: "note accepted running assembled fetching",
     bad: "unhealthy dead failed quarantined corrupt frozen",
   }).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone])),
 );
@@ -20,10 +21,11 @@ const tones: Record<string, string> = Object.fromEntries(
 /** A state as word, shape and colour: any one of them tells it. */
 export const Mark = ({ is }: { is: string }) => <span class={`mark ${tones[is] ?? "warn"}`}>{is}</span>;
 
-export function Table({ heads, rows, none }: { heads: string[]; rows?: Children[][]; none: string }) {
-  if (!rows?.length) return <p class="quiet">{rows ? none : "…"}</p>;
+/** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
+export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" }) {
+  if (!rows?.length) return <p class="quiet">{rows ? none : "The cluster has not answered yet."}</p>;
   return (
-    <table>
+    <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>
       <thead><tr>{heads.map((head) => <th scope="col">{head}</th>)}</tr></thead>
       <tbody>
         {rows.map((row) => <tr>{row.map((cell, i) => <td data-head={heads[i]}>{typeof cell === "string" ? visible(cell) : cell}</td>)}</tr>)}
@@ -49,6 +51,9 @@ export const Trouble = ({ problem }: { problem?: Problem }) =>
       <Remedy text={problem.remedy} />
     </div>
   ) : null;
+
+/** Breaks after the family, if it must break. */
+export const Circuit = ({ of }: { of?: Spec | null }) => <><span class="whole">{of?.family}/</span><wbr /><span class="whole">{of?.variant}</span></>;
 
 export function JobLink({ id }: { id: string }) {
   const text = hex(id);

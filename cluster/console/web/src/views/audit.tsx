@@ -4,7 +4,7 @@ import { useCall } from "../client";
 import { brief, moment } from "../format";
 import { type Live, may } from "../live";
 import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
-import { FamilyActions, NodeActions } from "./actions";
+import { FamilyActions } from "./actions";
 
 function Approvals({ live }: { live: Live }) {
   const { answer, problem } = useCall("Control/GetControl", {}, live.status.commitIndex);
@@ -39,17 +39,22 @@ function Incidents({ live }: { live: Live }) {
 
 function Log({ live: { status } }: { live: Live }) {
   const [search, setSearch] = useState("");
+  const [routine, setRoutine] = useState(false);
   // To read every voter's log is dear: at most every five seconds, and a record may follow its commit by a moment.
   const round = Math.floor(+status.nowMs / 5e3);
   const [seen] = useState({ index: "", round });
   if (seen.index !== status.commitIndex) Object.assign(seen, { index: status.commitIndex, round });
-  const { answer, problem } = useCall("Console/Audit", { search: search.trim() }, Math.min(round, seen.round + 1));
+  const { answer, problem } = useCall("Console/Audit", { search: search.trim(), routine }, Math.min(round, seen.round + 1));
+  if (answer?.missing.length) seen.round = round; // ask those voters again
   return (
     <Card title="Audit log" wide>
-      <search class="row"><Field label="Search the voters' latest records" value={search} set={setSearch} /></search>
+      <search class="row">
+        <Field label="Search the voters' latest records" value={search} set={setSearch} />
+        <button aria-pressed={routine} onClick={() => setRoutine(!routine)}>Include routine records</button>
+      </search>
       <Trouble problem={problem} />
-      {!!answer?.missing.length && <p>Without the records of {answer.missing.join(", ")}, which could not be read.</p>}
-      <Table heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="None among the latest; 'rpp-node audit export' has all."
+      {!!answer?.missing.length && <p>The newest records of {answer.missing.join(", ")} could not be read.</p>}
+      <Table layout="audit" heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="None among the latest; 'rpp-node audit export' has all."
         rows={answer?.records.map((r) => [moment(r.atMs), r.action, brief(r.subject), brief(r.actor), brief(r.detail), `${r.node} #${r.sequence}`])} />
     </Card>
   );
@@ -57,7 +62,7 @@ function Log({ live: { status } }: { live: Live }) {
 
 export const Audit = ({ live }: { live: Live }) => (
   <>
-    {may(live, "Cluster/Drain") && <><NodeActions live={live} /><FamilyActions live={live} /></>}
+    {may(live, "Console/Contain") && <FamilyActions live={live} />}
     <Approvals live={live} />
     <Incidents live={live} />
     <Log live={live} />

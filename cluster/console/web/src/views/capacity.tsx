@@ -1,32 +1,22 @@
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import uPlot from "uplot";
+import { useMemo, useState } from "preact/hooks";
+import type uPlot from "uplot";
 import { useCall } from "../client";
 import type { Curve } from "../contracts";
-import { duration, percent } from "../format";
+import { duration, percent, unknown } from "../format";
 import { type Live, may } from "../live";
 import { Card, Facts, Table, Trouble } from "../parts";
+import { axis, colour, Plot } from "../plot";
 
-function Plot({ curve }: { curve: Curve }) {
-  const box = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    const at = box.current!, size = () => ({ width: at.clientWidth, height: 240 });
-    const colour = (name: string) => () => getComputedStyle(at).getPropertyValue(name);
-    const axis = { stroke: colour("--ink"), grid: { stroke: colour("--line"), width: 1 } };
-    const plot = new uPlot({
-      ...size(), legend: { show: false }, cursor: { show: false },
+function CurvePlot({ curve: { points } }: { curve: Curve }) {
+  const data = useMemo((): uPlot.AlignedData => [points.map((p) => p.count), points.map((p) => p.p95Ms / 1e3 || null)], [points]);
+  return (
+    <Plot data={data} options={{
+      height: 240, cursor: { show: false },
       scales: { x: { time: false }, y: { range: (_plot, _least, most) => [0, 1.1 * most] } },
       axes: [{ ...axis, label: "devices", incrs: [1, 2, 5, 10, 20, 50, 100] }, { ...axis, label: "p95, seconds" }],
       series: [{}, { stroke: colour("--good"), width: 2, points: { show: true, size: 8 } }],
-    }, [curve.points.map((p) => p.count), curve.points.map((p) => p.p95Ms / 1e3)], at);
-    const over = new AbortController();
-    addEventListener("resize", () => plot.setSize(size()), over);
-    matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => plot.redraw(), over);
-    return () => {
-      over.abort();
-      plot.destroy();
-    };
-  }, [curve]);
-  return <div ref={box} aria-hidden="true" />;
+    }} />
+  );
 }
 
 function Forecast() {
@@ -37,9 +27,9 @@ function Forecast() {
       <Trouble problem={problem} />
       {answer?.curves.map((c) => (
         <>
-          <h3>{c.kind}: {c.knee < 0 ? "more devices still gain" : `little is gained beyond ${c.knee}`}</h3>
-          <Plot curve={c} />
-          <Table heads={["Devices", "p95", "Refused", "Busy", "Rates"]} none=""
+          <h3>{c.kind}: {c.knee < 0 ? "each further device still lowers the latency" : `more than ${c.knee} ${c.knee === 1 ? "device" : "devices"} would hardly lower the latency`}</h3>
+          <CurvePlot curve={c} />
+          <Table layout="grid" heads={["Devices", "p95", "Refused", "Busy", "Rates"]} none=""
             rows={c.points.map((p) => [p.count, duration(p.p95Ms), percent(p.refused), percent(p.busy), p.assumed ? "assumed" : "measured"])} />
         </>
       ))}
@@ -55,13 +45,15 @@ export function Capacity({ live }: { live: Live }) {
   // Means of a quarter of an hour: a table that changed every second could not be read.
   const workers = useMemo(() => (
     <Table heads={["Worker", "Busy", "Proofs per hour", "Another like it adds"]} none="No device takes work."
-      rows={live.nodes.filter((n) => n.devices.length).map((n) => [n.name, `${n.busyPercent} %`, n.proofsPerHour, n.anotherPerHour || "?"])} />
-  ), [Math.floor(+nowMs / 10e3)]);
+      rows={live.nodes.filter((n) => n.devices.length).map((n) => [
+        n.name, ...(n.measured ? [`${n.busyPercent} %`, n.proofsPerHour, n.anotherPerHour || unknown] : ["–", "–", "–"]),
+      ])} />
+  ), [Math.floor(+nowMs / 10e3), !capacity]);
   return (
     <>
       {capacity && <Facts large of={[
-        ["Proofs per hour", Math.round(capacity.proofsPerHour)], ["With no device idle", Math.round(capacity.mostPerHour) || "?"],
-        ["Utilisation", percent(capacity.utilisation)], ["Over the last", duration(+capacity.windowMs)],
+        ["Proofs per hour", Math.round(capacity.proofsPerHour)], ["Most possible per hour", Math.round(capacity.mostPerHour) || unknown],
+        ["Utilisation", percent(capacity.utilisation)], ["Measured over", duration(+capacity.windowMs)],
       ]} />}
       {may(live, "Console/Forecast") && <Forecast />}
       <Card title="Workers" wide>{workers}</Card>

@@ -10,7 +10,7 @@ const why = (s: Span) => [s.reason, s.outcome].filter(Boolean).join(" → ");
 function look(s: Span): [style: string, label: string] {
   if (s.kind === "lease" && !/^(proved|helped|not reported|$)/.test(s.outcome)) return ["lost", `✕ ${s.outcome}`];
   if (s.kind === "step" ? s.reason : s.reason.startsWith("stolen")) return ["moved", `${s.reason}: ${what(s)}`];
-  return [s.kind, what(s)];
+  return [s.kind === "step" && /^(network|fetch|wait|coordinate|unreported)$/.test(s.name) ? "waiting" : s.kind, what(s)];
 }
 
 export function Gantt({ spans }: { spans: Span[] }) {

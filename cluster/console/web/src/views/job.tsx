@@ -2,9 +2,9 @@ import { useState } from "preact/hooks";
 import { Act } from "../act";
 import { call, problemOf, useCall } from "../client";
 import type { Problem } from "../contracts";
-import { bytesOf, duration, fromHex, moment, stateName, unfinished } from "../format";
+import { bytesOf, fromHex, lasted, moment, stateName, unfinished } from "../format";
 import { jobStamp, type Live } from "../live";
-import { Card, Facts, Mark, Trouble } from "../parts";
+import { Card, Circuit, Facts, Mark, Trouble } from "../parts";
 import { Gantt } from "./gantt";
 
 export function Job({ live, id: text }: { live: Live; id: string }) {
@@ -25,8 +25,8 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
     <>
       <Facts large of={[
         ["State", <output><Mark is={stateName(job.state)} /></output>],
-        ["Circuit", `${job.spec?.family}/${job.spec?.variant}`],
-        [unfinished(job.state) ? "So far" : "Took", duration(Math.max((+job.finishedMs || +live.status.nowMs) - +job.acceptedMs, 0))],
+        ["Circuit", <Circuit of={job.spec} />],
+        [unfinished(job.state) ? "So far" : "Took", lasted(job, live.status.nowMs)],
         ["Voters who verified", job.receipts.length],
       ]} />
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
 import type { JobState } from "../contracts";
-import { brief, moment, stateName } from "../format";
+import { brief, lasted, moment, stateName, unfinished } from "../format";
 import { jobStamp, type Live, may } from "../live";
-import { Card, Field, JobLink, Mark, Table, Trouble } from "../parts";
+import { Card, Circuit, Field, JobLink, Mark, Table, Trouble } from "../parts";
 import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
@@ -33,7 +33,7 @@ export function Jobs({ live }: { live: Live }) {
   }, [answer]);
   const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
   const filters = useMemo(() => (
-    <search class="row">
+    <search class="row filters">
       <Field label="Job or idempotency key" {...bind("search")} />
       <Field label="State" options={states} empty="any" {...bind("state")} />
       <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
@@ -41,12 +41,12 @@ export function Jobs({ live }: { live: Live }) {
     </search>
   ), [filter, live.viewer]);
   const table = useMemo(() => (
-    <Table heads={["Job", "State", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
+    <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
       rows={answer?.jobs.map((j) => [
-        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, `${j.spec?.family}/${j.spec?.variant}`,
+        <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs), <Circuit of={j.spec} />,
         j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => brief(s.idempotencyKey)).join(", "), moment(j.acceptedMs),
       ])} />
-  ), [answer]);
+  ), [answer, answer?.jobs.some((j) => unfinished(j.state)) && Math.floor(+live.status.nowMs / 5e3)]);
   return (
     <>
       {submit}

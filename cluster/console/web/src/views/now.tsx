@@ -1,38 +1,45 @@
-import { duration, percent, visible } from "../format";
-import type { Live } from "../live";
+import { age, clock, duration, percent, unknown, visible } from "../format";
+import { led, type Live, may } from "../live";
 import { Card, Facts, JobLink, Mark, Remedy, Table } from "../parts";
+import { LastHour } from "./history";
 
 const runningShown = 8;
+const noLeader = "Unknown while no leader answers.";
 
-export function Now({ live: { status, findings, nodes, viewer } }: { live: Live }) {
-  const { queue, capacity } = status;
+export function Now({ live }: { live: Live }) {
+  const { status, findings, nodes, viewer } = live, { capacity, nowMs } = status;
+  const queue = led(status) ? status.queue : undefined;
   const running = nodes.flatMap((n) => n.devices).filter((d) => d.state === "running");
   return (
     <>
       <Facts large of={[
-        ["Leader", status.leader || "nobody"],
+        ["Leader", status.leader || "none"],
         ["Nodes alive", `${nodes.filter((n) => n.liveness === "alive").length} of ${nodes.length}`],
-        ["Jobs waiting", queue?.waiting ?? "?"],
-        ["Oldest unproven", !queue?.classes.length ? "?" : +queue.oldestUnprovenMs ? duration(+queue.oldestUnprovenMs) : "none"],
-        ["Proofs per hour", capacity ? Math.round(capacity.proofsPerHour) : "?"],
-        ["Utilisation", capacity ? percent(capacity.utilisation) : "?"],
+        ["Jobs waiting", queue?.waiting ?? unknown],
+        ["Oldest unproven", !queue ? unknown : +queue.oldestUnprovenMs ? duration(+queue.oldestUnprovenMs) : "none"],
+        ["Proofs per hour", capacity ? Math.round(capacity.proofsPerHour) : unknown],
+        ["Utilisation", capacity ? percent(capacity.utilisation) : unknown],
       ]} />
       <Card title="Health" wide>
         {findings.length === 0 && <p><Mark is="healthy" /> Nothing needs you.</p>}
         {findings.map((f) => (
           <div class="finding">
-            <p><Mark is={f.level} /> <b>{visible(f.reason)}</b></p>
+            <p>
+              <Mark is={f.level === "healthy" ? "note" : f.level} /> <b>{visible(f.reason)}</b>{" "}
+              {+f.sinceMs > 0 && <span class="quiet whole">since {clock(f.sinceMs, nowMs)}, for {age(f.sinceMs, nowMs)}</span>}
+            </p>
             {viewer.name && viewer.name !== "operator" ? <Remedy text={`ask an operator: ${f.remedy}`} /> : <Remedy text={f.remedy} flags={viewer.flags} />}
           </div>
         ))}
       </Card>
+      {may(live, "Console/History") && <LastHour nowMs={nowMs} />}
       <Card title="Queue">
-        <Table heads={["Class", "Waiting", "Wait, median", "Wait, p95"]} none="Only a leader knows it."
-          rows={queue?.classes.map((c) => [c.class, c.waiting, duration(c.waitP50Ms), duration(c.waitP95Ms)]) ?? []} />
+        <Table heads={["Class", "Waiting", "Wait, median", "Wait, p95"]} none={noLeader}
+          rows={queue?.classes.map((c) => [c.class, c.waiting, ...[c.waitP50Ms, c.waitP95Ms].map((ms) => (c.waitP95Ms ? duration(ms) : "–"))]) ?? []} />
       </Card>
       <Card title="Running">
-        <Table heads={["Device", "Job", "Time left"]} none={queue?.classes.length ? "Nothing runs." : "Only a leader knows it."}
-          rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? duration(d.leftMs) : "?"])} />
+        <Table heads={["Device", "Job", "Time left"]} none={queue ? "No job is running." : noLeader}
+          rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? duration(d.leftMs) : unknown])} />
         {running.length > runningShown && <p><a href="#cluster">{running.length - runningShown} more</a></p>}
       </Card>
     </>

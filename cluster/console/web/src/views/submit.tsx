@@ -44,7 +44,7 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
     return () => over.abort();
   }, [family, key, tenant, state]);
   return (
-    <Card title="Submit" wide>
+    <Card title="Submit" wide late>
       <div class="row">
         <Field label="Of family" value={family} set={setFamily} options={viewer.families} empty="as the file says" />
         <Field label="With key (optional)" value={key} set={setKey} />

@@ -1,0 +1,45 @@
+package console
+
+import (
+	"testing"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+func TestOnlyADeviceThatCouldWorkIsIdle(t *testing.T) {
+	led := &rppv1.StatusResponse{Queue: &rppv1.Queue{Classes: []*rppv1.ClassQueue{{}}}}
+	for _, c := range []struct {
+		status *rppv1.StatusResponse
+		member *rppv1.Member
+		device *rppv1.Device
+		want   string
+	}{
+		{led, &rppv1.Member{Liveness: "alive"}, &rppv1.Device{}, "idle"},
+		{led, &rppv1.Member{Liveness: "alive", Draining: true}, &rppv1.Device{Load: 1}, "running"},
+		{led, &rppv1.Member{Liveness: "alive", Draining: true}, &rppv1.Device{}, "drained"},
+		{led, &rppv1.Member{Liveness: "alive", Quarantined: true}, &rppv1.Device{}, "quarantined"},
+		{led, &rppv1.Member{Liveness: "alive"}, &rppv1.Device{Standing: "silent"}, "silent"},
+		{led, &rppv1.Member{Liveness: "suspect"}, &rppv1.Device{}, "unknown"},
+		{led, &rppv1.Member{Liveness: "dead"}, &rppv1.Device{Load: 1}, "offline"},
+		{&rppv1.StatusResponse{}, &rppv1.Member{Liveness: "alive"}, &rppv1.Device{}, "unknown"},
+	} {
+		if got := deviceState(c.status, c.member, c.device); got != c.want {
+			t.Errorf("%v of %v: %s, want %s", c.device, c.member, got, c.want)
+		}
+	}
+}
+
+func TestUpdateHasTimesAndFacts(t *testing.T) {
+	u := updateOf(&rppv1.StatusResponse{
+		Findings: []*rppv1.HealthFinding{{Level: "degraded", Reason: "b is dead", SinceMs: 5}},
+		Members: []*rppv1.Member{
+			{Name: "a", Liveness: "alive", SeenMs: 9, ApiAddress: "a:7400", Version: "1.0", DiskFreeBytes: 123_456_789},
+			{Name: "b", Liveness: "dead", SeenMs: 5},
+		},
+		Capacity: &rppv1.Capacity{Workers: []*rppv1.WorkerCapacity{{Name: "a"}, {Name: "b"}}},
+	}, nil)
+	a, b := u.Changed[0], u.Changed[1]
+	if u.Findings[0].SinceMs != 5 || a.Address != "a:7400" || a.Version != "1.0" || a.DiskFreeBytes != 123e6 || a.SeenMs != 0 || !a.Measured || b.SeenMs != 5 || b.Measured {
+		t.Error(u)
+	}
+}
