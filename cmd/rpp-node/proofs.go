@@ -132,6 +132,7 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if s.GetWeakness() != "" {
 		t.row("  warning", fmt.Sprintf("version %d is superseded: %s", s.Version, s.Weakness))
 	}
+	t.row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
 	t.row("  accepted", clock(j.AcceptedMs))
 	if j.FinishedMs != 0 {
 		t.row("  finished", fmt.Sprintf("%s (after %s)", clock(j.FinishedMs), time.Duration(j.FinishedMs-j.AcceptedMs)*time.Millisecond))
