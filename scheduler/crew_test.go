@@ -183,3 +183,16 @@ func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
 		t.Errorf("%d parts adopted", n)
 	}
 }
+
+func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
+	f := newFleet(3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
+	f.step(Heartbeat{Worker: "c", OutboundOnly: true})
+	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || grants[0].Crew != nil {
+		t.Errorf("grants %v, want one for the whole job", grants)
+	}
+	f = newFleet(2, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = true })
+	f.step(Heartbeat{Worker: "b"})
+	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 2 {
+		t.Errorf("grants %v, want a split once the worker can be reached", grants)
+	}
+}

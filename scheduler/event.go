@@ -100,6 +100,8 @@ type WorkerJoined struct {
 	Devices  []Device
 	Resident []Resident
 	Draining bool
+	// OutboundOnly says that other nodes cannot connect to the worker, so it gets whole jobs only.
+	OutboundOnly bool
 }
 
 // WorkerLost: the session ended. Leases run on until they expire, unless the worker comes
@@ -117,6 +119,8 @@ type Heartbeat struct {
 	Draining bool
 	// ReclaimAt is when the process will be taken away; zero if nobody said so.
 	ReclaimAt time.Time
+	// OutboundOnly is as in WorkerJoined.
+	OutboundOnly bool
 }
 
 // Dropped answers Revoke. Started means, to a Revoke with IfUnstarted, that the part runs

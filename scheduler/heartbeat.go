@@ -16,7 +16,7 @@ func (s *Scheduler) heartbeat(e Heartbeat) {
 		w.draining = e.Draining
 		s.rates.recount = true
 	}
-	w.reclaimAt = e.ReclaimAt
+	w.reclaimAt, w.outbound = e.ReclaimAt, e.OutboundOnly
 	var renewed []Fence
 	for _, d := range w.devices {
 		var state DeviceState // of a device that is not mentioned: it has nothing

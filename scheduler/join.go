@@ -20,7 +20,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		s.workers[e.Worker] = w
 	}
 	w.connected, w.level, w.seen, w.draining, w.reclaimAt = true, e.Level, s.now, e.Draining, time.Time{}
-	w.shares, w.identity, w.newcomer = e.Shares, e.Identity, e.Newcomer
+	w.shares, w.outbound, w.identity, w.newcomer = e.Shares, e.OutboundOnly, e.Identity, e.Newcomer
 	s.rates.recount = true
 	s.offer(w, e)
 

@@ -9,6 +9,7 @@ type worker struct {
 	newcomer  bool
 	level     uint32
 	shares    bool
+	outbound  bool                   // other nodes cannot connect to it
 	cutOff    map[WorkerID]time.Time // until when it shares no proof with one that it could not reach
 	connected bool
 	seen      time.Time

@@ -86,6 +86,7 @@ func checkReport(r *internalv1.ReportRequest) error {
 		optional(checkAddress)("gossip_address", r.GossipAddress),
 		checkEach("gossip_keys", r.GossipKeys, gossipKeysMax, checkDigest),
 		checkInstance(r.Instance),
+		checkCount("status", len(r.Status), statusBytesMax),
 	)
 }
 
@@ -99,6 +100,9 @@ func checkFinding(field string, f *rppv1.HealthFinding) error {
 		checkReason(field+".remedy", f.GetRemedy()),
 	)
 }
+
+// statusBytesMax bounds a worker's description of itself.
+const statusBytesMax = 16 << 10
 
 // checkInstance takes none as well: older releases have none.
 func checkInstance(b []byte) error {

@@ -13,20 +13,22 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Config is what a Leader is made of. All of it is needed, but for Observer, Since and Shelve.
+// Config is what a Leader is made of. All of it is needed, but for Observer, Since,
+// OutboundOnly and Shelve.
 type Config struct {
-	Name      string
-	Now       func() time.Time
-	Log       *slog.Logger
-	Raft      Raft
-	Machine   *fsm.Machine
-	Voters    Voters
-	Witnesses Witnesses
-	Reference Reference
-	Scheduler scheduler.Config
-	Heartbeat time.Duration // how often workers report
-	Observer  core.Observer
-	Since     func(fsm.VariantID) uint32 // as in core.Config
+	Name         string
+	Now          func() time.Time
+	Log          *slog.Logger
+	Raft         Raft
+	Machine      *fsm.Machine
+	Voters       Voters
+	Witnesses    Witnesses
+	Reference    Reference
+	Scheduler    scheduler.Config
+	Heartbeat    time.Duration // how often workers report
+	Observer     core.Observer
+	Since        func(fsm.VariantID) uint32 // as in core.Config
+	OutboundOnly func(fsm.NodeID) bool      // as in core.Config
 	// Shelve stores the timeline of a job that has ended.
 	Shelve func(*fsm.Job, *rppv1.Timeline)
 }

@@ -31,7 +31,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	t.ctx, t.cancel = context.WithCancel(ctx)
 	t.Term = core.New(core.Config{
 		Name: c.Name, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
-		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since,
+		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since, OutboundOnly: c.OutboundOnly,
 		Seams: core.Seams{Scheduler: t.record},
 	}, number)
 	return t

@@ -58,6 +58,7 @@ func (n *Node) assessed(v *core.View) *rppv1.StatusResponse {
 		n.replicated(resp)
 	}
 	n.overlay(resp)
+	n.overlaySessions(resp, v)
 	if v != nil {
 		resp.Leader = n.member.Name
 		queue(resp, v)

@@ -137,4 +137,5 @@ func (n *Node) forgetFormerMembers() {
 	isMember := func(id fsm.NodeID) bool { return members[id] }
 	n.reports.keep(isMember)
 	n.twins.keep(isMember)
+	n.reach.Keep(isMember)
 }

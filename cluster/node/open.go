@@ -251,7 +251,7 @@ func (n *Node) openRaft() (err error) {
 		Name: n.member.Name, Now: n.cfg.Now, Log: n.log,
 		Raft: proposer{raftAdapter{n.raft}, n}, Machine: n.machine, Voters: voters{n}, Witnesses: witnesses{n}, Reference: reference{n},
 		Scheduler: n.schedulerConfig(), Heartbeat: time.Duration(n.cfg.Config.Advanced.Heartbeat), Observer: leaderObserver{n},
-		Since: keys.Since, Shelve: n.shelve,
+		Since: keys.Since, OutboundOnly: n.reach.OutboundOnly, Shelve: n.shelve,
 	})
 	return nil
 }

@@ -55,11 +55,7 @@ func (n *Node) refresh(m *metrics.Metrics) {
 		m.SetVoters(n.votersAlive())
 	}
 	if n.gossip != nil {
-		count := map[string]int{"alive": 0, "suspect": 0, "dead": 0, "left": 0}
-		for _, g := range n.gossip.Members() {
-			count[string(g.Liveness)]++
-		}
-		for state, c := range count {
+		for state, c := range n.livenessCounts() {
 			m.SetMembers(state, c)
 		}
 	}

@@ -37,6 +37,7 @@ type report struct {
 
 	judged   bool // the node has told its health; an older release does not
 	findings []*rppv1.HealthFinding
+	status   []byte // a worker's description of itself, as in gossip
 }
 
 // staleReport is when a report says nothing any more.
@@ -100,7 +101,7 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 		return nil, fault.New(fault.CodeTooBig, "keys: %d, at most %d", len(req.Keys), reportedKeys)
 	}
 	rep := report{at: n.cfg.Now(), held: map[fsm.Digest]bool{}, version: req.CommandVersion, audit: req.AuditSequence,
-		release: req.Version, api: req.ApiAddress, gossip: req.GossipAddress, judged: req.Health != "", findings: req.Findings}
+		release: req.Version, api: req.ApiAddress, gossip: req.GossipAddress, judged: req.Health != "", findings: req.Findings, status: req.Status}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint of %d bytes", len(k))
@@ -133,6 +134,9 @@ func (p peerService) Report(_ context.Context, caller api.Caller, req *internalv
 		}
 	})
 	n.tellGossipKey(req.GossipKeys, resp)
+	if !req.Leaving {
+		n.tellReach(caller.Identity, resp)
+	}
 	return resp, nil
 }
 
@@ -202,7 +206,7 @@ func (n *Node) report(ctx context.Context) bool {
 		req.Keys = append(req.Keys, k[:])
 	}
 	own := n.ownHealth()
-	req.Health, req.Findings = own.Level.String(), own.Report()
+	req.Health, req.Findings, req.Status = own.Level.String(), own.Report(), n.describeSelf(own)
 	n.reporter.describe(req)
 	head := n.soundHead()
 	for _, d := range n.gossip.Keyring().Digests() {
@@ -235,6 +239,7 @@ func (n *Node) report(ctx context.Context) bool {
 	}
 	n.preloading.at(resp.Msg.PreloadedMs)
 	n.learnGossipKey(resp.Msg)
+	n.learnReach(resp.Msg)
 	return true
 }
 

@@ -114,7 +114,7 @@ func (n *Node) nextRotation() (*rotation, error) {
 }
 
 // RotateGossipKey brings a new key to every node, has all use it, and removes the old one.
-// It refuses to go on while a member does not answer.
+// It refuses to go on while a member does not answer, except for workers that are gone or only dial out.
 func (c clusterService) RotateGossipKey(ctx context.Context, caller api.Caller, _ *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error) {
 	n := c.n
 	if err := n.linearize(ctx); err != nil {
@@ -167,6 +167,9 @@ func (n *Node) everywhere(ctx context.Context, req *internalv1.GossipKeyRequest)
 			}
 			continue
 		}
+		if n.reach.OutboundOnly(m.ID) {
+			continue // it gets the key with its next report after the rotation
+		}
 		c, ok := n.peers.of(n, m.ID)
 		if !ok {
 			return nodes, fault.New(fault.CodeKeyring, "node %s has no address", m.Name)
@@ -174,20 +177,21 @@ func (n *Node) everywhere(ctx context.Context, req *internalv1.GossipKeyRequest)
 		call, cancel := context.WithTimeout(ctx, applyTimeout)
 		_, err := c.Peer.GossipKey(call, connect.NewRequest(req))
 		cancel()
-		if err != nil {
+		missedInstall := m.Role == fsm.RoleWorker && req.Step != stepInstall && fault.Is(err, fault.CodeKeyring)
+		if err != nil && !missedInstall && !n.onlyDialsOut(ctx, m) {
 			return nodes, fault.New(fault.CodeKeyring, "node %s did not take step %s: %w", m.Name, req.Step, err)
 		}
 	}
 	return nodes, nil
 }
 
-// tellGossipKey gives the key in use to a node that lacks it: it was away during a rotation,
+// tellGossipKey gives the key in use to a node that lacks it: it was away or could not be called during a rotation,
 // or the cluster was recovered without its former key. While a rotation is under way, its
 // steps do that.
 func (n *Node) tellGossipKey(has [][]byte, resp *internalv1.ReportResponse) {
 	own := n.gossip.Keyring().Digests()
-	if len(has) == 0 || len(own) == 0 || slices.ContainsFunc(has, func(d []byte) bool { return string(d) == string(own[0][:]) }) {
-		return // a release that does not say so, or one that has it
+	if len(has) == 0 || len(own) == 0 || string(has[0]) == string(own[0][:]) {
+		return // a release that does not say so, or a node that uses the key
 	}
 	var ring fsm.GossipKeyring
 	n.machine.View(func(s *fsm.State) { ring = s.Keyring() })

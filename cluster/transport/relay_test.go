@@ -72,3 +72,25 @@ func TestRelay(t *testing.T) {
 		}
 	}
 }
+
+// The bytes are those of docs/formats/relay.md.
+func TestRelayFormat(t *testing.T) {
+	p := open(t, transport.Limits{}, nil)
+	relay := transport.Listen(must(net.Listen("tcp", "127.0.0.1:0"))(t), transport.Config{
+		Credentials: p.keeper, Verifier: p.verifier(), Now: time.Now, Log: quiet,
+		Relay: &transport.Relay{
+			Target: func(a string) (bool, bool) { return a != "10.0.0.2:7400", a == "10.0.0.1:7400" },
+			Dial:   func(context.Context, string) (net.Conn, error) { return nil, errors.New("no route") },
+		},
+	})
+	defer relay.Close()
+	for want, request := range []string{"\x0d10.0.0.1:7400", "\x0d10.0.0.2:7400", "\x0d10.0.0.3:7400"} {
+		conn := must(p.dialer(credential(t, p.root, 3, worker)).Dial(t.Context(), relay.Addr().String(), "rpp-relay/1", nil))(t)
+		io.WriteString(conn, request)
+		var answer [1]byte
+		if _, err := io.ReadFull(conn, answer[:]); err != nil || int(answer[0]) != want {
+			t.Errorf("%q: answer %d, %v; want %d", request, answer[0], err, want)
+		}
+		conn.Close()
+	}
+}

@@ -3,6 +3,7 @@ package core
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -22,8 +23,9 @@ type Session struct {
 	resident   map[scheduler.Fence]*part
 	directives []*internalv1.Directive
 	welcomed   bool
-	early      []Send // what waits for the welcome
-	heartbeat  uint64 // sequence of the heartbeat that is being answered
+	early      []Send    // what waits for the welcome
+	heartbeat  uint64    // sequence of the heartbeat that is being answered
+	heard      time.Time // when the worker joined or sent its last heartbeat
 }
 
 // errReplaced ends a session whose worker has opened another.
@@ -82,7 +84,8 @@ func (t *Term) Receive(s *Session, m Message) {
 	}
 	switch e := m.event.(type) {
 	case scheduler.Heartbeat:
-		s.heartbeat = m.raw.GetHeartbeat().Sequence
+		s.heartbeat, s.heard = m.raw.GetHeartbeat().Sequence, t.cfg.Now()
+		e.OutboundOnly = t.outboundOnly(s)
 		t.step(e)
 	case scheduler.Report:
 		t.report(s, e, m)
@@ -112,6 +115,7 @@ func (t *Term) Join(s *Session) {
 	}
 	t.sessions[s.worker] = s
 	e := s.hello
+	s.heard, e.OutboundOnly = t.cfg.Now(), t.outboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.veterans[s.worker] != s.node
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.epochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
@@ -133,6 +137,10 @@ func (t *Term) Join(s *Session) {
 	}
 	s.directives, s.resident, s.early = nil, nil, nil
 	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
+}
+
+func (t *Term) outboundOnly(s *Session) bool {
+	return t.cfg.OutboundOnly != nil && t.cfg.OutboundOnly(s.node)
 }
 
 // Left ends a session.

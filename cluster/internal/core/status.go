@@ -15,13 +15,14 @@ type View struct {
 type Worker struct {
 	Version string
 	Build   string
+	Silent  bool // its heartbeats have stopped
 }
 
 // View tells how things stand.
 func (t *Term) View() View {
 	v := View{t.scheduler.View(), make(map[string]Worker, len(t.sessions))}
 	for w, s := range t.sessions {
-		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build}
+		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.heard) > t.cfg.Scheduler.SilentAfter}
 	}
 	for _, d := range v.Devices {
 		if s := t.sessions[d.Worker]; s != nil {

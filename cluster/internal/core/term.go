@@ -26,6 +26,8 @@ type Config struct {
 	// do not know that one are passed over. Without it all know all.
 	Since func(fsm.VariantID) uint32
 	Seams Seams
+	// OutboundOnly says whether other nodes cannot connect to a worker. Nil means that they can.
+	OutboundOnly func(fsm.NodeID) bool
 }
 
 // Term is one node's time as the leader.
