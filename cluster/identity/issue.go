@@ -75,8 +75,11 @@ func (ca *CA) IssueIssuer(csr []byte, owner NodeID) ([]*x509.Certificate, error)
 		return nil, err
 	}
 	signsOthers(template, below)
-	// An issuer is kept for years, so it must be valid even if this clock is ahead today.
-	template.NotBefore = ca.chain[0].NotBefore
+	if len(ca.chain) > 1 {
+		// Voters sign issuers unattended, and an issuer is kept for years, so it must be valid even
+		// if this clock is ahead today. What a root signs keeps its date, which Trust.Lost reads.
+		template.NotBefore = ca.chain[0].NotBefore
+	}
 	return ca.signed(template, key)
 }
 

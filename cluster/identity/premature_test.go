@@ -24,8 +24,17 @@ func TestCertificateFromTheFuture(t *testing.T) {
 	csr, err := NewCSR(key)
 	check(err)
 
+	founderKey, err := NewKey(rand.Reader)
+	check(err)
+	founderCSR, err := NewCSR(founderKey)
+	check(err)
+	chain, err := root.IssueIssuer(founderCSR, NodeID{2})
+	check(err)
+	founder, err := NewIssuer("test", founderKey, chain, root.Chain(), clock, rand.Reader)
+	check(err)
+
 	now = present.Add(48 * time.Hour)
-	chain, err := root.IssueIssuer(csr, NodeID{1})
+	chain, err = founder.IssueIssuer(csr, NodeID{1})
 	check(err)
 	issuer, err := NewIssuer("test", key, chain, root.Chain(), clock, rand.Reader)
 	check(err)
