@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -58,7 +59,7 @@ func Decode(b []byte, to any, keys string) error {
 	}
 	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields().EnableUnmarshalerInterface()
 	if err := d.Decode(to); err != nil {
-		return foreign(explain(err, keys), b)
+		return foreign(explain(err, keys, b), b)
 	}
 	return nil
 }
@@ -77,13 +78,36 @@ func foreign(err error, text []byte) error {
 	line, _, _ := strings.Cut(lines[e.Line-1], "#")
 	if i := strings.IndexAny(line, "\u00a0\u202f\u200b\u201c\u201d\u201e\u2018\u2019"); i >= 0 {
 		r, _ := utf8.DecodeRuneInString(line[i:])
-		e.Why += fmt.Sprintf("; the line has the character %+q, which came with the text from elsewhere: type plain spaces and quotation marks", r)
+		e.Why += fmt.Sprintf("; the line has %s, which came with the text from elsewhere: type plain spaces and quotation marks", character(r))
 	}
 	return err
 }
 
+// firstByte matches how the decoder names a character outside ASCII: by its first byte alone, which
+// reads as a different character.
+var firstByte = regexp.MustCompile(`U\+00[89A-F][0-9A-F]( '.')?`)
+
+// characterAt names the first character outside ASCII from a position on. Both count from 1.
+func characterAt(text []byte, line, column int) string {
+	lines := bytes.Split(text, []byte("\n"))
+	rest := lines[min(max(line, 1), len(lines))-1]
+	for _, r := range string(rest[min(max(column-1, 0), len(rest)):]) {
+		if r >= utf8.RuneSelf {
+			return character(r)
+		}
+	}
+	return "a character outside ASCII"
+}
+
+func character(r rune) string {
+	if r == '\u00a0' || r == '\u202f' {
+		return fmt.Sprintf("%U (a non-breaking space)", r)
+	}
+	return fmt.Sprintf("%#U", r)
+}
+
 // explain turns the decoder's errors into ours.
-func explain(err error, keys string) error {
+func explain(err error, keys string, text []byte) error {
 	var unknown *toml.StrictMissingError
 	if errors.As(err, &unknown) && len(unknown.Errors) > 0 {
 		first := unknown.Errors[0]
@@ -92,8 +116,9 @@ func explain(err error, keys string) error {
 	}
 	var bad *toml.DecodeError
 	if errors.As(err, &bad) {
-		line, _ := bad.Position()
-		return &Error{Key: strings.Join(bad.Key(), "."), Why: strings.TrimPrefix(bad.Error(), "toml: "), Line: line}
+		line, column := bad.Position()
+		why := firstByte.ReplaceAllLiteralString(strings.TrimPrefix(bad.Error(), "toml: "), characterAt(text, line, column))
+		return &Error{Key: strings.Join(bad.Key(), "."), Why: why, Line: line}
 	}
 	return &Error{Why: err.Error()}
 }

@@ -69,6 +69,11 @@ func TestSavedFiles(t *testing.T) {
 			t.Errorf("%q: %v", copied, err)
 		}
 	}
+	for _, copied := range []string{"quota\u00a0= '1GiB'", "quota =\u00a0'1GiB'", "\u00a0quota = '1GiB'", "quota = '1GiB'\u00a0"} {
+		if _, err := Read(strings.NewReader("[store]\n" + copied)); err == nil || strings.Contains(err.Error(), "U+00C2") || !strings.Contains(err.Error(), "non-breaking space") {
+			t.Errorf("%q: %v", copied, err)
+		}
+	}
 	if _, err := Read(strings.NewReader("# Gr\xf6\xdfe\n")); err == nil || !strings.Contains(err.Error(), "save it as UTF-8") {
 		t.Errorf("Latin-1: %v", err)
 	}
