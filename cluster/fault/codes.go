@@ -115,7 +115,7 @@ var codes = map[Code]struct {
 	CodeDiskFull:     {NoSpace, "free disk space on the named node"},
 	CodeIntakeClosed: {Exhausted, "several specs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
 	CodeOverload:     {Exhausted, "wait and submit again"},
-	CodeNoDevice:     {Unavailable, "add a worker with more memory ('rpp-node worker')"},
+	CodeNoDevice:     {Unavailable, "see what the workers lack with 'rpp-node cluster status'"},
 
 	CodeNoJob:          {NotFound, "list jobs with 'rpp-node validator proofs list'"},
 	CodeNotReleased:    {Conflict, "wait with 'rpp-node validator proofs watch'"},

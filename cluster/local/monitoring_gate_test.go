@@ -44,6 +44,7 @@ func TestMonitoringGate(t *testing.T) {
 	w := newWatched(t)
 	panels := w.panels()
 	w.proverFails()
+	w.familyIsFrozen()
 	w.workerIsGone()
 	w.votersAreGone()
 	w.prometheus.cleared(w.ctx, t)
@@ -142,6 +143,15 @@ func freeSpace(dir string) (uint64, error) {
 // submit submits a consensus proof that nobody has asked for.
 func (w *watched) submit() []byte {
 	w.t.Helper()
+	resp, err := w.trySubmit()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return resp.Msg.Job.Id
+}
+
+func (w *watched) trySubmit() (*connect.Response[rppv1.SubmitResponse], error) {
+	w.t.Helper()
 	f, err := circuit.ByName("consensus")
 	if err != nil {
 		w.t.Fatal(err)
@@ -150,11 +160,7 @@ func (w *watched) submit() []byte {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	resp, err := w.caller.Jobs.Submit(w.ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: f.Name, Witness: sample.Binary()}))
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	return resp.Msg.Job.Id
+	return w.caller.Jobs.Submit(w.ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: f.Name, Witness: sample.Binary()}))
 }
 
 func (w *watched) finish(job []byte) {
@@ -205,6 +211,23 @@ func (w *watched) proverFails() {
 	w.prometheus.fires(w.ctx, w.t, "RppProvingSlow")
 }
 
+// familyIsFrozen has an incident freeze a family, whose next job is refused.
+func (w *watched) familyIsFrozen() {
+	w.t.Helper()
+	w.asOperator("freezing the family", func(ctx context.Context, o *node.Caller) error {
+		_, err := o.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Id: "drill", Family: "consensus", SinceMs: w.now().UnixMilli(), Reason: "a drill"}))
+		return err
+	})
+	if _, err := w.trySubmit(); err == nil {
+		w.t.Fatal("a job of a frozen family was accepted")
+	}
+	w.prometheus.fires(w.ctx, w.t, "RppFamilyFrozen", "RppSubmissionsRefused")
+	w.asOperator("lifting the incident", func(ctx context.Context, o *node.Caller) error {
+		_, err := o.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: "drill"}))
+		return err
+	})
+}
+
 // workerIsGone ends the only worker while it proves, and the job waits for 21 hours. The
 // worker comes back with more disk, and all nodes renew their certificates.
 func (w *watched) workerIsGone() {
@@ -220,6 +243,7 @@ func (w *watched) workerIsGone() {
 	w.rules.set(nil)
 	w.ahead.Store(0)
 	w.prometheus.fires(w.ctx, w.t, "RppJobsWait", "RppNodeUnreachable", "RppKeysMissing")
+	w.prometheus.fires(w.ctx, w.t, "RppClusterUnhealthy", "RppClusterDegraded")
 	w.full = false
 	w.life.start("worker-1")
 	w.finish(job)
@@ -239,6 +263,7 @@ func (w *watched) votersAreGone() {
 	w.prometheus.fires(w.ctx, w.t, "RppQuorumAtRisk")
 	w.Kill(others[1])
 	w.prometheus.fires(w.ctx, w.t, "RppNoLeader")
+	w.prometheus.fires(w.ctx, w.t, "RppNodeUnhealthy")
 	w.life.start(others...)
 	w.settled()
 }

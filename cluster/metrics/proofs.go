@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -12,8 +13,15 @@ var latencyMillis = []float64{
 	10_000, 20_000, 30_000, 60_000, 120_000,
 }
 
-// proofBytes has edges at the goal of 512 KiB and at the bound of 4 MiB.
-var proofBytes = []float64{16 << 10, 32 << 10, 64 << 10, 128 << 10, 256 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20}
+// proofBytes has edges at the goal of 512 KiB and at the bound of 4 MiB. Proofs of one variant
+// have nearly one size, so a quantile is only as exact as that size's bucket is narrow: in the usual
+// range each doubling has eight buckets.
+var proofBytes = slices.Concat(
+	[]float64{16 << 10, 32 << 10},
+	prometheus.LinearBuckets(64<<10, 8<<10, 8), prometheus.LinearBuckets(128<<10, 16<<10, 8),
+	prometheus.LinearBuckets(256<<10, 32<<10, 8), prometheus.LinearBuckets(512<<10, 64<<10, 8),
+	[]float64{1 << 20, 2 << 20, 4 << 20},
+)
 
 // proofs is what the prover and the verifier did.
 type proofs struct {

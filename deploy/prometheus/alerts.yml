@@ -108,3 +108,53 @@ groups:
           summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} is near its end"
           description: "It ends in {{ $value | humanizeDuration }}, and has not been renewed."
           runbook_url: docs/runbook.md#a-certificate-ends
+      - alert: RppClusterUnhealthy
+        expr: |
+          max by (cause) (rpp_cluster_problem == 2 and on (instance) rpp_cluster_raft_leader == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the cluster refuses every job: {{ $labels.cause }}"
+          description: "No valid job is accepted. 'rpp-node cluster status' shows the details and the remedy."
+          runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - alert: RppClusterDegraded
+        expr: |
+          max by (cause) (rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (instance) rpp_cluster_raft_leader == 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the cluster is degraded: {{ $labels.cause }}"
+          description: "A part of the cluster does not work. 'rpp-node cluster status' shows the details and the remedy."
+          runbook_url: docs/runbook.md#the-cluster-is-degraded
+      - alert: RppFamilyFrozen
+        expr: |
+          max by (proof) (rpp_cluster_family_frozen == 1 and on (instance) rpp_cluster_raft_leader == 1)
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the family {{ $labels.proof }} is frozen"
+          description: "Its jobs are refused until the incident is lifted. 'rpp-node incident list' shows why."
+          runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - alert: RppSubmissionsRefused
+        expr: |
+          sum by (code) (increase(rpp_cluster_submissions_refused_total[5m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "submissions are refused with {{ $labels.code }}"
+          description: "The cluster has refused jobs in the last minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+          runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - alert: RppNodeUnhealthy
+        expr: |
+          rpp_cluster_node_health == 2
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is unhealthy"
+          description: "The node runs but does not serve. 'rpp-node validator health' on its machine shows why."
+          runbook_url: docs/runbook.md#the-cluster-is-degraded

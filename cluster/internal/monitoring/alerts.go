@@ -1,6 +1,9 @@
 package monitoring
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Severities: a critical alert wakes somebody, a warning waits for the morning.
 const (
@@ -36,7 +39,7 @@ func (p Pace) window(d time.Duration) string { return promDuration(p.of(d)) }
 
 // Alerts are all alerts.
 func Alerts(p Pace) []Alert {
-	list := append(proofAlerts(p), clusterAlerts()...)
+	list := slices.Concat(proofAlerts(p), clusterAlerts(), healthAlerts(p))
 	for i := range list {
 		list[i].For = p.of(list[i].For)
 	}

@@ -65,7 +65,7 @@ func consensusBoard() Board {
 		Panels: []Panel{
 			{Title: "Prove, p95", Figure: true, Unit: "ms", Limit: 5500, Queries: line(quantile("0.95", prove, chosen, interval), "")},
 			{Title: "Verify, p95", Figure: true, Unit: "ms", Limit: 3200, Queries: line(quantile("0.95", verify, chosen, interval), "")},
-			{Title: "Proof size, p95", Figure: true, Unit: "bytes", Limit: 512 << 10, Queries: line(quantile("0.95", "rpp_runtime_proof_generation_proof_bytes", chosen, interval), "")},
+			{Title: "Proof size, p95", Description: "Estimated from a histogram, to within 13 % between 64 KiB and 1 MiB.", Figure: true, Unit: "bytes", Limit: 512 << 10, Queries: line(quantile("0.95", "rpp_runtime_proof_generation_proof_bytes", chosen, interval), "")},
 			{Title: "Tampered proofs accepted", Figure: true, Unit: "short", Limit: 1, Queries: line("sum(rpp_runtime_proof_generation_tamper_unexpected_total)", "")},
 			{Title: "Time to prove", Unit: "ms", Limit: 5500, Queries: percentiles(prove)},
 			{Title: "Time to verify", Unit: "ms", Limit: 3200, Queries: percentiles(verify)},
@@ -95,6 +95,11 @@ func clusterBoard() Board {
 			{Title: "Workers connected", Figure: true, Unit: "short", Queries: line("max(rpp_cluster_worker_sessions)", "")},
 			{Title: "Oldest job without a proof", Figure: true, Unit: "s", Limit: 300, Queries: line("max(rpp_cluster_oldest_unproven_seconds)", "")},
 			{Title: "Nodes that cannot be scraped", Figure: true, Unit: "short", Limit: 1, Queries: line(`count(up{job="`+Job+`"}) - sum(up{job="`+Job+`"})`, "")},
+			{Title: "Health", Unit: "short", Limit: 2, Description: "By cause, as the leader sees it: 0 is no problem, 1 degraded, 2 unhealthy.", Queries: []Query{
+				{"max(rpp_cluster_health" + ofLeader + ")", "cluster"},
+				{"max by (cause) (rpp_cluster_problem" + ofLeader + ")", "{{cause}}"}}},
+			{Title: "Submissions refused", Unit: "ops", Description: "By error code. The tenants' own mistakes are not counted.",
+				Queries: line(rate("rpp_cluster_submissions_refused_total", "", "code"), "{{code}}")},
 			{Title: "Jobs", Unit: "ops", Description: "By what became of them.",
 				Queries: line("max by (state) (rate(rpp_cluster_jobs_total["+interval+"]))", "{{state}}")},
 			{Title: "Jobs that wait", Unit: "short", Queries: []Query{

@@ -325,3 +325,129 @@ tests:
               summary: "the issuer certificate of a is near its end"
               description: "It ends in 57d 20h 48m 20s, and has not been renewed."
               runbook_url: docs/runbook.md#a-certificate-ends
+  # The last worker goes and comes back. The view of a voter that is cut off does not count.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_raft_leader{instance="a"}'
+        values: '1x60'
+      - series: 'rpp_cluster_raft_leader{instance="b"}'
+        values: '0x60'
+      - series: 'rpp_cluster_problem{instance="a",cause="no-device"}'
+        values: '0x4 2x12 0x20'
+      - series: 'rpp_cluster_problem{instance="b",cause="no-leader"}'
+        values: '2x40'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RppClusterUnhealthy
+        exp_alerts: []
+      - eval_time: 2m30s
+        alertname: RppClusterUnhealthy
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              cause: no-device
+            exp_annotations:
+              summary: "the cluster refuses every job: no-device"
+              description: "No valid job is accepted. 'rpp-node cluster status' shows the details and the remedy."
+              runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - eval_time: 5m
+        alertname: RppClusterUnhealthy
+        exp_alerts: []
+  # A worker lacks its GPU. A frozen family has another alert.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_raft_leader{instance="a"}'
+        values: '1x60'
+      - series: 'rpp_cluster_raft_leader{instance="b"}'
+        values: '0x60'
+      - series: 'rpp_cluster_problem{instance="a",cause="gpu-missing"}'
+        values: '1x28 0x20'
+      - series: 'rpp_cluster_problem{instance="a",cause="family-frozen"}'
+        values: '1x50'
+    alert_rule_test:
+      - eval_time: 4m45s
+        alertname: RppClusterDegraded
+        exp_alerts: []
+      - eval_time: 5m15s
+        alertname: RppClusterDegraded
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cause: gpu-missing
+            exp_annotations:
+              summary: "the cluster is degraded: gpu-missing"
+              description: "A part of the cluster does not work. 'rpp-node cluster status' shows the details and the remedy."
+              runbook_url: docs/runbook.md#the-cluster-is-degraded
+      - eval_time: 8m
+        alertname: RppClusterDegraded
+        exp_alerts: []
+  # A family is frozen, and the incident is lifted.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_raft_leader{instance="a"}'
+        values: '1x60'
+      - series: 'rpp_cluster_raft_leader{instance="b"}'
+        values: '0x60'
+      - series: 'rpp_cluster_family_frozen{instance="a",proof="state"}'
+        values: '1x12 0x20'
+    alert_rule_test:
+      - eval_time: 1m45s
+        alertname: RppFamilyFrozen
+        exp_alerts: []
+      - eval_time: 2m15s
+        alertname: RppFamilyFrozen
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              proof: state
+            exp_annotations:
+              summary: "the family state is frozen"
+              description: "Its jobs are refused until the incident is lifted. 'rpp-node incident list' shows why."
+              runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - eval_time: 4m
+        alertname: RppFamilyFrozen
+        exp_alerts: []
+  # One submission is refused.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_submissions_refused_total{instance="a",code="C306-no-device"}'
+        values: '0x4 1x40'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RppSubmissionsRefused
+        exp_alerts: []
+      - eval_time: 2m30s
+        alertname: RppSubmissionsRefused
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              code: C306-no-device
+            exp_annotations:
+              summary: "submissions are refused with C306-no-device"
+              description: "The cluster has refused jobs in the last minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+              runbook_url: docs/runbook.md#the-cluster-refuses-jobs
+      - eval_time: 7m
+        alertname: RppSubmissionsRefused
+        exp_alerts: []
+  # A worker has no leader for seven minutes.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_node_health{instance="w"}'
+        values: '2x28 0x20'
+    alert_rule_test:
+      - eval_time: 4m45s
+        alertname: RppNodeUnhealthy
+        exp_alerts: []
+      - eval_time: 5m15s
+        alertname: RppNodeUnhealthy
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: w
+            exp_annotations:
+              summary: "w is unhealthy"
+              description: "The node runs but does not serve. 'rpp-node validator health' on its machine shows why."
+              runbook_url: docs/runbook.md#the-cluster-is-degraded
+      - eval_time: 8m
+        alertname: RppNodeUnhealthy
+        exp_alerts: []
