@@ -45,6 +45,10 @@ func (c clusterService) CreateToken(ctx context.Context, caller api.Caller, req 
 		ID: t.ID.String(), SecretHash: t.SecretHash(), Role: fsm.Role(role), Tenant: req.Tenant, ExpiresMS: expires.UnixMilli(),
 	}
 	if req.Pool != "" {
+		// A new cluster puts its log version in force a moment after its first election.
+		if err := n.founded(ctx); err != nil {
+			return nil, err
+		}
 		create = &fsm.CreatePoolToken{ID: t.ID.String(), SecretHash: t.SecretHash(), Pool: req.Pool, Limit: req.Limit, ExpiresMS: expires.UnixMilli()}
 	}
 	if _, err = n.propose(ctx, caller, create); err != nil {
