@@ -66,6 +66,7 @@ func (v DeviceView) Usable() bool {
 // JobView is what is known of one job.
 type JobView struct {
 	State    JobState
+	Tenant   string // whose quota it counts against
 	Devices  []DeviceID
 	Helpers  []DeviceID // beside its conductor
 	Attempts int        // leases granted
@@ -79,7 +80,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	if j == nil {
 		return JobView{}, false
 	}
-	v := JobView{State: j.state, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
+	v := JobView{State: j.state, Tenant: j.Tenant, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 	}

@@ -37,7 +37,7 @@ func (w *world) crewOf(p *books.Part) *crew {
 func (w *worker) unreached(p *books.Part) (seats []uint32) {
 	for i, seat := range p.Crew.GetSeats() {
 		at := slices.IndexFunc(w.w.workers, func(o *worker) bool { return bytes.Equal(o.nodeID[:], seat.Node) })
-		if o := w.w.workers[at]; !p.Helps() && (!o.alive() || !w.w.net.linked(w.node, o.node)) {
+		if !p.Helps() && (at < 0 || !w.w.workers[at].alive() || !w.w.net.linked(w.node, w.w.workers[at].node)) {
 			w.w.hit(seenUnreached)
 			seats = append(seats, uint32(i))
 		}

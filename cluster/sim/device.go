@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/books"
 	"rpp-node/cluster/worker/device"
@@ -62,6 +63,7 @@ func proofOf(id fsm.JobID) []byte { return append([]byte("proof"), id[:]...) }
 type deviceFaults struct {
 	unavailable, crash, memory, hang float64
 	flip                             float64 // a bit of the proof
+	wrong                            float64 // makes a result that its own worker finds wrong
 	invalid                          float64 // calls a good witness invalid
 	lie                              float64 // names another digest than the proof's
 	mute                             bool    // never ends anything, nor says so
@@ -105,6 +107,9 @@ func (w *worker) compute(p *books.Part) ending {
 		return failing(p.TimeLimit, device.TimeLimit)
 	case took > p.TimeLimit:
 		return failing(p.TimeLimit, device.TimeLimit)
+	case fails(f.wrong):
+		world.hit(faultWrongResult)
+		return ending{took: some, err: &device.Error{Outcome: device.Unavailable, Code: fault.CodeWrongResult}}
 	case fails(f.invalid):
 		world.hit(faultCallsInvalid)
 		return failing(some, device.InvalidWitness)

@@ -19,6 +19,9 @@ type disk struct {
 	n         *node
 	sync      time.Duration // mean time of a sync
 	full      bool
+	hung      int // faults that keep it from finishing any sync
+	hungAt    time.Duration
+	blocked   []event // syncs that wait for it
 	artifacts map[fsm.Digest]*artifact
 	order     []fsm.Digest // of artifacts, as they came
 }
@@ -35,6 +38,36 @@ func newDisk(n *node) *disk {
 // delay is how long one sync takes.
 func (d *disk) delay() time.Duration {
 	return time.Duration((0.2 + d.n.w.rng.ExpFloat64()) * float64(d.sync))
+}
+
+// flush lets done happen when a sync that takes so long has ended; on a disk that hangs, after it thaws.
+func (d *disk) flush(wait time.Duration, done func()) {
+	d.n.after(wait, func() {
+		if d.hung == 0 {
+			done()
+		} else {
+			d.blocked = append(d.blocked, event{on: d.n, life: d.n.life, do: func() { d.flush(0, done) }})
+		}
+	})
+}
+
+// hang has the disk stop answering, without any error.
+func (d *disk) hang() {
+	if d.hung++; d.hung == 1 {
+		d.hungAt = d.n.w.now
+	}
+}
+
+// thaw ends one hang.
+func (d *disk) thaw() {
+	if d.hung--; d.hung > 0 {
+		return
+	}
+	for _, e := range d.blocked {
+		e.at = d.n.w.now
+		d.n.w.plan(e)
+	}
+	d.blocked = nil
 }
 
 // put stores bytes and tells when they are durable. lax acknowledges before that.
@@ -55,7 +88,7 @@ func (d *disk) put(bytes []byte, lax bool, done func(error)) {
 		done(nil)
 		wait += 5 * time.Second
 	}
-	d.n.after(wait, func() {
+	d.flush(wait, func() {
 		a.synced = true
 		if !lax {
 			done(nil)

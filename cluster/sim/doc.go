@@ -5,8 +5,8 @@
 // workers (cluster/internal/books), the messages between them, submits and receipts
 // (cluster/release), and cluster/fsm. What surrounds it is a model: a log that is replicated as
 // Raft does it, a network that delays, drops, doubles and cuts, disks that lose what was not
-// synced, clocks that disagree, processes that stop and die, devices that are slow, wrong or
-// crash, clients that try again.
+// synced or that hang, clocks that disagree and jump, processes that stop and die, workers that are
+// replaced, devices that are slow, wrong or crash, clients that try again.
 //
 // A run has two phases. In the first, faults are injected, in a mix that the seed draws;
 // never more copies are destroyed than the design tolerates. In the second a core is

@@ -184,6 +184,18 @@ func (w *world) stallDisks() {
 	}
 }
 
+// hangDisk has the disk of a voter, most often the leader, stop answering for a while.
+func (w *world) hangDisk() {
+	v := w.leading()
+	if v == nil || w.chance(0.4) {
+		v = pick(w, w.voters)
+	}
+	w.tracef("fault: %s's disk hangs", v.name)
+	w.hit(faultDiskHang)
+	v.disk.hang()
+	w.later(30*time.Second, v.disk.thaw)
+}
+
 func (w *world) slowDevice() {
 	s := pick(w, pick(w, w.workers).slots)
 	w.hit(faultSlowDevice)

@@ -93,7 +93,7 @@ func (w *world) operator(core int) {
 // probe asks for good jobs of a tenant that has done nothing wrong: all must be released.
 func (w *world) probe() {
 	for i := range 3 {
-		s := newSpec(fmt.Sprintf("probe-%d", i), good, byte(i), uint8(i), 2e6, 1<<30)
+		s := newSpec(fmt.Sprintf("probe-%d", i), good, byte(100+i), uint8(i), 2e6, 1<<30)
 		w.addSpec(s)
 		q := &request{tenant: "probe", key: key(i), spec: s, patient: true}
 		w.requests = append(w.requests, q)
@@ -107,7 +107,7 @@ func (w *world) probe() {
 func (w *world) faultFree() time.Duration {
 	slowest := 1e18
 	for _, o := range w.workers {
-		if o.up {
+		if o.up || o.gone { // its successor has the same devices
 			for _, s := range o.slots {
 				slowest = min(slowest, s.rate)
 			}

@@ -33,6 +33,14 @@ const (
 	faultTransfer
 	faultFreeze
 	faultFalseRow
+	faultDiskHang
+	faultClockForward
+	faultClockBack
+	faultChurn
+	faultQuarantine
+	faultWrongResult
+	faultClaim
+	faultUnanswered
 
 	seenElection
 	seenTornLog
@@ -62,6 +70,10 @@ const (
 	seenTakeOver
 	seenUnreached
 	seenBlame
+	seenHungLeader
+	seenRetired
+	seenRead
+	seenAccusation
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -76,6 +88,9 @@ var hitNames = [hitsCount]string{
 	faultWrongProof: "false proofs", faultLie: "lies about a digest", faultCallsInvalid: "good witnesses called invalid",
 	faultOtherBuild: "proofs of another build", faultDrain: "drains", faultReclaim: "reclaims", faultLift: "quarantines lifted",
 	faultTransfer: "leadership transferred", faultFreeze: "families frozen", faultFalseRow: "false rows of helpers",
+	faultDiskHang: "disks hung", faultClockForward: "clocks set forward", faultClockBack: "clocks set back",
+	faultChurn: "workers replaced", faultQuarantine: "quarantines by an operator", faultWrongResult: "results found wrong",
+	faultClaim: "false claims to jobs", faultUnanswered: "answers to proposals lost",
 
 	seenElection: "elections", seenTornLog: "entries lost in a crash", seenConflict: "conflicting entries dropped",
 	seenSnapshot: "snapshots", seenInstall: "snapshots installed", seenUncertain: "proposals without an answer",
@@ -86,6 +101,8 @@ var hitNames = [hitsCount]string{
 	seenAdopted: "parts kept across sessions", seenCancel: "cancels", seenRevived: "jobs revived",
 	seenQuarantine: "quarantines", seenClosed: "intakes closed", seenRefusal: "submits refused",
 	seenSplit: "proofs split", seenTakeOver: "conductors replaced", seenUnreached: "helpers not reached", seenBlame: "helpers blamed",
+	seenHungLeader: "leaders that stepped down for their disk", seenRetired: "pool workers retired",
+	seenRead: "rights to a witness checked", seenAccusation: "devices accused by their worker",
 }
 
 func (h hit) String() string { return hitNames[h] }

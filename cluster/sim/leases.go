@@ -54,7 +54,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 	for _, a := range actions {
 		switch a := a.(type) {
 		case scheduler.Grant:
-			if a.Crew != nil && a.Crew[0].Fence != a.Fence {
+			if watch.leased(a); a.Crew != nil && a.Crew[0].Fence != a.Fence {
 				o.fence(t, a.Fence)
 				watch.latest[place{a.Job, a.Device}] = a.Fence
 				continue
@@ -68,6 +68,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 				o.fence(t, a.Renewed)
 				r := residentOf(e, a.Fence)
 				watch.latest[place{r.Job, r.Device}] = a.Renewed
+				watch.renewed(a, r)
 			}
 		case scheduler.Assembled:
 			watch.proved[a.Job] = a.Device
@@ -83,6 +84,8 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 		w.violate("%s: a report under fence %v, which is no living lease of job %x on %s, is heard", t.v.name, r.Fence, r.Job[:4], r.Device)
 	case !lives:
 		w.hit(seenStaleReport)
+	default:
+		watch.checkAccusation(r, actions)
 	}
 }
 
@@ -202,6 +205,7 @@ func (o *oracle) audit() {
 		if err := t.Check(); err != nil {
 			w.violate("%s: %v", v.name, err)
 		}
+		o.terms[t].checkAccess()
 		if n, _ := t.Kept(); n > partsMost {
 			w.violate("%s keeps books on %d parts", v.name, n)
 		}

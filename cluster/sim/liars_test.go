@@ -53,7 +53,7 @@ func TestLiarsCostLittle(t *testing.T) {
 // was released. Without faults that worker is away. False: the seed's cluster is too small.
 func withLiar(t *testing.T, seed uint64, faults *deviceFaults) (released map[fsm.JobID]time.Duration, enough bool) {
 	t.Helper()
-	w := &world{rng: rand.New(rand.NewPCG(seed, 0x73696d)), seams: &Seams{}, leaders: map[uint64]*voter{}}
+	w := &world{rng: rand.New(rand.NewPCG(seed, 0x73696d)), seams: &Seams{Basic: true}, leaders: map[uint64]*voter{}}
 	w.oracle = newOracle(w)
 	w.populate()
 	if len(w.workers) < 3 {

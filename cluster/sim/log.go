@@ -101,5 +101,6 @@ func (l *raftLog) restored(voters []fsm.NodeID) (*fsm.State, error) {
 const (
 	electionTimeout = 300 * time.Millisecond
 	leaderTick      = 200 * time.Millisecond
+	hungMost        = 2 * time.Second // until a leader whose disk hangs steps down
 	commitDelay     = 20 * time.Millisecond
 )

@@ -14,13 +14,14 @@ type node struct {
 	life  uint32 // how often it was started
 
 	pausedUntil time.Duration
-	offset      time.Duration // of its clock
+	offset      time.Duration // of its wall clock
 	drift       float64       // seconds a second
 }
 
 // wall is what the node's clock shows.
 func (n *node) wall() time.Time {
-	return epoch.Add(n.w.now + n.offset + time.Duration(float64(n.w.now)*n.drift))
+	elapsed := n.w.now + time.Duration(float64(n.w.now)*n.drift)
+	return withMonotonic(epoch.Add(elapsed+n.offset), elapsed)
 }
 
 func (n *node) paused() bool { return n.pausedUntil > n.w.now }

@@ -47,6 +47,11 @@ type watch struct {
 	grants map[scheduler.JobID]*burst
 	proved map[scheduler.JobID]scheduler.DeviceID // whose proof was assembled
 	repeat map[scheduler.JobID]rejected
+
+	veterans map[fsm.NodeID]bool // the members at the term's beginning
+	tenures  []tenure            // leases that ran at the last audit, or began since
+	had      map[holding]bool
+	turn     int // chooses the job and the worker that checkAccess tries next
 }
 
 // rejected is a proof that is to be made once more.
@@ -119,6 +124,7 @@ func (o *oracle) judge(v *voter, index uint64, e entry, c fsm.Command, r fsm.Res
 	if r.Err != nil {
 		return
 	}
+	o.checkCommand(v, c, r)
 	switch c := c.(type) {
 	case *fsm.ReleaseJob:
 		if !r.Existing {
@@ -186,6 +192,10 @@ func (o *oracle) began(t *term, s core.Scheduler) *watch {
 	o.terms[t] = &watch{
 		Scheduler: s, t: t, lives: map[scheduler.JobID]uint64{}, latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{},
 		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
+		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{},
+	}
+	for _, m := range t.v.state.Members() {
+		o.terms[t].veterans[m.ID] = true
 	}
 	return o.terms[t]
 }

@@ -39,7 +39,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 		{"one receipt is enough for the leader", 0, func() Seams {
 			return Seams{Gather: func(g *release.Gather) core.Gather { return impatient{g} }}
 		}, stuck},
-		{"a release counts twice", 400, func() Seams { return Seams{Apply: releasedTwice()} }, duplicated},
+		{"a release counts twice", 0, func() Seams { return Seams{Apply: releasedTwice()} }, duplicated},
 		{"one voter applies by its own clock", 0, func() Seams { return Seams{Apply: ownClock} }, diverged},
 		{"one voter forgets to apply cancels", 0, func() Seams { return Seams{Apply: deaf} }, diverged},
 		{"an accepted job is not told to the leader", 0, func() Seams { return Seams{Event: dropAccepted()} }, stuck},
@@ -55,6 +55,37 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 		{"a job is leased to all devices", 0, func() Seams {
 			return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return spendthrift{s} }}
 		}, says("is leased to")},
+		{"any lease opens the witness of any job", 0, func() Seams { return Seams{MayRead: anyJob} }, says("witness of another job")},
+		{"a witness can be read after the lease", 0, func() Seams { return Seams{MayRead: forever()} }, says("true, want false")},
+		{"a new member is taken for an earlier one", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if j, ok := e.(scheduler.WorkerJoined); ok {
+				j.Newcomer = false
+				return j
+			}
+			return e
+		}), says("which it never had")},
+		{"a new leader forgets quarantine", 0, rewritten(func(e scheduler.Event, begun bool) scheduler.Event {
+			switch e.(type) {
+			case scheduler.DeviceQuarantined, scheduler.WorkerQuarantined:
+				if !begun {
+					return scheduler.Tick{}
+				}
+			}
+			return e
+		}), says("is quarantined")},
+		{"the quarantine of a node is ignored", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if _, ok := e.(scheduler.WorkerQuarantined); ok {
+				return scheduler.Tick{}
+			}
+			return e
+		}), says("the node is quarantined")},
+		{"a wrong result accuses nobody", 0, rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
+			if r, ok := e.(scheduler.Report); ok {
+				r.Wrong = false
+				return r
+			}
+			return e
+		}), says("is not accused")},
 	} {
 		t.Run(strings.ReplaceAll(c.name, " ", "-"), func(t *testing.T) {
 			t.Parallel()
@@ -205,4 +236,46 @@ func (s spendthrift) Job(id scheduler.JobID) (scheduler.JobView, bool) {
 	v, ok := s.Scheduler.Job(id)
 	v.Devices = append(v.Devices, "a/0", "b/0")
 	return v, ok
+}
+
+// anyJob looks at the worker and the fence, and not at the job.
+func anyJob(t *core.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error {
+	for _, j := range live {
+		if t.MayRead(worker, j.ID, f) == nil {
+			return nil
+		}
+	}
+	return t.MayRead(worker, job, f)
+}
+
+// forever never takes back what it has allowed.
+func forever() func(*core.Term, []*fsm.Job, string, fsm.JobID, scheduler.Fence) error {
+	allowed := map[[3]any]bool{}
+	return func(t *core.Term, _ []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error {
+		key := [3]any{worker, job, f}
+		if allowed[key] {
+			return nil
+		}
+		err := t.MayRead(worker, job, f)
+		allowed[key] = err == nil
+		return err
+	}
+}
+
+// rewriting changes what a scheduler is told. begun says that the term has had its first tick.
+type rewriting struct {
+	*scheduler.Scheduler
+	change func(e scheduler.Event, begun bool) scheduler.Event
+	begun  bool
+}
+
+func rewritten(change func(e scheduler.Event, begun bool) scheduler.Event) func() Seams {
+	return func() Seams {
+		return Seams{Scheduler: func(s *scheduler.Scheduler) core.Scheduler { return &rewriting{Scheduler: s, change: change} }}
+	}
+}
+
+func (s *rewriting) Step(now time.Time, e scheduler.Event) []scheduler.Action {
+	s.begun = s.begun || e == scheduler.Event(scheduler.Tick{})
+	return s.Scheduler.Step(now, s.change(e, s.begun))
 }

@@ -38,7 +38,7 @@ func (v *voter) hears() bool {
 func (v *voter) watchLeader() {
 	wait := electionTimeout + v.w.upTo(electionTimeout)
 	v.after(wait, func() {
-		if !v.leads && !v.hears() {
+		if !v.leads && !v.hears() && v.disk.hung == 0 {
 			v.campaign(false)
 		}
 		v.watchLeader()
@@ -52,7 +52,7 @@ func (v *voter) campaign(transfer bool) {
 	var voters []*voter
 	term := v.log.term
 	for _, o := range w.voters {
-		if o != v && (!o.alive() || !w.net.linked(v.node, o.node) || !v.log.newer(&o.log) || !transfer && (o.hears() || o.leads && o.contact() >= w.quorum())) {
+		if o != v && (!o.alive() || o.disk.hung > 0 || !w.net.linked(v.node, o.node) || !v.log.newer(&o.log) || !transfer && (o.hears() || o.leads && o.contact() >= w.quorum())) {
 			continue
 		}
 		voters = append(voters, o)
@@ -109,6 +109,11 @@ func (v *voter) tick(term uint64) {
 		v.lostAt = v.w.now
 	} else if v.w.now-v.lostAt >= electionTimeout {
 		v.stepDown("no majority answers")
+		return
+	}
+	if v.disk.hung > 0 && v.w.now-v.disk.hungAt >= hungMost && len(v.w.voters) > 1 {
+		v.w.hit(seenHungLeader)
+		v.stepDown("its disk hangs")
 		return
 	}
 	v.replicate()
@@ -188,7 +193,7 @@ func (v *voter) syncLog(done func(index uint64)) {
 		v.after(10*time.Second, synced)
 		return
 	}
-	v.after(v.disk.delay(), func() {
+	v.disk.flush(v.disk.delay(), func() {
 		synced()
 		if v.log.synced >= index {
 			done(index)
@@ -196,8 +201,12 @@ func (v *voter) syncLog(done func(index uint64)) {
 	})
 }
 
-// replicate sends every follower what it lacks.
+// replicate sends every follower what it lacks. A leader writes before it sends, so it sends nothing
+// while its disk hangs.
 func (v *voter) replicate() {
+	if v.disk.hung > 0 {
+		return
+	}
 	for _, o := range v.w.voters {
 		if o != v {
 			v.appendTo(o)

@@ -24,6 +24,18 @@ type Seams struct {
 	LaxStore bool
 	// AckEarly answers clients before anything is committed.
 	AckEarly bool
+	// MayRead is core.Term's, with the live jobs.
+	MayRead func(t *core.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error
+
+	// Basic leaves out what drawFleet draws. The corpus has seeds that were found without it.
+	Basic bool
+}
+
+func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {
+	if s.MayRead == nil {
+		return t.MayRead(worker, job, f)
+	}
+	return s.MayRead(t.Term, t.v.state.LiveJobs(), worker, job, f)
 }
 
 func (s *Seams) apply(voter int, state *fsm.State, index uint64, c fsm.Command) fsm.Result {

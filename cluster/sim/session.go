@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/core"
+	"rpp-node/scheduler"
 )
 
 // stream is a worker's connection to the leader: two pipes that break together.
@@ -56,6 +57,14 @@ type session struct {
 }
 
 func (t *term) join(st *stream, hello *internalv1.WorkerMessage) {
+	if _, member := t.v.state.Member(st.worker.nodeID); !member { // the API refuses its certificate
+		st.reset()
+		return
+	}
+	if st.worker.nosy && t.w.now < t.w.swarm.healAt {
+		hello = st.worker.pry(hello, t)
+	}
+	t.joined[scheduler.WorkerID(st.worker.name)] = st.worker
 	c, err := core.NewSession(st.worker.nodeID, st.worker.name, hello)
 	if err != nil {
 		t.w.violate("%s does not understand %s: %v", t.v.name, st.worker.name, err)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 const (
@@ -52,6 +53,17 @@ func TestSameSeedSameRun(t *testing.T) {
 	}
 }
 
+// A jump moves a node's wall clock, and leaves its durations alone.
+func TestClockJump(t *testing.T) {
+	n := &node{w: &world{now: 1500 * time.Millisecond}}
+	before := n.wall()
+	n.w.now, n.offset = n.w.now+time.Second, -time.Hour
+	after := n.wall()
+	if after.Sub(before) != time.Second || !after.Equal(epoch.Add(n.w.now-time.Hour)) || after.Round(0).Sub(before) != time.Second-time.Hour {
+		t.Errorf("the clock shows %v, then %v", before, after)
+	}
+}
+
 // TestCorpus runs the seeds that have failed once.
 func TestCorpus(t *testing.T) {
 	f, err := os.Open(corpus)
@@ -61,7 +73,7 @@ func TestCorpus(t *testing.T) {
 	defer f.Close()
 	lines := bufio.NewScanner(f)
 	for lines.Scan() {
-		word, _, _ := strings.Cut(lines.Text(), " ")
+		word, why, _ := strings.Cut(lines.Text(), " ")
 		if word == "" || word == "#" {
 			continue
 		}
@@ -69,7 +81,7 @@ func TestCorpus(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o := Run(seed, Seams{}, nil); len(o.Violations) > 0 {
+		if o := Run(seed, Seams{Basic: strings.HasPrefix(why, "(basic)")}, nil); len(o.Violations) > 0 {
 			t.Errorf("seed %d: %s", seed, o.Violations[0])
 		}
 	}

@@ -19,11 +19,13 @@ const (
 // swarm is the mix that a seed draws: how large the cluster is, which faults it meets and
 // how often.
 type swarm struct {
-	faults    []func(w *world) // those that are injected from time to time
-	every     time.Duration    // mean time between two
-	healAt    time.Duration    // when they end
-	weak      int              // voters 0…weak-1 may lose artifacts for good; always a minority
-	jobsCount int
+	faults     []func(w *world) // those that are injected from time to time
+	every      time.Duration    // mean time between two
+	healAt     time.Duration    // when they end
+	weak       int              // voters 0…weak-1 may lose artifacts for good; always a minority
+	jobsCount  int
+	unanswered float64 // the share of the leader's proposals whose outcome it does not learn
+	finalised  bool    // the newest version of the log is in force, instead of the first
 }
 
 // populate draws the cluster.
@@ -73,6 +75,9 @@ func (w *world) populate() {
 	w.client.start()
 	w.drawTrouble()
 	w.drawJobs()
+	if !w.seams.Basic {
+		w.drawFleet()
+	}
 	log := w.founding()
 	for _, v := range w.voters {
 		v.compact = compact
@@ -118,7 +123,38 @@ func (w *world) founding() (log []entry) {
 	for i, o := range w.workers {
 		add(&fsm.PutMember{NodeID: o.nodeID, Name: o.name, Role: fsm.RoleWorker, PublicKey: workerSPKI(i)})
 	}
+	if w.swarm.finalised {
+		for _, v := range w.voters {
+			add(&fsm.AnnounceVersion{NodeID: v.id, CommandVersion: fsm.CommandVersion})
+		}
+		add(&fsm.Finalise{Version: fsm.CommandVersion})
+		add(&fsm.CreatePoolToken{ID: poolToken, Pool: "spot", Limit: 1000, ExpiresMS: epoch.AddDate(0, 0, 7).UnixMilli()})
+	}
 	return log
+}
+
+// drawFleet draws the troubles of real fleets: disks that hang, clocks that jump, workers that are
+// replaced or that pry, and operators who quarantine.
+func (w *world) drawFleet() {
+	if w.swarm.finalised = w.chance(0.5); w.chance(0.3) {
+		w.config.DeviceWait = 40 * time.Second
+	}
+	if w.chance(0.2) {
+		w.swarm.unanswered = 0.2
+	}
+	for _, f := range []func(*world){(*world).hangDisk, (*world).jumpClock, (*world).replaceWorker, (*world).quarantineSomething} {
+		if w.chance(0.5) {
+			w.swarm.faults = append(w.swarm.faults, f)
+		}
+	}
+	for _, o := range w.workers {
+		o.nosy = w.chance(0.15)
+		for _, s := range o.slots {
+			if w.chance(0.05) {
+				s.faults.wrong = 0.3
+			}
+		}
+	}
 }
 
 // drawTrouble draws what is wrong all the time, and what is injected from time to time.

@@ -20,6 +20,8 @@ type term struct {
 	ended    bool
 	sessions []*session
 	timer    timer
+	joined   map[scheduler.WorkerID]*worker // who has had the newest session under each name
+	unheard  int                            // changes of the state that are on their way to the core
 }
 
 // receiptTimeout is how long a voter may take to answer.
@@ -28,7 +30,7 @@ const receiptTimeout = 3 * time.Second
 // newTerm begins one when the voter's state holds everything that was committed before.
 func newTerm(v *voter, number uint64) *term {
 	w := v.w
-	t := &term{w: w, v: v, number: number}
+	t := &term{w: w, v: v, number: number, joined: map[scheduler.WorkerID]*worker{}}
 	w.tracef("%s begins term %d", v.name, number)
 	t.Term = core.New(core.Config{
 		Name: v.name, Now: v.wall, Log: silent, State: v, Voters: func() []fsm.NodeID { return w.voterIDs },
@@ -84,9 +86,16 @@ func (t *term) perform(e core.Effect) {
 }
 
 func (t *term) propose(p core.Propose) {
-	if !t.ended {
-		t.v.commitOnce(p.Data, func(_ fsm.Result, err error) { t.soon(func() { t.Proposed(p, err) }) })
+	if t.ended {
+		return
 	}
+	t.v.commitOnce(p.Data, func(_ fsm.Result, err error) {
+		if w := t.w; w.swarm.unanswered > 0 && w.now < w.swarm.healAt && w.chance(w.swarm.unanswered) {
+			w.hit(faultUnanswered)
+			err = errUncertain
+		}
+		t.soon(func() { t.Proposed(p, err) })
+	})
 }
 
 func (t *term) question(q core.Question) {
@@ -110,11 +119,13 @@ func (t *term) reference(r core.Reference) {
 
 // notify is the machine's subscription: the term hears of changes a moment later.
 func (t *term) notify(events []fsm.Event) {
+	t.unheard++
 	t.v.after(50*time.Microsecond, func() {
 		for _, e := range events {
 			if t.w.seams.Event == nil || t.w.seams.Event(e) {
 				t.input(func() { t.Changed(e) })
 			}
 		}
+		t.unheard--
 	})
 }

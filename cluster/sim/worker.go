@@ -21,7 +21,9 @@ type worker struct {
 	nodeID fsm.NodeID
 	build  string
 	slots  []*slot
-	next   int // the voter to try
+	next   int  // the voter to try
+	nosy   bool // claims jobs that it does not have
+	gone   bool // is never started again
 
 	books     *books.Books
 	ended     map[*books.Part]time.Duration // when those did whose reports are kept
@@ -44,6 +46,9 @@ type slot struct {
 }
 
 func (w *worker) open() {
+	if w.gone {
+		return
+	}
 	w.start()
 	c := books.Config{Build: w.build, Shares: true, Log: silent, Now: w.wall, Cost: w.w.cost}
 	for _, s := range w.slots {

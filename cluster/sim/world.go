@@ -33,15 +33,16 @@ type world struct {
 	swarm  swarm
 	oracle *oracle
 
-	net      *network
-	voters   []*voter
-	voterIDs []fsm.NodeID
-	workers  []*worker
-	client   *node
-	streams  []*stream
-	crews    map[books.Fence]*crew
-	leaders  map[uint64]*voter
-	hint     *voter // whom clients take for the leader
+	net        *network
+	voters     []*voter
+	voterIDs   []fsm.NodeID
+	workers    []*worker
+	client     *node
+	streams    []*stream
+	identities int // of workers that came later
+	crews      map[books.Fence]*crew
+	leaders    map[uint64]*voter
+	hint       *voter // whom clients take for the leader
 
 	specs         []*spec
 	byID          map[fsm.JobID]*spec
@@ -183,7 +184,7 @@ var keys = sync.OnceValue(func() (list []ed25519.PrivateKey) {
 func spkiOf(k ed25519.PrivateKey) []byte { return fsm.SPKI(k.Public().(ed25519.PublicKey)) }
 
 // workerSPKI stands for the key of a worker, which signs nothing here.
-func workerSPKI(i int) []byte { return bytes.Repeat([]byte{0x77, byte(i)}, 22) }
+func workerSPKI(i int) []byte { return bytes.Repeat([]byte{0x77 + byte(i>>8), byte(i)}, 22) }
 
 func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
 

@@ -146,7 +146,16 @@ func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
 	}
 
 	r, _, g = running(t)
+	r.commit(&fsm.QuarantineSpec{Tenant: "other", Spec: fsm.Digest(g.Job)})
+	if !r.reads("a", g) {
+		t.Error("the quarantine for another tenant has ended the lease")
+	}
 	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
 	one(t, take[Shelve](r)) // nobody else wants it: it ends as usual
 	r.wantState("job", 0)
+
+	r, _, g = running(t)
+	r.state = fsm.New("c") // the job is forgotten, and the term has not heard of that yet
+	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
+	r.wantState("job", scheduler.JobEnded)
 }
