@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The entry point of the image founds a cluster once, joins with token files, brings a removed
+// The entry point of the image founds a cluster once, joins with a pool token, brings a removed
 // worker back, and passes signals on.
 func TestContainerEntryPoint(t *testing.T) {
 	t.Parallel()
@@ -37,19 +37,22 @@ pod a a $voter_port voter
 await 'grep -q "runs: API" a.log'
 pod w w $worker_port worker --threads 1 --memory 1GiB
 worker=$!
-token worker
+token worker --pool pods --limit 2 --ttl 8760h
 mv token tokens/w
 await 'grep -q "runs: API" w.log'
 cp w/identity/node.key first.key
 
-token worker
-mv token tokens/w
 rpp-node cluster remove w --data a
 await '[ "$(grep -c "runs: API" w.log)" = 2 ]'
 if cmp -s first.key w/identity/node.key; then echo 'the worker kept its key'; exit 1; fi
 kill $worker
 wait $worker
 grep 'w: draining' w.log
+
+await 'rpp-node cluster members --data a > members && ! grep -q "^w " members'
+pod w w $worker_port worker --threads 1 --memory 1GiB
+await 'rpp-node cluster members --data a | grep "^w .* alive"'
+grep 'joins again with a fresh data directory' w.log
 
 token auditor
 POD=prometheus RPP_DATA=auditor RPP_TOKEN=$(cat token) "$entry" join-auditor
