@@ -85,7 +85,7 @@ func (c *clusterDrainCmd) Run(e *env) error {
 
 type clusterRemoveCmd struct {
 	callFlags
-	Node string   `arg:"" help:"Name or identifier of the node or person."`
+	Node string   `arg:"" help:"Name or identifier of the node or person. An identifier need not be a member's."`
 	More []string `arg:"" optional:"" help:"Further members to remove."`
 }
 
@@ -101,6 +101,9 @@ func (c *clusterRemoveCmd) Run(e *env) error {
 			resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
 			if err != nil {
 				return err
+			}
+			if resp.Msg.NotMember {
+				return c.show(e, resp.Msg, "no member has the ID %s; any certificate with that ID is revoked", name)
 			}
 			return c.show(e, resp.Msg, "%s is removed%s", name, revokedTokens(resp.Msg.RevokedTokens))
 		})
