@@ -194,7 +194,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		s.fail(j, CodeQuarantined, "its spec is quarantined for this tenant")
 		return
 	}
-	s.enqueue(j, "accepted as "+kind(spec.RateKey, spec.Class))
+	s.enqueue(j, "queued as "+kind(spec.RateKey, spec.Class))
 }
 
 func (s *Scheduler) finished(e JobFinished) {
