@@ -155,7 +155,7 @@ await judge(orphan, "stale");
 await sees(op, `${leader} is dead`);
 await op.reload();
 await sees(op, /^\d+ released; the highest p95/); // the history has outlasted the leader that took it
-assert.equal(await op.locator(".plots canvas").count(), 3);
+await op.locator(".plots canvas").nth(2).waitFor();
 await inspect(op, "now", ".finding p");
 
 // A worker dies, and another is removed once its name has been typed.

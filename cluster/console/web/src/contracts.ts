@@ -10,6 +10,7 @@ export interface Calls {
   "Cluster/Members": [MembersRequest, MembersResponse];
   "Cluster/Remove": [RemoveRequest, RemoveResponse];
   "Cluster/RequestIssuer": [RequestIssuerRequest, RequestIssuerResponse];
+  "Cluster/RestoreProof": [RestoreProofRequest, RestoreProofResponse];
   "Cluster/RevokeToken": [RevokeTokenRequest, RevokeTokenResponse];
   "Cluster/RotateGossipKey": [RotateGossipKeyRequest, RotateGossipKeyResponse];
   "Cluster/SetMinVersion": [SetMinVersionRequest, SetMinVersionResponse];
@@ -129,9 +130,11 @@ export type RegisterValidatorResponse = { keys?: ValidatorKeys | null; revoked: 
 export type RejectRequest = { id: string; };
 export type RejectResponse = { request?: Approval | null; };
 export type RemoveRequest = { node: string; };
-export type RemoveResponse = { revokedTokens: string[]; };
+export type RemoveResponse = { revokedTokens: string[]; notMember: boolean; };
 export type RequestIssuerRequest = { };
 export type RequestIssuerResponse = { node: string; owner: string; csr: string; };
+export type RestoreProofRequest = { digest: string; proofFile: string; };
+export type RestoreProofResponse = { stored: boolean; };
 export type RevokeTokenRequest = { id: string; };
 export type RevokeTokenResponse = { };
 export type RotateGossipKeyRequest = { };

@@ -42,7 +42,7 @@ function Figure({ chart: { title, summary, series, unit, data } }: { chart: Char
         <p class="quiet">{pointed ? `${moment(1e3 * data[0][at]!).slice(11)}: ${series.map((s, i) => `${s.name} ${unit(data[i + 1]![at]!)}`).join(", ")}` : summary}</p>
       </figcaption>
       <Plot data={data} options={{
-        height: 140, padding: [8, 16, 0, 0], cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
+        height: 140, padding: [8, 20, 0, 0], cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
         scales: { x: { time: false }, y: { range: (_plot, _least, most) => [0, Math.max(1.15 * most, 2.3)] } },
         axes: [
           { ...axis, size: 26, incrs: [60, 120, 300, 600, 900, 1800], values: (_plot, ticks) => ticks.map((t) => moment(1e3 * t).slice(11, 16)) },
