@@ -1521,8 +1521,6 @@ type ReportResponse struct {
 	Workers       [][]byte `protobuf:"bytes,21,rep,name=workers,proto3" json:"workers,omitempty"`
 	// When the cluster was last recovered from a backup; 0 if never.
 	RecoveredMs int64 `protobuf:"varint,22,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
-	// Set once the leader has tried to connect to the calling worker: whether that failed.
-	OutboundOnly *bool `protobuf:"varint,23,opt,name=outbound_only,json=outboundOnly,proto3,oneof" json:"outbound_only,omitempty"`
 	// For a voter: the IDs of the workers that have a live session with the leader.
 	Sessions      [][]byte `protobuf:"bytes,24,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1648,13 +1646,6 @@ func (x *ReportResponse) GetRecoveredMs() int64 {
 		return x.RecoveredMs
 	}
 	return 0
-}
-
-func (x *ReportResponse) GetOutboundOnly() bool {
-	if x != nil && x.OutboundOnly != nil {
-		return *x.OutboundOnly
-	}
-	return false
 }
 
 func (x *ReportResponse) GetSessions() [][]byte {
@@ -2546,9 +2537,7 @@ type Heartbeat struct {
 	Devices  []*DeviceState         `protobuf:"bytes,2,rep,name=devices,proto3" json:"devices,omitempty"`
 	Draining bool                   `protobuf:"varint,3,opt,name=draining,proto3" json:"draining,omitempty"`
 	// A reclaim notice (spot instance): the process will be gone by then.
-	ReclaimMs int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
-	// Other nodes cannot connect to the worker, so it takes no part in splits.
-	OutboundOnly  bool `protobuf:"varint,5,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
+	ReclaimMs     int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2609,13 +2598,6 @@ func (x *Heartbeat) GetReclaimMs() int64 {
 		return x.ReclaimMs
 	}
 	return 0
-}
-
-func (x *Heartbeat) GetOutboundOnly() bool {
-	if x != nil {
-		return x.OutboundOnly
-	}
-	return false
 }
 
 type DeviceState struct {
@@ -4000,7 +3982,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x18\n" +
 	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
 	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\x12\x16\n" +
-	"\x06status\x18\x16 \x01(\fR\x06status\"\xfc\x04\n" +
+	"\x06status\x18\x16 \x01(\fR\x06status\"\xc0\x04\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
@@ -4019,10 +4001,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"assessment\x12%\n" +
 	"\x0eworkers_digest\x18\x14 \x01(\fR\rworkersDigest\x12\x18\n" +
 	"\aworkers\x18\x15 \x03(\fR\aworkers\x12!\n" +
-	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\x12(\n" +
-	"\routbound_only\x18\x17 \x01(\bH\x00R\foutboundOnly\x88\x01\x01\x12\x1a\n" +
-	"\bsessions\x18\x18 \x03(\fR\bsessionsB\x10\n" +
-	"\x0e_outbound_only\"?\n" +
+	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\x12\x1a\n" +
+	"\bsessions\x18\x18 \x03(\fR\bsessions\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
 	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +
@@ -4094,14 +4074,13 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\astarted\x18\x04 \x01(\bR\astarted\x12\x1a\n" +
 	"\bfinished\x18\x05 \x01(\bR\bfinished\x12\x14\n" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
-	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\xbf\x01\n" +
+	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\x9a\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\x12#\n" +
-	"\routbound_only\x18\x05 \x01(\bR\foutboundOnly\"\xe1\x01\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xe1\x01\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -4403,7 +4382,6 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[20].OneofWrappers = []any{}
 	file_rpp_internal_v1_internal_proto_msgTypes[26].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
