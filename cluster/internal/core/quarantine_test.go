@@ -136,7 +136,8 @@ func TestQuarantinedWitnessRereadsTheJobs(t *testing.T) {
 func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
 	r, a, g := running(t)
 	r.commit(submission("other", "job"))
-	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
+	r.unheard(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
+	r.Changed(fsm.Event{Kind: fsm.QuarantineChanged})
 	none(t, take[Propose](r))
 	r.say(a, droppedMessage(g.Fence, true))
 	r.granted(a)

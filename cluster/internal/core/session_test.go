@@ -150,3 +150,12 @@ func TestTickIsDueWhenTheSchedulerAsks(t *testing.T) {
 		}
 	}
 }
+
+func TestCancelledPartOpensNoWitness(t *testing.T) {
+	r, a, g := running(t)
+	a.resident = map[scheduler.Fence]*part{fenceOf(g.Fence): {job: fsm.JobID(g.Job), worker: "a"}}
+	r.perform(scheduler.Directive{Worker: "a", Fence: fenceOf(g.Fence), Order: scheduler.CancelStale})
+	if r.reads("a", g) || r.MayRead("a", fsm.JobID(g.Job), scheduler.Fence{}) == nil {
+		t.Error("the witness can still be read")
+	}
+}

@@ -226,3 +226,26 @@ func TestCheckFindsLeaks(t *testing.T) {
 		t.Error(r.Check())
 	}
 }
+
+// A job may end for the term while the scheduler's decisions about it are still being carried out.
+func TestJobThatTheTermHasLetGo(t *testing.T) {
+	r, a, g := running(t)
+	job := fsm.JobID(g.Job)
+	delete(r.known, job)
+	delete(r.timelines, job)
+	if r.underWay(job) {
+		t.Error("the job is under way")
+	}
+	r.perform(scheduler.Grant{Job: scheduler.JobID(job), Worker: "b", Fence: scheduler.Fence{Term: 1, Sequence: 50}, First: true})
+	r.hand(a, proof(g, "proof"))
+	r.wantProofs(0)
+	none(t, take[Question](r))
+}
+
+func TestFrozenJobStoresNoTimeline(t *testing.T) {
+	r, a, g := running(t)
+	r.hand(a, ending(g, internalv1.Outcome_OUTCOME_UNAVAILABLE))
+	r.commit(freezing())
+	r.wantState("job", 0)
+	none(t, take[Shelve](r))
+}
