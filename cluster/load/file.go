@@ -36,6 +36,8 @@ func Decode(b []byte) (*Recording, error) {
 	r := &Recording{lines: 1 + bytes.Count(b[:len(b)-len(text)], []byte("\n"))}
 	var h header
 	switch err = strictly(first, &h); {
+	case h.Format == "" && err != nil && len(first) > 0 && !json.Valid(first) && plaintext.IsJSON(first):
+		// The syntax error says more than the missing format would.
 	case h.Format == "":
 		err = fmt.Errorf(`want {"format":%q}, then one JSON object a line; 'rpp-node capacity record' writes such a file`, Format)
 	case !strings.EqualFold(strings.TrimSpace(h.Format), Format):
@@ -63,7 +65,9 @@ func (r *Recording) Append(lines []byte) error {
 			continue
 		}
 		var l Line
-		if err := strictly(text, &l); err != nil {
+		if err := strictly(text, &l); err != nil && isHeader(text) {
+			return r.wrong(errJoined)
+		} else if err != nil {
 			return r.wrong(err)
 		}
 		switch err := l.check(); {
@@ -80,6 +84,17 @@ func (r *Recording) Append(lines []byte) error {
 	return nil
 }
 
+// errJoined explains two files in one. They are not merged: each numbers its tenants from 1, and
+// jobs of a common period would count twice.
+var errJoined = errors.New("a second recording begins here; record the whole period at once with --since and --until, " +
+	"or remove this line if the two periods do not overlap")
+
+// isHeader reports whether a line is the first line of a file.
+func isHeader(line []byte) bool {
+	var h header
+	return strictly(bytes.TrimPrefix(line, []byte("\ufeff")), &h) == nil && h.Format != ""
+}
+
 func (r *Recording) wrong(err error) error {
 	return fmt.Errorf("%w: line %d: %s", ErrFormat, r.lines, plaintext.Cut(strings.ReplaceAll(err.Error(), "\n", "; ")))
 }
@@ -91,7 +106,7 @@ func strictly(line []byte, to any) error {
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.DisallowUnknownFields()
 	if err := d.Decode(to); err != nil {
-		return err
+		return errors.New(plaintext.ExplainJSON(err, line))
 	}
 	if len(bytes.TrimSpace(line[d.InputOffset():])) > 0 {
 		return errors.New("text follows the object: want one a line, each ended by LF or CRLF")

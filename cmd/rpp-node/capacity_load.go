@@ -39,7 +39,7 @@ func (f *loadSource) read(name string, of auditRange) (*load.Recording, error) {
 	if strings.EqualFold(strings.TrimSpace(name), live) {
 		return f.fetch(period.SinceMs, period.UntilMs)
 	}
-	b, err := readFile(name, load.MaxBytes)
+	b, err := readJSONFile(name, load.MaxBytes, load.Format, load.ErrFormat)
 	if err != nil {
 		return nil, err
 	}

@@ -101,6 +101,7 @@ func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
 	if s.LogVersionReadable > s.LogVersion && s.LogVersion > 0 {
 		_ = say(w, 2, "an upgrade can be finalised: 'rpp-node cluster finalise'")
 	}
+	printMinVersion(w, s)
 	fmt.Fprintln(w)
 	if err := printMembers(w, s.Members); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,24 +124,45 @@ func collect(ctx context.Context, to *node.Caller, of *rppv1.ReadAuditRequest) (
 // nodePatience bounds the wait for one node of several.
 const nodePatience = time.Minute
 
-// addPath takes a file along, or all below a folder.
+// addPath adds a file, or all regular files below a folder, under files/ and its own name.
 func addPath(m *evidence.Manifest, path string) error {
-	base := filepath.Dir(filepath.Clean(path))
+	path, err := filepath.Abs(path) // Now . and .. have names too.
+	if err != nil {
+		return err
+	}
+	top := freeName(m, "files/"+strings.ToValidUTF8(or(strings.TrimPrefix(filepath.Base(path), "/"), "root"), "_"))
+	if path, err = filepath.EvalSymlinks(path); err != nil {
+		return usageError{err}
+	}
 	return filepath.WalkDir(path, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
-		b, err := readFile(name, evidence.MaxFileBytes)
+		room := m.Room()
+		if room < 0 {
+			return usageError{fmt.Errorf("%s: the bundle is full; name fewer files", name)}
+		}
+		b, err := readFile(name, room)
 		if err != nil {
 			return err
 		}
-		short, err := filepath.Rel(base, name)
+		below, err := filepath.Rel(path, name)
 		if err != nil {
 			return err
 		}
-		m.Add("files/"+filepath.ToSlash(short), b)
+		m.Add(strings.ToValidUTF8(filepath.ToSlash(filepath.Join(top, below)), "_"), b)
 		return nil
 	})
+}
+
+// freeName returns name, or name-2, name-3 and so on if the bundle has a file or folder of that name.
+func freeName(m *evidence.Manifest, name string) string {
+	free := name
+	taken := func(f evidence.File) bool { return strings.HasPrefix(f.Name+"/", free+"/") }
+	for n := 2; slices.ContainsFunc(m.Files, taken); n++ {
+		free = fmt.Sprintf("%s-%d", name, n)
+	}
+	return free
 }
 
 type evidenceVerifyCmd struct {

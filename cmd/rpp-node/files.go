@@ -101,6 +101,21 @@ func readChecked(name string, limit int64, check func(head []byte) error) ([]byt
 	return in.all(limit)
 }
 
+// readJSONFile is readFile for a JSON format with a large limit. It refuses a file whose first bytes
+// are not JSON or name another format, with an error that wraps invalid. format may be empty.
+func readJSONFile(name string, limit int64, format string, invalid error) ([]byte, error) {
+	return readChecked(name, limit, func(head []byte) error {
+		named, err := plaintext.FormatInHead(head)
+		if err != nil {
+			return fmt.Errorf("%w: %w", invalid, err)
+		}
+		if format != "" && named != "" && !strings.EqualFold(strings.TrimSpace(named), format) {
+			return fmt.Errorf("%w: format: %s, want %q", invalid, plaintext.Quote(named), format)
+		}
+		return nil
+	})
+}
+
 // readText is readFile for what people write, in the encodings that their editors use.
 func readText(name string, limit int64) ([]byte, error) {
 	b, err := readFile(name, limit)

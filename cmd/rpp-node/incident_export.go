@@ -71,11 +71,14 @@ func (c *incidentExportCmd) Run(e *env) error {
 		}
 		m.Add("figures.csv", table)
 		for _, name := range c.Logs {
-			b, err := readFile(name, evidence.MaxFileBytes)
+			b, err := logExcerpt(name, from, until)
 			if err != nil {
 				return err
 			}
-			m.Add(fmt.Sprintf("logs/%d.log", len(m.Files)), within(b, from, until))
+			if len(b) == 0 {
+				_ = say(e.err, 0, "warning: %s has no line from %s to %s", name, clock(from), clock(until))
+			}
+			m.Add(fmt.Sprintf("logs/%d.log", len(m.Files)), b)
 		}
 		m.Add("report.md", report(i, jobs, from, until))
 		return pack(e, to, m, c.Out, c.JSON)
@@ -153,25 +156,6 @@ func addTables(m *evidence.Manifest) error {
 		m.Add(name+"/audit.csv", table)
 	}
 	return nil
-}
-
-// within keeps the lines of a time, as nodes write them: time=... first. A line without one
-// belongs to the one before it.
-func within(log []byte, from, until int64) []byte {
-	var out bytes.Buffer
-	keep := false
-	for line := range bytes.Lines(log) {
-		if text, ok := bytes.CutPrefix(line, []byte("time=")); ok {
-			stamp, _, _ := bytes.Cut(text, []byte(" "))
-			if at, err := time.Parse(time.RFC3339Nano, string(stamp)); err == nil {
-				keep = at.UnixMilli() >= from && at.UnixMilli() <= until
-			}
-		}
-		if keep {
-			out.Write(line)
-		}
-	}
-	return out.Bytes()
 }
 
 type incidentReportCmd struct {

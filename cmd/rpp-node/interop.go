@@ -38,7 +38,7 @@ func (f *interopFiles) load() (*stark.Key, *interop.Instance, *device.CPU, error
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	b, err := readFile(f.Circuit, interop.MaxFileBytes)
+	b, err := readJSONFile(f.Circuit, interop.MaxFileBytes, interop.CircuitFormat, interop.ErrFile)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -46,12 +46,12 @@ func (f *interopFiles) load() (*stark.Key, *interop.Instance, *device.CPU, error
 		if !filepath.IsLocal(name) {
 			return nil, usageError{fmt.Errorf("%s: tables: %q is not below the circuit's folder", f.Circuit, name)}
 		}
-		return readFile(filepath.Join(filepath.Dir(f.Circuit), name), interop.MaxFileBytes)
+		return readJSONFile(filepath.Join(filepath.Dir(f.Circuit), name), interop.MaxFileBytes, "", interop.ErrFile)
 	})
 	if err != nil {
 		return nil, nil, nil, fmt.Errorf("%s: %w", f.Circuit, err)
 	}
-	if b, err = readFile(f.Instance, interop.MaxFileBytes); err != nil {
+	if b, err = readJSONFile(f.Instance, interop.MaxFileBytes, interop.InstanceFormat, interop.ErrFile); err != nil {
 		return nil, nil, nil, err
 	}
 	in, err := interop.DecodeInstance(b, s)

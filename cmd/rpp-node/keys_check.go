@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/key"
+	"rpp-node/prover/plaintext"
 	"rpp-node/store/keydir"
 )
 
@@ -94,7 +95,7 @@ func (c *keysVerifyCmd) verifyManifest(e *env) error {
 	}
 	var old keyManifest
 	if err := json.Unmarshal(want, &old); err != nil { // before what takes time
-		return fmt.Errorf("%w: %s: %w", errRejected, c.Manifest, err)
+		return fmt.Errorf("%w: %s: %s", errRejected, c.Manifest, plaintext.ExplainJSON(err, want))
 	}
 	m, err := manifest(e)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/plaintext"
 	"rpp-node/prover/stark"
 )
 
@@ -188,7 +189,7 @@ func (c *keysManifestCmd) before() (*keyManifest, error) {
 		return nil, err
 	}
 	if err := json.Unmarshal(old, m); err != nil {
-		return nil, usageError{fmt.Errorf("%s: %w", c.Update, err)}
+		return nil, usageError{fmt.Errorf("%s: %s", c.Update, plaintext.ExplainJSON(err, old))}
 	}
 	return m, nil
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/prover/plaintext"
@@ -52,7 +53,9 @@ func (c *proofsSubmitCmd) Run(e *env) error {
 		return usageError{errors.New("missing flags: --witness=FILE")}
 	}
 	family, witness, err := readWitness(c.Family, c.Witness)
-	if err != nil {
+	if errors.Is(err, errRejected) { // The cluster would answer with this code.
+		return fault.New(fault.CodeWitness, "%s", err)
+	} else if err != nil {
 		return err
 	}
 	c.Family = family

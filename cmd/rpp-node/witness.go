@@ -120,7 +120,7 @@ type witnessCheckCmd struct {
 }
 
 func (c *witnessCheckCmd) Help() string {
-	return "Example:\n  rpp-node witness check block.json"
+	return "Prints the public values that a proof of the witness would have.\n\nExamples:\n  rpp-node witness check block.json\n  rpp-node witness check --family pruning block.json"
 }
 
 func (c *witnessCheckCmd) Run(e *env) error {

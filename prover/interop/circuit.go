@@ -16,9 +16,10 @@ import (
 // MaxFileBytes bounds every JSON file of this package.
 const MaxFileBytes = 256 << 20
 
+// The values of the key "format" in the two kinds of file.
 const (
-	circuitFormat  = "rpp-circuit-1"
-	instanceFormat = "rpp-instance-1"
+	CircuitFormat  = "rpp-circuit-1"
+	InstanceFormat = "rpp-instance-1"
 )
 
 // ErrFile is wrapped by every error about a file's content.
@@ -57,8 +58,8 @@ func DecodeCircuit(b []byte, open func(name string) ([]byte, error)) (*system.Sy
 	if err := strict(b, rootCircuit, &file); err != nil {
 		return nil, err
 	}
-	if file.Format != circuitFormat {
-		return nil, bad("format: %q, want %q", file.Format, circuitFormat)
+	if file.Format != CircuitFormat {
+		return nil, bad("format: %q, want %q", file.Format, CircuitFormat)
 	}
 	f := field.ByName(file.Field)
 	if f == nil {
@@ -101,7 +102,7 @@ func EncodeCircuit(s *system.System) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(circuitFile{
-		Format: circuitFormat, Name: s.Circuit.Name, Field: s.Ext.Base.Name(), Degree: s.Ext.D,
+		Format: CircuitFormat, Name: s.Circuit.Name, Field: s.Ext.Base.Name(), Degree: s.Ext.D,
 		Hash: s.Hash.String(), FRI: friFile(s.FRI), Seed: uints(s.Ext.Base, s.Seed), Tables: tables,
 	})
 }

@@ -31,8 +31,8 @@ func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
 	if err := strict(b, rootInstance, &file); err != nil {
 		return nil, err
 	}
-	if file.Format != instanceFormat {
-		return nil, bad("format: %q, want %q", file.Format, instanceFormat)
+	if file.Format != InstanceFormat {
+		return nil, bad("format: %q, want %q", file.Format, InstanceFormat)
 	}
 	f, n := s.Ext.Base, len(s.Circuit.Tables)
 	if len(file.LogHeights) != n || len(file.PublicValues) != n {
@@ -70,7 +70,7 @@ func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
 
 // EncodeInstance writes an rpp-instance-1 file; traces may be nil.
 func EncodeInstance(f *field.Field, circuit string, in *Instance) ([]byte, error) {
-	file := instanceFile{Format: instanceFormat, Circuit: circuit, LogHeights: in.LogHeights, PublicValues: [][]uint32{}}
+	file := instanceFile{Format: InstanceFormat, Circuit: circuit, LogHeights: in.LogHeights, PublicValues: [][]uint32{}}
 	for _, p := range in.Publics {
 		file.PublicValues = append(file.PublicValues, uints(f, p))
 	}

@@ -73,6 +73,9 @@ var nullable = []string{"preprocessed", "max_degree"}
 // maxDepth bounds the nesting of objects and arrays; the formats need seven.
 const maxDepth = 16
 
+// maxKeys bounds the keys of an object; the formats need ten.
+const maxKeys = 64
+
 // level is an object or array that the walk is in.
 type level struct {
 	key    string          // under which it stands, or its list
@@ -144,6 +147,9 @@ func (l *level) takeKey(key string) error {
 	}
 	if l.keys[key] {
 		return bad("key %s stands twice", plaintext.Quote(key))
+	}
+	if len(l.keys) == maxKeys {
+		return bad("%s: more than %d keys", l.key, maxKeys)
 	}
 	l.keys[key] = true
 	l.at, l.isKey = key, false

@@ -1,6 +1,7 @@
 package interop
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -33,6 +34,9 @@ type nodeFile struct {
 }
 
 func (n *nodeFile) UnmarshalJSON(b []byte) error {
+	if commas := bytes.Count(b, []byte(",")); commas > 2 { // before anything is allocated for them
+		return fmt.Errorf("a node of %d parts", commas+1)
+	}
 	var parts []json.RawMessage
 	if err := json.Unmarshal(b, &parts); err != nil {
 		return err

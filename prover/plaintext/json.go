@@ -20,7 +20,7 @@ func ExplainJSON(err error, text []byte) string {
 	var mismatch *json.UnmarshalTypeError
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return "the JSON text ends early"
+		return "unexpected EOF: the JSON text ends early"
 	case errors.As(err, &mismatch):
 		found := "found " + jsonKinds.Replace(mismatch.Value) + ", want " + jsonKind(mismatch.Type)
 		if mismatch.Field == "" {
@@ -67,7 +67,7 @@ func explainSyntax(e *json.SyntaxError, text []byte) string {
 	why := e.Error()
 	switch r, _ := utf8.DecodeRune(text[at:]); {
 	case !strings.HasPrefix(why, "invalid character"):
-		return "the JSON text ends early"
+		return "unexpected EOF: the JSON text ends early"
 	case r == '/' || r == '#':
 		why = "JSON has no comments; remove the comment"
 	case r >= utf8.RuneSelf:
@@ -91,4 +91,34 @@ func Misplaced(r rune) string {
 		return fmt.Sprintf("found a typographic quotation mark (%U); type plain quotation marks", r)
 	}
 	return fmt.Sprintf("the character %U is not allowed here", r)
+}
+
+// FormatInHead checks the first bytes of a longer JSON text for errors of encoding and syntax, up
+// to the end of the first value. It returns the value's "format" key if that is among those bytes.
+func FormatInHead(head []byte) (format string, err error) {
+	text, err := UTF8(head)
+	for cut := 1; err != nil && cut < min(utf8.UTFMax, len(head)); cut++ { // The last character may be incomplete.
+		if shorter, failed := UTF8(head[:len(head)-cut]); failed == nil {
+			text, err = shorter, nil
+		}
+	}
+	if err != nil {
+		return "", err
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	if open, err := d.Token(); err == nil && open == json.Delim('{') {
+		for err == nil && d.More() {
+			var key json.Token
+			if key, err = d.Token(); err == nil && key == "format" {
+				err = d.Decode(&format)
+			} else if err == nil {
+				err = d.Decode(new(json.RawMessage))
+			}
+		}
+	}
+	var syntax *json.SyntaxError
+	if err := json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)); errors.As(err, &syntax) {
+		return "", errors.New(ExplainJSON(err, text))
+	}
+	return format, nil
 }

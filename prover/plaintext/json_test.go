@@ -15,7 +15,7 @@ func TestExplainJSON(t *testing.T) {
 		`{"inner":{"count":256}}`: "inner.count: found 256, want an integer from 0 to 255",
 		`{"inner":[]}`:            "inner: found an array, want an object",
 		`7`:                       "found a number, want an object",
-		`{"inner":`:               "the JSON text ends early",
+		`{"inner":`:               "unexpected EOF: the JSON text ends early",
 		"{\n# note\n}":            "line 2: JSON has no comments; remove the comment",
 		"{\u201cinner\u201d:{}}":  "found a typographic quotation mark (U+201C); type plain quotation marks",
 		"{\n\n\u00a0}":            "line 3: found a non-breaking space (U+00A0); type a plain space",

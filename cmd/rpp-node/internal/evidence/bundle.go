@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"archive/tar"
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"crypto/ed25519"
@@ -12,11 +13,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/plaintext"
 )
 
 // Format is the only version.
@@ -28,6 +31,10 @@ const (
 	MaxTotalBytes = 1 << 30
 	maxFiles      = 10_000
 	maxSealBytes  = 64 << 10
+	// maxManifestBytes leaves 800 bytes for each file.
+	maxManifestBytes = 8 << 20
+	// entryBytes bounds the headers and the padding of one entry, beside its name.
+	entryBytes = 4 * 512
 )
 
 // ErrBundle is wrapped by errors about a file that is no sound bundle.
@@ -74,12 +81,53 @@ func (m *Manifest) Add(name string, content []byte) {
 	m.Files = append(m.Files, File{Name: name, Bytes: len(content), SHA256: hex.EncodeToString(sum[:]), Content: content})
 }
 
-// Write writes the bundle: manifest, seal, files by name.
+// Room is the size of the largest file that can still be added. It is negative if none can.
+func (m *Manifest) Room() int64 {
+	if len(m.Files) >= maxFiles {
+		return -1
+	}
+	return min(m.spare()-entryBytes, MaxFileBytes)
+}
+
+// spare is how much of MaxTotalBytes the files leave.
+func (m *Manifest) spare() int64 {
+	spare := int64(MaxTotalBytes - maxManifestBytes - maxSealBytes - 3*entryBytes)
+	for _, f := range m.Files {
+		spare -= int64(f.Bytes + len(f.Name) + entryBytes)
+	}
+	return spare
+}
+
+// checkFiles refuses files that are too large, and names that would overwrite another entry or
+// leave the folder when the bundle is unpacked.
+func (m *Manifest) checkFiles() error {
+	seen := map[string]bool{manifestName: true, sealName: true}
+	for _, f := range m.Files {
+		switch {
+		case !fs.ValidPath(f.Name) || f.Name == ".":
+			return fmt.Errorf("%.100q is not a plain relative path", f.Name)
+		case seen[f.Name]:
+			return fmt.Errorf("two entries are named %.100q", f.Name)
+		case f.Bytes > MaxFileBytes:
+			return fmt.Errorf("%.100q has %d bytes, at most %d", f.Name, f.Bytes, MaxFileBytes)
+		}
+		seen[f.Name] = true
+	}
+	return nil
+}
+
+// Write writes the bundle: manifest, seal, files by name. It refuses what Verify would refuse.
 func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, chain [][]byte)) error {
 	m.Format = Format
 	slices.SortStableFunc(m.Files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
 	manifest, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
+		return err
+	}
+	if len(m.Files) > maxFiles || len(manifest) > maxManifestBytes || m.spare() < 0 {
+		return fmt.Errorf("a bundle holds at most %d files and %d MiB, with a manifest of %d MiB; collect less", maxFiles, MaxTotalBytes>>20, maxManifestBytes>>20)
+	}
+	if err := m.checkFiles(); err != nil {
 		return err
 	}
 	var s seal
@@ -112,65 +160,125 @@ type Signer struct {
 // Verify reads a bundle and compares everything with what was signed. Whether the root is the
 // cluster's is for the caller to say.
 func Verify(in io.Reader) (*Manifest, *Signer, error) {
-	z, err := gzip.NewReader(in)
+	m, who, err := verify(bufio.NewReader(in))
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrBundle, err)
-	}
-	t := tar.NewReader(io.LimitReader(z, MaxTotalBytes))
-	manifest, err := entry(t, manifestName, MaxFileBytes)
-	if err != nil {
-		return nil, nil, err
-	}
-	sealed, err := entry(t, sealName, maxSealBytes)
-	if err != nil {
-		return nil, nil, err
-	}
-	m, s := &Manifest{}, &seal{}
-	if err := errors.Join(json.Unmarshal(manifest, m), json.Unmarshal(sealed, s)); err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrBundle, err)
-	}
-	if m.Format != Format || len(m.Files) > maxFiles {
-		return nil, nil, fmt.Errorf("%w: format %.40q, this release reads %s", ErrBundle, m.Format, Format)
-	}
-	who, err := m.signer(s, message(manifest))
-	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrBundle, err)
-	}
-	for i := range m.Files {
-		f := &m.Files[i]
-		if f.Content, err = entry(t, f.Name, MaxFileBytes); err != nil {
-			return nil, nil, err
-		}
-		if sum := sha256.Sum256(f.Content); hex.EncodeToString(sum[:]) != f.SHA256 || len(f.Content) != f.Bytes {
-			return nil, nil, fmt.Errorf("%w: %s is not the file that was collected", ErrBundle, f.Name)
-		}
-		f.Content = nil
-	}
-	if h, err := t.Next(); !errors.Is(err, io.EOF) {
-		if err == nil {
-			err = fmt.Errorf("%s is not in the manifest", h.Name)
-		}
 		return nil, nil, fmt.Errorf("%w: %w", ErrBundle, err)
 	}
 	return m, who, nil
 }
 
-// entry reads the next file, which must have that name.
-func entry(t *tar.Reader, name string, limit int64) ([]byte, error) {
+func verify(in *bufio.Reader) (*Manifest, *Signer, error) {
+	z, err := gzip.NewReader(in)
+	if err != nil {
+		return nil, nil, err
+	}
+	z.Multistream(false) // A second gzip stream is appended data.
+	t := tar.NewReader(io.LimitReader(z, MaxTotalBytes))
+	var manifest, sealed bytes.Buffer
+	if _, err := copyEntry(&manifest, t, manifestName, maxManifestBytes); err != nil {
+		return nil, nil, err
+	}
+	if _, err := copyEntry(&sealed, t, sealName, maxSealBytes); err != nil {
+		return nil, nil, err
+	}
+	m, s := &Manifest{}, &seal{}
+	if err := json.Unmarshal(sealed.Bytes(), s); err != nil {
+		return nil, nil, fmt.Errorf("%s: %s", sealName, plaintext.ExplainJSON(err, sealed.Bytes()))
+	}
+	if err := m.decode(manifest.Bytes()); err != nil {
+		return nil, nil, fmt.Errorf("%s: %s", manifestName, plaintext.ExplainJSON(err, manifest.Bytes()))
+	}
+	who, err := m.signer(s, message(manifest.Bytes()))
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, f := range m.Files {
+		sum := sha256.New()
+		size, err := copyEntry(sum, t, f.Name, MaxFileBytes)
+		if err != nil {
+			return nil, nil, err
+		}
+		if hex.EncodeToString(sum.Sum(nil)) != f.SHA256 || size != int64(f.Bytes) {
+			return nil, nil, fmt.Errorf("%s is not the file that was collected", f.Name)
+		}
+	}
+	return m, who, checkEnd(t, z, in)
+}
+
+// decode reads a manifest. It checks the format and counts the files before it allocates them.
+func (m *Manifest) decode(text []byte) error {
+	var head struct {
+		Format string    `json:"format"`
+		Files  fileCount `json:"files"`
+	}
+	if err := json.Unmarshal(text, &head); err != nil {
+		return err
+	}
+	if head.Format != Format {
+		return fmt.Errorf("format %.40q, this release reads %s", head.Format, Format)
+	}
+	if err := json.Unmarshal(text, m); err != nil {
+		return err
+	}
+	return m.checkFiles()
+}
+
+// fileCount refuses a list of more than maxFiles files, and keeps nothing of it.
+type fileCount struct{}
+
+// UnmarshalJSON counts the list's elements.
+func (*fileCount) UnmarshalJSON(list []byte) error {
+	var files []struct{} // Its elements take no memory.
+	if err := json.Unmarshal(list, &files); err != nil {
+		return err
+	}
+	if len(files) > maxFiles {
+		return fmt.Errorf("%d files, at most %d", len(files), maxFiles)
+	}
+	return nil
+}
+
+// copyEntry copies the next entry, which must be a regular file of that name.
+func copyEntry(to io.Writer, t *tar.Reader, name string, limit int64) (int64, error) {
 	h, err := t.Next()
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%w: %s: %w", ErrBundle, name, err)
+		return 0, fmt.Errorf("%s: %w", name, err)
 	case h.Name != name || h.Typeflag != tar.TypeReg:
-		return nil, fmt.Errorf("%w: %.100q where %s belongs", ErrBundle, h.Name, name)
+		return 0, fmt.Errorf("%.100q where %s belongs", h.Name, name)
 	case h.Size > limit:
-		return nil, fmt.Errorf("%w: %s has %d bytes, at most %d", ErrBundle, name, h.Size, limit)
+		return 0, fmt.Errorf("%s has %d bytes, at most %d", name, h.Size, limit)
 	}
-	var b bytes.Buffer
-	if _, err := io.Copy(&b, t); err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", ErrBundle, name, err)
+	size, err := io.Copy(to, t)
+	if err != nil {
+		return 0, fmt.Errorf("%s: %w", name, err)
 	}
-	return b.Bytes(), nil
+	return size, nil
+}
+
+// maxPaddingBytes bounds the zeros with which tar programs fill the last record of an archive.
+const maxPaddingBytes = 1 << 20
+
+// checkEnd refuses anything after the last file, in the archive, in its gzip stream or in the file
+// around them: 'tar --ignore-zeros' would unpack it although nobody signed it.
+func checkEnd(t *tar.Reader, z *gzip.Reader, file *bufio.Reader) error {
+	if h, err := t.Next(); err == nil {
+		return fmt.Errorf("%.100q is not in the manifest", h.Name)
+	} else if !errors.Is(err, io.EOF) {
+		return err
+	}
+	padding, err := io.ReadAll(io.LimitReader(z, maxPaddingBytes+1))
+	if err != nil {
+		return err
+	}
+	_, err = file.ReadByte()
+	if err == nil || len(padding) > maxPaddingBytes || len(bytes.Trim(padding, "\x00")) > 0 {
+		return errors.New("data follows the end of the archive")
+	}
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return err
 }
 
 // signer checks the signature, and that the certificate was good when the bundle was made.

@@ -2,10 +2,16 @@ package evidence
 
 import (
 	"bytes"
+	"compress/gzip"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
+	"io"
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,16 +54,71 @@ func TestBundle(t *testing.T) {
 		t.Fatalf("%+v, %+v, %v", m, who, err)
 	}
 	_, other, _ := ed25519.GenerateKey(nil)
+	sound := write(func(*Manifest) {}, key)
+	z, err := gzip.NewReader(bytes.NewReader(sound))
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive, err := io.ReadAll(z)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := Verify(bytes.NewReader(compress(t, archive, make([]byte, 8192)))); err != nil {
+		t.Errorf("padded as tar does: %v", err)
+	}
 	for name, b := range map[string][]byte{
-		"another content": write(func(m *Manifest) { m.Files[1].Content = []byte("test") }, key),
-		"another size":    write(func(m *Manifest) { m.Files[1].Content = []byte("texts") }, key),
-		"another key":     write(func(*Manifest) {}, other),
-		"another cluster": write(func(m *Manifest) { m.Cluster = "prod" }, key),
-		"cut":             write(func(*Manifest) {}, key)[:200],
-		"no bundle":       []byte("hello"),
+		"a second bundle":  slices.Concat(sound, sound),
+		"a byte appended":  slices.Concat(sound, []byte{0}),
+		"a second archive": compress(t, archive, archive),
+		"no checksum":      sound[:len(sound)-8],
+		"another content":  write(func(m *Manifest) { m.Files[1].Content = []byte("test") }, key),
+		"another size":     write(func(m *Manifest) { m.Files[1].Content = []byte("texts") }, key),
+		"another key":      write(func(*Manifest) {}, other),
+		"another cluster":  write(func(m *Manifest) { m.Cluster = "prod" }, key),
+		"cut":              write(func(*Manifest) {}, key)[:200],
+		"no bundle":        []byte("hello"),
 	} {
 		if _, _, err := Verify(bytes.NewReader(b)); !errors.Is(err, ErrBundle) {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func compress(t *testing.T, parts ...[]byte) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	if _, err := z.Write(slices.Concat(parts...)); err != nil || z.Close() != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+func TestNamesStayInTheFolderAndDiffer(t *testing.T) {
+	for _, name := range []string{"files/../manifest.json", "/etc/passwd", "../x", manifestName, "a", ""} {
+		m := &Manifest{Format: Format}
+		m.Add("a", nil)
+		m.Add(name, nil)
+		text, err := json.Marshal(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m.Write(io.Discard, nil) == nil || new(Manifest).decode(text) == nil {
+			t.Errorf("%q is accepted", name)
+		}
+	}
+}
+
+func TestFilesAreCountedBeforeTheyAreAllocated(t *testing.T) {
+	many := `"files":[` + strings.Repeat("{},", 100*maxFiles) + "{}]"
+	for _, files := range []string{many, many + `,"files":[]`} {
+		text := []byte(`{"format":"rpp-evidence-1",` + files + "}")
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		err := new(Manifest).decode(text)
+		runtime.ReadMemStats(&after)
+		if took := after.TotalAlloc - before.TotalAlloc; err == nil || took > 8*uint64(len(text)) {
+			t.Errorf("%v after allocating %d bytes for a manifest of %d", err, took, len(text))
 		}
 	}
 }
