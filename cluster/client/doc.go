@@ -6,7 +6,7 @@
 //
 // Calls are made again while nobody leads or answers, at the other nodes, and when the cluster
 // has too much to do, as long as the context allows; what is submitted twice is one job. A
-// proof that is fetched has been verified here. Errors of the cluster are *fault.Error, with a
+// proof that is fetched has been verified here, as the proof of what was submitted. Errors of the cluster are *fault.Error, with a
 // stable code.
 //
 // A Client is safe for concurrent use. Its goroutines end with the calls.
