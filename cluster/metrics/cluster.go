@@ -120,7 +120,7 @@ type members struct {
 
 func (m *Metrics) newMembers() members {
 	g := members{
-		gossip:   m.gauges("rpp_cluster_gossip_members", "Nodes that gossip knows, this one included.", "liveness"),
+		gossip:   m.gauges("rpp_cluster_gossip_members", "Nodes that gossip knows, this one included. On a voter, a worker with a live session counts as alive.", "liveness"),
 		coverage: m.gauges("rpp_cluster_key_coverage_ratio", "Share of nodes that hold every current key of a family; only the leader knows, and only families that have keys are there.", "proof"),
 		voters:   m.gauge("rpp_cluster_voters", "Voters of the Raft group, by this voter."),
 		alive:    m.gauge("rpp_cluster_voters_alive", "Those of them that gossip says are alive, this one included."),
