@@ -58,3 +58,20 @@ func TestGapsKeepTheBound(t *testing.T) {
 		t.Errorf("%d spans, %d dropped", len(line.Spans), line.Dropped)
 	}
 }
+
+func TestRoundingLeavesNoGaps(t *testing.T) {
+	var r Recorder
+	began, now := time.Unix(100, 700), time.Unix(101, 300)
+	lease := r.Add(&rppv1.Span{Kind: Lease, Device: "a/0"}, began, began)
+	End(lease, now, "proved")
+	r.Reported(lease, now.Add(5*time.Microsecond), &internalv1.PartReport{WallMs: 500.0007, StagesMs: map[string]float64{
+		Fetch: 7.0009, Wait: 3.0006, "trace": 43.0007, "lookup": 1.0008, "open": 300.0009,
+	}}, nil)
+	var names []string
+	for _, s := range r.Timeline(now, "").Spans[1:] {
+		names = append(names, s.Name)
+	}
+	if got, want := strings.Join(names, " "), "network fetch wait prepare trace lookup open"; got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}

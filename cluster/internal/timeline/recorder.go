@@ -30,7 +30,7 @@ type Recorder struct {
 
 // Add adds a span from one time to another. It stays the recorder's.
 func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
-	s.StartUs, s.DurationUs = from.UnixMicro(), max(to.Sub(from).Microseconds(), 0)
+	s.StartUs, s.DurationUs = from.UnixMicro(), max(to.UnixMicro()-from.UnixMicro(), 0)
 	if len(r.line.Spans) < MaxSpans {
 		r.line.Spans = append(r.line.Spans, s)
 	} else {
@@ -60,8 +60,9 @@ func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.Part
 	if ran := millis(m.WallMs).Microseconds(); ran > lease.DurationUs { // it began under another leader
 		lease.StartUs, lease.DurationUs = now.UnixMicro()-ran, ran
 	}
+	end := time.UnixMicro(lease.StartUs + lease.DurationUs)
 	back := func(ago time.Duration) time.Time {
-		return now.Add(-min(max(ago, 0), time.Duration(lease.DurationUs)*time.Microsecond))
+		return end.Add(-min(max(ago, 0), time.Duration(lease.DurationUs)*time.Microsecond))
 	}
 	if slices.Contains(r.line.Spans, lease) && !slices.Contains(r.reported, lease) {
 		r.reported = append(r.reported, lease)
