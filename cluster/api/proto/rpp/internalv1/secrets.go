@@ -41,3 +41,11 @@ func (x *LeaderMessage) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
 func (x *Piece) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *Piece) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *Piece) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
+
+func (x *Fragment) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
+func (x *Fragment) LogValue() slog.Value         { return redact.LogValue(x) }
+func (x *Fragment) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
+
+func (x *WorkerMessage) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
+func (x *WorkerMessage) LogValue() slog.Value         { return redact.LogValue(x) }
+func (x *WorkerMessage) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
