@@ -67,6 +67,18 @@ func TestBundleAndTimeline(t *testing.T) {
 	if err := errors.Join(err1, err2); err != nil || told.Msg.State != rppv1.JobState_JOB_STATE_RELEASED || proved.After.String() != hex.EncodeToString(told.Msg.After) {
 		t.Fatalf("%v, %v: %v", proved, told, err)
 	}
+	children, _ := bundle.Decode(file)
+	swapped, _ := bundle.Encode([][]byte{children[1], children[0]})
+	for want, file := range map[fault.Code][]byte{"": file, fault.CodeLink: swapped} {
+		resp, err := acme.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := resp.Msg
+		if r.Code != string(want) || r.Accepted != (want == "") || r.Accepted && (len(r.Children) != 2 || len(r.Children[1].Spec.Statement) == 0) {
+			t.Errorf("the verdict on a bundle: %v, want code %q", r, want)
+		}
+	}
 	_, err = get(acme, ids[1], ids[0])
 	wantCode(t, "children out of order", err, fault.CodeLink)
 	other := w.validator(ctx, t, "onlooker")

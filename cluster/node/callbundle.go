@@ -14,7 +14,7 @@ import (
 
 // SubmitBundle submits witnesses as one chain, each as Submit does, and returns the identifiers of their
 // jobs. The request's idempotency key gets each child's number. A *bundle.ChildError names the child that
-// was refused; those before it go on.
+// was refused; those before it go on, but their identifiers may not have been checked yet.
 func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int)) (ids [][]byte, err error) {
 	if n := len(witnesses); n < 1 || n > bundle.MaxChildren {
 		return nil, fault.New(fault.CodeField, "%d children, want 1 to %d", n, bundle.MaxChildren)

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
 )
 
 // runBundle is submit for a chain of witnesses.
@@ -30,11 +31,11 @@ func (c *proofsSubmitCmd) runBundle(e *env) error {
 	n := terminal.NewNotes(e.err)
 	defer n.Clear()
 	n.Say(fmt.Sprintf("checking %d witnesses", len(c.Children)))
-	family, witnesses, err := loadChain(c.Family, c.Children)
+	variants, witnesses, err := loadChain(c.Family, c.Children)
 	if err != nil {
 		return c.nameChild(err)
 	}
-	c.Family = family
+	c.Family = variants[0].Family
 	ctx, stop := interruptible()
 	defer stop()
 	chain, err := c.proveBundle(ctx, n, to, witnesses)
@@ -44,8 +45,11 @@ func (c *proofsSubmitCmd) runBundle(e *env) error {
 	case err != nil:
 		return c.nameChild(answered(ctx, err))
 	}
-	for i, job := range chain.Children {
-		warnSuperseded(e.err, childName(i), job.GetSpec().GetVersion(), job.GetSpec().GetWeakness(), remedyOfJob)
+	for i, job := range chain.Children[:min(len(chain.Children), len(variants))] {
+		if s := job.GetSpec(); s != nil {
+			node.Describe(s, cmp.Or(s.Version, variants[i].Version)) // A node of an earlier release names no version.
+			warnSuperseded(e.err, childName(i), s.Version, s.Weakness, remedyOfJob)
+		}
 	}
 	if c.JSON {
 		return writeJSON(e.out, plain(chain))
@@ -67,8 +71,9 @@ func (c *proofsSubmitCmd) nameChild(err error) error {
 }
 
 // loadChain reads witnesses on all cores, and refuses them before any is proved if they are no chain.
-// It returns their family, which the files may name themselves.
-func loadChain(family string, files []string) (string, [][]byte, error) {
+// It also returns the variant of each witness. family may be empty.
+func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, error) {
+	variants := make([]*circuit.Variant, len(files))
 	witnesses, stated, errs := make([][]byte, len(files)), make([]bundle.Statement, len(files)), make([]error, len(files))
 	var all sync.WaitGroup
 	cores := runtime.GOMAXPROCS(0)
@@ -79,16 +84,17 @@ func loadChain(family string, files []string) (string, [][]byte, error) {
 				if errs[i] = err; err == nil {
 					witnesses[i], stated[i] = p.Witness.Binary(), bundle.Statement{Family: p.Variant.Family, Variant: p.Variant.Name}
 					stated[i].Publics, errs[i] = p.Publics()
+					variants[i] = p.Variant
 				}
 			}
 		})
 	}
 	all.Wait()
 	if err := cmp.Or(errs...); err != nil {
-		return "", nil, err
+		return nil, nil, err
 	}
 	_, err := bundle.Check(stated)
-	return stated[0].Family, witnesses, err
+	return variants, witnesses, err
 }
 
 func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *node.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {

@@ -39,7 +39,9 @@ func (c *vrfSignCmd) read() (v validator.Vote, err error) {
 	if b, err = plaintext.UTF8(b); err == nil {
 		d := json.NewDecoder(bytes.NewReader(b))
 		d.DisallowUnknownFields()
-		err = d.Decode(&v)
+		if err = d.Decode(&v); err != nil {
+			err = errors.New(plaintext.ExplainJSON(err, b))
+		}
 	}
 	switch {
 	case err != nil:
