@@ -81,15 +81,19 @@ func TestCallerOutsideTheEdgeIsAnonymous(t *testing.T) {
 }
 
 // The caller has a role without any right, so a call that passes the check of its date is denied.
-func TestCallerWithAnExpiredCertificateMayOnlyRenew(t *testing.T) {
+func TestCallerWithAnExpiredOrEarlyCertificateMayOnlyRenew(t *testing.T) {
 	s := new(Server)
 	s.Now = func() time.Time { return time.Unix(2000, 0) }
-	s.Identity = func(context.Context) identity.Identity {
-		return identity.Identity{Role: 99, NotAfter: time.Unix(1000, 0)}
-	}
-	for action, want := range map[identity.Action]fault.Code{identity.JobGet: fault.CodeUnauthenticated, identity.PeerRenew: fault.CodeDenied} {
-		r := httptest.NewRequest("POST", string(action), nil)
-		wantFault(t, s.serve(newResponse(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]}), want)
+	for _, id := range []identity.Identity{{Role: 99, NotAfter: time.Unix(1000, 0)}, {Role: 99, NotAfter: time.Unix(3000, 0), Premature: true}} {
+		s.Identity = func(context.Context) identity.Identity { return id }
+		for action, want := range map[identity.Action]fault.Code{identity.JobGet: fault.CodeUnauthenticated, identity.PeerRenew: fault.CodeDenied} {
+			r := httptest.NewRequest("POST", string(action), nil)
+			err := s.serve(newResponse(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
+			wantFault(t, err, want)
+			if early := strings.Contains(err.Error(), "not valid yet"); early != (id.Premature && action != identity.PeerRenew) {
+				t.Errorf("%s names the wrong cause: %v", action, err)
+			}
+		}
 	}
 }
 

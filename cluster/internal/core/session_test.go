@@ -159,3 +159,28 @@ func TestCancelledPartOpensNoWitness(t *testing.T) {
 		t.Error("the witness can still be read")
 	}
 }
+
+func TestSchedulerLearnsWhoCanOnlyDialOut(t *testing.T) {
+	r := newRig(t)
+	r.cfg.OutboundOnly = func(id fsm.NodeID) bool { return id == idOf("a") }
+	for _, name := range []string{"a", "b"} {
+		r.join(name)
+		if e := one(t, told[scheduler.WorkerJoined](r)); e.OutboundOnly != (name == "a") {
+			t.Errorf("%+v", e)
+		}
+	}
+}
+
+func TestViewShowsSlowRatesOfConnectedWorkers(t *testing.T) {
+	r, h := newRig(t), hello("a")
+	h.Devices[0].Rates = map[string]float64{"slow": 5, "invalid": -1, "fast": 50e6}
+	a := r.open("a", "a", h)
+	if slow := a.slow["a/0"]; len(slow) != 1 || one(t, r.View().Devices).Rates["slow"] != 5 {
+		t.Errorf("slow rates %v, shown %v", slow, r.View().Devices)
+	}
+	r.submit("job") // its lease keeps the device in the view
+	r.Left(a, io.EOF)
+	if rate := one(t, r.View().Devices).Rates["slow"]; rate != claimedLeast {
+		t.Errorf("a rate of %g is shown", rate)
+	}
+}
