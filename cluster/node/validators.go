@@ -43,8 +43,12 @@ func (s keyService) RegisterValidator(ctx context.Context, caller api.Caller, re
 		if step == nil { // a call that changes nothing writes neither to the log nor to the audit log
 			return resp, nil
 		}
-		if _, err := n.propose(ctx, caller, step); err != nil {
+		done, err := n.propose(ctx, caller, step)
+		if err != nil {
 			return nil, err
+		}
+		if len(done.Changes) == 0 { // an equal call at the same time took this step first
+			continue
 		}
 		if revoke, ok := step.(*fsm.RevokeVRFRoot); ok {
 			n.record(caller, "vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)

@@ -118,6 +118,15 @@ func (c *incidentLiftCmd) Help() string {
 
 func (c *incidentLiftCmd) Run(e *env) error {
 	return c.calling(func(ctx context.Context, to *node.Caller) error {
+		before, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+		if err != nil {
+			return err
+		}
+		for _, i := range before.Msg.Incidents {
+			if i.Id == c.ID && i.LiftedMs != 0 {
+				fmt.Fprintf(e.err, "note: incident %s was already lifted at %s, so nothing changes\n", i.Id, clock(i.LiftedMs))
+			}
+		}
 		resp, err := to.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: c.ID}))
 		if err != nil {
 			return err

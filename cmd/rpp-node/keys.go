@@ -110,6 +110,9 @@ type keyLine struct {
 }
 
 func printKeys(e *env, lines []keyLine, asJSON bool) error {
+	if len(lines) == 0 {
+		fmt.Fprintln(e.err, "note: no key file matched, so nothing was listed, verified or removed")
+	}
 	if asJSON {
 		return writeJSON(e.out, lines)
 	}

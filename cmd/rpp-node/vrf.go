@@ -194,6 +194,9 @@ func (c *vrfExportCmd) Run(e *env) error {
 				out = append(out, exportedKeys{fmt.Sprintf("%x", r.Validator), r.ServesFrom, fmt.Sprintf("%x", r.PublicKey), fmt.Sprintf("%x", r.VrfRoot)})
 			}
 		}
+		if len(out) == 0 {
+			fmt.Fprintln(e.err, "warning: this identity has no valid voting keys; name the validator's directory with --as, or run 'rpp-node validator vrf rotate'")
+		}
 		if c.Out == "" {
 			return writeJSON(e.out, out)
 		}
