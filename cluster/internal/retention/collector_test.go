@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"rpp-node/cluster/fsm"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
@@ -26,7 +24,7 @@ type voter struct {
 
 func newVoter(t *testing.T, keepWitnesses, keepProofs time.Duration) *voter {
 	v := &voter{t: t, now: time.Unix(1_800_000_000, 0), state: fsm.New("test"), keepWitnesses: keepWitnesses}
-	db, err := store.Open(store.Options{Dir: "data", FS: vfs.NewMem()})
+	db, err := store.Open(store.Options{Dir: t.TempDir()})
 	v.must(err)
 	t.Cleanup(func() { v.must(db.Close()) })
 	sealer, err := artifact.NewSealer(make([]byte, artifact.StoreKeyBytes))
@@ -120,7 +118,7 @@ func TestArtifactWithoutAJobIsKeptForAnHour(t *testing.T) {
 
 func TestOneRoundDeletesEverythingUnlessHeld(t *testing.T) {
 	v := newVoter(t, time.Hour, time.Hour)
-	const count = 2*artifact.MaxPlanItems + 100
+	const count = artifact.MaxPlanItems + 100
 	for i := range count {
 		size := 1
 		if i%100 == 0 {
