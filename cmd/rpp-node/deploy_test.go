@@ -20,7 +20,7 @@ var deployDir = filepath.Join("..", "..", "deploy")
 
 // Units, images and manifests call the program as it wants to be called.
 func TestDeployedCommandsParse(t *testing.T) {
-	call := regexp.MustCompile(`rpp-node [a-z][^;)\n]*`)
+	call := regexp.MustCompile(`rpp-node [a-z][^;)'\n]*`)
 	calls := map[string]int{}
 	err := filepath.WalkDir(deployDir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
