@@ -242,7 +242,7 @@ func (w *watched) workerIsGone() {
 	w.Kill("worker-1")
 	w.rules.set(nil)
 	w.ahead.Store(0)
-	w.prometheus.fires(w.ctx, w.t, "RppJobsWait", "RppNodeUnreachable", "RppKeysMissing")
+	w.prometheus.fires(w.ctx, w.t, "RppJobsWait", "RppNodeUnreachable")
 	w.prometheus.fires(w.ctx, w.t, "RppClusterUnhealthy", "RppClusterDegraded")
 	w.full = false
 	w.life.start("worker-1")
@@ -260,7 +260,7 @@ func (w *watched) votersAreGone() {
 	leader := w.leaderName(w.ctx, w.t)
 	others := slices.DeleteFunc(w.voters(), func(name string) bool { return name == leader })
 	w.Kill(others[0])
-	w.prometheus.fires(w.ctx, w.t, "RppQuorumAtRisk")
+	w.prometheus.fires(w.ctx, w.t, "RppQuorumAtRisk", "RppKeysMissing") // A worker that is gone does not count for keys; a voter does.
 	w.Kill(others[1])
 	w.prometheus.fires(w.ctx, w.t, "RppNoLeader")
 	w.prometheus.fires(w.ctx, w.t, "RppNodeUnhealthy")
