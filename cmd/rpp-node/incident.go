@@ -62,7 +62,7 @@ func (c *incidentContainCmd) Run(e *env) error {
 			err = c.print(e, final, suspects)
 		}
 		if err == nil && len(suspects) > 0 {
-			err = fmt.Errorf("%w: %d of %d released proofs are none", errRejected, len(suspects), final.Proofs)
+			err = fmt.Errorf("%w: %d of %d released proofs are invalid", errRejected, len(suspects), final.Proofs)
 		}
 		return err
 	})
@@ -92,7 +92,7 @@ func recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1
 }
 
 func (c *incidentContainCmd) print(e *env, i *rppv1.Incident, suspects []*rppv1.Suspect) error {
-	fmt.Fprintf(e.out, "%d proofs released since %s were verified again: %d are none\n", i.Proofs, clock(i.SinceMs), len(suspects))
+	fmt.Fprintf(e.out, "%d proofs released since %s were verified again: %d invalid\n", i.Proofs, clock(i.SinceMs), len(suspects))
 	if i.Unchecked > 0 {
 		fmt.Fprintf(e.out, "%d could not be verified: no voter has them, or could judge them\n", i.Unchecked)
 	}

@@ -17,7 +17,7 @@ func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
 	say("| | |\n|---|---|")
 	for _, row := range [][2]string{
 		{"family", i.Family}, {"in doubt since", clock(i.SinceMs)}, {"contained", clock(i.AtMs) + " by " + i.By}, {"reason", i.Reason},
-		{"verified again", fmt.Sprintf("%d proofs, %d are none, %d could not be judged", i.Proofs, len(i.Suspects), i.Unchecked)},
+		{"verified again", fmt.Sprintf("%d proofs, %d invalid, %d could not be judged", i.Proofs, len(i.Suspects), i.Unchecked)},
 		{"lifted", strings.TrimSpace(clock(i.LiftedMs) + " " + i.LiftedBy)},
 	} {
 		say("| %s | %s |", row[0], markdown(row[1]))
