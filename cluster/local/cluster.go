@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"connectrpc.com/connect"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -47,8 +46,6 @@ type Options struct {
 	Dial func(ctx context.Context, node, address string) (net.Conn, error)
 	// Now is the clock of all nodes and of who calls them; nil is the machine's.
 	Now func() time.Time
-	// Stores is the file system of all nodes' stores; nil is the operating system's.
-	Stores vfs.FS
 }
 
 // Cluster is a running cluster.
@@ -300,7 +297,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 	}
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: c.opt.Version, Build: c.opt.Build, Log: c.opt.Log(name), Now: c.opt.Now, Rand: rand.Reader,
-		Disk: identity.OS, Stores: c.opt.Stores, Listen: listen, Devices: devices, Peers: c.opt.Peers, Reference: c.opt.Reference,
+		Disk: identity.OS, Listen: listen, Devices: devices, Peers: c.opt.Peers, Reference: c.opt.Reference,
 		Dial:   func(ctx context.Context, address string) (net.Conn, error) { return c.opt.Dial(ctx, name, address) },
 		Device: func(ctx context.Context, i int) (worker.Device, error) { return c.opt.Device(ctx, name, i) },
 	})

@@ -84,7 +84,7 @@ func (n *Node) openIdentity() error {
 func (n *Node) database(dir string, ballast int64, stop bool) (*store.DB, error) {
 	s := n.cfg.Config.Store
 	db, err := store.Open(store.Options{
-		FS: n.cfg.Stores, Dir: dir, Log: n.log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
+		Dir: dir, Log: n.log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
 		Headroom:         store.Headroom{MinFreeBytes: uint64(s.MinFree), MinFreeFraction: s.MinFreeShare},
 		StopOnCorruption: stop,
 		OnFault: func(f store.Fault) {
