@@ -134,7 +134,7 @@ func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at 
 		return Identity{}, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", id.Role, id.ID.Short())
 	}
 	if id.Role == Worker && v.trust.Worker != nil && !v.trust.Worker(id.ID) {
-		return Identity{}, fault.New(fault.CodeRetired, "worker %s is not a member of the cluster", id.ID.Short())
+		return Identity{}, fault.New(fault.CodeRetired, "worker %s is not a member of the cluster, as far as this node knows", id.ID.Short())
 	}
 	// One path whose issuers all count is enough.
 	for _, path := range paths {

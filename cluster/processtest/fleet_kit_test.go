@@ -227,9 +227,9 @@ func (f *fleet) membershipBytes() int {
 	if err := stream.Err(); err != nil {
 		f.t.Fatal(api.FromError(err))
 	}
-	_, _, snapshot, err := raft.ReadBackup(io.MultiReader(file...))
+	backup, err := raft.ReadBackup(io.MultiReader(file...))
 	f.must(err)
-	state, err := fsm.ReadSnapshot(bytes.NewReader(snapshot))
+	state, err := fsm.ReadSnapshot(bytes.NewReader(backup.State))
 	f.must(err)
 	return state.Freeze().MembershipBytes()
 }

@@ -4,12 +4,15 @@ package processtest
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
-	"math/rand"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,13 +21,10 @@ import (
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
 )
 
 // The size of the fleet gate at SCALE=1.
@@ -253,13 +253,13 @@ func (c *churn) runJobs() (end func() (jobs, lost int)) {
 func (c *churn) stillAccepted(staying []*instance) (count int) {
 	nodes := slices.Concat(c.voters, staying)
 	for _, n := range nodes {
-		if err := c.shake(staying[0].data, n); err != nil {
+		if err := showCertificate(staying[0].data, n, "GET /health HTTP/1.0\r\n\r\n"); err != nil {
 			c.t.Errorf("%s refuses a member: %v", n.name, err)
 		}
 	}
 	for i, data := range c.vanished {
 		n := nodes[i%len(nodes)]
-		if err := c.shake(data, n); !fault.Is(err, fault.CodeUnauthenticated) {
+		if err := showCertificate(data, n, ""); err == nil || !strings.Contains(err.Error(), "bad certificate") {
 			c.t.Logf("%s answers %s with %v", n.name, data, err)
 			count++
 		}
@@ -267,20 +267,26 @@ func (c *churn) stillAccepted(staying []*instance) (count int) {
 	return count
 }
 
-// shake calls one node with the certificate in a data directory.
-func (c *churn) shake(data string, n *instance) error {
+// showCertificate connects to a node with the certificate in a data directory, sends a request, and
+// reads the first byte of the answer. In TLS 1.3, that is where a client learns of a refusal.
+func showCertificate(data string, n *instance, request string) error {
 	own, err := identity.OpenDir(identity.OS, filepath.Join(data, "identity")).Load("fleet")
 	if err != nil {
 		return err
 	}
-	http := transport.NewDialer(transport.DialerConfig{
-		Base: transport.TCP, Credentials: own, Now: time.Now,
-		Verifier: identity.NewVerifier(identity.Trust{Cluster: "fleet", Roots: own.Roots(), Now: time.Now}),
-	}).HTTPClient(nil)
-	defer http.CloseIdleConnections()
-	caller := api.NewClient(api.ClientConfig{HTTP: http, Addresses: []string{n.listen.API}, Rand: rand.New(rand.NewSource(1)), Once: true})
-	if _, err = caller.Cluster.Status(c.ctx, connect.NewRequest(&rppv1.StatusRequest{})); err != nil {
-		return api.FromError(err)
+	roots := x509.NewCertPool()
+	roots.AddCert(own.Root())
+	conn, err := tls.Dial("tcp", n.listen.API, &tls.Config{
+		Certificates: []tls.Certificate{*own.Certificate()}, RootCAs: roots, ServerName: identity.ServerName("fleet"),
+	})
+	if err != nil {
+		return err
 	}
-	return nil
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(20 * time.Second))
+	if _, err := io.WriteString(conn, request); err != nil {
+		return err
+	}
+	_, err = conn.Read(make([]byte, 1))
+	return err
 }
