@@ -10,8 +10,7 @@ import (
 const maxLeapMS = int64(time.Hour / time.Millisecond)
 
 // CheckTime refuses an encoded command that is dated too far ahead of a voter's own clock: a
-// majority of those decides what time it is. One that is behind is refused only if it would set
-// the clock back.
+// majority of those decides what time it is.
 func CheckTime(command []byte, now time.Time) error {
 	if len(command) < 10 { // version, kind, time
 		return nil // nobody will read it
@@ -20,8 +19,21 @@ func CheckTime(command []byte, now time.Time) error {
 	if ahead > maxLeapMS {
 		return fmt.Errorf("it dates a command %s ahead of this node's clock: set the clocks of both", time.Duration(min(ahead, 1<<43))*time.Millisecond)
 	}
-	if kind(command[1]) == kindRewind && ahead < -maxLeapMS {
-		return fmt.Errorf("it sets the cluster's clock to %s behind this node's clock: set the clocks of both", time.Duration(min(-ahead, 1<<43))*time.Millisecond)
+	return nil
+}
+
+// maxBehindMS is how far a Rewind may be behind the clock of a voter that acknowledges it.
+const maxBehindMS = int64(5 * time.Minute / time.Millisecond)
+
+// CheckRewind refuses an encoded Rewind that is dated too far behind a voter's own clock. It is
+// for entries of the present term only. An entry of an earlier term gets older while it waits,
+// so a voter that refused it would do so forever, and might leave the cluster without a leader.
+func CheckRewind(command []byte, now time.Time) error {
+	if len(command) < 10 || kind(command[1]) != kindRewind {
+		return nil
+	}
+	if behind := now.UnixMilli() - int64(binary.LittleEndian.Uint64(command[2:])); behind > maxBehindMS {
+		return fmt.Errorf("it sets the cluster's clock to %s behind this node's clock: set the clocks of both", time.Duration(min(behind, 1<<43))*time.Millisecond)
 	}
 	return nil
 }

@@ -82,6 +82,7 @@ const (
 	kindCreatePoolToken   kind = 120
 	kindJoinPool          kind = 121
 	kindRetireWorkers     kind = 122
+	kindUpdateMember      kind = 123
 	kindRecordRoots       kind = 130
 	kindRevokeStranger    kind = 131
 	kindSetMinVersion     kind = 140
@@ -106,6 +107,7 @@ var later = map[kind]uint8{
 	kindCreatePoolToken: 4,
 	kindJoinPool:        4,
 	kindRetireWorkers:   4,
+	kindUpdateMember:    4,
 	kindRecordRoots:     4,
 	kindRevokeStranger:  4,
 	kindSetMinVersion:   4,
@@ -156,6 +158,7 @@ var commands = map[kind]func() Command{
 	kindCreatePoolToken:   func() Command { return new(CreatePoolToken) },
 	kindJoinPool:          func() Command { return new(JoinPool) },
 	kindRetireWorkers:     func() Command { return new(RetireWorkers) },
+	kindUpdateMember:      func() Command { return new(UpdateMember) },
 	kindRecordRoots:       func() Command { return new(RecordRoots) },
 	kindRevokeStranger:    func() Command { return new(RevokeStranger) },
 	kindSetMinVersion:     func() Command { return new(SetMinVersion) },

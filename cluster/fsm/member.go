@@ -158,6 +158,19 @@ func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	return nil
 }
 
+// UpdateMember is a PutMember that never adds a member. The leader may retire a pool worker
+// while a change of the worker's address is on its way, and that change must not bring it back.
+type UpdateMember struct{ PutMember }
+
+func (*UpdateMember) kind() kind { return kindUpdateMember }
+
+func (c *UpdateMember) apply(t *change) *fault.Error {
+	if t.members[c.NodeID] == nil {
+		return nil
+	}
+	return t.putMember(&c.PutMember, "")
+}
+
 // HasRoom reports whether one more member of a role fits. From version 4 on, workers are
 // counted apart from the other members, so that no fleet keeps a voter or a person out.
 func (s *State) HasRoom(role Role) bool {

@@ -24,6 +24,10 @@ func joinPool(i int) *JoinPool {
 	return &JoinPool{Token: "pool", SecretHash: d(70), Name: fmt.Sprint("spot-", i), PublicKey: spotKey(i), APIAddress: "10.0.0.1:7400"}
 }
 
+func moveSpot(i int) *UpdateMember {
+	return &UpdateMember{PutMember{NodeID: spot(i), Name: fmt.Sprint("spot-", i), Role: RoleWorker, PublicKey: spotKey(i), APIAddress: "10.0.0.2:7400"}}
+}
+
 func retire(workers ...NodeID) *RetireWorkers { return &RetireWorkers{Workers: workers} }
 
 func TestPool(t *testing.T) {
@@ -54,7 +58,12 @@ func TestPool(t *testing.T) {
 		{name: "a pool token is never spent", given: one[:1], when: &SpendToken{ID: "pool", SecretHash: d(70), Node: spot(0)}, want: fault.CodeToken},
 		{name: "the key of a voter", given: one[:1], when: with(func(c *JoinPool) { c.PublicKey = nodes[0].spki }), want: fault.CodeNameTaken},
 		{name: "a pool worker becomes no operator", given: one, when: &PutMember{NodeID: spot(0), Name: "x", Role: RoleOperator, PublicKey: spotKey(0)}, want: fault.CodeNameTaken},
-		{name: "a worker that moves stays in its pool", given: one, when: &PutMember{NodeID: spot(0), Name: "spot-0", Role: RoleWorker, PublicKey: spotKey(0)}, then: size(1)},
+		{name: "a worker that moves stays in its pool", given: one, when: moveSpot(0), then: size(1)},
+		{name: "a late update brings no retired worker back", given: append(one[:2:2], retire(spot(0))), when: moveSpot(0), then: func(t *testing.T, l *lab, _ Result) {
+			if _, ok := l.s.Member(spot(0)); ok {
+				t.Error("the worker is a member again")
+			}
+		}},
 		{name: "no limit", when: poolToken(0), want: fault.CodeField},
 		{name: "a limit above the cluster's", when: poolToken(MaxWorkers + 1), want: fault.CodeField},
 		{lab: oldLab, name: "before the upgrade is finalised", when: poolToken(1), want: fault.CodeNotFinalised},

@@ -25,7 +25,7 @@ func (s *State) Ahead(nowMS int64) time.Duration {
 func (s *State) latestMS() int64 { return max(s.nowMS, s.peakMS) }
 
 // Rewind sets the clock back to the command's time. Voters acknowledge it only if their own
-// clocks agree (CheckTime). What began after that time keeps the time that it had left, and a
+// clocks agree (CheckRewind). What began after that time keeps the time that it had left, and a
 // grace period that is over stays over. Jobs keep their dates: if the voters' clocks are in fact
 // behind, an earlier date would end the retention of a proof too soon.
 type Rewind struct{ Header }

@@ -74,12 +74,12 @@ func TestRewind(t *testing.T) {
 // A leader cannot set the clock back against the clocks of the other voters.
 func TestVotersJudgeARewind(t *testing.T) {
 	now := time.UnixMilli(1 << 40)
-	for behind, accepted := range map[time.Duration]bool{0: true, 59 * time.Minute: true, 61 * time.Minute: false} {
+	for behind, accepted := range map[time.Duration]bool{0: true, 4 * time.Minute: true, 6 * time.Minute: false} {
 		b, err := Encode(&Rewind{Header{NowMS: now.Add(-behind).UnixMilli()}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := CheckTime(b, now); (err == nil) != accepted {
+		if err := CheckRewind(b, now); (err == nil) != accepted {
 			t.Errorf("%v behind: %v", behind, err)
 		}
 	}

@@ -84,7 +84,7 @@ func fleetSamples() []Command {
 		&SetMinVersion{Version: 2},
 		&RecordRoots{Roots: []RootKey{d(70)}}, &RevokeStranger{NodeID: NodeID{71}},
 		poolToken(2), joinPool(0), joinPool(1), &RetireWorkers{Workers: []NodeID{spot(0)}},
-		&Rewind{},
+		&Rewind{}, moveSpot(1),
 	)
 }
 

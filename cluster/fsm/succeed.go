@@ -18,7 +18,7 @@ func (s *State) Succeed(present *State) *fault.Error {
 	if v := s.CommandVersion(); v > present.CommandVersion() {
 		return fault.New(fault.CodeNotFinalised, "the backup is of version %d of the log, this cluster has version %d in force", v, present.CommandVersion())
 	}
-	if present.nowMS != 0 && s.nowMS > present.nowMS+maxLeapMS {
+	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxLeapMS {
 		return fault.New(fault.CodeBackup, "the backup is dated %d hours ahead of this cluster", (s.nowMS-present.nowMS)/maxLeapMS)
 	}
 	s.version, s.origin = present.version, present.origin

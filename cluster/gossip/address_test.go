@@ -31,8 +31,9 @@ func TestAdvertisedNameIsResolvedAgain(t *testing.T) {
 				})
 				c.join(n)
 				time.Sleep(20 * time.Second)
-				if first != nil && c.nodes[0].sees(n) == gossip.Alive {
-					t.Fatal("a node at a stale address counts as alive")
+				// Its liveness alternates meanwhile, because it refutes each suspicion that it learns of.
+				if m, _ := c.nodes[0].Member(n.id); first != nil && m.Address != "192.0.2.9:7946" {
+					t.Fatalf("the node is known at %q, not at the stale address", m.Address)
 				}
 				record.Store(&[]netip.Addr{netip.MustParseAddrPort(n.trans.Address()).Addr()})
 				well := func() bool {

@@ -79,8 +79,17 @@ func (n *Node) recordDepartures(ctx context.Context, workers []*fsm.Member) {
 }
 
 // withoutAddress is the command that takes a member's addresses away.
-func withoutAddress(m *fsm.Member) *fsm.PutMember {
-	return &fsm.PutMember{NodeID: m.ID, Name: m.Name, Role: m.Role, Tenant: m.Tenant, PublicKey: m.PublicKey, Version: m.Version}
+func withoutAddress(m *fsm.Member) fsm.Command { return updateOf(m, "", "", m.Version) }
+
+// updateOf is the command that gives a member new addresses and a new version.
+func updateOf(m *fsm.Member, api, gossip, version string) fsm.Command {
+	put := fsm.PutMember{
+		NodeID: m.ID, Name: m.Name, Role: m.Role, Tenant: m.Tenant, PublicKey: m.PublicKey, APIAddress: api, GossipAddress: gossip, Version: version,
+	}
+	if m.Pool != "" {
+		return &fsm.UpdateMember{PutMember: put}
+	}
+	return &put // a removal leaves a revocation, which refuses this command
 }
 
 // gone reports whether a member is a worker that nothing should wait for.

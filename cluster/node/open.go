@@ -233,6 +233,7 @@ func (n *Node) openRaft() (err error) {
 		CheckBackup:      checkBackup(n.member.Cluster),
 		Adapt:            n.adaptBackup,
 		Accept:           func(command []byte) error { return fsm.CheckTime(command, n.cfg.Now()) },
+		AcceptFresh:      func(command []byte) error { return fsm.CheckRewind(command, n.cfg.Now()) },
 		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
 		Pilot: &raft.Pilot{Liveness: liveness{n}, StableFor: time.Second, Interval: 250 * time.Millisecond},
 		Log:   n.log, Now: n.cfg.Now, Disk: n.disks,

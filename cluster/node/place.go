@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/config"
@@ -20,15 +21,13 @@ const placePause = time.Second
 // makePlace refuses a newcomer that could not be a member, before its token is spent. Workers
 // that are gone give way: the newcomer gets their name, their address or their seat.
 func (n *Node) makePlace(ctx context.Context, c *newcomer) error {
-	if identity.Role(c.token.Role).Node() {
-		if err := n.freeAddress(ctx, c); err != nil {
-			return err
-		}
-		if err := n.freeName(ctx, c); err != nil {
-			return err
-		}
+	if err := n.freeSeat(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
+		return err
 	}
-	return n.freeSeat(ctx, c)
+	if err := n.freeAddress(ctx, c); err != nil {
+		return err
+	}
+	return n.freeName(ctx, c) // last, because it may revoke a worker
 }
 
 func (n *Node) checkNode(c *newcomer) error {
@@ -65,7 +64,9 @@ func (n *Node) heldBy(m *fsm.Member, refusal *fault.Error) error {
 
 func (n *Node) freeName(ctx context.Context, c *newcomer) error {
 	var holder *fsm.Member
+	var member bool
 	n.machine.View(func(s *fsm.State) {
+		_, member = s.Member(c.id)
 		for _, m := range s.Members() {
 			if m.Name == c.Name && m.ID != c.id {
 				holder = m
@@ -75,7 +76,7 @@ func (n *Node) freeName(ctx context.Context, c *newcomer) error {
 	switch {
 	case holder == nil:
 		return nil
-	case n.gone(holder):
+	case n.gone(holder) && !member: // a spent token must not remove one worker after another
 		return n.evict(ctx, holder, "a new node took its name")
 	}
 	return n.heldBy(holder, nameTaken(c.Name))
@@ -113,7 +114,7 @@ func onLoopback(address string) bool {
 }
 
 // freeSeat makes room in the newcomer's pool and in the cluster, where a limit is reached. The
-// worker that has been gone longest gives way.
+// worker that has been gone longest gives way, a pool worker before any other.
 func (n *Node) freeSeat(ctx context.Context, c *newcomer) error {
 	var member, poolFull, clusterFull, workersOnly bool
 	n.machine.View(func(s *fsm.State) {
@@ -146,5 +147,6 @@ func (n *Node) freeSeat(ctx context.Context, c *newcomer) error {
 	case len(gone) == 0 || workersOnly && c.token.Role != fsm.RoleWorker:
 		return fault.New(fault.CodeTooBig, "the cluster has reached its limit of members: remove some with 'rpp-node cluster remove'")
 	}
-	return n.evict(ctx, gone[0], "the cluster reached its limit of members")
+	first := max(slices.IndexFunc(gone, func(m *fsm.Member) bool { return m.Pool != "" }), 0)
+	return n.evict(ctx, gone[first], "the cluster reached its limit of members")
 }

@@ -167,10 +167,7 @@ func (n *Node) follow(ctx context.Context, now time.Time) {
 		if !n.makeRoom(ctx, m.ID, m.Role, r.api) {
 			continue
 		}
-		n.try(ctx, &fsm.PutMember{
-			NodeID: m.ID, Name: m.Name, Role: m.Role, Tenant: m.Tenant, PublicKey: m.PublicKey,
-			APIAddress: r.api, GossipAddress: r.gossip, Version: r.release,
-		})
+		n.try(ctx, updateOf(m, r.api, r.gossip, r.release))
 	}
 }
 

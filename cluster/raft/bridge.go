@@ -43,7 +43,7 @@ func newBridge(c *contacts, conf *Config) *bridge {
 	doubt := func(err error) { conf.Log.Error("the leader's entries are not acknowledged", "error", err) }
 	return &bridge{
 		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
-		judge: &judge{accept: conf.Accept, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
+		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
 		check: conf.CheckBackup, requests: make(chan hraft.RPC), closed: make(chan struct{}),
 	}
 }

@@ -85,6 +85,9 @@ type Config struct {
 	// acknowledges no other, and follows no leader that sends others. Whatever two members
 	// disagree about, a majority must accept what some member proposes. nil: everything.
 	Accept func(command []byte) error
+	// AcceptFresh is a further check of entries of the leader's own term, for a condition that
+	// an entry may cease to meet while it waits. It is used only with Accept.
+	AcceptFresh func(command []byte) error
 
 	HeartbeatTimeout  time.Duration // 300 ms without the leader: campaign
 	ElectionTimeout   time.Duration // 300 ms without a result: campaign again; longer while votes are slow

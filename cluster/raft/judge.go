@@ -21,6 +21,7 @@ var errDoubted = errors.New("this voter does not acknowledge the leader's entrie
 // What is committed has to be taken, whoever is right: it is not judged.
 type judge struct {
 	accept func(command []byte) error // nil: everything
+	fresh  func(command []byte) error // the same, for entries of the leader's own term; may be nil
 	note   func(error)
 	now    func() time.Time
 	rest   time.Duration // how long a leader is not followed: enough for others to elect another
@@ -44,7 +45,11 @@ func (j *judge) refuses(a *hraft.AppendEntriesRequest) bool {
 		if l.Type != hraft.LogCommand || l.Index <= a.LeaderCommitIndex {
 			continue
 		}
-		if err := j.accept(l.Data); err != nil {
+		err := j.accept(l.Data)
+		if err == nil && j.fresh != nil && l.Term == a.Term {
+			err = j.fresh(l.Data)
+		}
+		if err != nil {
 			if j.term != a.Term {
 				j.note(err)
 			}

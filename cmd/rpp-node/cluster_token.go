@@ -27,7 +27,7 @@ type tokenCreateCmd struct {
 	callFlags
 	Role   string        `arg:"" help:"voter, worker, validator, operator or auditor." enum:"voter,worker,validator,operator,auditor"`
 	Tenant string        `help:"Of a validator: whose jobs it submits."`
-	TTL    time.Duration `name:"ttl" help:"How long the token is valid: at most 24h, or 8784h with --pool." default:"10m"`
+	TTL    time.Duration `name:"ttl" help:"How long the token is valid: 24h at most, or 8784h with --pool." default:"10m"`
 	Pool   string        `help:"Make the token reusable by the workers of this pool. The leader removes pool workers that are gone." placeholder:"NAME"`
 	Limit  uint32        `help:"With --pool: how many workers the pool may have at a time." placeholder:"N"`
 }

@@ -37,9 +37,23 @@ func (s *Store) Unpin(info Info) error {
 	return nil
 }
 
+// Repin pins an artifact as if it were put now, even if that shortens its pin. It is for
+// artifacts that were put while the clock was ahead.
+func (s *Store) Repin(d Digest) error {
+	release := s.claims.claim(d)
+	defer release()
+	batch := s.db.NewBatch()
+	batch.Set(tablePin.key(d), encodePin(s.uploadPin()))
+	if err := batch.Commit(true); err != nil {
+		return fmt.Errorf("artifact: %w", err)
+	}
+	return nil
+}
+
 // LastPut is when an artifact was last put, as far as its pin tells.
 func (s *Store) LastPut(info Info) time.Time {
-	if put := info.PinnedUntil.Add(-s.opt.Pin); put.After(info.Created) {
+	postdated := info.Created.After(s.opt.Now().Add(s.opt.Pin)) && info.PinnedUntil.UnixMilli() > 0
+	if put := info.PinnedUntil.Add(-s.opt.Pin); put.After(info.Created) || postdated {
 		return put
 	}
 	return info.Created

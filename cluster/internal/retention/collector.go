@@ -93,13 +93,14 @@ func (c *Collector) observe(r Round) {
 		c.uses = map[artifact.Digest]use{}
 	}
 	nowMS := r.Now.UnixMilli()
+	futureMS := r.Now.Add(artifact.DefaultPin).UnixMilli()
 	sinceMS := r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli()
 	r.View(func(s *fsm.State) {
 		s.JobArtifacts(func(d fsm.Digest, endedMS int64) {
 			if endedMS == 0 { // the job is live
 				endedMS = nowMS
 			}
-			if endedMS >= sinceMS {
+			if endedMS >= sinceMS && endedMS <= futureMS { // a later date is of a clock that was ahead
 				c.uses[artifact.Digest(d)] = use{endedMS: max(endedMS, c.uses[artifact.Digest(d)].endedMS), seenMS: nowMS}
 			}
 		})
@@ -109,10 +110,16 @@ func (c *Collector) observe(r Round) {
 // plan returns the plan that was interrupted, if any, and plans for everything that is due. It
 // removes the pins of those artifacts, and forgets the uses that no longer matter.
 func (c *Collector) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.Plan, error) {
-	var pinned []artifact.Info
+	var pinned, postdated []artifact.Info
 	kept := map[artifact.Digest]use{}
 	plans, err := r.Store.Plans(r.Now, func(info artifact.Info) bool {
 		u, put := c.uses[info.Digest], r.Store.LastPut(info)
+		if future := r.Now.Add(artifact.DefaultPin); put.After(future) { // the clock was ahead
+			postdated = append(postdated, info)
+			return false
+		} else if u.endedMS > future.UnixMilli() {
+			u = use{endedMS: r.Now.UnixMilli(), seenMS: r.Now.UnixMilli()}
+		}
 		isPinned := !info.PinnedUntil.Before(r.Now)
 		if needed[info.Digest] || !due(r, info.Kind, put, isPinned, u) {
 			if u.seenMS != 0 && (isPinned || time.UnixMilli(u.endedMS).Sub(put) > settle) {
@@ -129,6 +136,11 @@ func (c *Collector) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.P
 		return nil, err
 	}
 	c.uses = kept
+	for _, info := range postdated {
+		if err := r.Store.Repin(info.Digest); err != nil {
+			return nil, err
+		}
+	}
 	for _, info := range pinned {
 		if err := r.Store.Unpin(info); err != nil {
 			return nil, err

@@ -136,3 +136,17 @@ func TestOneRoundDeletesEverythingUnlessHeld(t *testing.T) {
 		t.Errorf("one round deleted %d of %d artifacts", n, count)
 	}
 }
+
+func TestWitnessFromTheFutureIsDeletedInTime(t *testing.T) {
+	v := newVoter(t, 2*time.Hour, 720*time.Hour)
+	present := v.now
+	v.now = present.Add(400 * 24 * time.Hour)
+	v.apply(&fsm.Expire{})
+	witness := v.submit("job")
+	v.apply(&fsm.CancelJob{Tenant: "t", IdempotencyKey: "job"})
+	v.collect()
+	v.now = present
+	if got := v.lifetime(witness, 5*time.Hour); got < 2*time.Hour || got > 2*time.Hour+2*pauseMax {
+		t.Errorf("the witness stayed for %s", got)
+	}
+}
