@@ -84,6 +84,11 @@ func TestCertificatesEndOnOpenConnections(t *testing.T) {
 	}
 	mine.hold(credential(t, root, 3, worker))
 	want("renewed", moves, "worker worker")
+
+	clock.jump(time.Hour)
+	mine.hold(credential(t, root, 3, worker))
+	clock.jump(-time.Hour)
+	want("with a certificate that is not valid yet", moves, "anonymous worker")
 }
 
 // Calls move on to new connections when this side has another certificate, and when half of

@@ -41,8 +41,8 @@ func TestOldestHandshakeMakesWay(t *testing.T) {
 		{"a", -1}, {"b", -1}, {"a", -1},
 		{"a", 0},  // a has two: its own oldest goes, not b's
 		{"c", -1}, // four in all
-		{"d", 1},  // b's is the oldest of all
-		{"a", 2},
+		{"d", 2},  // a has the most, so its oldest goes
+		{"a", 1},  // each host has one, and b's is the oldest of all
 	} {
 		if got := add(step.host); got != step.shed {
 			t.Errorf("step %d: connection %d made way, want %d", i, got, step.shed)

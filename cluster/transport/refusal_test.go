@@ -78,7 +78,7 @@ func TestRefusals(t *testing.T) {
 		as   []string
 	}{
 		{"expired", shifted(-25 * time.Hour), fault.CodeUnauthenticated, every},
-		{"not yet valid", shifted(10 * time.Minute), fault.CodeUnauthenticated, every},
+		{"not yet valid", shifted(10 * time.Minute), fault.CodeUnauthenticated, []string{raft, server}}, // HTTP lets it renew: see ended_test.go
 		{"wrong cluster", credential(t, ca(t, "beta", 4, time.Now), 5, voter), fault.CodeWrongCluster, every},
 		{"wrong role: worker", credential(t, root, 6, worker), fault.CodeDenied, []string{raft}},
 		{"wrong role: operator", credential(t, root, 6, operator), fault.CodeDenied, []string{raft}},
