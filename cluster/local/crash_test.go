@@ -189,14 +189,12 @@ func wiped(ctx context.Context, t *testing.T, w *world) {
 		if err := w.Restart(ctx, name); err == nil {
 			t.Fatalf("%s starts from an empty directory", name)
 		}
-		// Its name is taken as long as the old one is a member.
-		wantCode(t, name+" joins under the old one's name", w.join(ctx, name), fault.CodeNameTaken, fault.CodeField)
-		if _, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name})); err != nil {
-			t.Fatal(err)
+		// A voter keeps its name until an operator removes it. A worker that is gone gives its name up.
+		if name == victim {
+			wantCode(t, name+" joins under the old one's name", w.join(ctx, name), fault.CodeNameTaken, fault.CodeField)
+			w.remove(ctx, t, name)
 		}
-		if err := w.join(ctx, name); err != nil {
-			t.Fatal(err)
-		}
+		eventually(ctx, t, name+" joins again", time.Minute, func() error { return w.join(ctx, name) })
 		if err := w.Restart(ctx, name); err != nil {
 			t.Fatal(err)
 		}
