@@ -88,6 +88,7 @@ func (n *Node) freeAddress(ctx context.Context, c *newcomer) error {
 	for _, m := range holders {
 		switch {
 		case n.mayShareAddress(c.token.Role, m):
+		case m.Name == c.Name: // the same machine with a new disk: freeName decides, and names the remedy
 		case n.gone(m):
 			if _, err := n.proposeAs(ctx, n.member.Name, withoutAddress(m)); err != nil {
 				return err

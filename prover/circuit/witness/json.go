@@ -17,7 +17,7 @@ import (
 type JSON struct {
 	optional string // the path of a key that may be missing
 	d        *json.Decoder
-	text     []byte // what d reads
+	text     *[]byte // what d reads; a pointer, so that JSON stays comparable
 	fault    error
 }
 
@@ -39,7 +39,7 @@ func ReadJSON(data []byte, limit int, fault error, fields func(r *JSON) []Field)
 	if err != nil {
 		return r.Bad("JSON: %v", err)
 	}
-	r.text, r.d = text, json.NewDecoder(bytes.NewReader(text))
+	r.text, r.d = &text, json.NewDecoder(bytes.NewReader(text))
 	r.d.UseNumber()
 	if err := r.Object("$", fields(r)); err != nil {
 		return err
@@ -74,7 +74,7 @@ func token[T any](r *JSON, path, want string) (T, error) {
 	t, err := r.d.Token()
 	if err != nil {
 		var none T
-		return none, r.Bad("%s: %s", path, plaintext.ExplainJSON(err, r.text))
+		return none, r.Bad("%s: %s", path, plaintext.ExplainJSON(err, *r.text))
 	}
 	v, ok := t.(T)
 	if !ok {
