@@ -257,7 +257,8 @@ func (l *life) tend() {
 	}
 }
 
-// sign has the root's holder sign the leader's issuer. The others follow within a day.
+// sign has the root's holder sign the leader's issuer. The other voters follow within a day. A
+// worker that renewed its certificate with one of them before that learns a new root a day later.
 func (l *life) sign() {
 	l.asOperator("signing the issuers anew", func(ctx context.Context, o *node.Caller) error {
 		_, err := node.SignIssuer(ctx, o, l.root)
@@ -266,6 +267,8 @@ func (l *life) sign() {
 	l.jump(25 * time.Hour)
 	l.settled()
 	l.followed()
+	l.jump(25 * time.Hour)
+	l.settled()
 }
 
 // issuer is a voter's.

@@ -27,6 +27,15 @@ func fileWith(t *testing.T, name, text string) string {
 // The test is not parallel, because it counts what the process allocates.
 func TestLargeJunkIsRefusedByItsHeader(t *testing.T) {
 	const size = 60 << 20
+	allocating := func(args []string, stderr io.Writer) (code int, bytes uint64) {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		code = run(args, &env{out: io.Discard, err: stderr})
+		runtime.ReadMemStats(&after)
+		return code, after.TotalAlloc - before.TotalAlloc
+	}
+	// Every command builds the parser of the command line, which costs more under the race detector.
+	_, parser := allocating([]string{"verify", filepath.Join(t.TempDir(), "missing")}, io.Discard)
 	for _, c := range []struct{ head, command string }{
 		{"RPPBNDL\x01\x00\x00\x00\x00", "verify FILE"},
 		{"RPPBNDL\x01\x01\x00\x00\x00\x00\x00\x00\x03", "verify FILE"},
@@ -51,12 +60,9 @@ func TestLargeJunkIsRefusedByItsHeader(t *testing.T) {
 			args[i] = strings.Replace(args[i], "FILE", name, 1)
 		}
 		var said strings.Builder
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		code := run(args, &env{out: io.Discard, err: &said})
-		runtime.ReadMemStats(&after)
+		code, took := allocating(args, &said)
 		aboutFile := strings.Contains(said.String(), name) || strings.Contains(said.String(), "export")
-		if took := after.TotalAlloc - before.TotalAlloc; code == exitOK || !aboutFile || took > size/2 {
+		if code == exitOK || !aboutFile || took > parser+size/4 {
 			t.Errorf("%s: exit %d after allocating %d MiB: %.200s", c.command, code, took>>20, said.String())
 		}
 	}
