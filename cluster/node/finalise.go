@@ -11,6 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
 )
 
 func (c clusterService) Finalise(ctx context.Context, caller api.Caller, req *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error) {
@@ -42,9 +43,18 @@ func (c clusterService) Finalise(ctx context.Context, caller api.Caller, req *rp
 func (n *Node) leavesBehind(version uint32) error {
 	var old []string
 	n.machine.View(func(s *fsm.State) { old = s.Behind(version) })
+	said := n.reports.fresh(n.cfg.Now())
 	for _, m := range n.workerMembers() {
-		if n.gone(m) {
+		r, reported := said[m.ID]
+		alive, _ := n.gossip.Alive(gossip.ID(m.ID))
+		g, heard := n.gossip.Member(gossip.ID(m.ID))
+		switch {
+		case n.gone(m) && !alive:
 			old = slices.DeleteFunc(old, func(name string) bool { return name == m.Name })
+		case slices.Contains(old, m.Name):
+		// The state may not know yet that the worker went back to an earlier release.
+		case reported && r.version < version, !reported && heard && alive && uint32(g.Meta.Command) < version:
+			old = append(old, m.Name)
 		}
 	}
 	if len(old) == 0 {

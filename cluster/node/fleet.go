@@ -51,7 +51,9 @@ func (n *Node) observeFleet(workers []*fsm.Member) {
 	list := make([]fleet.Worker, len(workers))
 	for i, m := range workers {
 		g := heard[m.ID]
-		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m), Gossips: g.Liveness == gossip.Alive}
+		// A worker that came back may still lack its address, which the first release never reports.
+		alive := g.Liveness == gossip.Alive
+		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m) && !alive, Gossips: alive}
 		// Earlier releases announce a shutdown by gossip only.
 		if at, ok := n.reports.last(m.ID); ok && g.Liveness == gossip.Left && g.Since.After(at) {
 			n.heardWorker(m.ID, true)
