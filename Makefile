@@ -60,7 +60,7 @@ compare-shards: ## state/block-512 split over one-core workers, and as a bundle,
 ##### Check
 
 # Packages in which one goroutine works alone.
-alone := /(scheduler|cmd/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
+alone := /(scheduler|cmd/tools/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
 
 .PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
 test: ## run all Go tests
@@ -88,7 +88,7 @@ release-check: ## two builds of a release are equal, signed, installable; the fe
 
 .PHONY: compat
 compat: ## what worked with each release still does: Go, commands, JSON, protocol, metrics, stored data
-	go run ./cmd/compat
+	go run ./cmd/tools/compat
 	go test -run '^TestCompat' ./cmd/rpp-node
 	go test -run '^TestDataOfReleasesOpen$$' ./cluster/local
 
@@ -117,13 +117,13 @@ $(web)/node_modules: $(web)/package-lock.json
 lint: $(web)/node_modules ## formatting, house rules, vet, staticcheck, tidy go.mod; tsc and oxlint, which need Node 20
 	npm run --silent --prefix $(web) lint
 	go vet -C $(web) .
-	go run ./cmd/policy
+	go run ./cmd/tools/policy
 	go vet ./...
 	go tool staticcheck ./...
 	go mod tidy -diff
 
 licence-check: ## the licence of every compiled module is an allowed one
-	go run ./cmd/licences
+	go run ./cmd/tools/licences
 
 vuln: ## known vulnerabilities, by the offline database VULNDB
 	.ci/vuln $(VULNDB)
@@ -162,22 +162,22 @@ run-gate = out=$$(GATE=1 go test -count=1 -timeout 2h -v -run '^$(3)$$' $(2) 2>&
 	&& echo "$$out" | grep '^$(1) ' || { echo "$$out"; exit 1; }
 
 gate-upgrade: ## a cluster of each release: upgraded node by node under load, back, and again
-	@$(call run-gate,upgrade,./cmd/compat,TestUpgradeGate)
+	@$(call run-gate,upgrade,./cmd/tools/compat,TestUpgradeGate)
 
 gate-memory: ## peaks of proofs from 256 MiB up: predicted, kept, refused
 	@$(call run-gate,memory,./cmd/rpp-node,TestMemoryGate)
 
 gate-sim: ## clusters run from seeds under faults: none lost, doubled, unverified, stuck, diverged
-	@$(call run-gate,sim,./cluster/sim,TestSeeds)
+	@$(call run-gate,sim,./cluster/test/sim,TestSeeds)
 
 gate-bubble: ## real clusters in virtual time: crashes, power losses, cuts; nothing lost, fail-over in time
-	@$(call run-gate,bubble,./cluster/clustertest,TestBubbleGate)
+	@$(call run-gate,bubble,./cluster/test/bubble,TestBubbleGate)
 
 gate-process: ## processes on hosts of their own: killed, stopped, cut off, disks full, bits flipped; needs root
-	@$(call run-gate,process,./cluster/processtest,TestProcessGate)
+	@$(call run-gate,process,./cluster/test/process,TestProcessGate)
 
 gate-shards: ## one proof over many workers: shards moved, rows falsified, every role killed in every stage; needs root
-	@$(call run-gate,shards,./cluster/processtest,TestShardsGate)
+	@$(call run-gate,shards,./cluster/test/process,TestShardsGate)
 
 gate-console: $(web)/node_modules ## Chromium on a cluster of processes: every view, axe, budgets; pictures in artifacts/console
 	@$(call run-gate,console,./cluster/console,TestConsoleGate)
@@ -185,7 +185,7 @@ gate-console: $(web)/node_modules ## Chromium on a cluster of processes: every v
 GPU ?= opencl
 gate-gpu: ## on GPU (opencl: PoCL will do): kernels and proofs are the processor's; a worker that fails or errs; needs root
 	@export RPP_TEST_GPU=$(GPU); $(call run-gate,gpu,./prover/gpu,Test.*); \
-	$(call run-gate,gpu-worker,./cluster/processtest,TestGPUWorkerGate)
+	$(call run-gate,gpu-worker,./cluster/test/process,TestGPUWorkerGate)
 
 gate-verifier: ## mutated proofs: none accepted, no panic, every rejection hit
 	@$(call run-gate,verifier,./prover/verifier,TestMutants)
@@ -197,19 +197,19 @@ gate-cluster: ## nodes in one process: kills under load, a flipped bit in every 
 	@$(call run-gate,cluster,./cluster/local,TestClusterGate)
 
 gate-fleet: ## 2,000 workers join with one token and vanish while jobs run: nothing lost, no operator, no growth
-	@$(call run-gate,fleet,./cluster/processtest,TestFleetGate)
+	@$(call run-gate,fleet,./cluster/test/process,TestFleetGate)
 
 gate-years: ## ten years of certificates: nobody locked out, none taken that ended or was removed, one recovery
 	@$(call run-gate,years,./cluster/local,TestYearsGate)
 
 gate-runbook: ## docs/runbook.md from top to bottom on a fresh cluster, its incidents made and resolved; needs root
-	@$(call run-gate,runbook,./cluster/processtest,TestRunbookGate)
+	@$(call run-gate,runbook,./cluster/test/process,TestRunbookGate)
 
 gate-throughput: ## 200 jobs over two one-core workers, beside two local provers; latency of an idle cluster
 	@$(call run-gate,throughput,./cluster/local,TestThroughputGate)
 
 gate-capacity: ## forecasts and a plan against real clusters of two and of three slowed devices; needs root
-	@$(call run-gate,capacity,./cluster/processtest,TestCapacityGate)
+	@$(call run-gate,capacity,./cluster/test/process,TestCapacityGate)
 
 gate-monitoring: ## a real Prometheus scrapes a real cluster: every panel has data, every alert fires and clears
 	@$(call run-gate,monitoring,./cluster/local,TestMonitoringGate)

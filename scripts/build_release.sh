@@ -80,7 +80,7 @@ GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
 program() { go build -buildvcs=true -tags "$tags" -ldflags='-s -w' -o "$1" ./cmd/rpp-node; }
 
 program bin/rpp-node # of this machine: it writes its manual pages
-go build -buildvcs=false -o "$work/release" ./cmd/release
+go build -buildvcs=false -o "$work/release" ./cmd/tools/release
 for target in ${targets//,/ }; do
   arch=${target#*/}
   echo "building $target"

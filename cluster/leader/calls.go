@@ -5,12 +5,12 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/scheduler"
 )
 
 // View tells how things stand.
-func (l *Leader) View(ctx context.Context) (v core.View, err error) {
+func (l *Leader) View(ctx context.Context) (v leaderstate.View, err error) {
 	err = l.do(ctx, func(t *term) { v = t.View() })
 	return v, err
 }
@@ -21,7 +21,7 @@ func (l *Leader) Job(ctx context.Context, id fsm.JobID) (v scheduler.JobView, ok
 	return v, ok, err
 }
 
-// Attempts is core.Term's.
+// Attempts is leaderstate.Term's.
 func (l *Leader) Attempts(ctx context.Context, id fsm.JobID) (n int) {
 	_ = l.do(ctx, func(t *term) { n = t.Attempts(id) }) // without a term nobody knows
 	return n
@@ -41,12 +41,12 @@ func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) (line *rppv1.Timeli
 	return line
 }
 
-// Full is core.Term's.
+// Full is leaderstate.Term's.
 func (l *Leader) Full(ctx context.Context, tenant string, c scheduler.Class) error {
 	return l.try(ctx, func(t *term) error { return t.Full(tenant, c) })
 }
 
-// MayRead is core.Term's.
+// MayRead is leaderstate.Term's.
 func (l *Leader) MayRead(ctx context.Context, worker string, job fsm.JobID, fence scheduler.Fence) error {
 	return l.try(ctx, func(t *term) error { return t.MayRead(worker, job, fence) })
 }

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
 )
@@ -26,9 +26,9 @@ type Config struct {
 	Reference    Reference
 	Scheduler    scheduler.Config
 	Heartbeat    time.Duration // how often workers report
-	Observer     core.Observer
-	Since        func(fsm.VariantID) uint32 // as in core.Config
-	OutboundOnly func(fsm.NodeID) bool      // as in core.Config
+	Observer     leaderstate.Observer
+	Since        func(fsm.VariantID) uint32 // as in leaderstate.Config
+	OutboundOnly func(fsm.NodeID) bool      // as in leaderstate.Config
 	// Shelve stores the timeline of a job that has ended.
 	Shelve func(*fsm.Job, *rppv1.Timeline)
 }

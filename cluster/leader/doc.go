@@ -1,4 +1,4 @@
-// Package leader runs a term's decisions (cluster/internal/core) on a node: it gives them
+// Package leader runs a term's decisions (cluster/internal/leaderstate) on a node: it gives them
 // streams, the log, the voters and a clock. Every voter has a Leader; it acts only while its node
 // leads, and starts each term from nothing but the replicated state and what the workers announce.
 //

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 )
 
 // Leader acts while its node leads Raft.
@@ -83,7 +83,7 @@ func (l *Leader) lead(parent context.Context, changes *fsm.Subscriber) bool {
 func (l *Leader) catchUp(ctx context.Context) (again, ok bool) {
 	for {
 		done := make(chan error, 1)
-		attempt, cancel := context.WithTimeout(ctx, core.ProposeTimeout)
+		attempt, cancel := context.WithTimeout(ctx, leaderstate.ProposeTimeout)
 		go func() { done <- l.cfg.Raft.Barrier(attempt) }()
 		select {
 		case err := <-done:

@@ -9,13 +9,13 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 )
 
 // session is the stream of a worker that is connected.
 type session struct {
-	*core.Session
-	out    chan core.Send
+	*leaderstate.Session
+	out    chan leaderstate.Send
 	cancel context.CancelCauseFunc
 }
 
@@ -40,8 +40,8 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 	if err != nil {
 		return err
 	}
-	s := &session{out: make(chan core.Send, core.OutgoingCount), cancel: cancel}
-	if s.Session, err = core.NewSession(node, name, first); err != nil {
+	s := &session{out: make(chan leaderstate.Send, leaderstate.OutgoingCount), cancel: cancel}
+	if s.Session, err = leaderstate.NewSession(node, name, first); err != nil {
 		return err
 	}
 	if err := t.do(ctx, func(t *term) { t.streams[s.Session] = s; t.Join(s.Session) }); err != nil {
@@ -84,7 +84,7 @@ func (s *session) read(ctx context.Context, t *term, in <-chan received) error {
 }
 
 // post queues a message, without waiting.
-func (s *session) post(m core.Send) {
+func (s *session) post(m leaderstate.Send) {
 	select {
 	case s.out <- m:
 	default:

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/usage"
 )
 
 // term is one node's time as the leader. Term, streams and usage belong to the loop.
 type term struct {
-	*core.Term
-	streams map[*core.Session]*session
+	*leaderstate.Term
+	streams map[*leaderstate.Session]*session
 	usage   *usage.Recorder
 
 	cfg      *Config
@@ -27,12 +27,12 @@ type term struct {
 
 func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	c := &l.cfg
-	t := &term{cfg: c, calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*core.Session]*session{}}
+	t := &term{cfg: c, calls: make(chan func(*term), callsCount), ended: make(chan struct{}), streams: map[*leaderstate.Session]*session{}}
 	t.ctx, t.cancel = context.WithCancel(ctx)
-	t.Term = core.New(core.Config{
+	t.Term = leaderstate.New(leaderstate.Config{
 		Name: c.Name, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
 		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since, OutboundOnly: c.OutboundOnly,
-		Seams: core.Seams{Scheduler: t.record},
+		Seams: leaderstate.Seams{Scheduler: t.record},
 	}, number)
 	return t
 }
@@ -72,26 +72,26 @@ func (t *term) perform() time.Duration {
 	effects, tick := t.Effects()
 	for _, e := range effects {
 		switch e := e.(type) {
-		case core.Send:
+		case leaderstate.Send:
 			t.streams[e.To].post(e)
-		case core.Close:
+		case leaderstate.Close:
 			t.streams[e.Session].cancel(e.Why)
-		case core.Question:
+		case leaderstate.Question:
 			t.workers.Go(func() {
 				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Ask)
 				t.do(t.ctx, func(t *term) { t.Answered(e, r, err) })
 			})
-		case core.Propose:
+		case leaderstate.Propose:
 			t.workers.Go(func() {
 				err := t.commit(e)
 				t.do(t.ctx, func(t *term) { t.Proposed(e, err) })
 			})
-		case core.Audit:
+		case leaderstate.Audit:
 			t.workers.Go(func() {
 				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job)
 				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
 			})
-		case core.Shelve:
+		case leaderstate.Shelve:
 			if t.cfg.Shelve != nil {
 				t.shelving.Store(e.Job.ID, e.Timeline)
 				t.workers.Go(func() {
@@ -99,7 +99,7 @@ func (t *term) perform() time.Duration {
 					t.shelving.CompareAndDelete(e.Job.ID, e.Timeline)
 				})
 			}
-		case core.Reference:
+		case leaderstate.Reference:
 			t.workers.Go(func() {
 				d, err := t.cfg.Reference.Prove(t.ctx, e.Job)
 				t.do(t.ctx, func(t *term) { t.Referenced(e, d, err) })
@@ -110,13 +110,13 @@ func (t *term) perform() time.Duration {
 }
 
 // commit makes one attempt. Its error is the state machine's, or the log's.
-func (t *term) commit(p core.Propose) error {
+func (t *term) commit(p leaderstate.Propose) error {
 	select {
 	case <-t.ctx.Done():
 		return t.ctx.Err()
 	case <-time.After(p.Pause):
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, core.ProposeTimeout)
+	ctx, cancel := context.WithTimeout(t.ctx, leaderstate.ProposeTimeout)
 	defer cancel()
 	result, err := t.cfg.Raft.Apply(ctx, p.Data)
 	if r, ok := result.(fsm.Result); ok && err == nil {

@@ -4,14 +4,14 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/usage"
 	"rpp-node/cluster/load"
 	"rpp-node/scheduler"
 )
 
 // record puts the term's recorder around its scheduler.
-func (t *term) record(s *scheduler.Scheduler) core.Scheduler {
+func (t *term) record(s *scheduler.Scheduler) leaderstate.Scheduler {
 	t.usage = usage.NewRecorder(s, t.cfg.Scheduler, t.cfg.Now())
 	return t.usage
 }

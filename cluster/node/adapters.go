@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/raft"
 	"rpp-node/scheduler"
@@ -124,7 +124,7 @@ func (o keyObserver) Evicted(family string) { o.n.metrics.CacheEvicted(family) }
 // leaderObserver counts witnesses that were found wrong.
 type leaderObserver struct{ n *Node }
 
-func (o leaderObserver) Part(p core.Part) {
+func (o leaderObserver) Part(p leaderstate.Part) {
 	if p.Outcome == scheduler.InvalidWitness {
 		o.n.tracker.WitnessRejected(p.Family)
 	}
@@ -142,9 +142,9 @@ func (o leaderObserver) Refused(what string, j *fsm.Job) {
 	o.n.refused(what, j.Family, why, "job", j.ID, "epoch", j.Epoch)
 }
 
-func (o leaderObserver) Span(job fsm.JobID, what core.Span, from time.Time, details ...string) {
+func (o leaderObserver) Span(job fsm.JobID, what leaderstate.Span, from time.Time, details ...string) {
 	o.n.traces.Record(tracing.Span{
-		Job: job, Name: string(what), From: from, To: o.n.cfg.Now(), Whole: what == core.SpanJob, Attributes: details,
+		Job: job, Name: string(what), From: from, To: o.n.cfg.Now(), Whole: what == leaderstate.SpanJob, Attributes: details,
 	})
 }
 

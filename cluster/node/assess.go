@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/metrics"
 )
 
@@ -52,7 +52,7 @@ func (n *Node) followsAssessment() bool {
 
 // assessed gathers the facts that health depends on, and judges them. v is the leader's view, if
 // this node leads.
-func (n *Node) assessed(v *core.View) *rppv1.StatusResponse {
+func (n *Node) assessed(v *leaderstate.View) *rppv1.StatusResponse {
 	resp := &rppv1.StatusResponse{Cluster: n.member.Cluster, ChainId: n.member.ChainID, Node: n.member.Name, NowMs: n.cfg.Now().UnixMilli()}
 	if n.machine != nil {
 		n.replicated(resp)
@@ -96,7 +96,7 @@ func (n *Node) reportedHealth(resp *rppv1.StatusResponse) {
 }
 
 // admission lists the conditions under which this leader would refuse a valid job now.
-func (n *Node) admission(v *core.View) *rppv1.Admission {
+func (n *Node) admission(v *leaderstate.View) *rppv1.Admission {
 	a := &rppv1.Admission{Families: families()}
 	closed := func(err error, family string) {
 		e := fault.Of(err)

@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/core"
 	"rpp-node/cluster/internal/fleet"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/transport"
 )
 
@@ -94,7 +94,7 @@ func (n *Node) learnReach(resp *internalv1.ReportResponse) {
 
 // overlaySessions corrects what gossip says of the workers. v is the leader's view, if this node
 // leads; a follower goes by what the leader has told it.
-func (n *Node) overlaySessions(resp *rppv1.StatusResponse, v *core.View) {
+func (n *Node) overlaySessions(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	now := n.cfg.Now()
 	told, reports := n.reach.Sessions(now), n.reports.fresh(now)
 	var live []fsm.NodeID

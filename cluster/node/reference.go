@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
@@ -44,7 +44,7 @@ func (r reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*work
 	made, err := d.Run(ctx, &worker.Task{Spec: s, Key: key, Witness: b, Role: role, TimeLimit: time.Duration(r.n.cfg.Config.Devices.TimeLimit)}, func(string) {})
 	var failed *device.Error
 	if errors.As(err, &failed) && failed.Outcome == device.InvalidWitness {
-		return nil, fmt.Errorf("%w: %s", core.ErrInvalidWitness, failed.Reason)
+		return nil, fmt.Errorf("%w: %s", leaderstate.ErrInvalidWitness, failed.Reason)
 	}
 	return made, err
 }

@@ -15,7 +15,7 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/core"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/scheduler"
 )
 
@@ -77,7 +77,7 @@ func (n *Node) askLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 }
 
 // status says what this node knows; v is the leader's view, if this node leads.
-func (n *Node) status(v *core.View) *rppv1.StatusResponse {
+func (n *Node) status(v *leaderstate.View) *rppv1.StatusResponse {
 	resp := n.assessed(v)
 	if n.machine != nil {
 		applied, digest := n.digest.of(n.machine, n.cfg.Now())
@@ -190,7 +190,7 @@ func (n *Node) more(m *rppv1.Member, payload []byte) {
 }
 
 // queue adds the scheduler's figures.
-func queue(resp *rppv1.StatusResponse, v *core.View) {
+func queue(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	q := resp.Queue
 	q.Waiting, q.Running, q.Assembled = uint32(v.Queued), uint32(v.Leased), uint32(v.Assembled+v.Ended)
 	q.OldestUnprovenMs, q.Steals = v.OldestUnproven.Milliseconds(), uint64(v.Counters.Steals)
@@ -210,7 +210,7 @@ func queue(resp *rppv1.StatusResponse, v *core.View) {
 func ms(d time.Duration) float64 { return d.Seconds() * 1000 }
 
 // deviceStates adds what the leader knows of the devices.
-func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *core.View) {
+func (n *Node) deviceStates(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	index := map[string]int{}
 	for i, m := range resp.Members {
 		index[m.Name] = i

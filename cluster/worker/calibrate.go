@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/prover/circuit"
 	"rpp-node/scheduler"
 )
@@ -40,7 +40,7 @@ func (w *Worker) calibrate() {
 }
 
 // measure returns cells a second on a sample, 0 if that fails.
-func (w *Worker) measure(d *books.Device, sample string) float64 {
+func (w *Worker) measure(d *workerstate.Device, sample string) float64 {
 	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
 		return rate
 	}

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 )
 
@@ -23,7 +23,7 @@ const (
 // end with the part; those that could not be had are nil.
 func (w *Worker) call(p *part) func() (links []Link, unreached []uint32, err error) {
 	if p.Helps() {
-		late := time.After(books.ConductorWait)
+		late := time.After(workerstate.ConductorWait)
 		return func() ([]Link, []uint32, error) {
 			select {
 			case l := <-p.conductor:
@@ -107,7 +107,7 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	if err != nil {
 		return err
 	}
-	p, err := w.seat(ctx, caller, books.FenceOf(first.Seat))
+	p, err := w.seat(ctx, caller, workerstate.FenceOf(first.Seat))
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 }
 
 // seat waits for the part that a conductor calls for.
-func (w *Worker) seat(ctx context.Context, caller [32]byte, f books.Fence) (*part, error) {
+func (w *Worker) seat(ctx context.Context, caller [32]byte, f workerstate.Fence) (*part, error) {
 	ctx, cancel := context.WithTimeout(ctx, grantWait)
 	defer cancel()
 	for {

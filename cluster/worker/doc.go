@@ -17,7 +17,7 @@
 //	devices    one for each task that runs, and one for each that tells it of the next
 //	fetches    one for each part that waits for its witness or key
 //
-// The books (cluster/internal/books) decide. They are guarded by one mutex, which is held for a few
+// The books (cluster/internal/workerstate) decide. They are guarded by one mutex, which is held for a few
 // instructions and never across anything that waits. The goroutine that beats takes no
 // part in that: it sends a snapshot that every change of the books leaves behind, so
 // neither work nor locks delay a heartbeat. Devices run in processes of their own

@@ -3,7 +3,7 @@ package worker
 import (
 	"time"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 // watchLeases gives parts up whose deadline has passed.
@@ -13,7 +13,7 @@ func (w *Worker) watchLeases() {
 		next, some := w.books.Deadline()
 		changed := w.changed
 		w.mu.Unlock()
-		wait := books.MaxLease
+		wait := workerstate.MaxLease
 		if some {
 			wait = next.Sub(w.cfg.Now())
 		}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"sync"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 // part is what is done for a part of the books.
 type part struct {
-	*books.Part
+	*workerstate.Part
 	ctx    context.Context // ends when it is given up
 	cancel context.CancelFunc
 	begun  bool    // guarded by Worker.mu; its device works on it

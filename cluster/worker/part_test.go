@@ -13,7 +13,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
 )
@@ -35,7 +35,7 @@ func TestProvesAPart(t *testing.T) {
 		witness := bytes.Clone(g.Witness)
 		c.grant(g)
 		b := c.lastBeat(t)
-		if d := b.Devices[0]; books.FenceOf(d.Running) != fence(1) || d.Stage != "trace" || d.RunningMs < 90 || d.ResidentBytes == 0 {
+		if d := b.Devices[0]; workerstate.FenceOf(d.Running) != fence(1) || d.Stage != "trace" || d.RunningMs < 90 || d.ResidentBytes == 0 {
 			t.Errorf("heartbeat %v, want the part running", b)
 		}
 		time.Sleep(250 * time.Millisecond)
@@ -173,7 +173,7 @@ func TestDeclines(t *testing.T) {
 				t.Fatal(err)
 			}
 			change(s)
-			*g = *grantOf(s, g.Witness, books.FenceOf(g.Fence))
+			*g = *grantOf(s, g.Witness, workerstate.FenceOf(g.Fence))
 		}
 	}
 	for name, c := range map[string]struct {
@@ -211,7 +211,7 @@ func TestQueueIsBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Hour
 		c := r.connect()
-		for n := range 1 + books.MaxWaiting {
+		for n := range 1 + workerstate.MaxWaiting {
 			c.grant(grant(n + 1))
 		}
 		c.quiet(t)
@@ -220,8 +220,8 @@ func TestQueueIsBounded(t *testing.T) {
 			t.Errorf("code %s", got.Code)
 		}
 		b := c.lastBeat(t)
-		if len(b.Devices[0].Waiting) != books.MaxWaiting {
-			t.Errorf("%d parts wait, want %d", len(b.Devices[0].Waiting), books.MaxWaiting)
+		if len(b.Devices[0].Waiting) != workerstate.MaxWaiting {
+			t.Errorf("%d parts wait, want %d", len(b.Devices[0].Waiting), workerstate.MaxWaiting)
 		}
 	})
 }
@@ -327,17 +327,17 @@ func TestDuplicateGrants(t *testing.T) {
 		c.report(t, fence(1), proved)
 		c.grant(grant(1)) // the leader has not heard: told again, not proved again
 		c.report(t, fence(1), proved)
-		c.grant(under(1, books.Fence{Term: 2, Sequence: 1})) // the same job, leased anew
-		c.report(t, books.Fence{Term: 2, Sequence: 1}, proved)
+		c.grant(under(1, workerstate.Fence{Term: 2, Sequence: 1})) // the same job, leased anew
+		c.report(t, workerstate.Fence{Term: 2, Sequence: 1}, proved)
 		c.grant(under(1, fence(5))) // an older lease, late
 		if got := c.report(t, fence(5), declinedOut); got.Code != string(fault.CodeStaleFence) {
 			t.Errorf("code %s", got.Code)
 		}
 		c.grant(grant(2))
 		synctest.Wait()
-		c.grant(under(2, books.Fence{Term: 2, Sequence: 2})) // while it runs
+		c.grant(under(2, workerstate.Fence{Term: 2, Sequence: 2})) // while it runs
 		time.Sleep(400 * time.Millisecond)
-		c.report(t, books.Fence{Term: 2, Sequence: 2}, proved)
+		c.report(t, workerstate.Fence{Term: 2, Sequence: 2}, proved)
 		if begun, killed := r.dev.count(); begun != 2 || killed != 0 {
 			t.Errorf("%d begun, %d killed, want one run for each job", begun, killed)
 		}
@@ -348,16 +348,16 @@ func TestReportsAreBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Millisecond
 		c := r.connect()
-		for n := range books.MaxReports + 3 {
+		for n := range workerstate.MaxReports + 3 {
 			c.grant(grant(n + 1))
 			time.Sleep(5 * time.Millisecond)
 		}
-		if got := len(c.take()); got != books.MaxReports+3 {
+		if got := len(c.take()); got != workerstate.MaxReports+3 {
 			t.Fatalf("%d reports, want all once", got)
 		}
 		r.locked(func() {
-			if len(r.books.Parts()) != books.MaxReports || r.books.Parts()[0].Fence() != fence(4) || len(r.parts) != 0 {
-				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.books.Parts()), r.books.Parts()[0].Fence(), books.MaxReports)
+			if len(r.books.Parts()) != workerstate.MaxReports || r.books.Parts()[0].Fence() != fence(4) || len(r.parts) != 0 {
+				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.books.Parts()), r.books.Parts()[0].Fence(), workerstate.MaxReports)
 			}
 		})
 		r.dev.set(func() { r.dev.fails = errors.New("a device of another kind of error") })

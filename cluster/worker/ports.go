@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
 )
@@ -107,6 +107,6 @@ type Task struct {
 
 // Info is what a device is, Result what it makes.
 type (
-	Info   = books.Info
-	Result = books.Result
+	Info   = workerstate.Info
+	Result = workerstate.Result
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/spec"
@@ -40,7 +40,7 @@ func TestRandomSessions(t *testing.T) {
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			bubble(t, func(r *rig) {
-				(&chaos{rig: r, t: t, rng: rand.New(rand.NewPCG(seed, 9)), jobs: map[books.Fence]int{}, returned: map[int]int{}}).run()
+				(&chaos{rig: r, t: t, rng: rand.New(rand.NewPCG(seed, 9)), jobs: map[workerstate.Fence]int{}, returned: map[int]int{}}).run()
 			})
 		})
 	}
@@ -53,16 +53,16 @@ type chaos struct {
 	c    *conn
 	term uint64
 	last uint64
-	n    int                 // jobs so far
-	jobs map[books.Fence]int // by every lease ever given
-	all  []books.Fence       // in the order in which they were given
+	n    int                       // jobs so far
+	jobs map[workerstate.Fence]int // by every lease ever given
+	all  []workerstate.Fence       // in the order in which they were given
 	// returned are the jobs whose last lease was handed back unstarted, with how often they
 	// had been begun by then.
 	returned map[int]int
 }
 
 // part is a grant of a job.
-func (x *chaos) part(n int, f books.Fence) *internalv1.Grant {
+func (x *chaos) part(n int, f workerstate.Fence) *internalv1.Grant {
 	witness := binary.LittleEndian.AppendUint64(make([]byte, 0, 40), uint64(n)+1<<32)
 	s := &spec.Spec{
 		Family: "pruning", Variant: "block", Profile: "fast", Hash: "poseidon2", Field: "koalabear", ChainID: 1,
@@ -77,9 +77,9 @@ func (x *chaos) part(n int, f books.Fence) *internalv1.Grant {
 }
 
 // fence is a new lease of a job.
-func (x *chaos) fence(n int) books.Fence {
+func (x *chaos) fence(n int) workerstate.Fence {
 	x.last++
-	f := books.Fence{Term: x.term, Sequence: x.last}
+	f := workerstate.Fence{Term: x.term, Sequence: x.last}
 	x.jobs[f] = n
 	x.all = append(x.all, f)
 	delete(x.returned, n)
@@ -100,7 +100,7 @@ func (x *chaos) begun(n int) (count int) {
 }
 
 // known is some lease that was given.
-func (x *chaos) known() (books.Fence, int) {
+func (x *chaos) known() (workerstate.Fence, int) {
 	f := x.all[x.rng.IntN(len(x.all))]
 	return f, x.jobs[f]
 }
@@ -112,7 +112,7 @@ func (x *chaos) lead() {
 	x.c = c
 	var list []*internalv1.Directive
 	for _, res := range h.Resident {
-		f := books.FenceOf(res.Fence)
+		f := workerstate.FenceOf(res.Fence)
 		n, ok := x.jobs[f]
 		if !ok {
 			x.t.Errorf("resident under %s, which nobody gave", f)
@@ -182,17 +182,17 @@ func (x *chaos) run() {
 func (x *chaos) hear() {
 	for _, m := range x.c.take() {
 		if d := m.GetDropped(); d != nil {
-			n, ok := x.jobs[books.FenceOf(d.Fence)]
+			n, ok := x.jobs[workerstate.FenceOf(d.Fence)]
 			if !ok {
-				x.t.Errorf("dropped %s, which nobody gave", books.FenceOf(d.Fence))
+				x.t.Errorf("dropped %s, which nobody gave", workerstate.FenceOf(d.Fence))
 			}
-			if !d.Started && x.latest(n) == books.FenceOf(d.Fence) {
+			if !d.Started && x.latest(n) == workerstate.FenceOf(d.Fence) {
 				x.returned[n] = x.begun(n)
 			}
 			continue
 		}
 		r := m.GetReport()
-		f := books.FenceOf(r.Fence)
+		f := workerstate.FenceOf(r.Fence)
 		n, ok := x.jobs[f]
 		if !ok {
 			x.t.Errorf("report of %s, which nobody gave", f)
@@ -211,7 +211,7 @@ func (x *chaos) hear() {
 }
 
 // latest is the last lease of a job.
-func (x *chaos) latest(n int) (f books.Fence) {
+func (x *chaos) latest(n int) (f workerstate.Fence) {
 	for _, g := range x.all {
 		if x.jobs[g] == n {
 			f = g

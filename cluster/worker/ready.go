@@ -3,7 +3,7 @@ package worker
 import (
 	"slices"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 // NotReady says why the worker can get no work, and is empty while it has a session with the leader.
@@ -11,7 +11,7 @@ func (w *Worker) NotReady() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case !slices.ContainsFunc(w.books.Devices, func(d *books.Device) bool { return !d.Stuck() }):
+	case !slices.ContainsFunc(w.books.Devices, func(d *workerstate.Device) bool { return !d.Stuck() }):
 		return "every device of the worker is stuck"
 	case !w.calibrated:
 		return "the worker is calibrating its devices"

@@ -17,7 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/proving"
@@ -41,8 +41,8 @@ type conn struct {
 
 	mu     sync.Mutex
 	mute   bool
-	except map[books.Fence]bool // not renewed
-	slow   time.Duration        // that sending a report takes
+	except map[workerstate.Fence]bool // not renewed
+	slow   time.Duration              // that sending a report takes
 	beats  []*internalv1.Heartbeat
 	heard  []*internalv1.WorkerMessage
 	kinds  []byte // of all messages in order: h for heartbeats, m for others
@@ -97,7 +97,7 @@ func (c *conn) listen() {
 			r := &internalv1.Renewal{Heartbeat: h.Sequence, LeaseMs: lease.Milliseconds()}
 			for _, d := range h.Devices {
 				for _, f := range append(slices.Clone(d.Waiting), d.Running) {
-					if f != nil && !c.except[books.FenceOf(f)] {
+					if f != nil && !c.except[workerstate.FenceOf(f)] {
 						r.Fences = append(r.Fences, f)
 					}
 				}
@@ -127,11 +127,11 @@ func (c *conn) grant(g *internalv1.Grant) {
 	synctest.Wait()
 }
 
-func (c *conn) revoke(f books.Fence, ifUnstarted bool) {
+func (c *conn) revoke(f workerstate.Fence, ifUnstarted bool) {
 	c.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: f.Message(), IfUnstarted: ifUnstarted}}})
 }
 
-func (c *conn) taken(f books.Fence) {
+func (c *conn) taken(f workerstate.Fence) {
 	c.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Taken{Taken: &internalv1.Taken{Fence: f.Message()}}})
 }
 
@@ -152,28 +152,28 @@ func (c *conn) take() []*internalv1.WorkerMessage {
 }
 
 // report expects exactly one message, a report.
-func (c *conn) report(t *testing.T, f books.Fence, want internalv1.Outcome) *internalv1.PartReport {
+func (c *conn) report(t *testing.T, f workerstate.Fence, want internalv1.Outcome) *internalv1.PartReport {
 	t.Helper()
 	list := c.take()
 	if len(list) != 1 || list[0].GetReport() == nil {
 		t.Fatalf("heard %v, want one report", list)
 	}
 	r := list[0].GetReport()
-	if books.FenceOf(r.Fence) != f || r.Outcome != want {
-		t.Fatalf("report of %s: %s (%s: %s), want %s: %s", books.FenceOf(r.Fence), r.Outcome, r.Code, r.Reason, f, want)
+	if workerstate.FenceOf(r.Fence) != f || r.Outcome != want {
+		t.Fatalf("report of %s: %s (%s: %s), want %s: %s", workerstate.FenceOf(r.Fence), r.Outcome, r.Code, r.Reason, f, want)
 	}
 	return r
 }
 
 // dropped expects exactly one message, that a part was given up.
-func (c *conn) dropped(t *testing.T, f books.Fence, started bool) {
+func (c *conn) dropped(t *testing.T, f workerstate.Fence, started bool) {
 	t.Helper()
 	list := c.take()
 	if len(list) != 1 || list[0].GetDropped() == nil {
 		t.Fatalf("heard %v, want dropped", list)
 	}
-	if d := list[0].GetDropped(); books.FenceOf(d.Fence) != f || d.Started != started {
-		t.Fatalf("dropped %s, started %t, want %s, %t", books.FenceOf(d.Fence), d.Started, f, started)
+	if d := list[0].GetDropped(); workerstate.FenceOf(d.Fence) != f || d.Started != started {
+		t.Fatalf("dropped %s, started %t, want %s, %t", workerstate.FenceOf(d.Fence), d.Started, f, started)
 	}
 }
 
@@ -213,7 +213,7 @@ func (n *network) Session(context.Context) (Stream, error) {
 	}
 	c := &conn{
 		up: make(chan *internalv1.WorkerMessage), down: make(chan *internalv1.LeaderMessage, 64),
-		closed: make(chan struct{}), except: map[books.Fence]bool{},
+		closed: make(chan struct{}), except: map[workerstate.Fence]bool{},
 	}
 	n.conns <- c
 	return c, nil
@@ -480,7 +480,7 @@ func (r *rig) connect() *conn {
 	return c
 }
 
-func keep(f, renewed books.Fence) *internalv1.Directive {
+func keep(f, renewed workerstate.Fence) *internalv1.Directive {
 	return &internalv1.Directive{Fence: f.Message(), Order: internalv1.Order_ORDER_KEEP_COMPUTING, Renewed: renewed.Message()}
 }
 
@@ -492,10 +492,10 @@ func grant(n int) *internalv1.Grant {
 		Family: "pruning", Variant: "block", Profile: "fast", Hash: "poseidon2", Field: "koalabear", ChainID: 1,
 		Publics: [][]field.Elem{{}}, Witness: blake3.Sum256(witness),
 	}
-	return grantOf(s, witness, books.Fence{Term: 1, Sequence: uint64(n)})
+	return grantOf(s, witness, workerstate.Fence{Term: 1, Sequence: uint64(n)})
 }
 
-func grantOf(s *spec.Spec, witness []byte, f books.Fence) *internalv1.Grant {
+func grantOf(s *spec.Spec, witness []byte, f workerstate.Fence) *internalv1.Grant {
 	id := s.ID()
 	return &internalv1.Grant{
 		Job: id[:], Fence: f.Message(), Device: "cpu0", Spec: s.Encode(), WitnessDigest: s.Witness[:], Witness: witness,
@@ -503,10 +503,10 @@ func grantOf(s *spec.Spec, witness []byte, f books.Fence) *internalv1.Grant {
 	}
 }
 
-func fence(n int) books.Fence { return books.Fence{Term: 1, Sequence: uint64(n)} }
+func fence(n int) workerstate.Fence { return workerstate.Fence{Term: 1, Sequence: uint64(n)} }
 
 // under gives the part of job n another fence.
-func under(n int, f books.Fence) *internalv1.Grant {
+func under(n int, f workerstate.Fence) *internalv1.Grant {
 	g := grant(n)
 	g.Fence = f.Message()
 	return g
@@ -531,7 +531,7 @@ func (r *rig) locked(read func()) {
 }
 
 // under is the part that stands in the books under a fence.
-func (r *rig) under(f books.Fence) *books.Part {
+func (r *rig) under(f workerstate.Fence) *workerstate.Part {
 	for _, p := range r.books.Parts() {
 		if p.Fence() == f {
 			return p

@@ -1,10 +1,10 @@
 package worker
 
-import "rpp-node/cluster/internal/books"
+import "rpp-node/cluster/internal/workerstate"
 
 // feed tells a device that runs a part of the one after it, so that the device need not wait
 // in between.
-func (w *Worker) feed(d *books.Device) {
+func (w *Worker) feed(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
 	var told *inputs
 	for w.ctx.Err() == nil {

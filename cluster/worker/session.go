@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 // errSilent ends a session whose leader has said nothing for the length of a lease.
@@ -45,10 +45,10 @@ func (w *Worker) session(ctx context.Context) error {
 	defer stream.Close()
 	stop := context.AfterFunc(ctx, func() { stream.Close() })
 	defer stop()
-	silence := time.AfterFunc(books.WelcomeTimeout, func() { cancel(errSilent) })
+	silence := time.AfterFunc(workerstate.WelcomeTimeout, func() { cancel(errSilent) })
 	defer silence.Stop()
 
-	var s *books.Session
+	var s *workerstate.Session
 	w.update(func() { s, w.endSession = w.books.Open(), cancel })
 	// Who does not want this worker may have said so before it took the hello: then Send says
 	// only that the stream is over, and Receive why.
@@ -91,7 +91,7 @@ func cause(ctx context.Context, err error) error {
 }
 
 // heartbeats beats until ctx ends, without the lock of the books.
-func (w *Worker) heartbeats(ctx context.Context, s *books.Session) {
+func (w *Worker) heartbeats(ctx context.Context, s *workerstate.Session) {
 	t := time.NewTicker(s.Every)
 	defer t.Stop()
 	for {
@@ -113,7 +113,7 @@ func (w *Worker) ring() {
 }
 
 // send sends until ctx ends or sending fails.
-func (w *Worker) send(ctx context.Context, s *books.Session, stream Stream) error {
+func (w *Worker) send(ctx context.Context, s *workerstate.Session, stream Stream) error {
 	for {
 		for m := s.Next(); m != nil; m = s.Next() {
 			if err := stream.Send(m); err != nil {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 var discard = slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -31,11 +31,11 @@ func TestReconnectWhileComputing(t *testing.T) {
 		if len(h.Resident) != 2 || !h.Resident[0].Started || h.Resident[0].Finished || h.Resident[1].Started || h.Resident[0].Device != "cpu0" {
 			t.Fatalf("resident %v", h.Resident)
 		}
-		r.welcome(c, keep(fence(1), books.Fence{Term: 2, Sequence: 1}), keep(fence(2), books.Fence{Term: 2, Sequence: 2}))
+		r.welcome(c, keep(fence(1), workerstate.Fence{Term: 2, Sequence: 1}), keep(fence(2), workerstate.Fence{Term: 2, Sequence: 2}))
 		time.Sleep(500 * time.Millisecond)
-		c.report(t, books.Fence{Term: 2, Sequence: 1}, proved)
+		c.report(t, workerstate.Fence{Term: 2, Sequence: 1}, proved)
 		time.Sleep(time.Second)
-		c.report(t, books.Fence{Term: 2, Sequence: 2}, proved)
+		c.report(t, workerstate.Fence{Term: 2, Sequence: 2}, proved)
 		if begun, killed := r.dev.count(); begun != 2 || killed != 0 {
 			t.Errorf("%d begun, %d killed", begun, killed)
 		}
@@ -58,14 +58,14 @@ func TestReportsAreResent(t *testing.T) {
 			if len(h.Resident) != 1 || !h.Resident[0].Finished {
 				t.Fatalf("resident %v", h.Resident)
 			}
-			was := books.FenceOf(h.Resident[0].Fence)
-			r.welcome(c, keep(was, books.Fence{Term: term + 2, Sequence: 1}))
-			c.report(t, books.Fence{Term: term + 2, Sequence: 1}, proved)
+			was := workerstate.FenceOf(h.Resident[0].Fence)
+			r.welcome(c, keep(was, workerstate.Fence{Term: term + 2, Sequence: 1}))
+			c.report(t, workerstate.Fence{Term: term + 2, Sequence: 1}, proved)
 			if term < 2 {
 				c.Close()
 			}
 		}
-		c.taken(books.Fence{Term: 4, Sequence: 1})
+		c.taken(workerstate.Fence{Term: 4, Sequence: 1})
 		synctest.Wait()
 		c.Close()
 		if _, h := r.accept(); len(h.Resident) != 0 {
@@ -223,7 +223,7 @@ func TestLeaderChange(t *testing.T) {
 		r.net.cut(false)
 		start := time.Now()
 		second, _ := r.accept()
-		if took := time.Since(start); took > books.PauseMax {
+		if took := time.Since(start); took > workerstate.PauseMax {
 			t.Errorf("the new leader was found after %s", took)
 		}
 		second.Close() // it is not the leader after all
@@ -231,9 +231,9 @@ func TestLeaderChange(t *testing.T) {
 		if len(h.Resident) != 1 {
 			t.Fatalf("resident %v", h.Resident)
 		}
-		r.welcome(third, keep(fence(1), books.Fence{Term: 3, Sequence: 1}))
+		r.welcome(third, keep(fence(1), workerstate.Fence{Term: 3, Sequence: 1}))
 		time.Sleep(time.Second)
-		third.report(t, books.Fence{Term: 3, Sequence: 1}, proved)
+		third.report(t, workerstate.Fence{Term: 3, Sequence: 1}, proved)
 		if begun, killed := r.dev.count(); begun != 1 || killed != 0 {
 			t.Errorf("%d begun, %d killed", begun, killed)
 		}
@@ -266,7 +266,7 @@ func TestBadLeaders(t *testing.T) {
 		"nothing":               {},
 		"no heartbeat":          welcome(0, 1000),
 		"lease below heartbeat": welcome(500, 100),
-		"endless lease":         welcome(500, 10*books.MaxLease.Milliseconds()),
+		"endless lease":         welcome(500, 10*workerstate.MaxLease.Milliseconds()),
 		"silence":               nil,
 		"twice welcome":         welcome(100, 1000),
 	} {
@@ -280,7 +280,7 @@ func TestBadLeaders(t *testing.T) {
 					go c.listen()
 					c.send(m)
 				}
-				time.Sleep(books.WelcomeTimeout + time.Millisecond)
+				time.Sleep(workerstate.WelcomeTimeout + time.Millisecond)
 				select {
 				case <-c.closed:
 				default:
@@ -391,7 +391,7 @@ func TestReclaim(t *testing.T) {
 		if b := c.lastBeat(t); b.ReclaimMs != start.Add(30*time.Second).UnixMilli() || !b.Draining {
 			t.Errorf("heartbeat %v", b)
 		}
-		time.Sleep(time.Until(start.Add(30*time.Second - books.ReclaimMargin - time.Millisecond)))
+		time.Sleep(time.Until(start.Add(30*time.Second - workerstate.ReclaimMargin - time.Millisecond)))
 		c.quiet(t)
 		time.Sleep(time.Millisecond)
 		c.dropped(t, fence(1), true)
@@ -445,7 +445,7 @@ func TestRunEnds(t *testing.T) {
 
 func TestNewRefuses(t *testing.T) {
 	one := &fake{info: Info{Name: "a"}}
-	many := make([]Device, books.MaxDevices+1)
+	many := make([]Device, workerstate.MaxDevices+1)
 	for name, devices := range map[string][]Device{"none": nil, "same name": {one, one}, "too many": many} {
 		if _, err := New(Config{Devices: devices, Log: discard}); err == nil {
 			t.Errorf("%s: accepted", name)
@@ -467,7 +467,7 @@ func (elsewhere) Close() error                                      { return nil
 // Why a leader ends a session is told where messages are received, also if sending failed
 // first.
 func TestReasonAfterFailedSend(t *testing.T) {
-	b, err := books.New(books.Config{Devices: []Info{{}}, Now: time.Now})
+	b, err := workerstate.New(workerstate.Config{Devices: []Info{{}}, Now: time.Now})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,7 @@ package worker
 import (
 	"errors"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 )
 
 // errDevicesChanged ends a session so that the next one offers the devices that work now.
@@ -11,7 +11,7 @@ var errDevicesChanged = errors.New("worker: the set of working devices has chang
 
 // watchStuck fences a device off while it is stuck. The leader learns of a worker's devices only
 // when a session begins, so each change ends the session. Parts on other devices continue.
-func (w *Worker) watchStuck(d *books.Device, dev Stickable) {
+func (w *Worker) watchStuck(d *workerstate.Device, dev Stickable) {
 	for {
 		stuck, changed := dev.Stuck()
 		w.update(func() {

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/books"
+	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -50,8 +50,8 @@ type Worker struct {
 	wake chan struct{} // holds a token if the session may have something to send
 
 	mu      sync.Mutex
-	books   *books.Books
-	parts   map[*books.Part]*part // waiting or running
+	books   *workerstate.Books
+	parts   map[*workerstate.Part]*part // waiting or running
 	changed chan struct{}
 
 	calibrated bool                    // guarded by mu
@@ -63,24 +63,24 @@ type Worker struct {
 
 // New makes a worker. Run sets it going.
 func New(cfg Config) (*Worker, error) {
-	if len(cfg.Devices) == 0 || len(cfg.Devices) > books.MaxDevices {
-		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), books.MaxDevices)
+	if len(cfg.Devices) == 0 || len(cfg.Devices) > workerstate.MaxDevices {
+		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
 	}
-	c := books.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Shares: cfg.Peers != nil, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
+	c := workerstate.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Shares: cfg.Peers != nil, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
 	if c.Cost == nil {
 		c.Cost = new(proving.Predictor).Cost
 	}
 	for _, d := range cfg.Devices {
 		c.Devices = append(c.Devices, d.Info())
 	}
-	b, err := books.New(c)
+	b, err := workerstate.New(c)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range b.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*books.Part]*part{}, changed: make(chan struct{})}, nil
+	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*workerstate.Part]*part{}, changed: make(chan struct{})}, nil
 }
 
 // Run works until ctx ends, then gives up what it has and closes the devices. It is
@@ -122,19 +122,19 @@ func (w *Worker) update(change func()) {
 }
 
 // perform begins what the books ask for. They are locked.
-func (w *Worker) perform(e books.Effect) {
+func (w *Worker) perform(e workerstate.Effect) {
 	switch e := e.(type) {
-	case books.Send:
+	case workerstate.Send:
 		w.ring()
-	case books.Fetch:
+	case workerstate.Fetch:
 		p := &part{Part: e.Part, conductor: make(chan Link, 1)}
 		p.ctx, p.cancel = context.WithCancel(w.ctx)
 		w.parts[e.Part] = p
 		w.tasks.Go(func() { w.fetch(p, e.Grant) })
-	case books.Run:
+	case workerstate.Run:
 		p := w.parts[e.Part]
 		w.tasks.Go(func() { w.attempt(p) })
-	case books.Stop:
+	case workerstate.Stop:
 		if p := w.parts[e.Part]; e.Running {
 			p.cancel() // its device still reads the witness
 		} else if p != nil {

@@ -1,4 +1,0 @@
-package books
-
-// Connected reports whether a leader has welcomed the worker, and the session has not ended since.
-func (b *Books) Connected() bool { return b.session != nil }

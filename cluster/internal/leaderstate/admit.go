@@ -1,0 +1,88 @@
+package leaderstate
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// Admit asks whether a job may be proposed now, and reserves its place: the reservation is
+// used up when the job is accepted, given back by Forget, and expires.
+func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
+	job := fsm.JobIDOf(c.Spec)
+	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
+		return nil
+	}
+	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
+		Tenant: c.Tenant, Spec: job, RateKey: c.VariantID.String(), Class: scheduler.Class(c.Class),
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
+	})
+	if v.OK {
+		t.reserve(job, v.Reservation)
+	}
+	return refusal(v)
+}
+
+func refusal(v scheduler.Verdict) error {
+	if v.OK {
+		return nil
+	}
+	return fault.New(admissionCode(v.Code), "%s", v.Reason).After(v.RetryAfter)
+}
+
+// Full refuses if any new job of a tenant and a class would be refused now for the number
+// of jobs there are. It spares the work of finding out what the job is.
+func (t *Term) Full(tenant string, c scheduler.Class) error {
+	return refusal(t.scheduler.Full(t.cfg.Now(), tenant, c))
+}
+
+// Forget gives a reservation back: the job was not accepted after all.
+func (t *Term) Forget(job fsm.JobID) {
+	if r := t.reservation(job); r != 0 {
+		t.scheduler.Release(r)
+	}
+}
+
+// reserve keeps a job's reservation. Of two for one job the first is given back.
+func (t *Term) reserve(job fsm.JobID, r uint64) {
+	t.Forget(job)
+	t.reservations[job] = r
+}
+
+// reservation takes a job's reservation, zero if it has none.
+func (t *Term) reservation(job fsm.JobID) uint64 {
+	r := t.reservations[job]
+	delete(t.reservations, job)
+	return r
+}
+
+var admissionCodes = map[string]fault.Code{
+	scheduler.CodeQueueFull:    fault.CodeQueueFull,
+	scheduler.CodeTenantQuota:  fault.CodeTenantQuota,
+	scheduler.CodeIntakeClosed: fault.CodeIntakeClosed,
+	scheduler.CodeOverload:     fault.CodeOverload,
+	scheduler.CodeNoDevice:     fault.CodeNoDevice,
+	scheduler.CodeQuarantined:  fault.CodeQuarantined,
+}
+
+func admissionCode(code string) fault.Code {
+	if c, ok := admissionCodes[code]; ok {
+		return c
+	}
+	return fault.CodeOverload
+}
+
+var failureCodes = map[string]fault.Code{
+	scheduler.CodeInvalidWitness: fault.CodeInvalidWitness,
+	scheduler.CodeAttempts:       fault.CodeAttempts,
+	scheduler.CodeProofRejected:  fault.CodeProofRejected,
+	scheduler.CodeQuarantined:    fault.CodeQuarantined,
+	scheduler.CodeNoDevice:       fault.CodeNoDevice,
+}
+
+func failureCode(code string) fault.Code {
+	if c, ok := failureCodes[code]; ok {
+		return c
+	}
+	return fault.CodeInternal
+}

@@ -1,0 +1,45 @@
+package leaderstate
+
+import (
+	"testing"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+func TestReservationKeepsAPlace(t *testing.T) {
+	r := newRig(t)
+	r.config.TenantJobsMax = 1
+	r.elect()
+	admit := func(name string) error { return r.Admit(submission("t", name), false) }
+	if err := admit("first"); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"first", "second"} {
+		wantCode(t, name, admit(name), fault.CodeTenantQuota)
+	}
+	r.Forget(fsm.JobIDOf([]byte("first")))
+	if err := admit("second"); err != nil {
+		t.Errorf("after the place was given back: %v", err)
+	}
+	r.submit("second")
+	wantCode(t, "any job", r.Full("t", scheduler.Consensus), fault.CodeTenantQuota)
+	if err := admit("second"); err != nil {
+		t.Errorf("a job that is under way: %v", err)
+	}
+}
+
+func TestRefusalOfAClass(t *testing.T) {
+	r := newRig(t)
+	r.config.JobsMax = 10
+	r.elect()
+	for i := range 9 {
+		r.submit(string(rune('a' + i)))
+	}
+	v := r.View()
+	wantCode(t, "pruning", v.Refusal(scheduler.Pruning), fault.CodeQueueFull)
+	if err := v.Refusal(scheduler.Consensus); err != nil {
+		t.Errorf("the last tenth is for consensus: %v", err)
+	}
+}

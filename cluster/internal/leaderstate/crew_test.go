@@ -1,0 +1,121 @@
+package leaderstate
+
+import (
+	"io"
+	"slices"
+	"testing"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/proving"
+	"rpp-node/scheduler"
+)
+
+// split is a rig in which worker a conducts the job "job", and worker b helps.
+type split struct {
+	*rig
+	a, b            *Session
+	conducts, helps *internalv1.Grant
+}
+
+func splitting(t *testing.T) split {
+	r := newRig(t)
+	s := split{rig: r, a: r.join("a"), b: r.join("b")}
+	c := submission("t", "job")
+	c.Cells = 40e6
+	r.commit(c)
+	s.conducts, s.helps = r.granted(s.a), r.granted(s.b)
+	return s
+}
+
+// journal has one step with a result, which the device of a seat has made; 0 is the writer.
+func journal(result string, spoiled bool, seat uint32) *internalv1.Journal {
+	return &internalv1.Journal{Spoiled: spoiled, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: seat}}}
+}
+
+func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartReport {
+	p := ending(g, internalv1.Outcome_OUTCOME_CRASHED)
+	p.Journal = j
+	return p
+}
+
+func TestSeatsOfACrew(t *testing.T) {
+	s := splitting(t)
+	if s.conducts.Crew.GetSeat() != 0 || s.helps.Crew.GetSeat() != 1 || len(s.helps.Crew.Seats) != 2 {
+		t.Fatalf("seats: %v and %v", s.conducts.Crew, s.helps.Crew)
+	}
+	var names []string
+	for _, span := range s.Timeline(fsm.JobID(s.helps.Job)).Spans {
+		names = append(names, span.Name)
+	}
+	if slices.Sort(names); !slices.Equal(names, []string{"", "conduct", "help"}) {
+		t.Errorf("spans: %q", names)
+	}
+	s.hand(s.b, proof(s.helps, "a helper has no proof"))
+	s.wantProofs(0)
+	told[scheduler.Report](s.rig)
+	p := proof(s.conducts, "proof")
+	p.Unreached = []uint32{1}
+	s.hand(s.a, p)
+	if e := one(t, told[scheduler.Report](s.rig)); !slices.Equal(e.Unreached, []scheduler.DeviceID{"b/0"}) {
+		t.Errorf("unreached: %v", e.Unreached)
+	}
+}
+
+func TestAuditBlamesOnlyTheLiar(t *testing.T) {
+	for _, c := range []struct {
+		conductor, helper *internalv1.Journal
+		liar              scheduler.DeviceID
+	}{
+		{journal("false", true, 1), journal("false", false, 0), "b/0"},
+		{journal("false", true, 0), journal("right", false, 0), "a/0"},
+	} {
+		s := splitting(t)
+		s.hand(s.a, testimony(s.conducts, c.conductor))
+		s.hand(s.b, testimony(s.helps, c.helper))
+		s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
+		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Crew) != 2 || !slices.Equal(e.False, []scheduler.DeviceID{c.liar}) {
+			t.Errorf("%+v, want %s blamed", e, c.liar)
+		}
+	}
+}
+
+func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
+	s := splitting(t)
+	s.hand(s.a, testimony(s.conducts, journal("false", true, 0)))
+	a := one(t, take[Audit](s.rig))
+	s.Audited(a, journal("right", false, 0), io.EOF)
+	s.Audited(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, proving.MaxEntries)}, nil)
+	none(t, told[scheduler.Audited](s.rig))
+}
+
+func TestOnlyASpoiledProofIsAudited(t *testing.T) {
+	spoiled := journal("false", true, 0)
+	conductor := func(s split) { s.hand(s.a, testimony(s.conducts, spoiled)) }
+	for name, happen := range map[string]func(split){
+		"no journal":       func(s split) { s.hand(s.a, testimony(s.conducts, nil)) },
+		"not spoiled":      func(s split) { s.hand(s.a, testimony(s.conducts, journal("right", false, 0))) },
+		"a helper says so": func(s split) { s.hand(s.b, testimony(s.helps, spoiled)) },
+		"another build":    func(s split) { s.a.hello.Build = "other"; conductor(s) },
+		"too many audits":  func(s split) { s.auditing = auditsMax; conductor(s) },
+		"a whole proof":    func(s split) { s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, spoiled) },
+		"the job has ended": func(s split) {
+			p := s.tracked[fenceOf(s.conducts.Fence)]
+			s.commit(cancellation("job"))
+			s.testify(p, spoiled)
+		},
+		"the job is forgotten": func(s split) { s.state = fsm.New("c"); conductor(s) },
+		"it was audited before": func(s split) {
+			p := s.tracked[fenceOf(s.conducts.Fence)]
+			conductor(s)
+			one(t, take[Audit](s.rig))
+			s.testify(p, spoiled)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := splitting(t)
+			happen(s)
+			none(t, take[Audit](s.rig))
+		})
+	}
+}

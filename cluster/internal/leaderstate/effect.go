@@ -1,0 +1,65 @@
+package leaderstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
+)
+
+// Effect is what a term's owner is to do: one of the types below.
+type Effect interface{ effect() }
+
+// Send has a message sent, after those before it. With Inline it is a grant whose witness must be
+// put in first; Term.Withdraw hears if that fails.
+type Send struct {
+	To      *Session
+	Message *internalv1.LeaderMessage
+	Inline  bool
+}
+
+// Close ends a session's stream.
+type Close struct {
+	Session *Session
+	Why     error
+}
+
+// Question asks a voter for a receipt. Term.Answered hears of it once.
+type Question struct {
+	Voter fsm.NodeID
+	Ask   release.Ask
+	about *assembly
+}
+
+// Propose makes one attempt to commit a command, after a pause. Term.Proposed hears of it once,
+// within ProposeTimeout.
+type Propose struct {
+	Command fsm.Command
+	Data    []byte
+	Pause   time.Duration
+}
+
+// Reference has a job proved on this node's portable kernels. Term.Referenced hears of it once.
+type Reference struct{ Job *fsm.Job }
+
+// Audit is Reference for the steps of a proof that is cut. Term.Audited hears of it once.
+type Audit struct {
+	Job *fsm.Job
+	of  *audit
+}
+
+// Shelve stores the timeline of a job that has ended.
+type Shelve struct {
+	Job      *fsm.Job
+	Timeline *rppv1.Timeline
+}
+
+func (Audit) effect()     {}
+func (Shelve) effect()    {}
+func (Send) effect()      {}
+func (Close) effect()     {}
+func (Question) effect()  {}
+func (Propose) effect()   {}
+func (Reference) effect() {}

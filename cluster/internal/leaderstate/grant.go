@@ -1,0 +1,171 @@
+package leaderstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
+	"rpp-node/scheduler"
+)
+
+// part is a lease that the worker may hold.
+type part struct {
+	job      fsm.JobID
+	worker   scheduler.WorkerID
+	device   scheduler.DeviceID
+	epoch    uint64 // of the job's keys; 0 if that is not known
+	reported bool   // its report waits for the job's end
+	since    time.Time
+	crew     *internalv1.Crew // nil for a whole proof
+	span     *rppv1.Span      // in its job's timeline
+}
+
+func (t *Term) grant(a scheduler.Grant) {
+	j := t.job(fsm.JobID(a.Job))
+	if j != nil && t.held(j) && !t.runs(j.ID) { // it was under way when its family was frozen, and is to be tried again
+		t.over(j.ID, nil)
+		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // which the worker never heard of
+		return
+	}
+	now := t.cfg.Now()
+	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, crew: t.crewOf(a)}
+	t.leased(p, a.Reason)
+	t.tracked[a.Fence], t.parts[a.Fence] = p, p
+	if j != nil {
+		p.epoch = j.Epoch
+		if a.First {
+			t.cfg.Observer.Granted(scheduler.Class(j.Class).String(), a.Waited)
+			t.span(p.job, SpanQueue, now.Add(-a.Waited))
+			t.record(p.job, &rppv1.Span{Kind: timeline.Queue}, now.Add(-a.Waited))
+		}
+	}
+	s := t.sessions[a.Worker]
+	if s == nil { // it left in this very step
+		return
+	}
+	g := &internalv1.Grant{
+		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device),
+		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
+	}
+	if j == nil {
+		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s is gone", a.Job))
+		return
+	}
+	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
+	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.WitnessBytes <= inlineWitnessBytes})
+}
+
+// crewOf tells a seat's worker where the others are.
+func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
+	if a.Crew == nil {
+		return nil
+	}
+	c := &internalv1.Crew{Resumes: a.Resumes}
+	for i, at := range a.Crew {
+		node := t.nodeOf(at.Worker)
+		seat := &internalv1.Seat{Device: string(at.Device), Node: node[:], Fence: protoFence(at.Fence)}
+		t.cfg.State.View(func(s *fsm.State) { seat.Address = s.APIAddress(node) })
+		if c.Seats = append(c.Seats, seat); at.Fence == a.Fence {
+			c.Seat = uint32(i)
+		}
+	}
+	return c
+}
+
+// runs tells whether a device holds the job, before another gets it as well.
+func (t *Term) runs(id fsm.JobID) bool {
+	for _, p := range t.tracked {
+		if p.job == id && !p.reported && p.crew.GetSeat() == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// Withdraw ends a lease that could not be handed over: no fault of the job or the worker.
+func (t *Term) Withdraw(s *Session, g *internalv1.Grant, why error) {
+	t.cfg.Log.Warn("grant withdrawn", "job", scheduler.JobID(g.Job), "device", g.Device, "error", why)
+	t.ended(fenceOf(g.Fence), "withdrawn")
+	t.untrack(fenceOf(g.Fence))
+	t.step(scheduler.Report{
+		Worker: s.worker, Device: scheduler.DeviceID(g.Device), Job: scheduler.JobID(g.Job), Fence: fenceOf(g.Fence),
+		Outcome: scheduler.Unavailable, Code: string(fault.Of(why).Code), Reason: why.Error(),
+	})
+}
+
+// MayRead says whether a worker holds a lease whose witness this is.
+func (t *Term) MayRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
+	if p := t.parts[fence]; p == nil || p.job != job || string(p.worker) != worker {
+		return fault.New(fault.CodeNoLease, "worker %s holds no lease of job %x under fence %s", worker, job[:6], fence)
+	}
+	return nil
+}
+
+func revokeMessage(a scheduler.Revoke) *internalv1.LeaderMessage {
+	return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{
+		Fence: protoFence(a.Fence), Reason: a.Reason, IfUnstarted: a.IfUnstarted,
+	}}}
+}
+
+// renewal answers a heartbeat.
+func (t *Term) renewal(a scheduler.Renew) {
+	s := t.sessions[a.Worker]
+	if s == nil {
+		return
+	}
+	t.post(Send{To: s, Message: &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
+		Heartbeat: s.heartbeat, LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(), Fences: protoFences(a.Fences),
+	}}}})
+}
+
+// directive is part of the answer to Hello. A part is the worker's by the scheduler's word,
+// not by the worker's. A part that this term has not granted opens no witness: a worker that
+// really got it from an earlier leader has the witness, or else hands the part back.
+func (t *Term) directive(a scheduler.Directive) {
+	s := t.sessions[a.Worker]
+	if s == nil {
+		return
+	}
+	d := &internalv1.Directive{Order: orders[a.Order]}
+	if a.Order != scheduler.Idle {
+		d.Fence = protoFence(a.Fence)
+	}
+	if p := t.tracked[a.Fence]; p != nil && p.worker == a.Worker {
+		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
+			r.span = p.span
+			if t.parts[a.Fence] != nil && a.Order == scheduler.KeepComputing {
+				t.parts[a.Renewed] = r
+			}
+		}
+		t.untrack(a.Fence)
+	}
+	if a.Order == scheduler.KeepComputing {
+		d.Renewed = protoFence(a.Renewed)
+		t.tracked[a.Renewed] = s.resident[a.Fence]
+		t.leased(s.resident[a.Fence], a.Reason)
+	}
+	s.directives = append(s.directives, d)
+}
+
+// taken tells the worker that a report need not be kept.
+func (t *Term) taken(f scheduler.Fence) {
+	p := t.tracked[f]
+	if p == nil {
+		return
+	}
+	t.untrack(f)
+	t.send(p.worker, takenMessage(f))
+}
+
+// untrack forgets a part.
+func (t *Term) untrack(f scheduler.Fence) {
+	delete(t.tracked, f)
+	delete(t.parts, f)
+}
+
+func takenMessage(f scheduler.Fence) *internalv1.LeaderMessage {
+	return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Taken{Taken: &internalv1.Taken{Fence: protoFence(f)}}}
+}

@@ -1,0 +1,97 @@
+package leaderstate
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// The scheduler knows workers by name, and a name is free again when its member is removed. What
+// follows keeps the next worker of a name from inheriting leases, trust or the node's quarantine.
+
+// errRemoved ends the session of a worker that is no longer a member.
+var errRemoved = errors.New("the worker was removed from the cluster")
+
+// readMembers follows who is a member, and who is drained.
+func (t *Term) readMembers() {
+	var members []*fsm.Member
+	t.cfg.State.View(func(s *fsm.State) { members = s.Members() })
+	before := t.members
+	t.members = make(map[scheduler.WorkerID]fsm.NodeID, len(members))
+	drained := map[scheduler.WorkerID]bool{}
+	for _, m := range members {
+		t.members[scheduler.WorkerID(m.Name)] = m.ID
+		if m.Draining {
+			drained[scheduler.WorkerID(m.Name)] = true
+		}
+	}
+	var gone []scheduler.WorkerID
+	for w, id := range before {
+		if t.members[w] != id {
+			gone = append(gone, w)
+		}
+	}
+	slices.Sort(gone) // so that equal states give equal steps
+	for _, w := range gone {
+		t.dismiss(w)
+	}
+	for _, m := range members {
+		if w := scheduler.WorkerID(m.Name); drained[w] != t.drained[w] {
+			t.step(scheduler.Drain{Worker: w, On: drained[w]})
+		}
+	}
+	t.drained = drained
+	t.barNodes()
+}
+
+// removed tells whether a session's worker was removed, or its name belongs to another member by now.
+func (t *Term) removed(s *Session) (revoked bool) {
+	t.cfg.State.View(func(state *fsm.State) { revoked = state.Revoked(s.node) })
+	owner, taken := t.members[s.worker]
+	return revoked || taken && owner != s.node
+}
+
+// dismiss ends the session and the leases of a worker that was removed.
+func (t *Term) dismiss(w scheduler.WorkerID) {
+	if s := t.sessions[w]; s != nil {
+		delete(t.sessions, w)
+		t.do(Close{s, errRemoved})
+	}
+	t.step(scheduler.WorkerLost{Worker: w, Reason: errRemoved.Error(), Dead: true})
+	delete(t.barred, w)
+	t.step(scheduler.WorkerLifted{Worker: w}) // also a quarantine that the log does not hold yet
+}
+
+// barNodes tells the scheduler which names belong to quarantined nodes.
+func (t *Term) barNodes() {
+	barred := map[scheduler.WorkerID]bool{}
+	t.cfg.State.View(func(s *fsm.State) {
+		for _, q := range t.banned {
+			if m, ok := s.Member(q.Node); ok && q.Kind == fsm.QuarantinedNode {
+				barred[scheduler.WorkerID(m.Name)] = true
+			}
+		}
+	})
+	for _, w := range slices.Sorted(maps.Keys(barred)) {
+		if !t.barred[w] {
+			t.step(scheduler.WorkerQuarantined{Worker: w})
+		}
+	}
+	for _, w := range slices.Sorted(maps.Keys(t.barred)) {
+		if !barred[w] {
+			t.step(scheduler.WorkerLifted{Worker: w})
+		}
+	}
+	t.barred = barred
+}
+
+// nodeOf is the identifier of a worker.
+func (t *Term) nodeOf(w scheduler.WorkerID) fsm.NodeID {
+	if s := t.sessions[w]; s != nil {
+		return s.node
+	}
+	return t.members[w]
+}

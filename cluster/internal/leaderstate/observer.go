@@ -1,0 +1,51 @@
+package leaderstate
+
+import (
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// Observer is told what happens, for metrics and health. Its methods must not block.
+type Observer interface {
+	Part(p Part)
+	// Granted tells how long a job waited for its first device.
+	Granted(class string, waited time.Duration)
+	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness". The job
+	// is nil if it is gone.
+	Refused(what string, j *fsm.Job)
+}
+
+// Tracer is an Observer that also wants to know how each job spent its time. Span tells what
+// it has done, from when on, and names and values of what is known of it.
+type Tracer interface {
+	Span(job fsm.JobID, what Span, from time.Time, details ...string)
+}
+
+// Span is what a job has done.
+type Span string
+
+// The spans that a leader knows of.
+const (
+	SpanQueue   Span = "queue"   // until its first device
+	SpanLease   Span = "lease"   // until the worker's report
+	SpanRelease Span = "release" // of a finished proof, until the cluster agrees that it is one
+	SpanJob     Span = "job"     // from its acceptance to its end
+)
+
+// Part is a part's end.
+type Part struct {
+	Family  string
+	Outcome scheduler.Outcome
+	Code    string
+	Wall    time.Duration
+	CPU     time.Duration
+	Bytes   int
+}
+
+type nobody struct{}
+
+func (nobody) Part(Part)                     {}
+func (nobody) Granted(string, time.Duration) {}
+func (nobody) Refused(string, *fsm.Job)      {}

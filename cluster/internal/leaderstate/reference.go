@@ -1,0 +1,29 @@
+package leaderstate
+
+import (
+	"errors"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// ErrInvalidWitness is Reference's answer that a job has no proof.
+var ErrInvalidWitness = errors.New("the witness is invalid")
+
+// reference has the job proved on the portable kernels.
+func (t *Term) reference(a scheduler.RunReference) {
+	if j := t.job(fsm.JobID(a.Job)); j != nil {
+		t.do(Reference{Job: j})
+	} else {
+		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job is gone"})
+	}
+}
+
+// Referenced takes the digest of the reference's proof file, or why there is none.
+func (t *Term) Referenced(r Reference, file fsm.Digest, err error) {
+	e := scheduler.ReferenceResult{Job: scheduler.JobID(r.Job.ID), ProofDigest: file, InvalidWitness: errors.Is(err, ErrInvalidWitness)}
+	if err != nil {
+		e.Err = err.Error()
+	}
+	t.step(e)
+}

@@ -1,0 +1,105 @@
+package leaderstate
+
+import (
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/container"
+	"rpp-node/scheduler"
+)
+
+// proofDigest is that of the proof file in a report.
+func proofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
+	if len(r.ProofFile) > container.MaxBytes {
+		return d, fault.New(fault.CodeTooBig, "a proof file of %d bytes, at most %d", len(r.ProofFile), container.MaxBytes)
+	}
+	d = blake3.Sum256(r.ProofFile)
+	if want, ok := digestOf(r.ProofDigest); !ok || want != d {
+		return fsm.Digest{}, fault.New(fault.CodeCorrupt, "the proof file is not what its digest says")
+	}
+	return d, nil
+}
+
+// arrival is a finished proof as it came in.
+type arrival struct {
+	node   fsm.NodeID
+	file   []byte
+	digest fsm.Digest
+}
+
+// report lets the scheduler decide about a report. The worker keeps a proof until its job
+// has ended, so that a leader that dies meanwhile costs no second one.
+func (t *Term) report(s *Session, e scheduler.Report, m Message) {
+	r := m.raw.GetReport()
+	epoch, file := r.Epoch, r.ProofFile
+	if m.flaw != nil { // it ends the attempt, not the session: in the next, the worker would say the same
+		t.cfg.Log.Error("report of a proof refused", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.flaw)
+		t.cfg.Observer.Refused("worker", nil)
+		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.flaw.Code), m.flaw.Error()
+	}
+	id := fsm.JobID(e.Job)
+	j, p := t.job(id), t.tracked[e.Fence]
+	if epoch == 0 && p != nil { // a release that does not say works in the epoch of its lease
+		epoch = p.epoch
+	}
+	if e.Outcome == scheduler.Proved && t.epochOver(j, epoch) {
+		err := fault.New(fault.CodeKeyEpoch, "the lease is of epoch %d of the family's keys, which is over", epoch)
+		t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", id, "fence", e.Fence, "epoch", epoch, "error", err)
+		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(err.Code), err.Error()
+	}
+	ended := Part{Outcome: e.Outcome, Code: e.Code, Wall: e.Wall, CPU: e.CPU, Bytes: len(file)}
+	if j != nil {
+		ended.Family = j.Family
+	}
+	t.cfg.Observer.Part(ended)
+	if p != nil && p.worker != s.worker {
+		t.cfg.Log.Warn("a worker reports another's part", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
+		t.send(s.worker, takenMessage(e.Fence))
+		return
+	}
+	// Bytes are kept of a job's holders only: others could fill its place with garbage.
+	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
+	if p == nil { // nobody's lease any more; the scheduler will say so
+		p = &part{job: id, worker: s.worker, device: e.Device}
+		t.tracked[e.Fence] = p
+	}
+	if !p.reported && p.job == id {
+		t.reported(p, e, r)
+		t.testify(p, r.Journal)
+	}
+	for i, seat := range p.crew.GetSeats() {
+		if slices.Contains(r.Unreached, uint32(i)) {
+			e.Unreached = append(e.Unreached, scheduler.DeviceID(seat.Device))
+		}
+	}
+	p.reported = true
+	delete(t.parts, e.Fence)
+	if !p.since.IsZero() {
+		t.span(id, SpanLease, p.since, "device", string(p.device), "outcome", e.Outcome.String())
+	}
+	if proved {
+		t.keep(id, &arrival{node: s.node, file: file, digest: e.ProofDigest})
+	}
+	t.step(e)
+	if !proved {
+		t.taken(e.Fence)
+	}
+}
+
+// keep holds a proof until the scheduler has settled which one counts.
+func (t *Term) keep(id fsm.JobID, a *arrival) {
+	list := t.arrivals[id]
+	for _, b := range list {
+		if b.digest == a.digest {
+			return
+		}
+	}
+	if len(list) == arrivalsCount { // the oldest has been judged long since
+		list = slices.Delete(list, 0, 1)
+	}
+	t.arrivals[id] = append(list, a)
+}

@@ -1,0 +1,77 @@
+package leaderstate
+
+import (
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
+	"rpp-node/scheduler"
+)
+
+// Scheduler is what a leader uses of scheduler.Scheduler.
+type Scheduler interface {
+	Step(now time.Time, e scheduler.Event) []scheduler.Action
+	Admit(now time.Time, a scheduler.Ask) scheduler.Verdict
+	Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict
+	Release(reservation uint64)
+	Job(id scheduler.JobID) (scheduler.JobView, bool)
+	View() scheduler.View
+}
+
+// Gather is what a leader uses of release.Gather.
+type Gather interface {
+	Next(now time.Time) ([]release.Asking, time.Time)
+	Signed(r fsm.Receipt) release.Verdict
+	Rejected(id fsm.NodeID, code string) release.Verdict
+	Failed(id fsm.NodeID, now time.Time)
+	SetVoters(ids []fsm.NodeID)
+	Verdict() release.Verdict
+	Receipts() []fsm.Receipt
+	Rejection() (code, reason string)
+}
+
+// Seams wrap the pieces of a term, for the record of the load, the simulator's oracle and its planted
+// bugs. What is nil is taken as it is.
+type Seams struct {
+	Scheduler func(*scheduler.Scheduler) Scheduler
+	Gather    func(*release.Gather) Gather
+}
+
+func (s *Seams) scheduler(inner *scheduler.Scheduler) Scheduler {
+	if s.Scheduler == nil {
+		return inner
+	}
+	return s.Scheduler(inner)
+}
+
+func (s *Seams) gather(inner *release.Gather) Gather {
+	if s.Gather == nil {
+		return inner
+	}
+	return s.Gather(inner)
+}
+
+// Check says what the term keeps that nothing will ever need.
+func (t *Term) Check() error {
+	for _, id := range jobsOf(t.arrivals) {
+		if n := len(t.arrivals[id]); n > arrivalsCount || t.known[id] == 0 {
+			return fmt.Errorf("%d proofs are kept of job %s, which is known: %v", n, id, t.known[id] != 0)
+		}
+	}
+	if n := max(len(t.assemblies), len(t.timelines), len(t.audits)); n > len(t.known) {
+		return fmt.Errorf("%d proofs, timelines or audits are kept of %d jobs", n, len(t.known))
+	}
+	if len(t.tracked) > 0 && len(t.known) == 0 {
+		return fmt.Errorf("books are kept on %d parts, of no job", len(t.tracked))
+	}
+	return nil
+}
+
+// Kept counts the leases that the term remembers, and the proofs that it has not settled.
+func (t *Term) Kept() (parts, proofs int) {
+	for _, list := range t.arrivals {
+		proofs += len(list)
+	}
+	return len(t.tracked), proofs
+}

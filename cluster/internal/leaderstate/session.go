@@ -1,0 +1,170 @@
+package leaderstate
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// Session is a worker that is connected.
+type Session struct {
+	worker  scheduler.WorkerID
+	node    fsm.NodeID
+	version string
+	hello   scheduler.WorkerJoined
+	slow    slowRates
+	// resident is what Hello names, until the scheduler has said which of it counts; directives
+	// are its answers, collected while it takes the worker in.
+	resident   map[scheduler.Fence]*part
+	directives []*internalv1.Directive
+	welcomed   bool
+	early      []Send    // what waits for the welcome
+	heartbeat  uint64    // sequence of the heartbeat that is being answered
+	heard      time.Time // when the worker joined or sent its last heartbeat
+}
+
+// errReplaced ends a session whose worker has opened another.
+var errReplaced = errors.New("the worker has opened another session")
+
+// NewSession reads the first message of a worker whose certificate names it.
+func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (*Session, error) {
+	h := first.GetHello()
+	if h == nil {
+		return nil, fault.New(fault.CodeField, "session: the first message must be hello")
+	}
+	e, err := joined(scheduler.WorkerID(name), h)
+	if err != nil {
+		return nil, err
+	}
+	s := &Session{worker: e.Worker, node: node, version: h.Version, hello: e, resident: map[scheduler.Fence]*part{}}
+	s.slow = slowRatesOf(h.Devices)
+	said := slices.Concat(h.Resident, h.Helping)
+	for i, r := range e.Resident {
+		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, crew: said[i].Crew}
+	}
+	return s, nil
+}
+
+// Message is a worker's, checked.
+type Message struct {
+	raw   *internalv1.WorkerMessage
+	event scheduler.Event
+	flaw  *fault.Error // of a report's proof file
+}
+
+// Read checks a later message. An error ends the session.
+func (s *Session) Read(raw *internalv1.WorkerMessage) (m Message, err error) {
+	m.raw = raw
+	switch of := raw.Of.(type) {
+	case *internalv1.WorkerMessage_Heartbeat:
+		m.event, err = heartbeat(s.worker, of.Heartbeat)
+	case *internalv1.WorkerMessage_Dropped:
+		m.event = scheduler.Dropped{Worker: s.worker, Fence: fenceOf(of.Dropped.Fence), Started: of.Dropped.Started}
+	case *internalv1.WorkerMessage_Report:
+		var e scheduler.Report
+		if e, err = report(s.worker, of.Report); err == nil && e.Outcome == scheduler.Proved {
+			e.ProofDigest, m.flaw = proofDigest(of.Report)
+		}
+		m.event = e
+	default:
+		err = fault.New(fault.CodeField, "session: a message of unknown kind")
+	}
+	return m, err
+}
+
+// Receive takes a message, unless its worker has another session by now.
+func (t *Term) Receive(s *Session, m Message) {
+	if t.sessions[s.worker] != s {
+		return
+	}
+	switch e := m.event.(type) {
+	case scheduler.Heartbeat:
+		s.heartbeat, s.heard = m.raw.GetHeartbeat().Sequence, t.cfg.Now()
+		e.OutboundOnly = t.outboundOnly(s)
+		t.step(e)
+	case scheduler.Report:
+		t.report(s, e, m)
+	case scheduler.Dropped:
+		if p := t.tracked[e.Fence]; p != nil && p.worker != s.worker {
+			return
+		}
+		if !e.Started {
+			t.ended(e.Fence, "given back unstarted")
+			t.untrack(e.Fence)
+		}
+		t.step(e)
+	}
+}
+
+// Join takes a worker in.
+func (t *Term) Join(s *Session) {
+	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
+		t.readMembers()
+	}
+	if t.removed(s) {
+		t.do(Close{s, errRemoved})
+		return
+	}
+	if old := t.sessions[s.worker]; old != nil {
+		t.do(Close{old, errReplaced})
+	}
+	t.sessions[s.worker] = s
+	e := s.hello
+	s.heard, e.OutboundOnly = t.cfg.Now(), t.outboundOnly(s)
+	e.Identity, e.Newcomer = s.node, t.veterans[s.worker] != s.node
+	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
+		return t.epochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
+	})
+	// The scheduler learns only of workers that it knows who is drained.
+	drained := t.drained[s.worker]
+	e.Draining = e.Draining || drained
+	t.step(e)
+	if drained {
+		t.step(scheduler.Drain{Worker: s.worker, On: true})
+	}
+	s.welcomed = true
+	t.send(s.worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{
+		Term: t.number, Leader: t.cfg.Name, Directives: s.directives,
+		HeartbeatMs: t.cfg.Heartbeat.Milliseconds(), LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(),
+	}}})
+	for _, m := range s.early {
+		t.post(m)
+	}
+	s.directives, s.resident, s.early = nil, nil, nil
+	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
+}
+
+func (t *Term) outboundOnly(s *Session) bool {
+	return t.cfg.OutboundOnly != nil && t.cfg.OutboundOnly(s.node)
+}
+
+// Left ends a session.
+func (t *Term) Left(s *Session, why error) {
+	if t.sessions[s.worker] != s {
+		return // it has another by now
+	}
+	delete(t.sessions, s.worker)
+	t.step(scheduler.WorkerLost{Worker: s.worker, Reason: why.Error()})
+	t.cfg.Log.Info("worker left", "worker", s.worker, "reason", why)
+}
+
+// send gives a worker a message, if it is connected.
+func (t *Term) send(w scheduler.WorkerID, m *internalv1.LeaderMessage) {
+	if s := t.sessions[w]; s != nil {
+		t.post(Send{To: s, Message: m})
+	}
+}
+
+// post has a message sent. Welcome goes before everything else.
+func (t *Term) post(m Send) {
+	if m.To.welcomed {
+		t.do(m)
+	} else {
+		m.To.early = append(m.To.early, m)
+	}
+}

@@ -1,0 +1,33 @@
+package leaderstate
+
+import (
+	"maps"
+
+	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/scheduler"
+)
+
+// slowRates are the rates below claimedLeast that a worker has measured, by device and key. The
+// scheduler plans with claimedLeast until it has timed a proof, but operators see the measurement.
+type slowRates map[scheduler.DeviceID]map[string]float64
+
+func slowRatesOf(offers []*internalv1.DeviceOffer) slowRates {
+	slow := slowRates{}
+	for _, o := range offers {
+		rates := map[string]float64{}
+		maps.Copy(rates, o.Rates)
+		maps.Copy(rates, o.VariantRates)
+		maps.DeleteFunc(rates, func(_ string, rate float64) bool { return !(rate > 0 && rate < claimedLeast) })
+		slow[scheduler.DeviceID(o.Name)] = rates
+	}
+	return slow
+}
+
+// show replaces those rates of a device that are still the lower bound.
+func (s slowRates) show(d scheduler.DeviceView) {
+	for key, rate := range s[d.ID] {
+		if d.Rates[key] == claimedLeast {
+			d.Rates[key] = rate
+		}
+	}
+}

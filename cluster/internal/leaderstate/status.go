@@ -1,0 +1,38 @@
+package leaderstate
+
+import (
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// View is what the leader knows beyond the replicated state.
+type View struct {
+	scheduler.View
+	Workers map[string]Worker // connected, by name
+}
+
+// Worker is a worker that is connected.
+type Worker struct {
+	Version string
+	Build   string
+	Silent  bool // its heartbeats have stopped
+}
+
+// View tells how things stand.
+func (t *Term) View() View {
+	v := View{t.scheduler.View(), make(map[string]Worker, len(t.sessions))}
+	for w, s := range t.sessions {
+		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.heard) > t.cfg.Scheduler.SilentAfter}
+	}
+	for _, d := range v.Devices {
+		if s := t.sessions[d.Worker]; s != nil {
+			s.slow.show(d)
+		}
+	}
+	return v
+}
+
+// Job tells what the scheduler knows of a job; false if it has none of that name.
+func (t *Term) Job(id fsm.JobID) (scheduler.JobView, bool) {
+	return t.scheduler.Job(scheduler.JobID(id))
+}

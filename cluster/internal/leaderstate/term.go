@@ -1,0 +1,109 @@
+package leaderstate
+
+import (
+	"bytes"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
+	"rpp-node/scheduler"
+)
+
+// Config is what a Term is made of. All of it is needed, but for Observer, Since and Seams.
+type Config struct {
+	Name      string
+	Now       func() time.Time
+	Log       *slog.Logger
+	State     fsm.Viewer
+	Voters    func() []fsm.NodeID // of the latest configuration
+	Scheduler scheduler.Config
+	Heartbeat time.Duration // how often workers report
+	Observer  Observer
+	// Since says with which version of the log's commands a job's circuit came: workers that
+	// do not know that one are passed over. Without it all know all.
+	Since func(fsm.VariantID) uint32
+	Seams Seams
+	// OutboundOnly says whether other nodes cannot connect to a worker. Nil means that they can.
+	OutboundOnly func(fsm.NodeID) bool
+}
+
+// Term is one node's time as the leader.
+type Term struct {
+	cfg     Config
+	number  uint64
+	effects []Effect
+
+	scheduler  Scheduler
+	events     []scheduler.Event // the one that the scheduler is deciding about, and those that wait
+	wake       time.Time         // when the scheduler wants a tick, zero if it does not
+	asking     time.Time         // when a voter is to be asked again, zero if none is
+	attempts   attempts
+	known      map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
+	sessions   map[scheduler.WorkerID]*Session
+	tracked    map[scheduler.Fence]*part // granted or adopted, and not yet taken
+	parts      map[scheduler.Fence]*part // of those, granted in this term and still leased: they open a witness
+	assemblies map[fsm.JobID]*assembly
+	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
+	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	audits     map[fsm.JobID]*audit
+	auditing   int // of which the reference has not answered
+
+	reservations map[fsm.JobID]uint64
+	members      map[scheduler.WorkerID]fsm.NodeID
+	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
+	drained      map[scheduler.WorkerID]bool
+	barred       map[scheduler.WorkerID]bool // members whose node is quarantined
+	frozen       map[string]bool             // families
+	banned       []fsm.Quarantine            // what the scheduler knows of the quarantine list
+}
+
+// New begins a term from a state that has everything that was committed before it.
+func New(cfg Config, number uint64) *Term {
+	if cfg.Observer == nil {
+		cfg.Observer = nobody{}
+	}
+	t := &Term{
+		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
+		known: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
+		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
+		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
+		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
+	}
+	t.begin()
+	t.veterans = t.members
+	cfg.Log.Info("leading", "term", number, "jobs", len(t.known))
+	return t
+}
+
+// Tick lets time pass.
+func (t *Term) Tick() {
+	if !t.wake.After(t.cfg.Now()) {
+		t.wake = time.Time{} // the step names the next one
+	}
+	t.step(scheduler.Tick{})
+}
+
+// Effects takes what is to be done, in order, and says when a Tick is due.
+func (t *Term) Effects() (list []Effect, tick time.Duration) {
+	t.ask()
+	list, t.effects, tick = t.effects, nil, tickMost
+	for _, at := range []time.Time{t.wake, t.asking} {
+		if !at.IsZero() {
+			tick = min(tick, at.Sub(t.cfg.Now()))
+		}
+	}
+	return list, max(tick, 0)
+}
+
+func (t *Term) do(e Effect) { t.effects = append(t.effects, e) }
+
+// jobsOf lists the keys of a map in an order that does not depend on it.
+func jobsOf[V any](m map[fsm.JobID]V) []fsm.JobID {
+	if len(m) == 0 {
+		return nil
+	}
+	return slices.SortedFunc(maps.Keys(m), func(a, b fsm.JobID) int { return bytes.Compare(a[:], b[:]) })
+}

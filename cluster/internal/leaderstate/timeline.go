@@ -1,0 +1,69 @@
+package leaderstate
+
+import (
+	"strings"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
+	"rpp-node/scheduler"
+)
+
+// record adds a span that ends now to a job's timeline, if it has one.
+func (t *Term) record(id fsm.JobID, s *rppv1.Span, from time.Time) {
+	if r := t.timelines[id]; r != nil {
+		r.Add(s, from, t.cfg.Now())
+	}
+}
+
+// leased begins a part's span, unless it has one.
+func (t *Term) leased(p *part, reason string) {
+	if p.span != nil || t.known[p.job] == 0 {
+		return
+	}
+	if t.timelines[p.job] == nil {
+		t.timelines[p.job] = new(timeline.Recorder)
+	}
+	p.span = &rppv1.Span{Kind: timeline.Lease, Name: "prove", Device: string(p.device), Reason: reason}
+	if p.crew.GetSeat() > 0 {
+		p.span.Name = "help"
+	} else if p.crew != nil {
+		p.span.Name = "conduct"
+	}
+	t.record(p.job, p.span, t.cfg.Now())
+}
+
+// ended ends the span of a lease, and the right to read its witness.
+func (t *Term) ended(f scheduler.Fence, outcome string) {
+	delete(t.parts, f)
+	if p := t.tracked[f]; p != nil {
+		timeline.End(p.span, t.cfg.Now(), outcome)
+	}
+}
+
+// reported ends it by its report, which says more than whatever has ended it before.
+func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
+	if r := t.timelines[p.job]; r != nil && p.span != nil {
+		p.span.Outcome = ""
+		t.ended(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
+		r.Reported(p.span, t.cfg.Now(), m, p.crew.GetSeats())
+	}
+}
+
+// shelve lets the timeline of a job go that the scheduler has no more.
+func (t *Term) shelve(id fsm.JobID, j *fsm.Job) {
+	if r := t.timelines[id]; r != nil && j != nil && !j.Live() {
+		t.do(Shelve{j, r.Timeline(t.cfg.Now(), "not reported")})
+	}
+	delete(t.timelines, id)
+}
+
+// Timeline is that of a live job; nil if it has had no lease in this term.
+func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
+	if r := t.timelines[id]; r != nil {
+		return r.Timeline(t.cfg.Now(), "")
+	}
+	return nil
+}

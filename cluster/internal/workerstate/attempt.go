@@ -1,0 +1,123 @@
+package workerstate
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/worker/device"
+)
+
+// Result is a proof.
+type Result struct {
+	ProofFile []byte
+	Usage     device.Usage
+}
+
+// Fetched says that a part's inputs are here, or will not come; and which seats a conductor could not reach.
+func (b *Books) Fetched(p *Part, unreached []uint32) {
+	p.fetched, p.fetchedAt, p.unreached = true, b.cfg.Now(), unreached
+}
+
+// begin has a free device run its next part.
+func (b *Books) begin(d *Device) {
+	p := d.Next()
+	if p == nil || d.busy != nil {
+		return
+	}
+	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
+	d.busy, p.state, p.began = p, running, b.cfg.Now()
+	d.Stage.Store(nil)
+	b.do(Run{p})
+}
+
+// Ended takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
+func (b *Books) Ended(p *Part, result *Result, err error) {
+	p.Device.busy = nil
+	r := outcome(result, err)
+	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(b.cfg.Now().Sub(p.began))
+	if r.Unreached = p.unreached; p.Helps() && err == nil {
+		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
+	}
+	if r.StagesMs == nil {
+		r.StagesMs = map[string]float64{}
+	}
+	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.granted), 0)), millis(max(p.began.Sub(p.fetchedAt), 0))
+	b.log(p, r)
+	if p.given {
+		return
+	}
+	if result != nil && p.Crew == nil {
+		p.Device.learn(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
+	}
+	p.state, p.report = finished, r
+	b.reports = append(b.reports, p)
+	b.bound()
+	b.send(reportMessage(r))
+}
+
+// outcome is the report of an attempt, but for what the part says.
+func outcome(result *Result, err error) *internalv1.PartReport {
+	if err == nil {
+		digest := blake3.Sum256(result.ProofFile)
+		r := &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_PROVED, ProofFile: result.ProofFile, ProofDigest: digest[:]}
+		measure(r, &result.Usage)
+		return r
+	}
+	var e *device.Error
+	if errors.As(err, &e) {
+		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: plain(e.Reason)}
+		measure(r, &e.Usage)
+		return r
+	}
+	f := fault.Of(err)
+	return &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_UNAVAILABLE, Code: string(f.Code), Reason: plain(err.Error())}
+}
+
+func measure(r *internalv1.PartReport, u *device.Usage) {
+	r.CpuMs, r.PeakBytes, r.Cells, r.Journal = millis(u.CPU), u.PeakBytes, u.Cells, u.Journal
+	for _, s := range u.Stages {
+		if r.StagesMs == nil {
+			r.StagesMs = map[string]float64{}
+		}
+		r.StagesMs[s.Name] += millis(s.Wall)
+	}
+}
+
+func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
+
+// bound lets the oldest reports go that are more than a worker keeps.
+func (b *Books) bound() {
+	size := 0
+	for _, p := range b.reports {
+		size += len(p.report.ProofFile)
+	}
+	for len(b.reports) > MaxReports || (size > MaxReportBytes && len(b.reports) > 1) {
+		p := b.reports[0]
+		size -= len(p.report.ProofFile)
+		b.cfg.Log.Warn("report given up: too many wait for a leader", "fence", p.fence)
+		b.giveUp(p)
+	}
+}
+
+func (b *Books) log(p *Part, r *internalv1.PartReport) {
+	args := []any{
+		"target", "plonky3", "device", p.Device.Name, "job", p.Spec.ID(), "family", p.Spec.Family, "variant", p.Spec.Variant, "epoch", p.epoch,
+		"fingerprint", fmt.Sprintf("%x", p.Spec.Fingerprint), "ms", r.WallMs, "bytes", len(r.ProofFile),
+	}
+	if r.Outcome == internalv1.Outcome_OUTCOME_PROVED {
+		b.cfg.Log.Info("proved", args...)
+		return
+	}
+	if r.Outcome == internalv1.Outcome_OUTCOME_HELPED {
+		b.cfg.Log.Info("helped", args...)
+		return
+	}
+	b.cfg.Log.Warn("not proved", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
+}

@@ -1,0 +1,147 @@
+package workerstate
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+)
+
+// Config is what books are kept by.
+type Config struct {
+	Version, Build string
+	Commands       uint32 // the newest version of the log's commands that this release knows
+	Shares         bool   // it takes seats in proofs that are split
+	Devices        []Info
+	// Cost predicts what a spec takes on that many threads.
+	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
+	Log  *slog.Logger
+	Now  func() time.Time
+}
+
+// Books are a worker's parts, queues and reports.
+type Books struct {
+	Devices []*Device // as in Config
+
+	cfg     Config
+	parts   map[Fence]*Part // waiting, running or finished
+	reports []*Part         // finished, oldest first
+	session *Session        // that is open, once it is welcome
+	refused int             // sessions in a row that did not last
+	drain   bool
+	reclaim time.Time // zero if there is no notice
+	effects []Effect
+}
+
+// Effect is what the owner is to do: one of the types below.
+type Effect interface{ effect() }
+
+// Send says that the session has something for Session.Next.
+type Send struct{}
+
+// Fetch gets what a part is proved from. Books.Fetched hears of it, unless Stop comes first.
+type Fetch struct {
+	Part  *Part
+	Grant *internalv1.Grant
+}
+
+// Run has a part's device work on it. Books.Ended hears of it once, even after Stop.
+type Run struct{ Part *Part }
+
+// Stop ends what is done for a part: it has left the books.
+type Stop struct {
+	Part    *Part
+	Running bool
+}
+
+func (Send) effect()  {}
+func (Fetch) effect() {}
+func (Run) effect()   {}
+func (Stop) effect()  {}
+
+// New opens empty books.
+func New(cfg Config) (*Books, error) {
+	b := &Books{cfg: cfg, parts: map[Fence]*Part{}}
+	for i, info := range cfg.Devices {
+		if b.device(info.Name) != nil {
+			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
+		}
+		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}})
+	}
+	return b, nil
+}
+
+func (b *Books) device(name string) *Device {
+	for _, d := range b.Devices {
+		if d.Name == name {
+			return d
+		}
+	}
+	return nil
+}
+
+// Effects takes what is to be done, in order. Heartbeats tell of the books as they are then.
+func (b *Books) Effects() (list []Effect) {
+	for _, d := range b.Devices {
+		b.begin(d)
+	}
+	if b.session != nil {
+		b.session.books.Store(b.snapshot())
+	}
+	list, b.effects = b.effects, nil
+	return list
+}
+
+func (b *Books) do(e Effect) { b.effects = append(b.effects, e) }
+
+// Parts lists what waits, runs or is finished, by fence.
+func (b *Books) Parts() []*Part {
+	return slices.SortedFunc(maps.Values(b.parts), func(p, q *Part) int { return p.fence.Compare(q.fence) })
+}
+
+// Close gives everything up, and takes nothing more.
+func (b *Books) Close() {
+	b.drain = true
+	for _, p := range b.Parts() {
+		b.giveUp(p)
+	}
+}
+
+// send gives a message to the open session, if there is one.
+func (b *Books) send(m *internalv1.WorkerMessage) {
+	if b.session != nil {
+		b.session.post(m)
+		b.do(Send{})
+	}
+}
+
+// giveUp takes a part out of the books and stops what is done for it.
+func (b *Books) giveUp(p *Part) {
+	if p.given {
+		return
+	}
+	p.given, p.report = true, nil
+	delete(b.parts, p.fence)
+	same := func(q *Part) bool { return q == p }
+	p.Device.queue = slices.DeleteFunc(p.Device.queue, same)
+	b.reports = slices.DeleteFunc(b.reports, same)
+	b.do(Stop{p, p.state == running})
+}
+
+// refence puts a part under another fence.
+func (b *Books) refence(p *Part, f Fence) {
+	delete(b.parts, p.fence)
+	p.fence = f
+	b.parts[f] = p
+	if p.report != nil {
+		p.report = proto.CloneOf(p.report) // the other may be on its way out
+		p.report.Fence = f.Message()
+	}
+}

@@ -1,0 +1,41 @@
+package workerstate
+
+import "time"
+
+// Drain closes intake and hands back what waits.
+func (b *Books) Drain() {
+	b.drain = true
+	for _, d := range b.Devices {
+		for len(d.queue) > 0 {
+			b.handBack(d.queue[0], "the worker drains")
+		}
+	}
+}
+
+// handBack gives a part up and tells the leader.
+func (b *Books) handBack(p *Part, why string) {
+	b.cfg.Log.Info("part handed back", "fence", p.fence, "started", p.state != waiting, "reason", why)
+	b.giveUp(p)
+	b.send(dropped(p.fence, p.state != waiting))
+}
+
+// Reclaim says that the machine will be gone at that time (a spot instance's notice). The
+// worker drains; parts that will not be proved in time are handed back at once, others
+// when their time comes.
+func (b *Books) Reclaim(at time.Time) {
+	b.reclaim = at
+	b.Drain()
+	for _, d := range b.Devices {
+		p := d.busy
+		if p == nil || p.given {
+			continue
+		}
+		rate := d.Rates[p.Spec.Family]
+		if rate <= 0 {
+			continue
+		}
+		if end := p.began.Add(time.Duration(float64(p.cells) / rate * float64(time.Second))); end.After(at.Add(-ReclaimMargin)) {
+			b.handBack(p, "the machine is reclaimed before it is proved")
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package workerstate
+
+import (
+	"bytes"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// Message is a leader's, with what takes time to find out about it.
+type Message struct {
+	raw *internalv1.LeaderMessage
+	// Of a grant: its part, or why it is declined.
+	part   *Part
+	code   fault.Code
+	reason string
+}
+
+// Read prepares a message for Receive.
+func (b *Books) Read(raw *internalv1.LeaderMessage) Message {
+	m := Message{raw: raw}
+	if g := raw.GetGrant(); g != nil {
+		m.part, m.code, m.reason = b.partOf(g)
+	}
+	return m
+}
+
+func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
+	d := b.device(g.Device)
+	if d == nil {
+		return nil, fault.CodeNoDevice, "this worker has no device of that name"
+	}
+	sp, err := spec.Decode(g.Spec)
+	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
+		return nil, fault.CodeField, "the grant is not of a job that this release reads"
+	}
+	cost, err := b.cfg.Cost(sp, d.Threads)
+	if err != nil {
+		return nil, fault.CodeFamily, err.Error()
+	}
+	if c := g.Crew; c != nil {
+		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax {
+			return nil, fault.CodeField, "this worker takes no such seat"
+		}
+		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
+	}
+	if d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
+		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
+		return nil, fault.CodeNoDevice, err.Error()
+	}
+	return &Part{
+		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
+		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
+	}, "", ""
+}
+
+// granted takes a part in, or declines it.
+func (b *Books) granted(m Message) {
+	g, p := m.raw.GetGrant(), m.part
+	lease := leaseOr(g.LeaseMs, b.session.Lease)
+	if p != nil {
+		m.code, m.reason = b.admit(g, p.Device, lease)
+	}
+	if m.code != "" {
+		b.send(declined(g, m.code, m.reason))
+		return
+	}
+	if b.parts[p.fence] != nil {
+		return // known already, or an older lease of it renewed
+	}
+	p.deadline = b.cfg.Now().Add(lease)
+	b.parts[p.fence] = p
+	p.Device.queue = append(p.Device.queue, p)
+	b.do(Fetch{p, g})
+}
+
+// admit says whether a part may be taken in, and why not. A lease of a job that the device
+// has already takes the place of the older one.
+func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
+	f := FenceOf(g.Fence)
+	if p := b.parts[f]; p != nil {
+		if p.report != nil { // the leader has not heard of it
+			b.send(reportMessage(p.report))
+		}
+		return "", ""
+	}
+	for _, p := range b.parts {
+		if p.Device != d || !bytes.Equal(p.Job[:], g.Job) {
+			continue
+		}
+		if p.fence.Compare(f) > 0 {
+			return fault.CodeStaleFence, "the device has the job under a later fence"
+		}
+		if p.Crew != nil || g.Crew != nil { // a seat is good in its own crew only
+			b.giveUp(p)
+			break
+		}
+		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
+			b.cfg.Log.Info("part given up: it is of an earlier epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
+			b.giveUp(p)
+			break
+		}
+		p.deadline = b.cfg.Now().Add(lease)
+		b.refence(p, f)
+		if p.report != nil {
+			b.send(reportMessage(p.report))
+		}
+		return "", ""
+	}
+	isAlone := func(p *Part) bool { return p.Alone }
+	switch {
+	case d.stuck:
+		return fault.CodeNoDevice, reasonStuck
+	case b.drain:
+		return fault.CodeNoDevice, "the worker drains"
+	case d.resident(isAlone):
+		return fault.CodeNoDevice, "the device has a part that must be alone"
+	case len(d.queue) >= MaxWaiting:
+		return fault.CodeOverload, "the device's queue is full"
+	}
+	return "", ""
+}
+
+// declined is the report of a part that was not taken in. It is sent once: a worker that
+// reconnects does not list the part, which says the same.
+func declined(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
+	return reportMessage(&internalv1.PartReport{
+		Job: g.Job, Fence: g.Fence, Device: g.Device,
+		Epoch: g.Epoch, Outcome: internalv1.Outcome_OUTCOME_DECLINED, Code: string(code), Reason: plain(reason),
+	})
+}
+
+func reportMessage(r *internalv1.PartReport) *internalv1.WorkerMessage {
+	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Report{Report: r}}
+}

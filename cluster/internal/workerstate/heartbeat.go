@@ -1,0 +1,98 @@
+package workerstate
+
+import (
+	"maps"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+)
+
+// snapshot is what a heartbeat says of the books.
+type snapshot struct {
+	devices  []deviceSnapshot
+	draining bool
+	reclaim  time.Time
+}
+
+type deviceSnapshot struct {
+	*Device
+	running *Fence
+	began   time.Time
+	waiting []Fence
+}
+
+func (b *Books) snapshot() *snapshot {
+	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
+	for _, dev := range b.Devices {
+		d := deviceSnapshot{Device: dev}
+		if p := dev.busy; p != nil && !p.given {
+			f := p.fence
+			d.running, d.began = &f, p.began
+		}
+		for _, p := range dev.queue {
+			d.waiting = append(d.waiting, p.fence)
+		}
+		s.devices = append(s.devices, d)
+	}
+	return s
+}
+
+// fences are the leases that the snapshot announces.
+func (s *snapshot) fences() []Fence {
+	var list []Fence
+	for _, d := range s.devices {
+		if d.running != nil {
+			list = append(list, *d.running)
+		}
+		list = append(list, d.waiting...)
+	}
+	return list
+}
+
+func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMessage {
+	h := &internalv1.Heartbeat{Sequence: sequence, Draining: s.draining}
+	if !s.reclaim.IsZero() {
+		h.ReclaimMs = s.reclaim.UnixMilli()
+	}
+	for _, d := range s.devices {
+		m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
+		if d.running != nil {
+			m.Running = d.running.Message()
+			m.RunningMs = now.Sub(d.began).Milliseconds()
+			if stage := d.Stage.Load(); stage != nil {
+				m.Stage = *stage
+			}
+		}
+		for _, f := range d.waiting {
+			m.Waiting = append(m.Waiting, f.Message())
+		}
+		h.Devices = append(h.Devices, m)
+	}
+	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{Heartbeat: h}}
+}
+
+// announced is what a heartbeat said, until it is answered.
+type announced struct {
+	at     time.Time
+	fences []Fence
+}
+
+// Beat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
+func (s *Session) Beat(now time.Time) {
+	books := s.books.Load()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.beats++
+	delete(s.sent, s.beats-maxBeats)
+	s.sent[s.beats] = announced{now, books.fences()}
+	s.beat = books.message(s.beats, now)
+}
+
+// answered takes a heartbeat out, and all before it.
+func (s *Session) answered(sequence uint64) (announced, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a, ok := s.sent[sequence]
+	maps.DeleteFunc(s.sent, func(n uint64, _ announced) bool { return n <= sequence })
+	return a, ok
+}

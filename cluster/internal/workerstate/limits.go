@@ -1,0 +1,35 @@
+package workerstate
+
+import "time"
+
+const (
+	// MaxWaiting bounds the parts that wait for a device.
+	MaxWaiting = 4
+	// MaxReports and MaxReportBytes bound the reports that are kept until they are taken;
+	// the oldest goes first. The leader notices that a part is gone.
+	MaxReports     = 16
+	MaxReportBytes = 64 << 20
+	// MaxLease bounds what a leader may ask for; MinHeartbeat and MaxHeartbeat too.
+	MaxLease     = time.Hour
+	MinHeartbeat = 10 * time.Millisecond
+	MaxHeartbeat = 30 * time.Second
+	// MaxDevices bounds the devices of a worker.
+	MaxDevices = 64
+
+	// MaxReasonBytes bounds the reason in a report; a leader takes no longer one.
+	MaxReasonBytes = 512
+
+	// ConductorWait is how long a helper waits for its conductor's call.
+	ConductorWait = 3 * time.Second
+
+	// maxBeats is how many heartbeats may wait for their renewal.
+	maxBeats = 64
+	// WelcomeTimeout is how long a leader may take to answer Hello.
+	WelcomeTimeout = 3 * time.Second
+	// pauseMin is the pause before the second attempt to open a session; each further one
+	// doubles it up to PauseMax, and half of each pause is chance.
+	pauseMin = 50 * time.Millisecond
+	PauseMax = time.Second
+	// ReclaimMargin is how long before a reclaim a running part is handed back.
+	ReclaimMargin = 2 * time.Second
+)

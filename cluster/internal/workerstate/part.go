@@ -1,0 +1,122 @@
+package workerstate
+
+import (
+	"bytes"
+	"sync/atomic"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/spec"
+)
+
+// state is how far a part has come. A part that is given up leaves the books.
+type state uint8
+
+const (
+	waiting state = iota
+	running
+	finished // its report waits to be taken
+)
+
+// Part is a lease to work on a job on a device. Its exported fields never change.
+type Part struct {
+	Job       [32]byte
+	Spec      *spec.Spec
+	Device    *Device
+	TimeLimit time.Duration
+	Alone     bool
+	Crew      *internalv1.Crew // nil for a whole proof
+
+	cells     uint64
+	epoch     uint64 // of the job's keys; 0 if the leader does not say
+	fence     Fence
+	state     state
+	deadline  time.Time
+	began     time.Time // zero while it waits
+	granted   time.Time
+	fetched   bool
+	fetchedAt time.Time
+	unreached []uint32 // seats
+	given     bool     // given up
+	report    *internalv1.PartReport
+}
+
+// Deadline is when its lease ends, Fence the one under which it stands at present.
+func (p *Part) Deadline() time.Time { return p.deadline }
+func (p *Part) Fence() Fence        { return p.fence }
+
+// Helps says whether the part is a helper's.
+func (p *Part) Helps() bool { return p.Crew.GetSeat() > 0 }
+
+// Seat finds the helper's part that was granted under a fence, if a node is its conductor.
+func (b *Books) Seat(conductor [32]byte, f Fence) *Part {
+	for _, p := range b.Parts() {
+		if p.Helps() && FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) == f && bytes.Equal(p.Crew.Seats[0].Node, conductor[:]) {
+			return p
+		}
+	}
+	return nil
+}
+
+// Info is what a device is; it does not change.
+type Info struct {
+	Name    string // unique on its worker
+	Kind    string // cpu-avx512, …
+	Threads int
+	// MemoryBytes is the most that a task may take, 0 for no limit.
+	MemoryBytes int64
+}
+
+// Device is a device with its queue.
+type Device struct {
+	Info
+	Index int
+	Rates map[string]float64 // cells a second, by family
+	// Stage and ResidentBytes are for heartbeats. Whoever runs a part writes them, at any time.
+	Stage         atomic.Pointer[string]
+	ResidentBytes atomic.Int64
+
+	queue []*Part // oldest first
+	busy  *Part
+	stuck bool
+}
+
+// Busy is the part that runs, if any does; Waiting counts those behind it.
+func (d *Device) Busy() *Part  { return d.busy }
+func (d *Device) Waiting() int { return len(d.queue) }
+
+// Next is the part to run next: the oldest whose inputs are here, or known to be missing.
+// One that must be alone waits until it is.
+func (d *Device) Next() *Part {
+	for _, p := range d.queue {
+		if p.fetched && (!p.Alone || len(d.queue) == 1) {
+			return p
+		}
+	}
+	return nil
+}
+
+// resident says whether a part of that kind waits or runs.
+func (d *Device) resident(is func(*Part) bool) bool {
+	for _, p := range d.queue {
+		if is(p) {
+			return true
+		}
+	}
+	return d.busy != nil && is(d.busy)
+}
+
+// learn corrects a device's rate by what a part took.
+func (d *Device) learn(family string, cells uint64, took time.Duration) {
+	if cells == 0 || took <= 0 {
+		return
+	}
+	rate := float64(cells) / took.Seconds()
+	if old, ok := d.Rates[family]; ok {
+		rate = old + (rate-old)*learning
+	}
+	d.Rates[family] = rate
+}
+
+// learning is the weight of the last part in a rate.
+const learning = 0.25

@@ -1,0 +1,162 @@
+package workerstate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+)
+
+// Session is one with a leader. Nobody waits for its stream: messages queue up, bounded by the
+// parts that there are.
+type Session struct {
+	Hello *internalv1.WorkerMessage // goes first
+	// Once it is welcome: how often to Beat, and how long the leader may be silent.
+	Every, Lease time.Duration
+
+	began time.Time
+	known []*Part // that Hello names
+	books atomic.Pointer[snapshot]
+
+	mu    sync.Mutex // guards the rest
+	beats uint64
+	sent  map[uint64]announced
+	beat  *internalv1.WorkerMessage
+	queue []*internalv1.WorkerMessage
+}
+
+func (d *Device) offer() *internalv1.DeviceOffer {
+	o := &internalv1.DeviceOffer{
+		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
+		Rates: map[string]float64{}, VariantRates: map[string]float64{},
+	}
+	if d.stuck {
+		o.Stuck, o.MemoryBytes = true, 1
+	}
+	for key, rate := range d.Rates {
+		if strings.Contains(key, "/") {
+			o.VariantRates[key] = rate
+		} else {
+			o.Rates[key] = rate
+		}
+	}
+	return o
+}
+
+// Open begins a session.
+func (b *Books) Open() *Session {
+	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
+	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
+	for _, d := range b.Devices {
+		h.Devices = append(h.Devices, d.offer())
+	}
+	for _, p := range s.known {
+		list := &h.Resident
+		if p.Helps() {
+			list = &h.Helping
+		}
+		*list = append(*list, &internalv1.Resident{
+			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
+			Epoch: p.epoch, Crew: p.Crew,
+		})
+	}
+	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}
+	return s
+}
+
+// Welcome takes the leader's first message. An error ends the session.
+func (b *Books) Welcome(s *Session, first *internalv1.LeaderMessage) error {
+	m := first.GetWelcome()
+	if m == nil {
+		return fmt.Errorf("worker: the leader's first message is %T, want welcome", first.GetOf())
+	}
+	every, lease := time.Duration(m.HeartbeatMs)*time.Millisecond, time.Duration(m.LeaseMs)*time.Millisecond
+	if every < MinHeartbeat || every > MaxHeartbeat || lease < every || lease > MaxLease {
+		return fmt.Errorf("worker: the leader asks for a heartbeat every %s and leases of %s", every, lease)
+	}
+	b.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
+	s.Every, s.Lease, b.session = every, lease, s
+	b.follow(m.Directives)
+	for _, p := range b.reports {
+		b.send(reportMessage(p.report))
+	}
+	return nil
+}
+
+// follow gives up those parts of Hello that the leader does not want kept.
+func (b *Books) follow(directives []*internalv1.Directive) {
+	keep := map[Fence]Fence{}
+	for _, d := range directives {
+		if d.Order == internalv1.Order_ORDER_KEEP_COMPUTING {
+			keep[FenceOf(d.Fence)] = FenceOf(cmp.Or(d.Renewed, d.Fence))
+		}
+	}
+	var kept []*Part
+	for _, p := range b.session.known {
+		switch renewed, ok := keep[p.fence]; {
+		case p.given:
+		case !ok:
+			b.cfg.Log.Info("part given up: the leader does not want it", "fence", p.fence)
+			b.giveUp(p)
+		default: // all leave their old fences before any takes its new one
+			delete(b.parts, p.fence)
+			p.fence, p.deadline = renewed, b.cfg.Now().Add(b.session.Lease)
+			kept = append(kept, p)
+		}
+	}
+	for _, p := range kept {
+		b.refence(p, p.fence)
+	}
+}
+
+// Receive does what a later message asks. An error ends the session.
+func (b *Books) Receive(m Message) error {
+	switch of := m.raw.GetOf().(type) {
+	case *internalv1.LeaderMessage_Grant:
+		b.granted(m)
+	case *internalv1.LeaderMessage_Revoke:
+		b.revoked(of.Revoke)
+	case *internalv1.LeaderMessage_Renewal:
+		b.renewed(of.Renewal)
+	case *internalv1.LeaderMessage_Taken:
+		b.taken(FenceOf(of.Taken.GetFence()))
+	default:
+		return fmt.Errorf("worker: the leader sends %T", of)
+	}
+	return nil
+}
+
+// Broken ends a session, or an attempt to open one, and says how long to pause before the next.
+// chance is from 0 to 1.
+func (b *Books) Broken(chance float64) time.Duration {
+	// One that ends at once was taken over: by a copy of this node, for instance.
+	if b.session != nil && b.cfg.Now().Sub(b.session.began) > PauseMax {
+		b.refused = 0
+	}
+	d := min(pauseMin<<min(b.refused, 10), PauseMax)
+	b.session = nil
+	b.refused++
+	return d/2 + time.Duration(chance*float64(d/2))
+}
+
+func (s *Session) post(m *internalv1.WorkerMessage) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queue = append(s.queue, m)
+}
+
+// Next takes the message to send, nil if there is none.
+func (s *Session) Next() (m *internalv1.WorkerMessage) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if m, s.beat = s.beat, nil; m == nil && len(s.queue) > 0 {
+		m = s.queue[0]
+		s.queue = slices.Delete(s.queue, 0, 1)
+	}
+	return m
+}

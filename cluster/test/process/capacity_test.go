@@ -1,0 +1,231 @@
+//go:build linux
+
+package process
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
+	"rpp-node/prover/device"
+)
+
+// waiting makes every proof last 0.85 to 1.15 s, by its job's name. Little of that is work, so it
+// hardly matters what else the machine does.
+var waiting = []patch{{
+	"cluster/worker/device/serve.go", "usage := meter.end()",
+	"time.Sleep(time.Until(meter.start.Add(time.Duration(850+300*int(spec.IDOf(t.Spec)[0])/255) * time.Millisecond)))\n\tusage := meter.end()",
+}}
+
+// Jobs come at random during episodes, so many that two devices are busy for two thirds of the time.
+// After each a pause lets three devices finish, so that its p95 is an outcome of its own.
+const (
+	episodesCount = 20
+	episodeJobs   = 24 // on average
+	episodeLength = 18 * time.Second
+	episodePause  = 2 * time.Second
+	episodeEvery  = episodeLength + episodePause
+	planTargetMS  = 2200
+)
+
+// trial is a cluster with so many devices under that load.
+type trial struct {
+	*rig
+	devices  int
+	began    time.Time
+	episodes [][]float64 // milliseconds from acceptance to release, as clients are told
+}
+
+func newTrial(t *testing.T, program string, devices int) *trial {
+	r := &trial{devices: devices, rig: newRig(t, 1, &tally{}, options{program: program, workers: devices, adapt: func(_ string, c *config.Config) {
+		c.Cluster.SecurityFloor, c.Log.Level, c.Advanced = 0, "warn", config.Default().Advanced
+		c.Advanced.Election, c.Limits.QueueWait = config.Duration(3*time.Second), config.Duration(time.Hour)
+	}})}
+	r.validator("acme")
+	for round := 0; !r.warm(); round++ {
+		if round == 30 || t.Failed() {
+			r.fatal("not every device has proved")
+		}
+		var jobs sync.WaitGroup
+		for i := range 2 * devices {
+			jobs.Go(func() { r.prove(witness(16, uint64(100*round+i))) })
+		}
+		jobs.Wait()
+	}
+	return r
+}
+
+// warm says whether every device has the key and has been timed, and status knows what another would bring.
+func (r *trial) warm() bool {
+	s, _ := r.clusterStatus()
+	workers := s.GetCapacity().GetWorkers()
+	return len(workers) == r.devices && !slices.ContainsFunc(workers, func(w *rppv1.WorkerCapacity) bool { return w.ProofsPerHour == 0 || w.AnotherPerHour == 0 })
+}
+
+func (r *trial) prove(witness []byte) (ms float64) {
+	ctx, c := r.t.Context(), r.access("acme")
+	var job *rppv1.Job
+	var err error
+	if r.await("a released job", time.Minute, func() bool {
+		var resp *connect.Response[rppv1.SubmitResponse]
+		if resp, err = c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Profile: "fast", Hash: "keccak", Witness: witness})); err == nil {
+			job, err = c.Watch(ctx, [32]byte(resp.Msg.Job.Id), func(*rppv1.Job) error { return nil })
+		}
+		return err == nil
+	}) != nil || job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		r.t.Errorf("job %v: %v", job, err)
+	}
+	return float64(job.GetFinishedMs() - job.GetAcceptedMs())
+}
+
+// play has the same arrivals in every trial, and other jobs: how long each takes is a trial's own luck.
+func (r *trial) play(episodes int, wait time.Duration) {
+	r.began, r.episodes = time.Now().Add(wait), make([][]float64, episodes)
+	random := rand.New(rand.NewPCG(1, 1))
+	var jobs sync.WaitGroup
+	var mu sync.Mutex
+	for i := range episodes * episodeJobs {
+		episode, body := random.IntN(episodes), witness(16, uint64(r.devices<<20+i))
+		at := r.began.Add(time.Duration(episode)*episodeEvery + time.Duration(random.Int64N(int64(episodeLength))))
+		jobs.Go(func() {
+			time.Sleep(time.Until(at))
+			ms := r.prove(body)
+			mu.Lock()
+			defer mu.Unlock()
+			r.episodes[episode] = append(r.episodes[episode], ms)
+		})
+	}
+	jobs.Wait()
+}
+
+func (r *trial) p95(from, to int) float64 {
+	ms := slices.Sorted(slices.Values(slices.Concat(r.episodes[from:to]...)))
+	return ms[int(math.Ceil(0.95*float64(len(ms))))-1]
+}
+
+// capacityAnswer is what the gate reads of any of the commands.
+type capacityAnswer struct {
+	Jobs    int
+	Devices []struct{ Busy float64 }
+	Wanted  map[string]int
+	Cheaper struct{ Devices map[string]int } `json:"next_cheaper"`
+	Fleet   struct {
+		Assumed bool
+		All     struct {
+			P95 struct {
+				Value   float64
+				Service struct{ Low, High float64 }
+			} `json:"p95_ms"`
+		}
+	}
+}
+
+// ask runs 'rpp-node capacity' about some episodes.
+func (r *trial) ask(from, to int, args ...string) (a capacityAnswer) {
+	at := func(episode int) string {
+		return r.began.Add(time.Duration(episode) * episodeEvery).Format(time.RFC3339Nano)
+	}
+	out, err := r.nodes[0].do(slices.Concat([]string{"capacity"}, args, []string{"--as", r.people["operator"], "--since", at(from), "--until", at(to), "--json"})...)
+	if err == nil {
+		err = json.Unmarshal([]byte(out), &a)
+	}
+	if err != nil || a.Fleet.Assumed {
+		r.t.Fatalf("want an answer by measured times: %v\n%s", err, out)
+	}
+	return a
+}
+
+// kinds writes a file of so many of the trial's devices.
+func (r *trial) kinds(count int) string {
+	name := filepath.Join(r.dir, "kinds.toml")
+	text := fmt.Sprintf("[[kind]]\nname = 'slow'\nlike = '%s-1t'\nprice = 1\ncount = %d\n", device.NewCPU(1).Name(), count)
+	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+		r.t.Fatal(err)
+	}
+	return name
+}
+
+// TestCapacityGate foretells a cluster of three devices from the recording of one of two. They run
+// side by side, so that both meet the same machine.
+func TestCapacityGate(t *testing.T) {
+	if os.Getenv("GATE") == "" {
+		t.Skip("run it with 'make gate-capacity'")
+	}
+	if unavailable != "" {
+		fmt.Println("capacity skipped:", unavailable)
+		t.Skip(unavailable)
+	}
+	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
+	n := max(episodesCount/max(scale, 1), 2)
+	program, err := faultyProgram(t.TempDir(), waiting)
+	if err != nil {
+		t.Fatal(err)
+	}
+	two, three := newTrial(t, program, 2), newTrial(t, program, 3)
+	var both sync.WaitGroup
+	both.Go(func() { two.play(n, 2*time.Second) })
+	both.Go(func() { three.play(n, 4500*time.Millisecond) }) // not in step, or they would always want a core at once
+	both.Wait()
+
+	recording := filepath.Join(two.dir, "load.jsonl")
+	recorded, load := two.ask(0, n, "record", "-o", recording).Jobs, 0.0
+	for _, d := range two.ask(0, n, "report", "--load", recording).Devices {
+		load += d.Busy / 2 * float64(episodeEvery) / float64(episodeLength)
+	}
+	simulate := func(devices, from, to int) capacityAnswer {
+		return two.ask(from, to, "simulate", "--load", recording, "--rates", recording, "--fleet", two.kinds(devices))
+	}
+	saidTwo, saidThree := simulate(2, 0, n).Fleet.All.P95.Value, simulate(3, 0, n).Fleet.All.P95.Value
+	wasTwo, wasThree := two.p95(0, n), three.p95(0, n)
+	changeError, ratioError := (saidTwo-saidThree)/(wasTwo-wasThree)-1, (saidThree/saidTwo)/(wasThree/wasTwo)-1
+
+	held := 0
+	for i := range n {
+		// The arrivals are known, so the narrower interval must do: that of service times alone.
+		said, was := simulate(3, i, i+1).Fleet.All.P95.Service, three.p95(i, i+1)
+		if t.Logf("episode %d: %.0f ms, said %.0f", i, was, said); said.Low <= was && was <= said.High {
+			held++
+		}
+	}
+
+	target := planTargetMS * time.Millisecond
+	if n < episodesCount { // one that some fleet meets, however slow the machine was
+		target = max(target, 3*time.Duration(slices.Max(two.episodes[0]))*time.Millisecond)
+	}
+	plan := two.ask(0, n/2, "plan", "--load", recording, "--prices", two.kinds(0), "--p95", target.String())
+	chosen, cheaper := plan.Wanted["slow"], plan.Cheaper.Devices["slow"]
+	laterTwo, laterThree := two.p95(n/2, n), three.p95(n/2, n)
+
+	fmt.Printf("capacity jobs=%d load=%.2f p95_ms=%.0f/%.0f predicted_ms=%.0f/%.0f change_error=%+.1f%% ratio_error=%+.1f%% held=%d/%d plan=%d target_ms=%d second_half_ms=%.0f/%.0f\n",
+		recorded, load, wasTwo, wasThree, saidTwo, saidThree, 100*changeError, 100*ratioError, held, n, chosen, target.Milliseconds(), laterTwo, laterThree)
+	if recorded < n*episodeJobs/2 || load == 0 || saidThree < 850 || cheaper != chosen-1 {
+		t.Error("want the jobs recorded, devices busy, a forecast no faster than a device, and a plan with its next cheaper fleet")
+	}
+	if n < episodesCount {
+		return // a p95 of so few jobs is one stall of the machine
+	}
+	if recorded != n*episodeJobs || load > 0.7 {
+		t.Errorf("want %d jobs at a load of at most 0.7", n*episodeJobs)
+	}
+	if !(math.Abs(changeError) <= 0.15 && math.Abs(ratioError) <= 0.15) {
+		t.Error("want the change of p95 predicted within 15 %, as a difference and as a ratio")
+	}
+	if held < 14 {
+		t.Error("want 14 of 20 outcomes in their intervals")
+	}
+	if chosen != 3 || laterThree > planTargetMS || laterTwo <= planTargetMS {
+		t.Error("want a plan that meets its target on the second half, and a next cheaper fleet that does not")
+	}
+}

@@ -1,0 +1,235 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/local"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/raft"
+	"rpp-node/cluster/transport"
+)
+
+// fleet is a cluster of processes on the loopback interface, whose workers come and go.
+type fleet struct {
+	t        *testing.T
+	ctx      context.Context
+	dir      string
+	voters   []*instance
+	operator *node.Caller
+}
+
+// slot is a name and a set of ports that one machine after another uses.
+type slot struct {
+	name   string
+	listen config.Listen
+}
+
+// instance is one run of a node's process.
+type instance struct {
+	slot
+	data  string
+	cmd   *exec.Cmd
+	ended chan struct{}
+}
+
+func newFleet(ctx context.Context, t *testing.T) *fleet {
+	f := &fleet{t: t, ctx: ctx, dir: t.TempDir()}
+	for i := range voterCount {
+		s := f.newSlot(fmt.Sprint("voter-", i+1))
+		data := filepath.Join(f.dir, s.name)
+		f.must(f.configure(s, data))
+		args := []string{"start"}
+		if i == 0 {
+			cmd := exec.Command(program(t), "init", "--data", data, "--cluster", "fleet")
+			cmd.Env = append(os.Environ(), "RPP_PASSPHRASE=a passphrase for the fleet")
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Fatalf("init: %v\n%s", err, out)
+			}
+		} else {
+			args = append(args, "--join", f.token(&rppv1.CreateTokenRequest{Role: "voter"}))
+		}
+		v, err := f.launch(s, data, args...)
+		f.must(err)
+		f.voters = append(f.voters, v)
+		if f.operator != nil {
+			f.operator.Close()
+		}
+		f.operator, err = f.call(node.OperatorDir(f.voters[0].data))
+		f.must(err)
+	}
+	t.Cleanup(f.operator.Close)
+	f.await("every voter votes", func(s *rppv1.StatusResponse) bool {
+		return len(having(s, func(m *rppv1.Member) bool { return m.RaftState == "follower" })) == voterCount-1
+	})
+	return f
+}
+
+func (f *fleet) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func (f *fleet) newSlot(name string) slot {
+	listen, claim, err := local.ClaimPorts()
+	f.must(err)
+	f.t.Cleanup(func() { claim.Close() })
+	return slot{name, listen}
+}
+
+func (f *fleet) configure(s slot, data string) error {
+	c := config.Default()
+	c.Node.Name, c.Node.Data, c.Listen = s.name, data, s.listen
+	c.Store.Ballast, c.Store.Cache, c.Store.MinFree, c.Store.MinFreeShare = 1<<20, 8<<20, freeBytes, 0
+	c.Devices.Threads, c.Devices.Memory = 1, 1<<30
+	c.Limits.PoolTimeout, c.Limits.QueueWait = config.Duration(10*time.Second), config.Duration(time.Hour)
+	c.Advanced.Election = config.Duration(time.Second)
+	var b bytes.Buffer
+	return errors.Join(os.MkdirAll(data, 0o700), c.Write(&b), os.WriteFile(filepath.Join(data, "config.toml"), b.Bytes(), 0o600))
+}
+
+// launch runs a node and waits until it is ready.
+func (f *fleet) launch(s slot, data string, args ...string) (*instance, error) {
+	log, err := os.OpenFile(data+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+	p := &instance{slot: s, data: data, ended: make(chan struct{}), cmd: exec.Command(program(f.t), append(args, "--data", data)...)}
+	p.cmd.Stderr = log
+	if err := p.cmd.Start(); err != nil {
+		return nil, err
+	}
+	go func() { p.cmd.Wait(); close(p.ended) }()
+	f.t.Cleanup(func() { p.end(syscall.SIGKILL) })
+	for !p.ready() {
+		select {
+		case <-p.ended:
+			return nil, fmt.Errorf("%s ended: %s", s.name, p.lastWords())
+		case <-f.ctx.Done():
+			return nil, fmt.Errorf("%s is not ready: %s", s.name, p.lastWords())
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+	return p, nil
+}
+
+func (p *instance) ready() bool {
+	resp, err := (&http.Client{Timeout: 5 * time.Second}).Get("http://" + p.listen.HTTP + "/health/ready")
+	if err != nil {
+		return false
+	}
+	resp.Body.Close()
+	return resp.StatusCode == http.StatusOK
+}
+
+func (p *instance) end(s syscall.Signal) {
+	p.cmd.Process.Signal(s)
+	<-p.ended
+}
+
+func (p *instance) lastWords() string {
+	b, _ := os.ReadFile(p.data + ".log")
+	lines := strings.Split(string(b), "\n")
+	return strings.Join(lines[max(0, len(lines)-15):], "\n")
+}
+
+// call calls the nodes at the addresses, or the voters, with the identity in a directory.
+func (f *fleet) call(dir string, addresses ...string) (*node.Caller, error) {
+	if len(addresses) == 0 {
+		for _, v := range f.voters {
+			addresses = append(addresses, v.listen.API)
+		}
+	}
+	return node.Call(node.Calling{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+}
+
+func (f *fleet) token(req *rppv1.CreateTokenRequest) string {
+	resp, err := f.operator.Cluster.CreateToken(f.ctx, connect.NewRequest(req))
+	f.must(err)
+	return resp.Msg.Token
+}
+
+// join joins as the command does, without starting a process.
+func (f *fleet) join(token, data, name, address string) error {
+	t, err := identity.ParseToken(token)
+	if err != nil {
+		return err
+	}
+	_, err = node.Join(f.ctx, node.Joining{
+		Token: t, Data: data, Name: name, APIAddress: address, GossipAddress: address,
+		Version: "simulated", Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
+	})
+	return err
+}
+
+// await waits until the leader's status is as wanted, and returns that status.
+func (f *fleet) await(what string, ok func(*rppv1.StatusResponse) bool) *rppv1.StatusResponse {
+	f.t.Helper()
+	ctx, cancel := context.WithTimeout(f.ctx, 2*time.Minute)
+	defer cancel()
+	var last any
+	for ; ctx.Err() == nil; wait(ctx, 200*time.Millisecond) {
+		resp, err := f.operator.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		if err != nil {
+			continue
+		}
+		if resp.Msg.Leader != "" && ok(resp.Msg) {
+			return resp.Msg
+		}
+		last = resp.Msg.Members
+	}
+	f.t.Fatalf("timed out waiting until %s: %.4000v", what, fmt.Sprint(last))
+	return nil
+}
+
+func having(s *rppv1.StatusResponse, wanted func(*rppv1.Member) bool) (names []string) {
+	for _, m := range s.Members {
+		if wanted(m) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// membershipBytes is the size of the members, tokens and revocations in a backup.
+func (f *fleet) membershipBytes() int {
+	stream, err := f.operator.Cluster.Backup(f.ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+	f.must(err)
+	defer stream.Close()
+	var file []io.Reader
+	for stream.Receive() {
+		file = append(file, bytes.NewReader(stream.Msg().Data))
+	}
+	if err := stream.Err(); err != nil {
+		f.t.Fatal(api.FromError(err))
+	}
+	backup, err := raft.ReadBackup(io.MultiReader(file...))
+	f.must(err)
+	state, err := fsm.ReadSnapshot(bytes.NewReader(backup.State))
+	f.must(err)
+	return state.Freeze().MembershipBytes()
+}

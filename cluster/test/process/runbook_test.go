@@ -1,0 +1,207 @@
+//go:build linux
+
+package process
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/test/process/netlab"
+)
+
+// TestRunbookGate does what docs/runbook.md says, from top to bottom, on a cluster that was
+// founded as docs/operating.md says. Before the steps of an incident it makes the incident,
+// after them it looks whether it is over.
+func TestRunbookGate(t *testing.T) {
+	if os.Getenv("GATE") == "" {
+		t.Skip("run it with 'make gate-runbook'")
+	}
+	if unavailable != "" {
+		fmt.Println("runbook skipped: " + unavailable)
+		t.Skip(unavailable)
+	}
+	o := newOperator(t)
+	o.found()
+	began, resolved := 0, 0
+	var open *incident
+	closeOne := func() {
+		if open == nil {
+			return
+		}
+		if err := open.over(o); err != nil {
+			t.Errorf("%s goes on: %v", open.section, err)
+		} else {
+			resolved++
+		}
+		open = nil
+	}
+	steps := readSteps(t, "docs/runbook.md")
+	for i, s := range steps {
+		if i == 0 || steps[i-1].section != s.section {
+			closeOne()
+			if in := incidentOf(s.section); in != nil {
+				began++
+				open = in
+				if err := in.begin(o); err != nil {
+					t.Fatalf("%s can't be made: %v", s.section, err)
+				}
+			}
+		}
+		if os.Getenv("SCALE") > "1" && elsewhere.MatchString(s.command) {
+			continue
+		}
+		start := time.Now()
+		o.follow(s)
+		t.Logf("%s, on %s: %v: %s", s.section, s.machine, time.Since(start).Round(time.Millisecond), s.command)
+	}
+	closeOne()
+	if took, err := o.contain(); err != nil {
+		t.Errorf("'incident contain' under load took %v: %v", took, err)
+	} else {
+		fmt.Printf("runbook contained_after=%v\n", took)
+	}
+	fmt.Printf("runbook commands=%d failed=%d incidents=%d resolved=%d\n", o.commands, o.failed, began, resolved)
+	if began != len(incidents) || resolved != began || o.failed > 0 || o.commands < 20 {
+		t.Errorf("%d of %d incidents, %d resolved, %d of %d commands failed", began, len(incidents), resolved, o.failed, o.commands)
+	}
+}
+
+// operator follows documents, command by command.
+type operator struct {
+	t                *testing.T
+	ctx              context.Context
+	machines         map[string]*machine
+	token            string // printed last
+	job, witness     string // what was shown last, as people copy it from one command to the next
+	commands, failed int
+}
+
+// nodes are three voters and a worker.
+var nodes = []string{"a", "b", "c", "w1"}
+
+func newOperator(t *testing.T) *operator {
+	bin, dir := program(t), t.TempDir()
+	lab, err := netlab.New(1, nodes...)
+	if err != nil {
+		t.Skipf("no network namespaces or TAP devices: %v", err)
+	}
+	t.Cleanup(lab.Close)
+	o := &operator{t: t, ctx: t.Context(), machines: map[string]*machine{}}
+	for _, name := range nodes {
+		m, err := newMachine(lab.Host(name), filepath.Join(dir, name), bin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.machines[name] = m
+	}
+	return o
+}
+
+// found makes three voters and a worker, and a person who may submit.
+func (o *operator) found() {
+	for _, s := range readSteps(o.t, "docs/operating.md") {
+		if s.section == "Found and grow" && !strings.Contains(s.command, " ID") {
+			o.follow(s)
+			if o.failed > 0 {
+				o.t.FailNow()
+			}
+			if s.machine == "b" { // the third joins as the second did
+				o.follow(step{section: s.section, machine: "a", command: "rpp-node cluster token create voter --data /var/lib/rpp"})
+				o.follow(step{section: s.section, machine: "c", command: strings.NewReplacer("name b", "name c", "10.0.0.2", "10.0.0.3").Replace(s.command)})
+			}
+		}
+	}
+	o.await("three voters and a worker", "rpp-node cluster members --data /var/lib/rpp | grep -c alive | grep 4")
+	o.commands = 0
+}
+
+var (
+	joinToken    = regexp.MustCompile(`(rpp1\.\S+)`)
+	jobShown     = regexp.MustCompile(`(?m)^([0-9a-f]{64}) `)
+	witnessShown = regexp.MustCompile(`"witness_digest": "([^"]+)"`)
+	// elsewhere is what takes minutes, and what continuous integration does in steps of its own.
+	elsewhere = regexp.MustCompile(`^(scripts/(build_release|test)\.sh|scripts/analyze_simnet\.py|go run \./cmd/simnet) `)
+)
+
+// follow runs a step once, as an operator would. Where a cluster needs time, the document must
+// have a command that waits.
+func (o *operator) follow(s step) {
+	if s.machine == "every node" {
+		for _, name := range nodes {
+			s.machine = name
+			o.follow(s)
+		}
+		return
+	}
+	o.commands++
+	m := o.machines[s.machine]
+	if m == nil {
+		o.t.Fatalf("%s: no machine %q", s.section, s.machine)
+	}
+	line := strings.NewReplacer("TOKEN", o.token, "JOB", o.job, "WITNESS", o.witness).Replace(s.command)
+	var out, missing string
+	var err error
+	switch {
+	case strings.HasPrefix(line, "rpp-node start "), strings.HasPrefix(line, "rpp-node worker "):
+		err = m.start(o.ctx, line)
+	case strings.HasPrefix(line, "apt install "): // no machine of a test has packages, or a service manager
+		err = m.install(m.program)
+	case strings.HasPrefix(line, "journalctl "):
+		if missing = s.missing(m.log()); missing == "" && !strings.Contains(m.log(), "target=plonky3") {
+			missing = "target=plonky3"
+		}
+	case strings.HasPrefix(line, "systemctl "):
+		if !strings.Contains(line, " start ") {
+			m.stop()
+		}
+		if !strings.Contains(line, " stop ") {
+			err = m.start(o.ctx, m.command)
+		}
+	default:
+		out, err = m.run(o.ctx, line)
+		if code := exitCode(err); code > 0 {
+			out += fmt.Sprintf("\nexit code %d", code)
+			if s.fails() {
+				err = nil
+			}
+		}
+		missing = s.missing(out)
+	}
+	for pattern, shown := range map[*regexp.Regexp]*string{joinToken: &o.token, jobShown: &o.job, witnessShown: &o.witness} {
+		if m := pattern.FindStringSubmatch(out); m != nil {
+			*shown = m[1]
+		}
+	}
+	if err != nil || missing != "" {
+		o.failed++
+		o.t.Errorf("%s, on %s: %s\n%v; does not print %q\n%s", s.section, s.machine, s.command, err, missing, out)
+	}
+}
+
+// await repeats a command on the first machine until it succeeds.
+func (o *operator) await(what, line string) {
+	var out string
+	var err error
+	for until := time.Now().Add(2 * time.Minute); time.Now().Before(until); time.Sleep(100 * time.Millisecond) {
+		if out, err = o.machines["a"].run(o.ctx, line); err == nil {
+			return
+		}
+	}
+	o.t.Fatalf("never: %s: %v\n%s", what, err, out)
+}
+
+func exitCode(err error) int {
+	var exit *exec.ExitError
+	if errors.As(err, &exit) {
+		return exit.ExitCode()
+	}
+	return 0
+}

@@ -1,0 +1,269 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+)
+
+// shardTally counts what the gate has done. Kills are those of real processes.
+type shardTally struct {
+	mu                         sync.Mutex // guards the rest, while crews play
+	runs, real, digests, flips int
+	wrong, honest              int
+	crews                      [5]int // by size
+	kills, moves               map[string]int
+}
+
+// stopsEnv names the folder in which the test and the nodes of its program leave each other notes.
+const stopsEnv = "RPP_PROCESSTEST_STOPS"
+
+// stopping makes a release whose conductors wait at a stage while the test says so, and of which a helper
+// makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
+var stopping = []patch{
+	{"cluster/worker/device/seat.go", "import (", "import (\n\"os\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
+	{"cluster/worker/device/seat.go", "kept := s.seat.Made()", `kept, notes := s.seat.Made(), os.Getenv("` + stopsEnv + `")+"/"
+	o.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }
+	began := time.Now()
+	o.Clock.Now = func() time.Time { return began.Add(time.Since(began) / 1000) }
+	o.Begin = func(stage stark.Stage) {
+		for err := os.Rename(notes+string(stage), notes+"waits"); err == nil; _, err = os.Stat(notes + "waits") {
+			time.Sleep(5 * time.Millisecond)
+		}
+	}
+	s.seat.Expanded = func(traces []matrix.Matrix) {
+		if t.Role == Helps && os.Remove(notes+"lie") == nil {
+			for _, m := range traces {
+				m.Values[0] ^= 1
+			}
+		}
+	}`},
+	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
+	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},
+}
+
+// sharing is a cluster that splits every proof.
+type sharing struct {
+	*rig
+	n       *shardTally
+	notes   string
+	samples uint64
+	hash    merkle.Kind
+	rows    uint64 // of a proof in which nothing is made twice
+	leaves  uint64
+}
+
+func newSharing(t *testing.T, n *shardTally, patches []patch) *sharing {
+	s := &sharing{n: n, notes: t.TempDir(), samples: seed(t) << 32}
+	t.Setenv(stopsEnv, s.notes)
+	bin, err := faultyProgram(t.TempDir(), patches)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.rig = newRig(t, seed(t), &tally{}, options{program: bin, adapt: func(_ string, c *config.Config) {
+		c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000
+		c.Advanced.Lease, c.Advanced.Election = config.Default().Advanced.Lease, config.Duration(time.Second)
+	}})
+	s.validator("acme")
+	return s
+}
+
+func (s *sharing) must(err error) {
+	if s.t.Helper(); err != nil {
+		s.fatal("%v", err)
+	}
+}
+
+// only drains all workers but so many.
+func (s *sharing) only(count int) {
+	for _, p := range s.workers() { // the devices of one that was killed are listed while its leases run
+		s.must(s.await("a session of "+p.name, time.Minute, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
+	}
+	s.must(s.awaitWhole(time.Minute))
+	for i, p := range s.workers() {
+		_, err := s.operator().Cluster.Drain(s.t.Context(), connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: i < count}))
+		s.must(err)
+	}
+}
+
+// leases are those of a job so far, by role.
+func (s *sharing) leases(id []byte) map[string][]*rppv1.Span {
+	resp, err := s.access("acme").Jobs.Get(s.t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	s.must(err)
+	all := map[string][]*rppv1.Span{}
+	for _, span := range resp.Msg.Timeline.GetSpans() {
+		if span.Kind == "lease" {
+			all[span.Name] = append(all[span.Name], span)
+		}
+	}
+	return all
+}
+
+func (s *sharing) first(id []byte, role string) *rppv1.Span {
+	leases := s.leases(id)
+	if len(leases[role]) == 0 {
+		s.fatal("nobody is to %s: %v", role, leases)
+	}
+	return leases[role][0]
+}
+
+// prove has a family's sample proved, does something meanwhile, and wants the bytes of a local proof.
+func (s *sharing) prove(family string, meanwhile func(id []byte)) (id []byte) {
+	f, err := circuit.ByName(family)
+	s.must(err)
+	s.samples++
+	w, err := f.Sample(f.DefaultSize, s.samples)
+	s.must(err)
+	want := newTask(s.t, family, w.Binary(), soundness.Profiles()[0], s.hash).file
+	ctx, cancel := context.WithTimeout(s.t.Context(), 3*time.Minute)
+	defer cancel()
+	c := s.access("acme")
+	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()}))
+	s.must(err)
+	if id = resp.Msg.Job.Id; meanwhile != nil {
+		meanwhile(id)
+	}
+	job, err := c.Watch(ctx, [32]byte(id), func(*rppv1.Job) error { return nil })
+	s.must(err)
+	got, err := c.FetchFile(ctx, id, job.ProofDigest)
+	if s.must(err); !bytes.Equal(got, want) {
+		s.n.digests++
+		s.n.wrong++
+	}
+	s.n.runs++
+	s.n.real++
+	return id
+}
+
+// work is what the participants who were there at the end have of a proof, and how much of it from before.
+func (s *sharing) work(id []byte) (rows, leaves, kept uint64) {
+	leases := s.leases(id)
+	for _, l := range slices.Concat(leases["conduct"], leases["help"]) {
+		if l.Outcome == "proved" || l.Outcome == "helped" {
+			rows, leaves, kept = rows+l.RowsExtended+l.RowsKept, leaves+l.LeavesHashed+l.LeavesKept, kept+l.RowsKept
+		}
+	}
+	return rows, leaves, kept
+}
+
+// killAt kills the node of a role when a proof over so many workers has come to a stage.
+func (s *sharing) killAt(role string, stage stark.Stage, workers int) {
+	s.only(workers)
+	s.must(os.WriteFile(filepath.Join(s.notes, string(stage)), nil, 0o600))
+	var victim *process
+	id := s.prove("consensus", func(id []byte) {
+		waits := filepath.Join(s.notes, "waits")
+		s.must(s.await("a conductor at "+string(stage), time.Minute, func() bool { _, err := os.Stat(waits); return err == nil }))
+		if victim = s.leader(); role != "leader" {
+			victim = s.node(path.Dir(s.first(id, role).Device))
+		}
+		victim.kill()
+		if role == "leader" { // or the next one would hear of some reports only
+			s.must(s.await("the crew under a new leader", time.Minute, func() bool { l := s.leases(id); return len(l["conduct"])+len(l["help"]) == workers }))
+		}
+		s.must(os.Remove(waits))
+	})
+	s.n.kills[role]++
+	rows, leaves, kept := s.work(id)
+	leases, attempts := s.leases(id), 1
+	if role == "conduct" {
+		attempts = 2
+	}
+	// A helper's report may come after the release, and a last step needs no rows: less is no fault.
+	if rows > s.rows || leaves > s.leaves || len(leases["conduct"]) != attempts || len(leases["prove"]) > 0 || (kept > 0) != (attempts == 2 && stage != stark.StageTrace) {
+		s.t.Errorf("%s killed at %s: %d rows of %d, %d leaves of %d, %d rows kept: %v", role, stage, rows, s.rows, leaves, s.leaves, kept, leases)
+	}
+	s.t.Logf("%s of %d killed at %s: those left have made %d rows of %d and %d leaves of %d, %d rows before", role, workers, stage, rows, s.rows, leaves, s.leaves, kept)
+	s.restart(victim)
+}
+
+func (s *sharing) quarantined() []*rppv1.QuarantineEntry {
+	resp, err := s.operator().Cluster.ListQuarantine(s.t.Context(), connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	s.must(err)
+	return resp.Msg.Entries
+}
+
+// lie has a helper make a false row. It must be blamed, and nobody else.
+func (s *sharing) lie() {
+	s.only(2)
+	s.must(os.WriteFile(filepath.Join(s.notes, "lie"), nil, 0o600))
+	liar := s.first(s.prove("pruning", nil), "help").Device
+	s.n.flips++
+	s.must(s.await("a device in quarantine", 5*time.Minute, func() bool { return len(s.quarantined()) > 0 }))
+	_, err := s.operator().Cluster.LiftQuarantine(s.t.Context(), connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar}))
+	s.must(err)
+}
+
+// apart has two workers reach the leader, and not each other.
+func (s *sharing) apart() {
+	s.only(2)
+	s.lab.Cut("worker-1", "worker-2")
+	defer s.lab.Heal()
+	first := s.prove("pruning", nil)
+	if rows, _, _ := s.work(first); rows > 0 {
+		s.t.Errorf("workers out of each other's reach: %v", s.leases(first))
+	}
+	if next := s.leases(s.prove("pruning", nil)); len(next["prove"]) != 1 || len(next) != 1 {
+		s.t.Errorf("the next job is not granted whole: %v", next)
+	}
+}
+
+// TestShardsGate wants one proof of each witness, whoever shares it and whatever happens to them.
+func TestShardsGate(t *testing.T) {
+	if os.Getenv("GATE") == "" {
+		t.Skip("run it with 'make gate-shards'")
+	}
+	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
+	scale = max(scale, 1)
+	n := &shardTally{digests: 1, kills: map[string]int{}, moves: map[string]int{}}
+	playCrews(t, uint64(500/scale), n)
+	t.Logf("crews by size: %v; results: %v", n.crews[1:], n.moves)
+	for _, step := range strings.Fields("commit-trace commit-lookup evaluate commit-quotient open reduce commit-fold fold gather grind query") {
+		if scale == 1 && (n.moves["hedged "+step]+n.moves["inherited "+step] == 0 || n.moves["stolen commit-trace"] == 0) {
+			t.Errorf("no shard was moved at %s, or none stolen", step)
+		}
+	}
+	t.Run("processes", func(t *testing.T) {
+		s := newSharing(t, n, stopping)
+		s.only(4)
+		conductor := s.first(s.prove("consensus", nil), "conduct")
+		s.rows, s.leaves = 4*conductor.RowsExtended, 4*conductor.LeavesHashed
+		for i, stage := range []stark.Stage{
+			stark.StageTrace, stark.StageLookup, stark.StageQuotient, stark.StageCommit, stark.StageOpen, stark.StageReduce, stark.StageFold, stark.StageGrind, stark.StageQuery,
+		} {
+			for k, role := range []string{"leader", "conduct", "help"} {
+				if scale == 1 || stage == stark.StageCommit {
+					s.killAt(role, stage, 4>>((i+k)%2))
+				}
+			}
+		}
+		s.lie()
+		s.apart()
+		n.honest = len(s.quarantined())
+	})
+	fmt.Printf("shards runs=%d digests=%d leader_kills=%d conductor_kills=%d participant_kills=%d flips=%d released_wrong=%d honest_quarantined=%d\n",
+		n.runs, n.digests, n.kills["leader"], n.kills["conduct"], n.kills["help"], n.flips, n.wrong, n.honest)
+	if n.digests != 1 || n.honest != 0 || scale == 1 && n.real < 20 {
+		t.Errorf("%d runs on processes, want 20, one digest, and nobody honest in quarantine", n.real)
+	}
+}

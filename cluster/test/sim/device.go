@@ -1,0 +1,129 @@
+package sim
+
+import (
+	"math"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/proving"
+	proofspec "rpp-node/prover/spec"
+)
+
+// kind is what a job does to a device.
+type kind uint8
+
+const (
+	good    kind = iota
+	invalid      // its witness breaks a constraint
+	crashes      // its kernel dies
+	greedy       // it overruns memory
+	hangs        // it never ends
+)
+
+// spec is a job that clients may ask for.
+type spec struct {
+	id            fsm.JobID
+	kind          kind
+	statement     fsm.Statement
+	demand        fsm.Demand
+	witness       []byte
+	witnessDigest fsm.Digest
+}
+
+const family = "pruning"
+
+// newSpec makes a spec; those of one witness number share the witness.
+func newSpec(name string, k kind, witness byte, class uint8, cells, memory uint64) *spec {
+	s := &spec{kind: k, witness: []byte{'w', byte(k), witness}}
+	s.witnessDigest = blake3.Sum256(s.witness)
+	s.statement = fsm.Statement{
+		VariantID:   fsm.VariantID{Family: family, Variant: "block-512", Profile: "production", Hash: "poseidon2"},
+		Fingerprint: fsm.Digest{1}, WitnessDigest: s.witnessDigest, WitnessBytes: uint64(len(s.witness)),
+	}
+	v := s.statement.VariantID
+	s.statement.Spec = (&proofspec.Spec{
+		Family: v.Family, Variant: v.Variant, Profile: v.Profile, Hash: v.Hash, Field: field.KoalaBear.Name(),
+		ChainID: hashOf([]byte(name)), Fingerprint: s.statement.Fingerprint, Witness: s.witnessDigest,
+	}).Encode()
+	s.id = fsm.JobIDOf(s.statement.Spec)
+	s.demand = fsm.Demand{Class: class, Cells: cells, MemoryBytes: memory}
+	return s
+}
+
+// proofOf is the only proof of a job.
+func proofOf(id fsm.JobID) []byte { return append([]byte("proof"), id[:]...) }
+
+// deviceFaults are the shares of attempts that go wrong in each way.
+type deviceFaults struct {
+	unavailable, crash, memory, hang float64
+	flip                             float64 // a bit of the proof
+	wrong                            float64 // makes a result that its own worker finds wrong
+	invalid                          float64 // calls a good witness invalid
+	lie                              float64 // names another digest than the proof's
+	mute                             bool    // never ends anything, nor says so
+}
+
+func (w *world) cost(s *proofspec.Spec, _ int) (proving.Cost, error) {
+	d := w.spec(fsm.JobID(s.ID())).demand
+	return proving.Cost{Cells: d.Cells, PeakBytes: int64(d.MemoryBytes)}, nil
+}
+
+// ending is what a device makes of a part, and how long it takes.
+type ending struct {
+	took   time.Duration
+	result *workerstate.Result
+	err    error
+}
+
+func failing(took time.Duration, o device.Outcome) ending {
+	return ending{took: took, err: &device.Error{Outcome: o}}
+}
+
+func (w *worker) compute(p *workerstate.Part) ending {
+	world, s := w.w, w.slots[p.Device.Index]
+	sp := world.spec(p.Job)
+	took := time.Duration(float64(sp.demand.Cells) / s.rate * s.slow * math.Exp(world.rng.NormFloat64()*world.noise) * float64(time.Second))
+	some := world.upTo(took)
+	fails := func(share float64) bool { return share > 0 && world.chance(share) }
+	switch f := &s.faults; {
+	case f.mute:
+		return failing(24*time.Hour, device.TimeLimit)
+	case fails(f.unavailable):
+		return failing(time.Millisecond, device.Unavailable)
+	case sp.kind == crashes, fails(f.crash):
+		world.hit(faultCrashedDevice)
+		return failing(some, device.Crashed)
+	case sp.kind == greedy, fails(f.memory):
+		world.hit(faultMemory)
+		return failing(some, device.OutOfMemory)
+	case sp.kind == hangs, fails(f.hang):
+		world.hit(faultHang)
+		return failing(p.TimeLimit, device.TimeLimit)
+	case took > p.TimeLimit:
+		return failing(p.TimeLimit, device.TimeLimit)
+	case fails(f.wrong):
+		world.hit(faultWrongResult)
+		return ending{took: some, err: &device.Error{Outcome: device.Unavailable, Code: fault.CodeWrongResult}}
+	case fails(f.invalid):
+		world.hit(faultCallsInvalid)
+		return failing(some, device.InvalidWitness)
+	case sp.kind == invalid:
+		return failing(some, device.InvalidWitness)
+	}
+	file := proofOf(p.Job)
+	switch {
+	case w.build != build:
+		world.hit(faultOtherBuild)
+		file = append(file, w.build...)
+	case fails(s.faults.flip):
+		world.hit(faultWrongProof)
+		file[world.rng.IntN(len(file))] ^= 1 << world.rng.IntN(8)
+	}
+	return ending{took: took, result: &workerstate.Result{ProofFile: file, Usage: device.Usage{Wall: took, Cells: sp.demand.Cells}}}
+}

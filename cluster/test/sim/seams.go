@@ -1,0 +1,60 @@
+package sim
+
+import (
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/release"
+	"rpp-node/scheduler"
+)
+
+// Seams wrap the pieces that a run is made of. What is nil is taken as it is. Planted bugs
+// come in here, and nowhere else.
+type Seams struct {
+	Scheduler func(*scheduler.Scheduler) leaderstate.Scheduler
+	Gather    func(*release.Gather) leaderstate.Gather
+	// Apply is fsm.Apply on one voter.
+	Apply func(voter int, s *fsm.State, index uint64, c fsm.Command) fsm.Result
+	// Event says whether a leader hears of a change.
+	Event func(fsm.Event) bool
+	// Verify is the voters' verifier, given the right verdict.
+	Verify func(honest bool) bool
+	// NoSync says which voters acknowledge entries that they have not synced.
+	NoSync func(voter int) bool
+	// LaxStore acknowledges artifacts that are not synced.
+	LaxStore bool
+	// AckEarly answers clients before anything is committed.
+	AckEarly bool
+	// MayRead is leaderstate.Term's, with the live jobs.
+	MayRead func(t *leaderstate.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error
+
+	// Basic leaves out what drawFleet draws. The corpus has seeds that were found without it.
+	Basic bool
+}
+
+func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {
+	if s.MayRead == nil {
+		return t.MayRead(worker, job, f)
+	}
+	return s.MayRead(t.Term, t.v.state.LiveJobs(), worker, job, f)
+}
+
+func (s *Seams) apply(voter int, state *fsm.State, index uint64, c fsm.Command) fsm.Result {
+	if s.Apply == nil {
+		return fsm.Apply(state, index, c)
+	}
+	return s.Apply(voter, state, index, c)
+}
+
+func (s *Seams) verify(honest bool) bool {
+	if s.Verify == nil {
+		return honest
+	}
+	return s.Verify(honest)
+}
+
+func (s *Seams) scheduler(inner *scheduler.Scheduler) leaderstate.Scheduler {
+	if s.Scheduler == nil {
+		return inner
+	}
+	return s.Scheduler(inner)
+}

@@ -1,0 +1,127 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/workerstate"
+)
+
+// build is the program that every node runs, unless a worker is drawn to run another.
+const build = "b1"
+
+// worker keeps workerstate.Books in model time.
+type worker struct {
+	*node
+	nodeID fsm.NodeID
+	build  string
+	slots  []*slot
+	next   int  // the voter to try
+	nosy   bool // claims jobs that it does not have
+	gone   bool // is never started again
+
+	books     *workerstate.Books
+	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
+	reclaimed bool
+	link      *link
+	timer     timer
+}
+
+// slot is a device.
+type slot struct {
+	name   string
+	memory int64
+	rate   float64 // cells a second, when nothing is wrong
+	claims float64 // what its worker says, if not that
+	slow   float64 // how many times slower it is now
+	faults deviceFaults
+
+	ends  time.Duration // of what runs
+	round int           // of planned ends: a new plan voids the one before
+}
+
+func (w *worker) open() {
+	if w.gone {
+		return
+	}
+	w.start()
+	c := workerstate.Config{Build: w.build, Shares: true, Log: silent, Now: w.wall, Cost: w.w.cost}
+	for _, s := range w.slots {
+		c.Devices = append(c.Devices, workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory})
+	}
+	var err error
+	if w.books, err = workerstate.New(c); err != nil {
+		panic(err) // of what is written here
+	}
+	for i, s := range w.slots {
+		w.books.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
+	}
+	w.ended, w.reclaimed, w.link, w.timer = map[*workerstate.Part]time.Duration{}, false, nil, timer{}
+	w.after(0, w.dial)
+}
+
+func (w *worker) crash(power bool) {
+	w.stop()
+	w.w.severed(w.node, power)
+}
+
+// input gives the books something, and does what they say.
+func (w *worker) input(give func()) {
+	give()
+	for _, e := range w.books.Effects() {
+		switch e := e.(type) {
+		case workerstate.Send:
+			w.link.pump()
+		case workerstate.Fetch:
+			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part, w.unreached(e.Part)) }) })
+		case workerstate.Run:
+			w.run(e.Part)
+		case workerstate.Stop:
+			if delete(w.ended, e.Part); e.Running { // stopping a device takes a moment
+				w.plan(e.Part, ending{took: w.w.upTo(100 * time.Millisecond), err: context.Canceled})
+			}
+		}
+	}
+	if at, some := w.books.Deadline(); some {
+		w.timer.within(w.node, at.Sub(w.wall()), w.expire)
+	}
+}
+
+func (w *worker) expire() {
+	if at, some := w.books.Deadline(); some && !w.wall().Before(at) && !w.reclaimed {
+		w.w.hit(seenExpired)
+	}
+	w.input(w.books.Expire)
+}
+
+// plan lets a part that runs come to an end.
+func (w *worker) plan(p *workerstate.Part, e ending) {
+	s := w.slots[p.Device.Index]
+	s.ends = w.w.now + e.took
+	s.round++
+	round := s.round
+	w.after(e.took, func() {
+		if s.round == round {
+			w.ended[p] = w.w.now
+			e := w.conclude(p, e)
+			w.input(func() { w.books.Ended(p, e.result, e.err) })
+		}
+	})
+}
+
+// mayLie names another digest than the proof's, if the report's device is of that kind.
+func (w *worker) mayLie(m *internalv1.WorkerMessage) *internalv1.WorkerMessage {
+	for _, s := range w.slots {
+		if s.name == m.GetReport().Device && s.faults.lie > 0 && w.w.chance(s.faults.lie) {
+			w.w.hit(faultLie)
+			m = proto.CloneOf(m)
+			m.GetReport().ProofDigest[0] ^= 1
+		}
+	}
+	return m
+}

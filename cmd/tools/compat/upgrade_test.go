@@ -1,0 +1,326 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/proof"
+)
+
+// logVersions has the version of the log with which each release founds a cluster.
+var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3}
+
+// releases returns the releases that the documentation lists.
+func releases(t *testing.T) []string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join("..", "..", "..", listPage))
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := items(string(page), "## Releases")
+	if len(list) == 0 {
+		t.Fatalf("%s lists no release", listPage)
+	}
+	return list
+}
+
+// A release that is listed has everything that the other checks compare with.
+func TestEveryReleaseIsRecorded(t *testing.T) {
+	for _, release := range releases(t) {
+		if logVersions[release] == 0 {
+			t.Errorf("logVersions lacks %s", release)
+		}
+		for _, file := range []string{"cmd/rpp-node/testdata/compat/" + release + ".txt", "cluster/local/testdata/" + release + ".tar.zst"} {
+			if _, err := os.Stat(filepath.Join("..", "..", "..", file)); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+// A cluster of each release is upgraded node by node while validators submit, goes back to the
+// release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
+// proof verifies.
+func TestUpgradeGate(t *testing.T) {
+	if os.Getenv("GATE") == "" {
+		t.Skip("'make gate-upgrade' runs it")
+	}
+	today := build(t, "")
+	for _, release := range releases(t) {
+		t.Run(release, func(t *testing.T) { upgrade(t, release, today) })
+	}
+}
+
+// upgrade takes a cluster of a release to today's program.
+func upgrade(t *testing.T, release, today string) {
+	old, former := build(t, release), logVersions[release]
+	r := &roll{t: t, dir: t.TempDir(), nodes: map[string]*exec.Cmd{}}
+	r.found(old)
+	ctx, stop := context.WithCancel(t.Context())
+	var load sync.WaitGroup
+	for i, program := range []string{old, today} { // old clients and new ones
+		load.Go(func() { r.submit(ctx, program, i) })
+	}
+	moved := 0
+	for round, program := range []string{today, old, today} {
+		for _, name := range []string{"b", "c", "a", "w"} {
+			// A worker of a release that reads today's log does not hold the upgrade up.
+			if round == 2 && name == "w" && former < fsm.CommandVersion {
+				r.await("it is not finalised without the worker", func() error {
+					b, err := r.command(today, "cluster", "finalise", "--data", "a").CombinedOutput()
+					if !strings.Contains(string(b), "C513-not-finalised: w: ") {
+						return fmt.Errorf("%v: %s", err, b)
+					}
+					return nil
+				})
+			}
+			r.stop(name)
+			r.start(program, name)
+			r.whole(program)
+			moved++
+		}
+	}
+	var s struct {
+		Version uint32 `json:"log_version"`
+		Former  uint32 `json:"former"`
+	}
+	r.await("every voter has announced what it reads", func() error {
+		var s struct {
+			Readable uint32 `json:"log_version_readable"`
+		}
+		err := json.Unmarshal(r.run(today, "cluster", "status", "--data", "a", "--json"), &s)
+		if err == nil && s.Readable < fsm.CommandVersion {
+			err = fmt.Errorf("version %d", s.Readable)
+		}
+		return err
+	})
+	r.await("the worker has, too", func() error {
+		b, err := r.command(today, "cluster", "finalise", "--data", "a", "--json").Output()
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(b, &s)
+	})
+	if s.Former != former || s.Version != fsm.CommandVersion {
+		t.Errorf("finalised from %d to %d", s.Former, s.Version)
+	}
+	time.Sleep(2 * time.Second) // and goes on
+	stop()
+	load.Wait()
+	if r.proved == 0 || r.lost > 0 || t.Failed() {
+		t.Fatalf("%d proved, %d lost", r.proved, r.lost)
+	}
+	fmt.Printf("upgrade release=%s moves=%d jobs=%d lost=%d\n", release, moved, r.proved, r.lost)
+}
+
+// build makes the program of a commit, or of this tree.
+func build(t *testing.T, commit string) string {
+	t.Helper()
+	out := filepath.Join(t.TempDir(), "rpp-node")
+	c := exec.Command("go", "build", "-trimpath", "-o", out, "./"+program)
+	c.Dir = filepath.Join("..", "..", "..")
+	if commit != "" {
+		dir := t.TempDir()
+		if err := checkOut(filepath.Join("..", "..", ".."), commit, dir); err != nil {
+			t.Fatal(err)
+		}
+		c.Dir = dir
+	}
+	if b, err := c.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, b)
+	}
+	return out
+}
+
+// roll is a cluster whose nodes change their program. Each has a loopback address of its own.
+type roll struct {
+	t     *testing.T
+	dir   string
+	nodes map[string]*exec.Cmd
+
+	mu           sync.Mutex
+	proved, lost int // guarded by mu
+}
+
+func hostOf(name string) string { return "127.62.0." + fmt.Sprint(1+strings.Index("abcw", name)) }
+
+func (r *roll) command(program string, args ...string) *exec.Cmd {
+	c := exec.Command(program, args...)
+	c.Dir = r.dir
+	return c
+}
+
+func (r *roll) run(program string, args ...string) []byte {
+	r.t.Helper()
+	var said strings.Builder
+	c := r.command(program, args...)
+	c.Stderr = &said
+	out, err := c.Output()
+	if err != nil {
+		r.t.Fatalf("%s: %v: %s", strings.Join(args, " "), err, said.String())
+	}
+	return out
+}
+
+func (r *roll) found(program string) {
+	r.t.Cleanup(func() {
+		for _, c := range r.nodes {
+			c.Process.Kill()
+			c.Wait()
+		}
+		if r.t.Failed() {
+			for _, name := range []string{"a", "b", "c", "w"} {
+				log, _ := os.ReadFile(filepath.Join(r.dir, name+".log"))
+				r.t.Logf("%s: %s", name, log[max(0, len(log)-3000):])
+			}
+		}
+	})
+	r.run(program, "init", "--data", "a", "--name", "a", "--listen", hostOf("a")+":7400")
+	r.start(program, "a")
+	for name, role := range map[string]string{"b": "voter", "c": "voter", "w": "worker"} {
+		r.run(program, "join", r.token(program, role), "--data", name, "--name", name, "--listen", hostOf(name)+":7400")
+		r.start(program, name)
+	}
+	r.run(program, "join", r.token(program, "validator", "--tenant", "acme"), "--data", "me")
+	r.whole(program)
+}
+
+func (r *roll) token(program, role string, more ...string) string {
+	r.t.Helper()
+	return strings.TrimSpace(string(r.run(program, append([]string{"cluster", "token", "create", role, "--data", "a"}, more...)...)))
+}
+
+// start starts a node and waits until it serves.
+func (r *roll) start(program, name string) {
+	r.t.Helper()
+	verb := "start"
+	args := []string{"--data", name, "--name", name, "--listen", hostOf(name) + ":7400"}
+	if name == "w" {
+		verb, args = "worker", append(args, "--threads", "1")
+	}
+	c := r.command(program, append([]string{verb}, args...)...)
+	log, err := os.OpenFile(filepath.Join(r.dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer log.Close()
+	c.Stderr = log
+	if err := c.Start(); err != nil {
+		r.t.Fatal(err)
+	}
+	r.nodes[name] = c
+	r.await(name+" serves", func() error {
+		resp, err := http.Get("http://" + hostOf(name) + ":7402/health/ready")
+		if err != nil {
+			return err
+		}
+		resp.Body.Close()
+		if resp.StatusCode != http.StatusOK {
+			return errors.New(resp.Status)
+		}
+		return nil
+	})
+}
+
+func (r *roll) stop(name string) {
+	r.t.Helper()
+	c := r.nodes[name]
+	delete(r.nodes, name)
+	c.Process.Signal(syscall.SIGTERM)
+	if err := c.Wait(); err != nil {
+		r.t.Errorf("%s ended with %v", name, err)
+	}
+}
+
+// whole waits until three voters vote and the worker has its device.
+func (r *roll) whole(program string) {
+	r.t.Helper()
+	r.await("the cluster is whole", func() error {
+		var s struct {
+			Members []struct {
+				RaftState string            `json:"raft_state"`
+				Liveness  string            `json:"liveness"`
+				Devices   []json.RawMessage `json:"devices"`
+			} `json:"members"`
+		}
+		b, err := r.command(program, "cluster", "status", "--as", "me", "--json", "--timeout", "5s").Output()
+		if err == nil {
+			err = json.Unmarshal(b, &s)
+		}
+		voting, devices := 0, 0
+		for _, m := range s.Members {
+			if m.Liveness == "alive" && (m.RaftState == "leader" || m.RaftState == "follower") {
+				voting++
+			}
+			devices += len(m.Devices)
+		}
+		if err == nil && (voting != 3 || devices == 0) {
+			err = fmt.Errorf("%d voters, %d devices", voting, devices)
+		}
+		return err
+	})
+}
+
+func (r *roll) await(what string, ok func() error) {
+	r.t.Helper()
+	var err error
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+		if err = ok(); err == nil {
+			return
+		}
+	}
+	r.t.Fatalf("%s: %v", what, err)
+}
+
+// submit has one proof after another made, until it is told to stop.
+func (r *roll) submit(ctx context.Context, program string, client int) {
+	for i := 0; ctx.Err() == nil; i++ {
+		name := fmt.Sprintf("%d-%d", client, i)
+		if b, err := r.command(program, "witness", "sample", "--family", "pruning", "--size", "1", "--seed", fmt.Sprint(client*100_000+i), "-o", name+".json").CombinedOutput(); err != nil {
+			r.t.Errorf("%s: %v: %s", name, err, b)
+			return
+		}
+		var b []byte
+		var err error
+		for tries, end := 0, time.Now().Add(2*time.Minute); tries < 3; { // who is cut off asks again: the key finds the job
+			b, err = r.command(program, "validator", "proofs", "submit", "--as", "me", "--family", "pruning", "--witness", name+".json",
+				"--idempotency-key", name, "--retry", "--timeout", "60s", "-o", name+".proof").CombinedOutput()
+			if err == nil {
+				break
+			}
+			if strings.Contains(string(b), "C306") && time.Now().Before(end) { // not accepted: the only worker restarts
+				time.Sleep(500 * time.Millisecond)
+				continue
+			}
+			tries++
+			r.t.Logf("job %s: %v: %s", name, err, b)
+		}
+		var file []byte
+		if err == nil {
+			file, err = os.ReadFile(filepath.Join(r.dir, name+".proof"))
+		}
+		if err == nil {
+			_, err = proof.Verify(file, 0)
+		}
+		r.mu.Lock()
+		if err != nil {
+			r.lost++
+			r.t.Errorf("job %s: %v: %s", name, err, b)
+		} else {
+			r.proved++
+		}
+		r.mu.Unlock()
+	}
+}
