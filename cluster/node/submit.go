@@ -198,17 +198,7 @@ func (n *Node) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitR
 }
 
 // ClassOf is a family's priority.
-func ClassOf(family string) scheduler.Class {
-	switch family {
-	case "consensus":
-		return scheduler.Consensus
-	case "state":
-		return scheduler.State
-	case "transaction":
-		return scheduler.Transaction
-	}
-	return scheduler.Pruning
-}
+func ClassOf(family string) scheduler.Class { return keys.ClassOf(family) }
 
 func or(s, otherwise string) string {
 	if s == "" {

@@ -32,7 +32,8 @@ func TestPublicsInWords(t *testing.T) {
 			values.Elements = append(values.Elements, field.KoalaBear.Uint(e))
 		}
 		words, failed := publicsInWords(&rppv1.Spec{Family: f.Name, Variant: w.Variant(), Publics: []*rppv1.Values{values}})
-		if err != nil || failed != nil || len(words) < 6 || !strings.Contains(words[0].Value, want[f.Name]) {
+		_, builtIn := want[f.Name]
+		if err != nil || failed != nil || len(words) < 2 || builtIn && len(words) < 6 || !strings.Contains(words[0].Value, want[f.Name]) {
 			t.Errorf("%s: %v, %v, %v", f.Name, words, err, failed)
 		}
 		place := func(name string) int {

@@ -24,9 +24,13 @@ type Variant struct {
 	// statement reads public values, and returns the chain that they name, if they name one.
 	statement func(publics [][]field.Elem) (chain *uint64, err error)
 	values    func([]field.Elem) ([]Value, error)
+	describe  func([]field.Elem) (string, error)
 
 	// Weakness says why a later version has superseded this one. It is empty for the newest version.
 	Weakness string
+	// LogVersion is the version of the cluster's replicated log that introduced this version of
+	// the circuit. A cluster accepts jobs for the circuit only once that log version is in force.
+	LogVersion uint32
 }
 
 // Circuit builds the variant's circuit.
@@ -64,7 +68,14 @@ type Witness interface {
 
 // Family is a circuit family.
 type Family struct {
-	Name        string
+	// Name identifies the family in commands, keys and proofs. It is also the family's label in metrics.
+	Name string
+	// Priority is the priority class of the family's jobs in a cluster.
+	Priority Priority
+	// HashDomain is the value of gadget.Domain.Family in all hashes that the family defines.
+	// No two families have the same value.
+	HashDomain uint32
+
 	Default     string // variant
 	DefaultSize int    // of a sample, in SizeUnit
 	SizeUnit    string
@@ -81,8 +92,20 @@ type Family struct {
 	// SampleChain makes so many, for a bundle; nil if the family has none.
 	SampleChain func(o SampleOptions, count int) ([]Witness, error)
 
-	format, magic string // how the two forms of a witness file name the family
+	format, magic string   // how the two forms of a witness file name the family
+	link          linkFunc // nil if the family's proofs cannot be bundled
 }
+
+// Priority names a priority class of the cluster's scheduler.
+type Priority string
+
+// The priority classes, most urgent first. Each is named after the first family that used it.
+const (
+	PriorityConsensus   Priority = "consensus"
+	PriorityState       Priority = "state"
+	PriorityPruning     Priority = "pruning"
+	PriorityTransaction Priority = "transaction"
+)
 
 // SampleOptions say what a sample is to be. Equal options give equal witnesses.
 type SampleOptions struct {
@@ -115,9 +138,11 @@ var ErrUnknown = errors.New("no such circuit")
 
 // Families lists the families, in the order in which they are shown.
 func Families() []Family {
-	return []Family{
-		transactionSource.family(), stateSource.family(), pruningSource.family(), uptimeSource.family(), consensusSource.family(),
+	families := make([]Family, len(registry))
+	for i, e := range registry {
+		families[i] = e.family()
 	}
+	return families
 }
 
 // ByName returns the family of that name.

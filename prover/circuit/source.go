@@ -9,45 +9,60 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// source is what a family's package gives: V is its type of variants, W that of its
-// witnesses. From it the registry makes the family, the same way for all.
+// entry is an element of the registry. Its only implementation is source, whose type
+// parameters differ from family to family.
+type entry interface{ family() Family }
+
+// source declares a family. V is the family's type of variants and W is its type of witnesses.
+// Every field is required unless its comment says that it is optional.
 type source[V any, W encoded] struct {
-	name     string
-	standard string // the default variant
-	size     int    // of a sample, by default, in unit
-	unit     string
-	version  uint32 // of variants; raised whenever the constraints change
-	format   string // what a JSON witness calls itself
-	magic    string // the first bytes of a binary witness
+	name       string // also the label in metrics
+	priority   Priority
+	hashDomain uint32 // see Family.HashDomain
+	version    uint32 // the circuit version of variants; raise it whenever the constraints change
+	logVersion uint32 // the version of the cluster's log that introduced that circuit version
 
 	variants      []V
-	former        []edition[V]
+	former        []edition[V] // optional: the earlier circuit versions
+	standard      string       // the name of the default variant
 	variantName   func(V) string
 	variantByName func(string) (V, error)
-	heights       func(V) [][]int
+	heights       func(V) [][]int // the allowed sets of table heights, as logarithms
 	circuit       func(V) *air.Circuit
 
-	decode      func([]byte) (W, error)
-	variantFor  func(size int) (V, error) // of a sample of that size
+	format    string // the value of "format" in a JSON witness
+	magic     string // the first bytes of a binary witness
+	decode    func([]byte) (W, error)
+	variantOf func(W) string
+	summary   func(W) string
+	take      func(V, W) (W, error) // optional: converts a witness to the form that V's version needs
+	publics   func(V, W) ([][]field.Elem, error)
+	traces    func(V, W) ([]matrix.Matrix, [][]field.Elem, error)
+
+	size        int    // the default size of a sample
+	unit        string // what the size of a sample counts
 	capacity    func(V) int
+	variantFor  func(size int) (V, error) // the smallest variant for a sample of that size
 	sample      func(v V, size int, seed uint64, chain *uint64) (W, error)
-	sampleChain func(v V, size, count int, seed uint64, chain *uint64) ([]W, error)
-	variantOf   func(W) string
-	summary     func(W) string
-	publics     func(V, W) ([][]field.Elem, error)
-	take        func(V, W) (W, error) // gives a witness the form that V asks for; nil if all ask for the same
-	publicTable int                   // the only one with public values
-	// statement reads its values, and returns the chain that they name, if they name one.
+	sampleChain func(v V, size, count int, seed uint64, chain *uint64) ([]W, error) // only with link
+
+	publicTable int // the index of the only table that has public values
+	// statement checks the public values and returns the chain that they name, or nil.
 	statement func(V, []field.Elem) (*uint64, error)
 	values    func(V, []field.Elem) ([]Value, error) // names the public values
-	traces    func(V, W) ([]matrix.Matrix, [][]field.Elem, error)
+	describe  func(V, []field.Elem) (string, error)  // one sentence, which the console shows
+
+	// A family sets either link or standsAlone, which means that its proofs cannot be bundled.
+	link        linkFunc
+	standsAlone bool
 }
 
 // edition is the variants of an earlier version.
 type edition[V any] struct {
-	version  uint32
-	variants []V
-	weakness string // why a later version replaced this one
+	version    uint32
+	logVersion uint32
+	variants   []V
+	weakness   string // why a later version replaced this one
 }
 
 // encoded is what the witnesses of all families can do.
@@ -79,6 +94,7 @@ func (s *source[V, W]) family() Family {
 	}
 	f := Family{
 		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit, format: s.format, magic: s.magic,
+		Priority: s.priority, HashDomain: s.hashDomain, link: s.link,
 		Decode: func(b []byte) (Witness, error) { return wrap(s.decode(b)) },
 		Sample: func(size int, seed uint64) (Witness, error) {
 			return wrap(s.sampleOf(SampleOptions{Size: size, Seed: seed}))
@@ -89,11 +105,11 @@ func (s *source[V, W]) family() Family {
 		f.SampleChain = s.chainOf
 	}
 	for _, v := range s.variants {
-		f.Variants = append(f.Variants, s.variant(v, s.version))
+		f.Variants = append(f.Variants, s.variant(v, s.version, s.logVersion))
 	}
 	for _, e := range s.former {
 		for _, v := range e.variants {
-			former := s.variant(v, e.version)
+			former := s.variant(v, e.version, e.logVersion)
 			former.Weakness = e.weakness
 			f.Former = append(f.Former, former)
 		}
@@ -128,11 +144,12 @@ func (s *source[V, W]) chainOf(o SampleOptions, count int) (all []Witness, err e
 	return all, err
 }
 
-func (s *source[V, W]) variant(v V, version uint32) Variant {
+func (s *source[V, W]) variant(v V, version, logVersion uint32) Variant {
 	return Variant{
-		Family: s.name, Name: s.variantName(v), Version: version, Heights: s.heights(v), Capacity: s.capacity(v),
-		build:  func() *air.Circuit { return s.circuit(v) },
-		values: func(values []field.Elem) ([]Value, error) { return s.values(v, values) },
+		Family: s.name, Name: s.variantName(v), Version: version, LogVersion: logVersion, Heights: s.heights(v), Capacity: s.capacity(v),
+		build:    func() *air.Circuit { return s.circuit(v) },
+		values:   func(values []field.Elem) ([]Value, error) { return s.values(v, values) },
+		describe: func(values []field.Elem) (string, error) { return s.describe(v, values) },
 		take: func(w Witness) (Witness, error) {
 			own, ok := w.(sourced[V, W])
 			if !ok || own.Variant() != s.variantName(v) {

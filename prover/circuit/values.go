@@ -28,6 +28,15 @@ func (v *Variant) Values(publics [][]field.Elem) ([]Value, error) {
 	return list, nil
 }
 
+// Describe says in one sentence what the public values, given by table, state.
+func (v *Variant) Describe(publics [][]field.Elem) (string, error) {
+	sentence, err := v.describe(slices.Concat(publics...))
+	if err != nil {
+		return "", fmt.Errorf("%w of %s/%s: %w", ErrPublics, v.Family, v.Name, err)
+	}
+	return sentence, nil
+}
+
 // named lists the fields of a family's Publics struct, except those that the variant lacks.
 func named(publics any, absent ...string) (list []Value) {
 	s := reflect.ValueOf(publics)
