@@ -3,9 +3,8 @@
 
 .DEFAULT_GOAL := help
 
-# How long each fuzz target runs, and the database of known vulnerabilities.
+# How long each fuzz target runs.
 FUZZTIME ?= 5s
-VULNDB   ?= ../shared/lab/vdb.tgz
 
 # What compare runs: Plonky3's example prove_prime_field_31 if UPSTREAM names it, and otherwise a
 # peer built from the published crates; how often; and flags that choose cells, as in

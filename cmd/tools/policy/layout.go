@@ -78,6 +78,10 @@ func (t *tree) checkMachinePaths() (found []violation) {
 				found = append(found, violation{f.path, line, "machine path", fmt.Sprintf(
 					"names %s: use a path relative to the root of the project", m[1])})
 			}
+			if f.path != outsideUser && bytes.Contains(text, []byte(outsideFolder)) {
+				found = append(found, violation{f.path, line, "outside path", fmt.Sprintf(
+					"names %s, which is outside the repository: only %s may name it", outsideFolder, outsideUser)})
+			}
 		}
 	}
 	return found

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"rpp-node/prover/testenv"
 )
 
 // TestTree holds the project itself to its rules.
@@ -30,6 +32,7 @@ var clean = map[string]string{
 	"go.mod":                          "module m\n",
 	"README.md":                       "See docs/home/page, https://example.org/home/page,\n[here](docs/page.md#part), [there](docs/) and [far](https://example.org/x).\n",
 	"docs/page.md":                    "Back to [the start](../README.md) or [up](#top).\n",
+	".ci/run":                         "VULNDB=" + outsideFolder + "/db.tgz\n",
 	".gitignore":                      "bin/\n",
 	"prover/field/doc.go":             "// Package field is arithmetic.\npackage field\n",
 	"prover/field/field_test.go":      "package field\n\nimport (\n\t_ \"m/prover/internal/vectors\"\n\t_ \"math/rand/v2\"\n\t_ \"os\"\n)\n",
@@ -118,6 +121,7 @@ func TestPlanted(t *testing.T) {
 		{"long file", "file length", "prover/field/x.go", long, ""},
 		{"format", "format", "prover/field/x.go", "package field\n\nvar x   int\n", ""},
 		{"machine path", "machine path", "docs/x.md", "Look in /" + "home/somebody/notes.\n", ""},
+		{"a folder outside the repository", "outside path", "Makefile", "VULNDB ?= " + outsideFolder + "/db.tgz\n", ""},
 		{"broken link", "links", "docs/x.md", "See [that](page.md) and [this](astray.md).\n", ""},
 		{"a program", "built", "cmd/run/run", "\x7fELF\x02\x01", ""},
 		{"a large file", "built", "docs/film", strings.Repeat("x\n", maxFileBytes/2+1), ""},
@@ -153,7 +157,7 @@ func TestFileLengthExemptions(t *testing.T) {
 // only the tracked one counts.
 func TestTracked(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("git is not installed")
+		testenv.SkipMissing(t, "git is not installed")
 	}
 	dir := t.TempDir()
 	for name, text := range clean {

@@ -98,6 +98,7 @@ var purityExceptions = []exception{
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
 	{"prover/memory", "os", "reads where the program itself lies, to give its pages back"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "draws where mutants strike from the caller's source; testOnly keeps it out of the product"},
+	{"prover/testenv", "os", "reads GATE and SCALE for tests; testOnly keeps it out of the product"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
 
@@ -112,7 +113,8 @@ var timeImporters = []exception{
 // testOnly packages may be imported by tests and by each other, never by the
 // product.
 var testOnly = []string{
-	"cluster/test/bubble",
+	"cluster/test/bubble", "cluster/test/poll", "prover/testenv",
+	"cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/circuit/circuittest", "prover/circuit/consensus/consensustest", "prover/circuit/ledger/ledgertest",
 	"prover/circuit/pruning/pruningtest",
@@ -155,6 +157,13 @@ var programMagic = []string{"\x7fELF", "\xcf\xfa\xed\xfe", "\xce\xfa\xed\xfe", "
 // machinePath matches an absolute path into one person's machine. The
 // character in front keeps URLs and relative paths out.
 var machinePath = regexp.MustCompile(`(?:^|[^A-Za-z0-9_.~/-])(/(?:Users|home|root|work)/[A-Za-z0-9_.-]+)`)
+
+// outsideFolder is a folder beside the checkout that exists only on the CI machine, and
+// outsideUser is the only file that may name it. The constant is split so that this file passes.
+const (
+	outsideFolder = "../" + "shared"
+	outsideUser   = ".ci/run"
+)
 
 // relativeLink matches a Markdown link into this tree, without its fragment.
 var relativeLink = regexp.MustCompile(`\]\(([^():#]+)(?:#[^)]*)?\)`)

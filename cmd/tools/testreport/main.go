@@ -1,0 +1,37 @@
+// Command testreport turns the output of 'go test -json' back into text, and records the tests
+// that were skipped. Without -v, it prints one line for each package and the output of failed
+// tests. With -v, it prints everything.
+//
+// It appends each skipped test to the file that RPP_SKIPS names, in the format of .ci/skips.
+// Its exit code does not depend on the results of the tests, so use it with 'set -o pipefail'.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+
+	"rpp-node/prover/testenv"
+)
+
+func main() {
+	verbose := flag.Bool("v", false, "print the output of all tests")
+	flag.Parse()
+	if err := run(*verbose, os.Getenv(testenv.SkipsVariable)); err != nil {
+		fmt.Fprintln(os.Stderr, "testreport:", err)
+		os.Exit(1)
+	}
+}
+
+func run(verbose bool, skipsFile string) error {
+	if skipsFile == "" {
+		return report(os.Stdin, os.Stdout, io.Discard, verbose)
+	}
+	skips, err := os.OpenFile(skipsFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	return errors.Join(report(os.Stdin, os.Stdout, skips, verbose), skips.Close())
+}

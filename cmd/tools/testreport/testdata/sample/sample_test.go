@@ -1,0 +1,21 @@
+package sample
+
+import (
+	"testing"
+
+	"rpp-node/prover/testenv"
+)
+
+func TestPasses(t *testing.T) { t.Log("output of the passed test") }
+
+func TestFails(t *testing.T) { t.Error("output of the failed test") }
+
+func TestSkips(t *testing.T) {
+	t.Run("step", func(t *testing.T) { testenv.SkipToStep(t, "make gate-sample") })
+	t.Run("hardware", func(t *testing.T) { testenv.SkipHardware(t, "an abacus") })
+	t.Run("missing", func(t *testing.T) {
+		t.Log("an earlier message")
+		testenv.SkipMissing(t, "needs %s", "root")
+	})
+	t.Run("silent", func(t *testing.T) { t.SkipNow() })
+}
