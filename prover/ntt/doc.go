@@ -27,4 +27,12 @@
 // Twiddles of columns are computed on first use and kept for the life of the process;
 // trees are kept up to a bound. No goroutines but those of the For that callers pass; safe
 // for concurrent use on distinct matrices and columns.
+//
+// # Design of the kernels
+//
+//   - A panel is one cache line wide, because wider panels are slower from 2^15 rows on. A panel
+//     with fewer columns leaves some vector lanes unused.
+//   - A panel is not gathered in the order of its blocks, because all rows would then map to the
+//     same set of every cache.
+//   - With AVX2, non-temporal stores and other orders of the radices are no faster.
 package ntt

@@ -31,7 +31,7 @@ func sample(t testing.TB, logRows, workers int) (*air.Circuit, []matrix.Matrix, 
 	return &c, traces, publics
 }
 
-// The sizes that the comments and docs/performance.md name.
+// The sizes that the comments name.
 func TestShape(t *testing.T) {
 	b := Benchmark()
 	c := b.Build(f)
