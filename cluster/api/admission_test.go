@@ -15,6 +15,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 )
 
 // Bodies in memory are bounded: the one too many is refused, and there is room again when
@@ -29,7 +30,7 @@ func TestBodyBytesAreBounded(t *testing.T) {
 	}
 	first := make(chan error)
 	go func() { first <- big() }()
-	eventually(t, "the first call's arrival", func() bool { return n.desk.count() == 1 })
+	poll.True(t, "the first call's arrival", func() bool { return n.desk.count() == 1 })
 	if held := n.BodyBytesHeld(); held < 2<<20 || held > 2<<20+100 {
 		t.Errorf("%d bytes held", held)
 	}
@@ -47,7 +48,7 @@ func TestBodyBytesAreBounded(t *testing.T) {
 	if err := <-first; err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "giving the bytes back", func() bool { return n.BodyBytesHeld() == 0 })
+	poll.True(t, "giving the bytes back", func() bool { return n.BodyBytesHeld() == 0 })
 	if err := big(); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +70,7 @@ func TestBodyWithoutALengthIsCounted(t *testing.T) {
 	if res.StatusCode != http.StatusTooManyRequests || res.Header.Get(headerCode) != string(fault.CodeOverload) {
 		t.Errorf("status %d, code %s", res.StatusCode, res.Header.Get(headerCode))
 	}
-	eventually(t, "giving the bytes back", func() bool { return n.BodyBytesHeld() == 0 })
+	poll.True(t, "giving the bytes back", func() bool { return n.BodyBytesHeld() == 0 })
 }
 
 type zeros struct{}
@@ -163,16 +164,16 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	for range streamSlotsPerCaller {
 		watch(client)
 	}
-	eventually(t, "opening the streams", func() bool { return n.admission.count(stream) == streamSlotsPerCaller })
+	poll.True(t, "opening the streams", func() bool { return n.admission.count(stream) == streamSlotsPerCaller })
 	// HTTP/2 itself bounds the streams of one connection: ask for the same caller directly.
 	if _, err := n.admission.enter(stream, n.desk.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one stream more: %v", err)
 	}
 	watch(w.client(identity.Validator, "two", n))
-	eventually(t, "another caller's stream", func() bool { return n.admission.count(stream) == streamSlotsPerCaller+1 })
+	poll.True(t, "another caller's stream", func() bool { return n.admission.count(stream) == streamSlotsPerCaller+1 })
 	cancel()
 	ends.Wait()
-	eventually(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
+	poll.True(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
 	n.desk.watched.Wait()
 	if callers := n.admission.lane(stream, identity.Validator).perCaller; len(callers) != 0 {
 		t.Errorf("%d callers are remembered", len(callers))

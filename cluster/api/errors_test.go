@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 )
 
 var protocols = map[string]connect.ClientOption{
@@ -113,7 +114,7 @@ func TestPanicFailsOneCall(t *testing.T) {
 		_, err := client.Keys.Coverage(context.Background(), connect.NewRequest(&rppv1.CoverageRequest{}))
 		wantFault(t, err, fault.CodeInternal)
 	}
-	eventually(t, "giving the slots back", func() bool { return n.admission.count(small) == 0 })
+	poll.True(t, "giving the slots back", func() bool { return n.admission.count(small) == 0 })
 }
 
 func TestFromErrorWithoutDetail(t *testing.T) {

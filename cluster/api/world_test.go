@@ -214,17 +214,6 @@ func wantFault(t testing.TB, err error, code fault.Code) {
 	}
 }
 
-// eventually waits for what another goroutine is about to do.
-func eventually(t testing.TB, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(5 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if is() {
-			return
-		}
-	}
-	t.Fatalf("%s did not happen", what)
-}
-
 func digest(b byte) []byte { return bytes.Repeat([]byte{b}, 32) }
 
 func job(b byte) [32]byte { return [32]byte(digest(b)) }

@@ -11,6 +11,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 func compressedKB(t *testing.T) int {
@@ -28,9 +30,7 @@ func compressedKB(t *testing.T) int {
 
 // TestConsoleGate runs web/gate, and judges its figures: times at full size only, where nothing else is to run.
 func TestConsoleGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run it with 'make gate-console'")
-	}
+	testenv.Gate(t, "gate-console")
 	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), "chromium"))
 	if err != nil {
 		t.Fatalf("%v: install it, or name it in CHROMIUM", err)

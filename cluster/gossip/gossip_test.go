@@ -12,6 +12,7 @@ import (
 
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/gossip/gossiptest"
+	"rpp-node/cluster/test/poll"
 )
 
 func id(i int) gossip.ID { return gossip.ID(blake3.Sum256([]byte{byte(i), byte(i >> 8)})) }
@@ -84,11 +85,8 @@ func (c *cluster) close() {
 func (c *cluster) until(what string, limit time.Duration, f func() bool) time.Duration {
 	c.t.Helper()
 	start := time.Now()
-	for !f() {
-		if time.Since(start) > limit {
-			c.t.Fatalf("%s: not within %v", what, limit)
-		}
-		time.Sleep(50 * time.Millisecond)
+	if !poll.Holds(limit, f) {
+		c.t.Fatalf("%s: not within %v", what, limit)
 	}
 	return time.Since(start)
 }

@@ -24,6 +24,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -234,7 +235,7 @@ func TestWitnessWithoutLease(t *testing.T) {
 	digest := resp.Job.Spec.WitnessDigest
 	var holder string
 	var fence *internalv1.Fence
-	eventually(ctx, t, "the job runs", 10*time.Second, func() error {
+	poll.Until(ctx, t, "the job runs", 10*time.Second, func() error {
 		for _, d := range w.status(ctx, t).Decisions {
 			if d.Kind == "grant" && bytes.Equal(d.Job, id) {
 				holder, _, _ = strings.Cut(d.Device, "/")
@@ -281,7 +282,7 @@ func TestWitnessWithoutLease(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	eventually(ctx, t, "the lease is over", 5*time.Second, func() error {
+	poll.Until(ctx, t, "the lease is over", 5*time.Second, func() error {
 		if err := ask(holder, id, fence); !fault.Is(err, fault.CodeNoLease) {
 			return fmt.Errorf("the former holder: %v", err)
 		}
@@ -292,9 +293,13 @@ func TestWitnessWithoutLease(t *testing.T) {
 // Every node shows the whole cluster, whichever is asked, and what it says of itself.
 func TestStatusEverywhere(t *testing.T) {
 	ctx, w := shared(t)
+	// The status lists a proving key only after a job has needed it.
+	if _, _, err := proofOf(ctx, w.validator(ctx, t, "acme"), w.witness(t)); err != nil {
+		t.Fatal(err)
+	}
 	for _, name := range w.names {
 		n := w.Node(name)
-		eventually(ctx, t, name+" shows the cluster", 10*time.Second, func() error {
+		poll.Until(ctx, t, name+" shows the cluster", poll.DefaultLimit, func() error {
 			s, err := n.ClusterStatus(ctx)
 			if err != nil {
 				return err

@@ -10,6 +10,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 )
 
 // All clocks run 40 days ahead and are set right again, while the nodes run. Voters, the worker,
@@ -26,7 +27,7 @@ func TestClocksWereAhead(t *testing.T) {
 
 	l.ahead.Store(0)
 	for _, name := range l.names {
-		eventually(l.ctx, t, name+"'s certificate", 2*time.Minute, func() error {
+		poll.Until(l.ctx, t, name+"'s certificate", 2*time.Minute, func() error {
 			c, err := identity.OpenDir(identity.OS, filepath.Join(l.data(name), "identity")).Load("test")
 			if err == nil && c.Invalid(l.now()) {
 				err = errors.New("it is not valid")

@@ -2,29 +2,28 @@ package local
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 // TestClusterGate runs what takes long: nodes that die under load, and lose their disks; a flipped bit in every kind of file of a voter, and
 // sixty-four clients more than a full cluster has room for.
 func TestClusterGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-cluster'")
-	}
+	testenv.Gate(t, "gate-cluster")
 	kills := 0
 	t.Run("crashes", func(t *testing.T) {
 		ctx, w := start(t, 3, 2)
 		names := []string{"power loss", "leader", "worker", "transfer", "leader", "power loss"}
-		w.crashes(ctx, t, max(6, scaled(24)), names...)
+		w.crashes(ctx, t, max(6, testenv.Scaled(t, 24)), names...)
 		wiped(ctx, t, w)
 		kills = 2*len(w.names) + 3
 	})
 	var r flips
 	t.Run("flips", func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
-		r = flipAll(ctx, t, w, max(1, scaled(5)))
+		r = flipAll(ctx, t, w, max(1, testenv.Scaled(t, 5)))
 	})
 	t.Run("certificates", renewals)
 	var calm, crowded time.Duration

@@ -16,6 +16,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/test/poll"
 )
 
 // flips is what became of the bits that were flipped.
@@ -177,7 +178,7 @@ func startDamaged(ctx context.Context, t *testing.T, w *world, name string, proo
 	}
 	n := w.Node(name)
 	// It reads everything that it has.
-	eventually(ctx, t, name+" takes part", 30*time.Second, func() error {
+	poll.Until(ctx, t, name+" takes part", 30*time.Second, func() error {
 		if n.Fault() != nil {
 			return nil
 		}

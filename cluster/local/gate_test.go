@@ -29,6 +29,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
 )
 
 // proverEnv makes the test binary a local prover: it proves and verifies the witnesses
@@ -224,18 +225,6 @@ func locally(t *testing.T, provers []*prover, all [][]byte) (time.Duration, []ti
 	return time.Since(began), verify
 }
 
-// scaled divides a gate's work by SCALE.
-func scaled(n int) int {
-	s, err := strconv.Atoi(os.Getenv("SCALE"))
-	if err != nil || s < 1 {
-		s = 1
-	}
-	return max(n/s, 1)
-}
-
-// fullSize says whether a gate runs at full size: speed is judged only then.
-func fullSize() bool { return scaled(1000) == 1000 }
-
 // gateFamily is whose jobs the gates of speed run, by FAMILY: what a cluster adds to a job
 // depends on it.
 func gateFamily() string {
@@ -353,12 +342,10 @@ func deviceCPU(t *testing.T, workers []int) (total time.Duration) {
 // job: the voters' processor time, and the latency when it has nothing else to do. It prints as
 // well how long two local provers take for the same jobs, on the same cores in the same run.
 func TestThroughputGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-throughput'")
-	}
+	testenv.Gate(t, "gate-throughput")
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
-	jobs, idle := scaled(200), scaled(60)
+	jobs, idle := testenv.Scaled(t, 200), testenv.Scaled(t, 60)
 	provers := []*prover{startProver(t, 0), startProver(t, 1)}
 	locally(t, provers, witnesses(t, seedsFrom(1_000_000, 4))) // warm
 	c, err := Start(ctx, testOptions(t, 3, 2))
@@ -373,7 +360,7 @@ func TestThroughputGate(t *testing.T) {
 	}
 	defer v.Close()
 	throughput(ctx, t, v, witnesses(t, seedsFrom(2_000_000, 8))) // warm
-	resting := rest(time.Duration(scaled(4000)+1000) * time.Millisecond)
+	resting := rest(time.Duration(testenv.Scaled(t, 4000)+1000) * time.Millisecond)
 
 	// In turns, so that a drift of the machine's speed hits both sides.
 	var local, cluster, voters, devices time.Duration
@@ -411,7 +398,7 @@ func TestThroughputGate(t *testing.T) {
 		n, float64(local)/float64(cluster), local.Milliseconds(), cluster.Milliseconds(), job, perJob(devices, n),
 		check.Seconds()*1000, added.Seconds()*1000, bound.Seconds()*1000, median(alone).Seconds()*1000,
 		gateFamily(), jobCPU[gateFamily()], resting*1000)
-	if !fullSize() {
+	if !testenv.FullSize(t) {
 		return // too few jobs to judge speed by
 	}
 	if most := jobCPU[gateFamily()]; most > 0 && job > most {

@@ -9,6 +9,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/test/poll"
 )
 
 // A follower has the leader's samples by itself, so they outlast the leader.
@@ -30,7 +31,7 @@ func TestHistoryOutlastsTheLeader(t *testing.T) {
 		}
 		return nil
 	}
-	eventually(ctx, t, "the follower's copy", 2*time.Minute, hasTheJob)
+	poll.Until(ctx, t, "the follower's copy", 2*time.Minute, hasTheJob)
 	w.Kill(leader)
-	eventually(ctx, t, "the copy without the leader", time.Minute, hasTheJob)
+	poll.Until(ctx, t, "the copy without the leader", time.Minute, hasTheJob)
 }

@@ -17,6 +17,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
@@ -201,7 +202,7 @@ func TestCrashingSpecs(t *testing.T) {
 			wantCode(t, "the quarantined spec again", err, fault.CodeQuarantined)
 		}
 	}
-	eventually(ctx, t, "the intake closes", 10*time.Second, func() error {
+	poll.Until(ctx, t, "the intake closes", 10*time.Second, func() error {
 		_, err := submit(ctx, impatient, w.witness(t), "")
 		if !fault.Is(err, fault.CodeIntakeClosed) {
 			return fmt.Errorf("submit: %v", err)
@@ -270,7 +271,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal("nobody lied")
 	}
 	liar := *liars.Load()
-	eventually(ctx, t, "the liar is quarantined", 2*time.Minute, func() error {
+	poll.Until(ctx, t, "the liar is quarantined", 2*time.Minute, func() error {
 		// A leader that is followed by another takes along what it knows of a job's past:
 		// then the next lie counts.
 		if _, _, err := proofOf(ctx, v, w.witness(t)); err != nil {
@@ -301,7 +302,7 @@ func TestByzantineDevice(t *testing.T) {
 		t.Fatal(err)
 	}
 	earlier := w.log.count("target=plonky3 device=" + liar)
-	eventually(ctx, t, "the device works again", 2*time.Minute, func() error {
+	poll.Until(ctx, t, "the device works again", 2*time.Minute, func() error {
 		var clients sync.WaitGroup
 		for range 4 { // more than the other one likes to have ahead
 			clients.Go(func() {

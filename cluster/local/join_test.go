@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -186,7 +187,7 @@ func TestJoinRepeated(t *testing.T) {
 	}
 	// What was removed does not come back: neither by its certificate nor by a new token.
 	w.remove(ctx, t, "again")
-	eventually(ctx, t, "its certificate is refused everywhere", 10*time.Second, func() error {
+	poll.Until(ctx, t, "its certificate is refused everywhere", 10*time.Second, func() error {
 		for _, name := range w.names {
 			c := w.callAt(t, j.Data, w.Node(name).APIAddress())
 			short, cancel := context.WithTimeout(ctx, time.Second)

@@ -23,6 +23,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
@@ -316,29 +317,11 @@ func aloneProof(t *testing.T, witness []byte) []byte {
 	return file
 }
 
-// eventually waits until something is as wanted.
-func eventually(ctx context.Context, t *testing.T, what string, span time.Duration, ok func() error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(ctx, span)
-	defer cancel()
-	for {
-		err := ok()
-		if err == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatalf("%s: %v", what, err)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
-}
-
 // leaderName waits for a leader.
 func (w *world) leaderName(ctx context.Context, t *testing.T) string {
 	t.Helper()
 	var name string
-	eventually(ctx, t, "a leader", 20*time.Second, func() error {
+	poll.Until(ctx, t, "a leader", 20*time.Second, func() error {
 		n := w.Leader()
 		if n == nil {
 			return fmt.Errorf("nobody leads")

@@ -10,6 +10,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/test/poll"
 )
 
 // Any voter gives the load that the leader has recorded, or says whose part is missing.
@@ -22,7 +23,7 @@ func TestRecordedLoad(t *testing.T) {
 	others := slices.DeleteFunc(slices.Clone(w.Names()[:3]), func(name string) bool { return name == leader })
 	follower := w.callAt(t, w.operatorDir(), w.Node(others[0]).APIAddress())
 	w.Kill(others[1])
-	eventually(ctx, t, "the job's line", time.Minute, func() error {
+	poll.Until(ctx, t, "the job's line", time.Minute, func() error {
 		stream, err := follower.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
 		if err != nil {
 			return err
@@ -38,7 +39,7 @@ func TestRecordedLoad(t *testing.T) {
 		}
 		return nil
 	})
-	eventually(ctx, t, "the worker's cores", time.Minute, func() error {
+	poll.Until(ctx, t, "the worker's cores", time.Minute, func() error {
 		s, err := w.Node(others[0]).ClusterStatus(ctx)
 		if len(s.GetCapacity().GetWorkers()) != 1 || !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return len(m.Machine.GetCores()) > 0 }) {
 			return fmt.Errorf("%v: %v", s, err)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -17,8 +16,10 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/monitoring"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/testenv"
 	"rpp-node/store"
 )
 
@@ -37,9 +38,7 @@ type watched struct {
 // deploy/prometheus. Every panel of every dashboard has data; then what alerts are for
 // happens, and every alert fires and clears.
 func TestMonitoringGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-monitoring'")
-	}
+	testenv.Gate(t, "gate-monitoring")
 	findPrometheus(t)
 	w := newWatched(t)
 	panels := w.panels()
@@ -84,7 +83,7 @@ func newWatched(t *testing.T) *watched {
 	w.ahead.Store(-int64(behind))
 	w.settled()
 	// The voter shows its new certificate a moment after that is on disk.
-	eventually(w.ctx, t, "the operator is let in again", 20*time.Second, func() error {
+	poll.Until(w.ctx, t, "the operator is let in again", 20*time.Second, func() error {
 		_, err := node.Readmit(w.ctx, w.data("voter-1"), w.calling(""))
 		return err
 	})

@@ -22,18 +22,16 @@ import (
 
 	"rpp-node/cluster/internal/monitoring"
 	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
-// findPrometheus skips a test where there is none, but not in CI.
+// findPrometheus skips a test if Prometheus is not installed.
 func findPrometheus(t *testing.T) string {
 	t.Helper()
 	path, err := exec.LookPath("prometheus")
-	if err != nil && os.Getenv("CI") != "" {
-		t.Fatal(err)
-	}
 	if err != nil {
-		fmt.Println("monitoring skipped: Prometheus is not installed: apt install prometheus")
-		t.Skip(err)
+		testenv.SkipMissing(t, "prometheus is not installed")
 	}
 	return path
 }
@@ -86,7 +84,7 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 		}
 	})
 	p := &prometheus{api: "http://" + address + "/api/v1/", fired: map[string]bool{}}
-	eventually(ctx, t, "Prometheus scrapes every node", 40*time.Second, func() error {
+	poll.Until(ctx, t, "Prometheus scrapes every node", 40*time.Second, func() error {
 		var up []sample
 		if err := p.query(ctx, `up == 1`, &up); err != nil {
 			return err
@@ -179,7 +177,7 @@ func (p *prometheus) firing(ctx context.Context) (map[string]bool, error) {
 // fires waits until alerts fire.
 func (p *prometheus) fires(ctx context.Context, t *testing.T, names ...string) {
 	t.Helper()
-	eventually(ctx, t, "alerts", time.Minute, func() error {
+	poll.Until(ctx, t, "alerts", time.Minute, func() error {
 		now, err := p.firing(ctx)
 		for _, name := range names {
 			if !now[name] && err == nil {
@@ -193,7 +191,7 @@ func (p *prometheus) fires(ctx context.Context, t *testing.T, names ...string) {
 // cleared waits until no alert fires.
 func (p *prometheus) cleared(ctx context.Context, t *testing.T) {
 	t.Helper()
-	eventually(ctx, t, "alerts", time.Minute, func() error {
+	poll.Until(ctx, t, "alerts", time.Minute, func() error {
 		now, err := p.firing(ctx)
 		if err == nil && len(now) > 0 {
 			err = fmt.Errorf("%v still fire", now)

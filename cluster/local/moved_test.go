@@ -2,9 +2,12 @@ package local
 
 import (
 	"context"
+	"crypto/rand"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -14,6 +17,8 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/transport"
 )
 
 // TestAllVotersMove: every voter comes back at another address. One of them that the others are
@@ -40,7 +45,7 @@ func TestAllVotersMove(t *testing.T) {
 		}
 		return slices.Sorted(slices.Values(m.Voters))
 	}
-	await(ctx, t, "the operator's directory names all voters", func() error {
+	poll.Until(ctx, t, "the operator's directory names all voters", poll.DefaultLimit, func() error {
 		if got := named(); !slices.Equal(got, slices.Sorted(slices.Values(before))) {
 			return fault.New(fault.CodeNoMember, "it names %q", got)
 		}
@@ -65,7 +70,7 @@ func TestAllVotersMove(t *testing.T) {
 		}
 	}
 	after := slices.Sorted(slices.Values(c.Addresses()))
-	await(ctx, t, "the leader and the operator's directory know the new addresses", func() error {
+	poll.Until(ctx, t, "the leader and the operator's directory know the new addresses", poll.DefaultLimit, func() error {
 		n := c.Leader()
 		if n == nil {
 			return fault.New(fault.CodeNoLeader, "nobody leads")
@@ -85,18 +90,30 @@ func TestAllVotersMove(t *testing.T) {
 		return nil
 	})
 
+	// The call must move on to another voter at once, instead of trying the stopped voter again.
+	down := c.Node("voter-1").APIAddress()
 	c.Kill("voter-1")
-	began := time.Now()
-	await(ctx, t, "a call from the directory of a voter that is down", func() error {
-		o, err := callAt(node.OperatorDir(home))
-		if err != nil {
-			return err
-		}
-		defer o.Close()
-		_, err = o.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-		return err
+	var mu sync.Mutex
+	var dialled []string // guarded by mu
+	o, err := node.Call(node.Calling{
+		Dir: node.OperatorDir(home), Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
+		Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			mu.Lock()
+			dialled = append(dialled, address)
+			mu.Unlock()
+			return transport.TCP(ctx, address)
+		},
 	})
-	if took := time.Since(began); took > 10*time.Second {
-		t.Errorf("it took %s", took)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer o.Close()
+	if _, err := o.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{})); err != nil {
+		t.Errorf("a call from the directory of a voter that is down: %v", err)
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	if i := slices.IndexFunc(dialled, func(address string) bool { return address != down }); i < 0 || i > 1 {
+		t.Errorf("%s is down, and the caller dialled %q", down, dialled)
 	}
 }

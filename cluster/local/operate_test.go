@@ -27,6 +27,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/circuit"
 	"rpp-node/store/audit"
@@ -99,7 +100,7 @@ func TestPreloadAndRotate(t *testing.T) {
 	if n := derivations(); n != all {
 		t.Errorf("%d variants were derived %d times", all, n)
 	}
-	eventually(ctx, t, "devices have them in memory", 30*time.Second, func() error {
+	poll.Until(ctx, t, "devices have them in memory", 30*time.Second, func() error {
 		if w.log.count(fmt.Sprintf(`msg="devices have keys in memory, as far as there is room" node=worker-1 target=plonky3 keys=%d`, all)) == 0 {
 			return errors.New("nobody says so")
 		}
@@ -119,7 +120,7 @@ func TestPreloadAndRotate(t *testing.T) {
 	if rotated.Msg.Epoch != 2 {
 		t.Errorf("epoch %d, want 2", rotated.Msg.Epoch)
 	}
-	eventually(ctx, t, "the new epoch is everywhere", 20*time.Second, func() error {
+	poll.Until(ctx, t, "the new epoch is everywhere", 20*time.Second, func() error {
 		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err
@@ -140,7 +141,7 @@ func TestPreloadAndRotate(t *testing.T) {
 	}
 	since := fmt.Sprintf(`"last_key_rotation_ms": %d`, rotated.Msg.RotatedMs)
 	for _, name := range w.names {
-		eventually(ctx, t, name+" shows the rotation", 20*time.Second, func() error {
+		poll.Until(ctx, t, name+" shows the rotation", 20*time.Second, func() error {
 			if body := get(t, "http://"+w.Node(name).HTTPAddress()+"/status/node"); !strings.Contains(body, since) {
 				return fmt.Errorf("no %s", since)
 			}
@@ -154,7 +155,7 @@ func TestPreloadAndRotate(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(ctx, t, "keys after a restart", 20*time.Second, func() error {
+	poll.Until(ctx, t, "keys after a restart", 20*time.Second, func() error {
 		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err
@@ -242,13 +243,13 @@ func TestRotateGossipKey(t *testing.T) {
 		}
 		return nil
 	}
-	eventually(ctx, t, "gossip finds the node again", 20*time.Second, everybody)
+	poll.Until(ctx, t, "gossip finds the node again", 20*time.Second, everybody)
 	// It goes on under another leader, with the key that some nodes have already.
 	old := w.leaderName(ctx, t)
 	if _, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{})); err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	eventually(ctx, t, "another leader", 10*time.Second, func() error {
+	poll.Until(ctx, t, "another leader", 10*time.Second, func() error {
 		if w.leaderName(ctx, t) == old {
 			return fmt.Errorf("%s still leads", old)
 		}
@@ -266,7 +267,7 @@ func TestRotateGossipKey(t *testing.T) {
 			t.Errorf("%s has %q", name, b)
 		}
 	}
-	eventually(ctx, t, "everybody is alive", 20*time.Second, everybody)
+	poll.Until(ctx, t, "everybody is alive", 20*time.Second, everybody)
 }
 
 // A backup brings back the state that it is of, on every voter, and nothing else is taken.
@@ -340,10 +341,10 @@ func TestBackupAndRestore(t *testing.T) {
 	if err := get(late.Id); err != nil {
 		t.Fatalf("what was refused has changed the state: %v", err)
 	}
-	eventually(ctx, t, "the restore", 20*time.Second, func() error { // an election may come in between
+	poll.Until(ctx, t, "the restore", 20*time.Second, func() error { // an election may come in between
 		return restore(backup, digest)
 	})
-	eventually(ctx, t, "the restored state", 20*time.Second, func() error {
+	poll.Until(ctx, t, "the restored state", 20*time.Second, func() error {
 		if err := get(late.Id); !fault.Is(err, fault.CodeNoJob) {
 			return fmt.Errorf("what came after the backup: %v", err)
 		}
@@ -361,7 +362,7 @@ func TestBackupAndRestore(t *testing.T) {
 	if err != nil || !bytes.Equal(p.Msg.ProofFile, file) {
 		t.Errorf("the proof that was in the backup: %v", err)
 	}
-	eventually(ctx, t, "jobs are proved again", 30*time.Second, func() error {
+	poll.Until(ctx, t, "jobs are proved again", 30*time.Second, func() error {
 		_, _, err := proofOf(ctx, v, w.witness(t))
 		return err
 	})
@@ -401,7 +402,7 @@ func TestAuditLogs(t *testing.T) {
 		}
 	}
 	for _, a := range []string{"job.accept", "proof.make", "proof.verify"} { // these may wait a moment
-		eventually(ctx, t, a+" is recorded", 10*time.Second, func() error {
+		poll.Until(ctx, t, a+" is recorded", 10*time.Second, func() error {
 			for _, name := range w.names {
 				if w.audited(t, name, a) > 0 {
 					return nil
@@ -444,7 +445,7 @@ func renewals(t *testing.T) {
 	renewed := func(d time.Duration, names ...string) {
 		t.Helper()
 		for _, name := range names {
-			eventually(ctx, t, name+" renews", 20*time.Second, func() error {
+			poll.Until(ctx, t, name+" renews", 20*time.Second, func() error {
 				if end := until(name); end.Sub(w.opt.Now()) < 20*time.Hour {
 					return fmt.Errorf("after %v its certificate ends at %v", d, end)
 				}

@@ -19,6 +19,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -96,7 +97,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		}
 		return nil
 	}
-	eventually(ctx, t, "a healthy cluster", 2*time.Minute, healthy)
+	poll.Until(ctx, t, "a healthy cluster", 2*time.Minute, healthy)
 	if _, _, err := proofOf(ctx, validator, w.witness(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -109,13 +110,13 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 	if _, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{})); err != nil {
 		t.Fatal(err)
 	}
-	eventually(ctx, t, "the new gossip key on the worker", time.Minute, func() error {
+	poll.Until(ctx, t, "the new gossip key on the worker", time.Minute, func() error {
 		if now := keyFile(name); now == before || now != keyFile("voter-1") {
 			return errors.New("it has another key")
 		}
 		return nil
 	})
-	eventually(ctx, t, "a healthy cluster after the rotation", 2*time.Minute, healthy)
+	poll.Until(ctx, t, "a healthy cluster after the rotation", 2*time.Minute, healthy)
 
 	// The validator follows a change of the voters.
 	leaving := "voter-3"
@@ -126,7 +127,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Kill(leaving)
-	eventually(ctx, t, "the present voters in the validator's directory", time.Minute, func() error {
+	poll.Until(ctx, t, "the present voters in the validator's directory", time.Minute, func() error {
 		if _, err := validator.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{})); err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 )
 
 // A worker that has shut down blocks neither keys, nor its name, nor its address, and a
@@ -34,7 +35,7 @@ func TestWorkerThatLeftBlocksNothing(t *testing.T) {
 		}
 		return fmt.Errorf("the status is %v", w.status(ctx, t).Members)
 	}
-	eventually(ctx, t, "the worker has left", time.Minute, left)
+	poll.Until(ctx, t, "the worker has left", time.Minute, left)
 	if _, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true})); err != nil {
 		t.Errorf("preload: %v", err)
 	}
@@ -46,7 +47,7 @@ func TestWorkerThatLeftBlocksNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.leaderName(ctx, t)
-	eventually(ctx, t, "the restarted voter knows that the worker has left", time.Minute, left)
+	poll.Until(ctx, t, "the restarted voter knows that the worker has left", time.Minute, left)
 
 	k, _ := w.newToken(ctx, t, &rppv1.CreateTokenRequest{Role: "worker"})
 	wantCode(t, "the name of a living worker", joinFault(ctx, joining(t, k, "worker-1")), fault.CodeField)
@@ -71,7 +72,7 @@ func TestPoolOfWorkers(t *testing.T) {
 	if err := joinFault(ctx, third); err != nil {
 		t.Fatalf("joining a full pool in which a worker has left: %v", err)
 	}
-	eventually(ctx, t, "the open connection of the removed worker ends", time.Minute, func() error {
+	poll.Until(ctx, t, "the open connection of the removed worker ends", time.Minute, func() error {
 		short, cancel := context.WithTimeout(ctx, time.Second) // the client asks again after a refusal
 		defer cancel()
 		if _, err := worker.Cluster.Status(short, connect.NewRequest(&rppv1.StatusRequest{})); err == nil {

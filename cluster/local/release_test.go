@@ -20,6 +20,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/store"
 	"rpp-node/store/audit"
 )
@@ -101,7 +102,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.endsDualControl(ctx, t)
 			}
 			w.goesOn(ctx, t)
-			eventually(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
+			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
 					err = fmt.Errorf("version %d", s.Msg.LogVersionReadable)
@@ -109,7 +110,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				return err
 			})
 			var f *connect.Response[rppv1.FinaliseResponse]
-			eventually(ctx, t, "every worker has, too", 30*time.Second, func() (err error) {
+			poll.Until(ctx, t, "every worker has, too", 30*time.Second, func() (err error) {
 				f, err = w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
 				return err
 			})
@@ -181,7 +182,7 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	t.Helper()
 	v := w.validator(ctx, t, "acme")
-	eventually(ctx, t, "the stored timeline is served", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the stored timeline is served", 30*time.Second, func() error {
 		j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1", Timeline: true}))
 		if err == nil && !slices.ContainsFunc(j.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind == "lease" }) {
 			err = fmt.Errorf("no lease in %v", j.Msg.Timeline)
@@ -197,7 +198,7 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	if err != nil || len(want.Jobs) == 0 {
 		t.Fatalf("the load that the release exported has no jobs: %v", err)
 	}
-	eventually(ctx, t, "the stored load is served", 30*time.Second, func() error {
+	poll.Until(ctx, t, "the stored load is served", 30*time.Second, func() error {
 		stream, err := w.op.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
 		if err != nil {
 			return err

@@ -28,6 +28,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // paced is a connection of one gigabit a second each way, while on is set.
@@ -169,8 +170,8 @@ func timeBlock(ctx context.Context, t *testing.T, c *node.Caller, witness []byte
 
 func wantedPairs(t *testing.T) int {
 	pairs, _ := strconv.Atoi(os.Getenv("PAIRS"))
-	if os.Getenv("GATE") == "" || pairs < 1 {
-		t.Skip("run it with 'make compare-shards'")
+	if !testenv.InGate() || pairs < 1 {
+		testenv.SkipToStep(t, "make compare-shards")
 	}
 	return pairs
 }

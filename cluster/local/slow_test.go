@@ -3,13 +3,13 @@ package local
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/testenv"
 )
 
 // slowed is a device that takes ten times as long while a switch is on.
@@ -34,9 +34,7 @@ func (s slowed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*w
 // TestSlowWorkerGate has one of four workers become ten times slower in the middle of a
 // run: what it had ahead is stolen from it, and the others hardly notice.
 func TestSlowWorkerGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-slow'")
-	}
+	testenv.Gate(t, "gate-slow")
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	var on atomic.Bool
@@ -59,7 +57,7 @@ func TestSlowWorkerGate(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer v.Close()
-	n := max(scaled(200), 40)
+	n := max(testenv.Scaled(t, 200), 40)
 	throughput(ctx, t, v, witnesses(t, seedsFrom(3_000_000, 12))) // warm
 	even := throughput(ctx, t, v, witnesses(t, seedsFrom(0, n)))
 	term, before := steals(ctx, t, c)
@@ -72,7 +70,7 @@ func TestSlowWorkerGate(t *testing.T) {
 	}
 	ratio := float64(slow) / float64(even)
 	fmt.Printf("slow jobs=%d even_ms=%d slowed_ms=%d ratio=%.2f steals=%d\n", n, even.Milliseconds(), slow.Milliseconds(), ratio, taken)
-	if fullSize() && ratio > 1.5 {
+	if testenv.FullSize(t) && ratio > 1.5 {
 		t.Errorf("with a worker ten times slower the jobs took %.2f times as long, want at most 1.5", ratio)
 	}
 	if taken == 0 {

@@ -16,6 +16,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/circuit"
 )
@@ -48,22 +49,6 @@ func prove(ctx context.Context, t *testing.T, v *node.Caller, seed uint64) *rppv
 // callAt calls single nodes.
 func callAt(dir string, addresses ...string) (*node.Caller, error) {
 	return node.Call(node.Calling{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
-}
-
-// await repeats what may fail for a while.
-func await(ctx context.Context, t *testing.T, what string, try func() error) {
-	t.Helper()
-	for {
-		err := try()
-		if err == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatalf("%s: %v", what, err)
-		case <-time.After(100 * time.Millisecond):
-		}
-	}
 }
 
 // TestVotersComeAndGo: a voter that was away, and comes back at other addresses, serves what
@@ -104,7 +89,7 @@ func TestVotersComeAndGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer o.Close()
-	await(ctx, t, "the proof from the voter that was away", func() error {
+	poll.Until(ctx, t, "the proof from the voter that was away", poll.DefaultLimit, func() error {
 		one, err := callAt(node.OperatorDir(filepath.Join(c.opt.Dir, "voter-1")), c.Node(away).APIAddress())
 		if err != nil {
 			return err
@@ -117,11 +102,11 @@ func TestVotersComeAndGo(t *testing.T) {
 		return err
 	})
 
-	await(ctx, t, "another leader than the founder", func() error {
+	poll.Until(ctx, t, "another leader than the founder", poll.DefaultLimit, func() error {
 		_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: "voter-2"}))
 		return err
 	})
-	await(ctx, t, "removing the founder", func() error {
+	poll.Until(ctx, t, "removing the founder", poll.DefaultLimit, func() error {
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-1"}))
 		return err
 	})

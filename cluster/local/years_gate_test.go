@@ -20,6 +20,8 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/testenv"
 )
 
 // lifeYears is how long the gate goes on: past the end of the cluster's first root.
@@ -32,14 +34,12 @@ const forgottenFor = 765 * day
 // the jumps nodes sleep, restart, leave and join, people come back, and those whose
 // certificates count no more try all that they could do once.
 func TestYearsGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-years'")
-	}
+	testenv.Gate(t, "gate-years")
 	l := newLife(t)
 	founded := l.now()
 	chapters := []func(time.Duration){l.awake, l.workerSleeps, l.rolling, l.off, l.voterSleeps, l.memberLeaves}
 	l.forgotten()
-	steps := max(2*len(chapters), scaled(8*len(chapters)))
+	steps := max(2*len(chapters), testenv.Scaled(t, 8*len(chapters)))
 	began := l.now()
 	span := founded.Add(lifeYears * 366 * day).Sub(began)
 	for i := range steps {
@@ -285,7 +285,7 @@ func (l *life) issuer(name string) *identity.CA {
 // that lasts much longer. Voters see to that once a day: they have months between two jumps.
 func (l *life) followed() {
 	l.t.Helper()
-	eventually(l.ctx, l.t, "the issuers of all voters follow the best", 40*time.Second, func() error {
+	poll.Until(l.ctx, l.t, "the issuers of all voters follow the best", 40*time.Second, func() error {
 		var best time.Time
 		for _, name := range l.voters() {
 			if end := l.issuer(name).NotAfter(); end.After(best) {

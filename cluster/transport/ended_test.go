@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -69,7 +70,7 @@ func TestCertificatesEndOnOpenConnections(t *testing.T) {
 	if n := l.CloseEnded(); n == 0 {
 		t.Error("no connection closed by the node that was called")
 	}
-	eventually(t, "a new connection", func() bool { // the end of the old one may come in between
+	poll.True(t, "a new connection", func() bool { // the end of the old one may come in between
 		got, err := get(stays, base.Addr().String())
 		return err == nil && got == "anonymous worker"
 	})

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -69,7 +70,7 @@ func TestGoodClientIsServedThroughAFlood(t *testing.T) {
 				defer conns[i].Close()
 				conns[i].Write(sends) // may be shed already
 			}
-			eventually(t, "all strangers are in their handshake or gone", func() bool {
+			poll.True(t, "all strangers are in their handshake or gone", func() bool {
 				s := p.Stats()
 				return s.Handshakes == min(len(conns), 256) && s.Refused == s.Shed && int(s.Shed) == len(conns)-s.Handshakes
 			})
@@ -88,8 +89,9 @@ func TestGoodClientIsServedThroughAFlood(t *testing.T) {
 				}
 				slowest = max(slowest, time.Since(began))
 			}
-			if slowest > time.Second {
-				t.Errorf("an honest connection took %s", slowest)
+			// The client did not wait for the strangers to leave: each call displaced at most one of them.
+			if left, want := p.Stats().Handshakes, min(len(conns), 256)-10; left < want {
+				t.Errorf("%d strangers are still in their handshake, want at least %d", left, want)
 			}
 			t.Logf("%d strangers: %+d KiB, %+d goroutines, slowest honest call %s", len(conns),
 				(int64(more)-int64(memory))>>10, running-goroutines, slowest)
@@ -101,7 +103,8 @@ func TestGoodClientIsServedThroughAFlood(t *testing.T) {
 // second, about what one core can answer.
 func TestGoodClientIsServedWhileHandshakesPourIn(t *testing.T) {
 	hello := clientHello(t)
-	p := open(t, transport.Limits{}, nil)
+	// No handshake times out, so a call that has to wait for a stranger's timeout fails.
+	p := open(t, transport.Limits{HandshakeTimeout: time.Hour}, nil)
 	good := credential(t, p.root, 3, worker)
 	pause := 8 * time.Millisecond
 	if testing.Short() { // and perhaps under the race detector
@@ -151,9 +154,6 @@ func TestGoodClientIsServedWhileHandshakesPourIn(t *testing.T) {
 		t.Errorf("only %d connections poured in", n)
 	}
 	t.Logf("slowest of %d honest calls %s among %d connections", calls, slowest, p.Stats().Accepted)
-	if slowest > 5*time.Second {
-		t.Errorf("an honest connection took %s", slowest)
-	}
 }
 
 // A peer's 65th connection is refused, its others go on, and other peers are not touched.

@@ -194,15 +194,3 @@ func speak(c net.Conn) error {
 	_, err := io.ReadFull(c, make([]byte, 1))
 	return err
 }
-
-// eventually waits for a state that another goroutine is about to bring.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for range 500 {
-		if ok() {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Fatalf("not within 5 s: %s", what)
-}

@@ -13,6 +13,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -206,7 +207,7 @@ func TestDisconnectEndsTheRevoked(t *testing.T) {
 	if err := speak(other); err != nil {
 		t.Errorf("another node's connection: %v", err)
 	}
-	eventually(t, "they are counted out", func() bool { return p.Stats().Open == 1 })
+	poll.True(t, "they are counted out", func() bool { return p.Stats().Open == 1 })
 }
 
 func TestRaftLayer(t *testing.T) {
@@ -218,20 +219,13 @@ func TestRaftLayer(t *testing.T) {
 		t.Errorf("address %s", layer.Addr())
 	}
 	id := p.keeper.Current().Identity().ID.String()
-	conn := must(layer.Dial(id, p.address, time.Second))(t)
+	conn := must(layer.Dial(id, p.address, time.Minute))(t)
 	defer conn.Close()
 	if err := speak(conn); err != nil {
 		t.Error(err)
 	}
 	silent := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	defer silent.Close()
-	began := time.Now()
-	if conn, err := layer.Dial(id, silent.Addr().String(), 50*time.Millisecond); !fault.Is(err, fault.CodeUnreachable) || conn != nil {
-		t.Errorf("somebody who does not answer: %v, %v", conn, err)
-	}
-	if took := time.Since(began); took > 3*time.Second {
-		t.Errorf("gave up after %s", took)
-	}
 	another := credential(t, p.root, 4, voter).Identity().ID.String()
 	if conn, err := layer.Dial(another, p.address, time.Second); !fault.Is(err, fault.CodeUnreachable) || conn != nil {
 		t.Errorf("another voter at the address: %v, %v", conn, err)
@@ -252,6 +246,21 @@ func TestRaftLayer(t *testing.T) {
 	if got, err := get(p.client(t, nil), p.address); err != nil {
 		t.Errorf("HTTP ended with Raft: %q, %v", got, err)
 	}
+}
+
+// A dial to a peer that accepts the connection and never answers ends exactly at its timeout.
+func TestRaftLayerDialTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, silent := openOn(t, newMemNet(), transport.Limits{}, nil), newMemNet()
+		dialer := transport.NewDialer(transport.DialerConfig{Base: silent.dial, Credentials: credential(t, p.root, 3, voter), Verifier: p.verifier()})
+		layer := transport.NewRaftLayer(p.Listener, dialer, p.Addr(), nil)
+		const timeout = 50 * time.Millisecond
+		began := time.Now()
+		conn, err := layer.Dial(p.keeper.Current().Identity().ID.String(), "node-1:7400", timeout)
+		if took := time.Since(began); !fault.Is(err, fault.CodeUnreachable) || conn != nil || took != timeout {
+			t.Errorf("%v, %v after %v", conn, err, took)
+		}
+	})
 }
 
 // In a bubble nothing else moves the clock: whoever sends nothing, or sends half a

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/simnet/internal/summary"
+	"rpp-node/prover/testenv"
 )
 
 // TestMain is the process of a device as well: embedded clusters start this program.
@@ -78,7 +79,7 @@ func withAnalyzers(t *testing.T, test func(*testing.T, analyzer)) {
 // script runs scripts/analyze_simnet.py in a directory.
 func script(t *testing.T, dir string) analyzer {
 	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("python3 is not installed")
+		testenv.SkipMissing(t, "python3 is not installed")
 	}
 	path, err := filepath.Abs(filepath.Join("..", "..", "scripts", "analyze_simnet.py"))
 	if err != nil {
@@ -217,7 +218,7 @@ func TestRun(t *testing.T) {
 	}
 	// How long a proof takes is the machine's matter; TestAnalyze has the limit.
 	defer func(l summary.Limits) { defaultLimits = l }(defaultLimits)
-	defaultLimits.ProveP95MS = 120_000
+	defaultLimits.ProveP95MS, defaultLimits.VerifyP95MS = 120_000, 120_000
 	code, out, errs := simnet("--scenario", file, "--artifacts-dir", dir, "--allow-insufficient-resources")
 	if code != exitOK {
 		t.Fatalf("exit %d: %s%s", code, out, errs)
@@ -239,7 +240,7 @@ func TestRun(t *testing.T) {
 		t.Errorf("%v: %s", err, table)
 	}
 	withAnalyzers(t, func(t *testing.T, analyze analyzer) {
-		if code, errs := analyze(filepath.Join(dir, "summaries", "small.json"), "--max-consensus-prove-p95", "120000"); code != exitOK {
+		if code, errs := analyze(filepath.Join(dir, "summaries", "small.json"), "--max-consensus-prove-p95", "120000", "--max-consensus-verify-p95", "120000"); code != exitOK {
 			t.Errorf("the summary of a real run: exit %d: %s", code, errs)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/testenv"
 )
 
 // hostDialect makes C of the kernels.
@@ -35,7 +36,7 @@ func TestCUDACalls(t *testing.T) {
 		}
 		return
 	} else if !d.Emulated {
-		t.Skip("there is a card")
+		testenv.SkipToStep(t, "make gate-gpu GPU=opencl")
 	}
 	dir := t.TempDir()
 	run := func(input string, command ...string) {

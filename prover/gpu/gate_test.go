@@ -3,8 +3,6 @@ package gpu
 import (
 	"errors"
 	"fmt"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -20,6 +18,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // sample is a witness with its keys.
@@ -102,8 +101,7 @@ var mutants = []mutant{
 
 func TestGPUGate(t *testing.T) {
 	d := open(t)
-	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
-	fuzz(t, d, 300/min(max(scale, 1), 10))
+	fuzz(t, d, 300/min(testenv.Scale(t), 10))
 	digests := 0
 	for _, f := range circuit.Families() {
 		for _, hash := range hashes {

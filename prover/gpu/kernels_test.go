@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 // open opens the GPU that RPP_TEST_GPU names. Compiling for OpenCL takes a minute, so that it is not sought.
@@ -21,7 +22,7 @@ func open(t *testing.T) *Device {
 	t.Helper()
 	name := os.Getenv("RPP_TEST_GPU")
 	if name == "" {
-		t.Skip("run it with 'make gate-gpu', or name a device in RPP_TEST_GPU")
+		testenv.SkipToStep(t, "make gate-gpu")
 	}
 	d, err := Open(name)
 	must(t, err)

@@ -3,6 +3,8 @@ package kernels
 import (
 	"slices"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 func TestByName(t *testing.T) {
@@ -35,6 +37,22 @@ func TestVariable(t *testing.T) {
 		if _, err := initial(name); err != nil {
 			t.Errorf("%q: %v", name, err)
 		}
+	}
+}
+
+// The tests of all packages cover only the sets that this CPU supports. This test reports the
+// other sets as skipped, once for all of them.
+func TestEverySetCanBeUsed(t *testing.T) {
+	for _, s := range []Set{Portable, AVX2, AVX512, NEON} {
+		t.Run(s.String(), func(t *testing.T) {
+			if !slices.Contains(Supported(), s) {
+				testenv.SkipHardware(t, "a CPU with "+s.String())
+			}
+			defer Use(Use(s))
+			if Active() != s {
+				t.Errorf("%s is active", Active())
+			}
+		})
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // TestUnchanged: only the program's own mappings count, that nobody writes and that hold what
@@ -41,7 +43,7 @@ Anonymous:             0 kB
 // TestReleaseProgram: most of the program goes, and it runs on.
 func TestReleaseProgram(t *testing.T) {
 	if len(program()) == 0 {
-		t.Skip("the system does not say where the program lies")
+		testenv.SkipMissing(t, "the system does not list the mappings of the program")
 	}
 	for range 3 {
 		ReleaseProgram()
@@ -50,7 +52,7 @@ func TestReleaseProgram(t *testing.T) {
 		}
 	}
 	if runtime.GOARCH != "amd64" {
-		t.Skip("an emulator's list of mappings shows no advice")
+		testenv.SkipHardware(t, "an amd64 CPU") // under qemu, the list of mappings shows no advice
 	}
 	smaps, err := os.ReadFile("/proc/self/smaps")
 	if err != nil {

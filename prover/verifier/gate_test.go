@@ -4,23 +4,18 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"testing"
 
 	"rpp-node/prover/codec"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 	"rpp-node/prover/verifier/verifiertest"
 )
 
-// The full gate has at least mutantsMin mutants; scaleVar divides its work.
-const (
-	mutantsMin = 50_000
-	scaleVar   = "SCALE"
-	gateVar    = "GATE"
-)
+// The full gate has at least mutantsMin mutants; SCALE divides its work.
+const mutantsMin = 50_000
 
 // gateFixtures are the proofs that are mutated, each with another valid proof of the same
 // encoding to splice it with: both hashes, both extensions, one table and several, lookups
@@ -89,12 +84,8 @@ func boundedAlloc(tb testing.TB, what string, input int, f func() error) error {
 
 // gateScale is what the number of mutants is divided by.
 func gateScale(tb testing.TB) int {
-	if os.Getenv(gateVar) != "" {
-		n, err := strconv.Atoi(os.Getenv(scaleVar))
-		if err != nil || n < 1 {
-			tb.Fatalf("%s: %q, want a number of at least 1", scaleVar, os.Getenv(scaleVar))
-		}
-		return n
+	if testenv.InGate() {
+		return testenv.Scale(tb)
 	}
 	if testing.Short() {
 		return 100

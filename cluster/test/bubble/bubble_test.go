@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/testenv"
 )
 
 var (
@@ -142,13 +143,8 @@ func TestBubble(t *testing.T) {
 
 // TestBubbleGate prints the gate's line.
 func TestBubbleGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("a gate: set GATE")
-	}
-	scale, err := strconv.Atoi(os.Getenv("SCALE"))
-	if err != nil || scale < 1 {
-		scale = 1
-	}
+	testenv.Gate(t, "gate-bubble")
+	scale := testenv.Scale(t)
 	var s sum
 	s.run(t, 10_000, 400/scale, 24, 16)
 	t.Log(&s)

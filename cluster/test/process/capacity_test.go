@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/prover/device"
+	"rpp-node/prover/testenv"
 )
 
 // waiting makes every proof last 0.85 to 1.15 s, by its job's name. Little of that is work, so it
@@ -160,15 +160,9 @@ func (r *trial) kinds(count int) string {
 // TestCapacityGate foretells a cluster of three devices from the recording of one of two. They run
 // side by side, so that both meet the same machine.
 func TestCapacityGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run it with 'make gate-capacity'")
-	}
-	if unavailable != "" {
-		fmt.Println("capacity skipped:", unavailable)
-		t.Skip(unavailable)
-	}
-	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
-	n := max(episodesCount/max(scale, 1), 2)
+	testenv.Gate(t, "gate-capacity")
+	needSandbox(t)
+	n := max(testenv.Scaled(t, episodesCount), 2)
 	program, err := faultyProgram(t.TempDir(), waiting)
 	if err != nil {
 		t.Fatal(err)

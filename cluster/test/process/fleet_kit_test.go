@@ -28,6 +28,7 @@ import (
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/raft"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
 
@@ -189,21 +190,22 @@ func (f *fleet) join(token, data, name, address string) error {
 // await waits until the leader's status is as wanted, and returns that status.
 func (f *fleet) await(what string, ok func(*rppv1.StatusResponse) bool) *rppv1.StatusResponse {
 	f.t.Helper()
-	ctx, cancel := context.WithTimeout(f.ctx, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(f.ctx, poll.DefaultLimit)
 	defer cancel()
-	var last any
-	for ; ctx.Err() == nil; wait(ctx, 200*time.Millisecond) {
+	var last *rppv1.StatusResponse
+	if poll.Retry(ctx, poll.DefaultLimit, func() error {
 		resp, err := f.operator.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		if err != nil {
-			continue
+			return err
 		}
-		if resp.Msg.Leader != "" && ok(resp.Msg) {
-			return resp.Msg
+		if last = resp.Msg; last.Leader == "" || !ok(last) {
+			return errors.New("the status is not as wanted")
 		}
-		last = resp.Msg.Members
+		return nil
+	}) != nil {
+		f.t.Fatalf("timed out waiting until %s: %.4000v", what, fmt.Sprint(last.GetMembers()))
 	}
-	f.t.Fatalf("timed out waiting until %s: %.4000v", what, fmt.Sprint(last))
-	return nil
+	return last
 }
 
 func having(s *rppv1.StatusResponse, wanted func(*rppv1.Member) bool) (names []string) {

@@ -8,10 +8,8 @@ import (
 	"crypto/x509"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -25,6 +23,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/testenv"
 )
 
 // The size of the fleet gate at SCALE=1.
@@ -54,11 +53,8 @@ type churn struct {
 // TestFleetGate has workers join with one token and vanish, with reused names and addresses,
 // while jobs run and the leader is killed once. No operator acts after the token is made.
 func TestFleetGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run by 'make gate-fleet'")
-	}
-	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
-	scale = max(scale, 1)
+	testenv.Gate(t, "gate-fleet")
+	scale := testenv.Scale(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Minute)
 	defer cancel()
 	c := &churn{fleet: newFleet(ctx, t)}

@@ -13,6 +13,7 @@ import (
 
 	"rpp-node/cluster/health"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv"
 )
 
 // failing makes a release whose GPU fails or is killed halfway through a proof when the test says so. Its Keccak
@@ -58,7 +59,7 @@ func (s *sharing) restartOnGPU(p *process) {
 // A GPU worker among processors: it proves, shares a proof, fails, is killed, computes wrongly, is switched off.
 func TestGPUWorkerGate(t *testing.T) {
 	if os.Getenv("RPP_TEST_GPU") == "" {
-		t.Skip("run it with 'make gate-gpu'")
+		testenv.SkipToStep(t, "make gate-gpu")
 	}
 	s := newSharing(t, &shardTally{digests: 1}, failing)
 	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")

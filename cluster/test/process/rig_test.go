@@ -25,7 +25,9 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
+	"rpp-node/prover/testenv"
 )
 
 const (
@@ -72,9 +74,7 @@ type rig struct {
 // newRig founds a cluster on fresh disks, and waits until every voter votes and every
 // worker is connected.
 func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
-	if unavailable != "" {
-		t.Skip(unavailable)
-	}
+	needSandbox(t)
 	bin := o.program
 	if bin == "" {
 		bin = program(t)
@@ -89,7 +89,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	}
 	var err error
 	if r.lab, err = netlab.New(seed, append(slices.Clone(names), "client")...); err != nil {
-		t.Skipf("no network namespaces or TAP devices: %v", err)
+		testenv.SkipMissing(t, "no network namespaces or TAP devices: %v", err)
 	}
 	t.Cleanup(r.close)
 	r.client = r.lab.Host("client")
@@ -97,7 +97,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 		h := r.lab.Host(name)
 		p := &process{name: name, program: bin, host: h, dir: filepath.Join(r.dir, name), logFile: filepath.Join(r.dir, name+".log"), pages: newPages(h)}
 		if err := mountDisk(p.dir, diskBytes); err != nil {
-			t.Skipf("no disk for a node: %v", err)
+			testenv.SkipMissing(t, "no disk for a node: %v", err)
 		}
 		r.nodes = append(r.nodes, p)
 		if err := r.configure(p); err != nil {
@@ -303,12 +303,8 @@ func (r *rig) operator() *node.Caller { return r.access("operator") }
 
 // await waits until ok, which is asked often.
 func (r *rig) await(what string, limit time.Duration, ok func() bool) error {
-	end := time.Now().Add(limit)
-	for !ok() {
-		if time.Now().After(end) {
-			return fmt.Errorf("after %s there is not: %s", limit, what)
-		}
-		time.Sleep(50 * time.Millisecond)
+	if !poll.Holds(limit, ok) {
+		return fmt.Errorf("waiting for %q: gave up after %v", what, limit)
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,20 +13,17 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
+	"rpp-node/prover/testenv"
 )
 
 // TestRunbookGate does what docs/runbook.md says, from top to bottom, on a cluster that was
 // founded as docs/operating.md says. Before the steps of an incident it makes the incident,
 // after them it looks whether it is over.
 func TestRunbookGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run it with 'make gate-runbook'")
-	}
-	if unavailable != "" {
-		fmt.Println("runbook skipped: " + unavailable)
-		t.Skip(unavailable)
-	}
+	testenv.Gate(t, "gate-runbook")
+	needSandbox(t)
 	o := newOperator(t)
 	o.found()
 	began, resolved := 0, 0
@@ -55,7 +51,8 @@ func TestRunbookGate(t *testing.T) {
 				}
 			}
 		}
-		if os.Getenv("SCALE") > "1" && elsewhere.MatchString(s.command) {
+		if !testenv.FullSize(t) && elsewhere.MatchString(s.command) {
+			t.Run("long command", func(t *testing.T) { testenv.SkipToStep(t, "make gate-runbook SCALE=1") })
 			continue
 		}
 		start := time.Now()
@@ -91,7 +88,7 @@ func newOperator(t *testing.T) *operator {
 	bin, dir := program(t), t.TempDir()
 	lab, err := netlab.New(1, nodes...)
 	if err != nil {
-		t.Skipf("no network namespaces or TAP devices: %v", err)
+		testenv.SkipMissing(t, "no network namespaces or TAP devices: %v", err)
 	}
 	t.Cleanup(lab.Close)
 	o := &operator{t: t, ctx: t.Context(), machines: map[string]*machine{}}
@@ -188,14 +185,8 @@ func (o *operator) follow(s step) {
 
 // await repeats a command on the first machine until it succeeds.
 func (o *operator) await(what, line string) {
-	var out string
-	var err error
-	for until := time.Now().Add(2 * time.Minute); time.Now().Before(until); time.Sleep(100 * time.Millisecond) {
-		if out, err = o.machines["a"].run(o.ctx, line); err == nil {
-			return
-		}
-	}
-	o.t.Fatalf("never: %s: %v\n%s", what, err, out)
+	o.t.Helper()
+	poll.Until(o.ctx, o.t, what, poll.DefaultLimit, func() error { return o.does(line, nil) })
 }
 
 func exitCode(err error) int {

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"rpp-node/prover/testenv"
 )
 
 // insideEnv tells the tests that they are in the sandbox.
@@ -20,17 +22,27 @@ const insideEnv = "RPP_PROCESSTEST_INSIDE"
 // unavailable says why the tests cannot run here; empty if they can.
 var unavailable string
 
+// needSandbox skips a test unless it runs in the sandbox.
+func needSandbox(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("starts processes")
+	}
+	if unavailable != "" {
+		testenv.SkipMissing(t, "%s", unavailable)
+	}
+}
+
 func TestMain(m *testing.M) {
 	flag.Parse()
 	switch {
-	case testing.Short():
-		unavailable = "starts processes"
+	case testing.Short(): // needSandbox skips the tests
 	case os.Getenv(insideEnv) != "":
 		if err := settle(); err != nil {
 			unavailable = err.Error()
 		}
 	case os.Geteuid() != 0:
-		unavailable = "needs root, for namespaces and mounts"
+		unavailable = "needs root"
 	default:
 		code, err := enter()
 		if err == nil {

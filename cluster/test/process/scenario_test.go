@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/test/process/netlab"
+	"rpp-node/prover/testenv"
 )
 
 var noWeather netlab.Conditions
@@ -71,8 +72,8 @@ func seed(t *testing.T) uint64 {
 
 // TestSmoke kills one leader.
 func TestSmoke(t *testing.T) {
-	if os.Getenv("GATE") != "" {
-		t.Skip("the gate does more")
+	if testenv.InGate() {
+		testenv.SkipToStep(t, "make test")
 	}
 	play(t, scenario{name: "smoke", run: func(r *rig) {
 		r.start(4)
@@ -91,7 +92,7 @@ const onlyEnv = "RPP_PROCESSTEST_ONLY"
 func TestScenarios(t *testing.T) {
 	only := os.Getenv(onlyEnv)
 	if only == "" {
-		t.Skip(onlyEnv + " names none")
+		testenv.SkipToStep(t, "make gate-process")
 	}
 	k := &tally{}
 	for i, s := range scenarios {
@@ -104,18 +105,10 @@ func TestScenarios(t *testing.T) {
 
 // TestProcessGate plays all scenarios; at SCALE above 1, those marked as small.
 func TestProcessGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run it with 'make gate-process'")
-	}
-	scale, err := strconv.Atoi(os.Getenv("SCALE"))
-	if err != nil {
-		scale = 1
-	}
+	testenv.Gate(t, "gate-process")
+	scale := testenv.Scale(t)
 	k := &tally{}
-	if unavailable != "" {
-		fmt.Println("process skipped: " + unavailable)
-		t.Skip(unavailable)
-	}
+	needSandbox(t)
 	for i, s := range scenarios {
 		if scale == 1 || s.small {
 			s.options.small = scale > 1
@@ -126,6 +119,7 @@ func TestProcessGate(t *testing.T) {
 	if k.lost != 0 || k.wrong != 0 {
 		t.Errorf("%d lost, %d wrong", k.lost, k.wrong)
 	}
+	// This limit follows from the timeouts of elections, leases and client retries, not from CPU speed.
 	if took := k.recovery99(); took > 10*time.Second {
 		t.Errorf("recovery takes %s", took)
 	}

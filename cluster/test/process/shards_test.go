@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -24,6 +23,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // shardTally counts what the gate has done. Kills are those of real processes.
@@ -230,11 +230,8 @@ func (s *sharing) apart() {
 
 // TestShardsGate wants one proof of each witness, whoever shares it and whatever happens to them.
 func TestShardsGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("run it with 'make gate-shards'")
-	}
-	scale, _ := strconv.Atoi(os.Getenv("SCALE"))
-	scale = max(scale, 1)
+	testenv.Gate(t, "gate-shards")
+	scale := testenv.Scale(t)
 	n := &shardTally{digests: 1, kills: map[string]int{}, moves: map[string]int{}}
 	playCrews(t, uint64(500/scale), n)
 	t.Logf("crews by size: %v; results: %v", n.crews[1:], n.moves)

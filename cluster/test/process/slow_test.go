@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 // throttle leaves a node and its devices a tenth of a processor; free takes that back.
@@ -21,7 +23,7 @@ func throttle(t *testing.T, p *process) (free func()) {
 		os.WriteFile("/sys/fs/cgroup/cgroup.subtree_control", []byte("+cpu"), 0) // it may be on already
 	}
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		t.Skipf("no control group for processor time: %v", err)
+		testenv.SkipMissing(t, "no control group for processor time: %v", err)
 	}
 	move := func(to string) {
 		for _, pid := range append(p.children(), p.life().cmd.Process.Pid) {

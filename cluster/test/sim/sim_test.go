@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 const (
@@ -30,7 +32,7 @@ var (
 // TestSeed repeats one run.
 func TestSeed(t *testing.T) {
 	var trace io.Writer
-	if testing.Verbose() {
+	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
 	o := Run(*seedFlag, Seams{}, trace)
@@ -133,12 +135,8 @@ func gateSeeds(t *testing.T) uint64 {
 	switch {
 	case *countFlag != 0:
 		return *countFlag
-	case os.Getenv("GATE") != "":
-		scale, err := strconv.ParseUint(os.Getenv("SCALE"), 10, 32)
-		if err != nil || scale < 1 {
-			t.Fatalf("SCALE: %q, want a number of at least 1", os.Getenv("SCALE"))
-		}
-		return max(seedsFull/scale, 1)
+	case testenv.InGate():
+		return uint64(testenv.Scaled(t, seedsFull))
 	case testing.Short():
 		return 25
 	}

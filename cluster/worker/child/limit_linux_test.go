@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/testenv"
 )
 
 func TestPriorityAndGroup(t *testing.T) {
@@ -33,7 +34,7 @@ func TestMemoryCgroup(t *testing.T) {
 	}
 	group := filepath.Join(dir, "rpp-test")
 	if err := os.Mkdir(group, 0o755); err != nil {
-		t.Skip("needs a memory cgroup: ", err)
+		testenv.SkipMissing(t, "needs a memory cgroup: %v", err)
 	}
 	t.Cleanup(func() { os.Remove(group) })
 	j := small(t)

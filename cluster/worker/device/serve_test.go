@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -316,7 +317,7 @@ func TestServeEnds(t *testing.T) {
 // What a task took is measured, where the system tells.
 func TestUsage(t *testing.T) {
 	if _, err := os.Stat("/proc/self/status"); err != nil {
-		t.Skip("no /proc")
+		testenv.SkipMissing(t, "needs /proc")
 	}
 	j := small(t)
 	p := serve(t, Options{})

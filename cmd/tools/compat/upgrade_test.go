@@ -16,7 +16,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/proof"
+	"rpp-node/prover/testenv"
 )
 
 // logVersions has the version of the log with which each release founds a cluster.
@@ -54,9 +56,7 @@ func TestEveryReleaseIsRecorded(t *testing.T) {
 // release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
 // proof verifies.
 func TestUpgradeGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("'make gate-upgrade' runs it")
-	}
+	testenv.Gate(t, "gate-upgrade")
 	today := build(t, "")
 	for _, release := range releases(t) {
 		t.Run(release, func(t *testing.T) { upgrade(t, release, today) })
@@ -78,7 +78,7 @@ func upgrade(t *testing.T, release, today string) {
 		for _, name := range []string{"b", "c", "a", "w"} {
 			// A worker of a release that reads today's log does not hold the upgrade up.
 			if round == 2 && name == "w" && former < fsm.CommandVersion {
-				r.await("it is not finalised without the worker", func() error {
+				poll.Until(r.t.Context(), r.t, "it is not finalised without the worker", poll.DefaultLimit, func() error {
 					b, err := r.command(today, "cluster", "finalise", "--data", "a").CombinedOutput()
 					if !strings.Contains(string(b), "C513-not-finalised: w: ") {
 						return fmt.Errorf("%v: %s", err, b)
@@ -96,7 +96,7 @@ func upgrade(t *testing.T, release, today string) {
 		Version uint32 `json:"log_version"`
 		Former  uint32 `json:"former"`
 	}
-	r.await("every voter has announced what it reads", func() error {
+	poll.Until(r.t.Context(), r.t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
 		var s struct {
 			Readable uint32 `json:"log_version_readable"`
 		}
@@ -106,7 +106,7 @@ func upgrade(t *testing.T, release, today string) {
 		}
 		return err
 	})
-	r.await("the worker has, too", func() error {
+	poll.Until(r.t.Context(), r.t, "the worker has, too", poll.DefaultLimit, func() error {
 		b, err := r.command(today, "cluster", "finalise", "--data", "a", "--json").Output()
 		if err != nil {
 			return err
@@ -221,7 +221,7 @@ func (r *roll) start(program, name string) {
 		r.t.Fatal(err)
 	}
 	r.nodes[name] = c
-	r.await(name+" serves", func() error {
+	poll.Until(r.t.Context(), r.t, name+" serves", poll.DefaultLimit, func() error {
 		resp, err := http.Get("http://" + hostOf(name) + ":7402/health/ready")
 		if err != nil {
 			return err
@@ -247,7 +247,7 @@ func (r *roll) stop(name string) {
 // whole waits until three voters vote and the worker has its device.
 func (r *roll) whole(program string) {
 	r.t.Helper()
-	r.await("the cluster is whole", func() error {
+	poll.Until(r.t.Context(), r.t, "the cluster is whole", poll.DefaultLimit, func() error {
 		var s struct {
 			Members []struct {
 				RaftState string            `json:"raft_state"`
@@ -271,17 +271,6 @@ func (r *roll) whole(program string) {
 		}
 		return err
 	})
-}
-
-func (r *roll) await(what string, ok func() error) {
-	r.t.Helper()
-	var err error
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if err = ok(); err == nil {
-			return
-		}
-	}
-	r.t.Fatalf("%s: %v", what, err)
 }
 
 // submit has one proof after another made, until it is told to stop.

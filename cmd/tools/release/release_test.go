@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 var sample = []file{
@@ -54,7 +56,7 @@ func TestArchiveIsTheSameInAnyOrder(t *testing.T) {
 
 func TestDebianReadsThePackage(t *testing.T) {
 	if _, err := exec.LookPath("dpkg-deb"); err != nil {
-		t.Skip("no dpkg-deb")
+		testenv.SkipMissing(t, "dpkg-deb is not installed")
 	}
 	r := release{version: "1.2.3", arch: "amd64", time: time.Unix(1e9, 0), out: t.TempDir()}
 	deb, err := r.deb(sample)

@@ -3,12 +3,12 @@ package circuittest_test
 import (
 	"errors"
 	"fmt"
-	"os"
 	"testing"
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -16,9 +16,7 @@ import (
 // why the verifier refuses it. `make test-manipulation` runs it; TestNeverProvable tries those
 // of all families.
 func TestForgedClaims(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("TestNeverProvable does the same")
-	}
+	testenv.Gate(t, "test-manipulation")
 	family, err := circuit.ByName(consensus.Family)
 	if err != nil {
 		t.Fatal(err)

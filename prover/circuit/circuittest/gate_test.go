@@ -2,21 +2,16 @@ package circuittest_test
 
 import (
 	"fmt"
-	"os"
-	"strconv"
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/testenv"
 )
 
 // gateScale is what the sampled work is divided by: SCALE in a gate.
 func gateScale(tb testing.TB) int {
-	if os.Getenv("GATE") != "" {
-		n, err := strconv.Atoi(os.Getenv("SCALE"))
-		if err != nil || n < 1 {
-			tb.Fatalf("SCALE: %q, want a number of at least 1", os.Getenv("SCALE"))
-		}
-		return n
+	if testenv.InGate() {
+		return testenv.Scale(tb)
 	}
 	if testing.Short() {
 		return 200
@@ -27,9 +22,7 @@ func gateScale(tb testing.TB) int {
 // TestCircuitsGate is `make gate-circuits`: all that the tests of this package do, at full
 // size.
 func TestCircuitsGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("the other tests do the same on a smaller scale")
-	}
+	testenv.Gate(t, "gate-circuits")
 	scale := gateScale(t)
 	cases, accepted := force(t, scale)
 	tampered := manipulate(t, scale, false)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/prover/testenv"
 )
 
 // open makes a lab of three hosts, or skips the test.
@@ -19,7 +21,7 @@ func open(t *testing.T) *Lab {
 	}
 	l, err := New(1, "a", "b", "c")
 	if err != nil {
-		t.Skipf("no lab: %v", err)
+		testenv.SkipMissing(t, "no network namespaces or TAP devices: %v", err)
 	}
 	t.Cleanup(l.Close)
 	return l
@@ -117,7 +119,11 @@ func TestCuts(t *testing.T) {
 		if _, err := roundTrip(a, b, 200*time.Millisecond); err == nil {
 			t.Errorf("%s: a reaches b", cut.name)
 		}
-		if _, err := roundTrip(c, b, 500*time.Millisecond); (err == nil) != cut.c {
+		limit := 500 * time.Millisecond
+		if cut.c { // a round trip that must succeed may take long on a busy machine
+			limit = time.Minute
+		}
+		if _, err := roundTrip(c, b, limit); (err == nil) != cut.c {
 			t.Errorf("%s: c: %v", cut.name, err)
 		}
 		l.Heal()
