@@ -5,7 +5,7 @@ services:
     command: [rpp-container, worker, --device, "cuda:0"]
     environment:
       CUDA_CACHE_PATH: /tmp/cuda # the root file system is read-only
-    mem_limit: 32g # a GPU gets jobs of up to three tenths of this, and half of its own memory
+    mem_limit: 32g # a GPU job may need at most 30 % of this limit, and at most half of the GPU's memory
     deploy:
       resources:
         reservations:

@@ -1,9 +1,9 @@
 # Three voters and two workers on one machine, to try a cluster:
 #   scripts/build_release.sh
-#   export RPP_PASSPHRASE=...    # seals the cluster's root key
+#   export RPP_PASSPHRASE=...    # encrypts the cluster's root key
 #   docker compose -f deploy/compose.yaml up --build
 #   docker compose -f deploy/compose.yaml exec a rpp-node cluster status
-# The others ask a for their tokens, as the operator whose identity lies in its volume.
+# The other nodes request join tokens from node a, with the operator identity in that node's volume.
 x-node: &node
   image: rpp-node
   restart: unless-stopped
@@ -12,7 +12,7 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  stop_grace_period: 90s # devices finish what they prove
+  stop_grace_period: 90s # lets the devices finish their running proofs
   depends_on: [a]
 x-join: &join
   RPP_JOINER: /founder/operator
@@ -26,7 +26,7 @@ x-worker: &worker
   <<: *node
   command: [rpp-container, worker]
   environment: *join
-  mem_limit: 4g # a device takes three quarters of it
+  mem_limit: 4g # the device uses up to three quarters of this limit
 
 services:
   a:

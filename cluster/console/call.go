@@ -37,7 +37,7 @@ func Answer[Req, Resp proto.Message](f func(context.Context, Req) (Resp, error))
 		}
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 		if err != nil {
-			refuse(w, fault.New(fault.CodeTooBig, "a request of at most %d bytes: %w", limit, err))
+			refuse(w, fault.New(fault.CodeTooBig, "cannot read the request, which may have at most %d bytes: %w", limit, err))
 		} else if err := protojson.Unmarshal(body, req); err != nil {
 			refuse(w, fault.New(fault.CodeField, "%.200s", err))
 		} else if resp, err := f(r.Context(), req.(Req)); err != nil {
@@ -53,7 +53,7 @@ type pointerTo[T any] interface {
 	proto.Message
 }
 
-// Pass makes a Call of one of the cluster's.
+// Pass makes a Call that forwards to a method of the cluster's API.
 func Pass[Req, Resp any, PReq pointerTo[Req], PResp pointerTo[Resp]](f func(context.Context, *connect.Request[Req]) (*connect.Response[Resp], error)) Call {
 	return Answer(func(ctx context.Context, req PReq) (PResp, error) {
 		resp, err := f(ctx, connect.NewRequest[Req](req))

@@ -1,10 +1,11 @@
-// Package console serves the console's page (docs/console.md), by two doors: a node's, read-only and without
-// jobs, and a person's, behind a session.
+// Package console serves the web console (docs/console.md). It has two kinds of endpoint, each a Door. A node's
+// endpoint is read-only and shows no jobs. A user's endpoint requires a session and acts with that user's identity.
 //
 // A node and 'rpp-node console' call it. It runs on the goroutines of their HTTP servers; a session has a timer.
-// Nothing is answered to another site or under another host's name, and only a Door's own calls reach a cluster.
+// Requests from another origin or for another host name are refused. Only the calls that a Door lists reach the cluster.
 //
-// The page's source is in web. Its types are generated from the contracts, and page is what is made of it.
+// The page's source is in web, and its TypeScript types are generated from the protobuf definitions. The directory
+// page holds the built files.
 package console
 
 //go:generate go run ./internal/gen

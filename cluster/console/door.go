@@ -25,10 +25,10 @@ var pageFiles = map[string]string{"/{$}": "index.html", "/console.js": "console.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
-// Status says how a cluster stands. The answer is the caller's to change.
+// Status returns the status of a cluster. The caller may modify the result.
 type Status func(context.Context) (*rppv1.StatusResponse, error)
 
-// Door is what a page can see and do.
+// Door is an endpoint of the console. It defines what the page can see and do.
 type Door struct {
 	Name, Tenant, Flags string // as in consolev1.Viewer
 	Status              Status
@@ -95,9 +95,9 @@ func guarded(next http.Handler) http.Handler {
 		linked := r.Method == http.MethodGet && r.Header.Get("Sec-Fetch-Dest") == "document"
 		switch {
 		case !isLocal(r.Host):
-			refuse(w, denied(fault.CodeDenied, "the console answers to localhost only", "open it there, or through a tunnel: ssh -L"))
+			refuse(w, denied(fault.CodeDenied, "the console accepts only requests for localhost", "open the console on its own machine, or through an SSH tunnel (ssh -L)"))
 		case origin != "" && origin != "http://"+r.Host, site != "" && site != "same-origin" && !linked:
-			refuse(w, denied(fault.CodeDenied, "the console answers its own page only", ""))
+			refuse(w, denied(fault.CodeDenied, "the console refuses requests from other web sites", ""))
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -109,7 +109,7 @@ func guarded(next http.Handler) http.Handler {
 func localOnly(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Host != "" && !isLocal(r.Host) {
-			refuse(w, denied(fault.CodeDenied, "the status port answers to localhost and loopback addresses only",
+			refuse(w, denied(fault.CodeDenied, "the status port accepts only requests for localhost or a loopback address",
 				"use 127.0.0.1 in the URL, or read the same path on the TLS port with a certificate"))
 			return
 		}

@@ -58,7 +58,7 @@ func (f *feed) current() (*consolev1.Update, time.Time) {
 func (f *feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer f.streams.Add(-1)
 	if f.streams.Add(1) > streamsMax {
-		refuse(w, fault.New(fault.CodeOverload, "%d pages are open", streamsMax))
+		refuse(w, fault.New(fault.CodeOverload, "the limit of %d open console pages is reached", streamsMax))
 		return
 	}
 	w.Header().Set("Content-Type", "text/event-stream")

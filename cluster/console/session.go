@@ -52,14 +52,14 @@ func matches(secret, shown string) bool {
 	return secret != "" && subtle.ConstantTimeCompare([]byte(secret), []byte(shown)) == 1
 }
 
-var errNoSession = denied(fault.CodeUnauthenticated, "This browser has no session: an address works once, and a session ends when it is idle.",
-	"open the address that the command has printed last, or start 'rpp-node console' again")
+var errNoSession = denied(fault.CodeUnauthenticated, "This browser has no session. A login URL works only once, and an idle session expires.",
+	"open the latest login URL that the command printed, or restart 'rpp-node console'")
 
 func (s *session) enter(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !matches(s.ticket, r.PathValue("ticket")) {
-		http.Error(w, "An address of the console works once. Go on in the tab that it has opened, or run 'rpp-node console' for another.", http.StatusForbidden)
+		http.Error(w, "A login URL works only once. Continue in the browser tab that it opened, or run 'rpp-node console' to get a new URL.", http.StatusForbidden)
 		return
 	}
 	s.ticket, s.cookie, s.end = "", rand.Text(), time.AfterFunc(s.idle, s.renew)

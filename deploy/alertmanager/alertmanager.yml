@@ -1,5 +1,5 @@
 # Critical alerts are mailed to the on-call address at once and repeated every hour. Warnings are
-# mailed to the team after 30 seconds, at any time of day. Put in your own server and addresses.
+# mailed to the team after 30 seconds, at any time of day. Enter your own mail server and addresses.
 global:
   smtp_smarthost: localhost:25
   smtp_from: alertmanager@example.org

@@ -17,7 +17,7 @@ spec:
           env:
             - {name: NVIDIA_DRIVER_CAPABILITIES, value: "compute,utility"}
             - {name: CUDA_CACHE_PATH, value: /tmp/cuda} # the root file system is read-only
-          # A GPU gets jobs of up to three tenths of the memory limit, and half of its own memory.
+          # A GPU job may need at most 30 % of the memory limit, and at most half of the GPU's memory.
           resources:
             requests: {cpu: "6", memory: 32Gi}
             limits: {memory: 32Gi, nvidia.com/gpu: 1}

@@ -4,6 +4,6 @@ kind: Kustomization
 namespace: rpp
 resources: [namespace.yaml, voters.yaml, workers.yaml, autoscaling.yaml]
 images:
-  - name: rpp-node # your registry's name of the image, and the release
+  - name: rpp-node # set the image's name in your registry, and its version
     newName: rpp-node
     newTag: 0.1.0 # Give each build a tag of its own, so that a restart never upgrades a node.

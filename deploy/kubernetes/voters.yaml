@@ -1,5 +1,6 @@
-# Three voters, each on a machine and a disk of its own. The first founds the cluster. The others
-# wait for their tokens in the secret rpp-voter-tokens, or ask for them as the operator in rpp-joiner.
+# Three voters, each on a machine and a disk of its own. The first voter creates the cluster.
+# The other voters wait for join tokens in the secret rpp-voter-tokens, or request them with the
+# operator identity in the secret rpp-joiner.
 apiVersion: v1
 kind: Service
 metadata:
@@ -72,7 +73,7 @@ spec:
             - {name: api, containerPort: 7400}
             - {name: gossip, containerPort: 7401}
             - {name: gossip-udp, containerPort: 7401, protocol: UDP}
-          # A node that cannot go on ends by itself, so there is no liveness probe. 20 is degraded.
+          # A node exits if it cannot continue, so there is no liveness probe. Exit code 20 means degraded.
           readinessProbe:
             exec:
               command: [sh, -c, "rpp-node validator health --http 127.0.0.1:7402; case $? in 0|20) ;; *) exit 1 ;; esac"]
@@ -101,7 +102,7 @@ spec:
         - name: joiner
           secret:
             secretName: rpp-joiner
-            optional: true # only for installations that join by an operator's identity
+            optional: true # needed only if nodes join with an operator's identity
             defaultMode: 0440
             items:
               - {key: member.json, path: member.json}

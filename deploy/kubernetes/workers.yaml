@@ -1,6 +1,7 @@
-# Workers keep nothing: each joins with the pool token in the secret rpp-worker-token when it starts,
-# and the leader removes it after it has gone. Without that token, the container that joins uses the
-# operator's identity in rpp-joiner. There is no replica count, because the autoscaler owns it.
+# Workers keep no state. Each worker joins with the pool token in the secret rpp-worker-token when it
+# starts, and the leader removes the worker after it has stopped. Without that token, the init container
+# joins with the operator identity in rpp-joiner.
+# There is no replica count, because the autoscaler owns it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -14,7 +15,7 @@ spec:
     metadata:
       labels: {app: rpp-worker}
     spec:
-      terminationGracePeriodSeconds: 90 # devices finish what they prove
+      terminationGracePeriodSeconds: 90 # lets the devices finish their running proofs
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -35,7 +36,7 @@ spec:
             - {name: RPP_API, value: "rpp-voter-0.rpp-voter:7400,rpp-voter-1.rpp-voter:7400,rpp-voter-2.rpp-voter:7400"}
           resources: &resources
             requests: {cpu: "2", memory: 4Gi}
-            limits: {memory: 4Gi} # a device takes three quarters of it
+            limits: {memory: 4Gi} # the device uses up to three quarters of this limit
           securityContext: &security
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,5 +1,5 @@
-# Prometheus scrapes every node over its TLS port, as an auditor of the cluster. Its identity
-# is made once, and renewed every day: docs/operating.md, "Monitor", has the commands.
+# Prometheus scrapes every node over its TLS port, as an auditor of the cluster. Create its
+# identity once, and renew it every day. The section "Monitor" of docs/operating.md has the commands.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -16,7 +16,7 @@ scrape_configs:
   - job_name: rpp # alerts and dashboards select on this name
     scheme: https
     tls_config:
-      # The cluster's name, then .rpp.internal: all nodes answer to it.
+      # The cluster's name followed by .rpp.internal. Every node's certificate is valid for this name.
       server_name: prod.rpp.internal
       ca_file: /var/lib/prometheus/rpp/identity/ca.crt
       cert_file: /var/lib/prometheus/rpp/identity/node.crt

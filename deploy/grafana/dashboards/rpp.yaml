@@ -1,5 +1,5 @@
-# For provisioning/dashboards of Grafana. The path is where a package has put the dashboards; in a
-# checkout they lie in docs/dashboards.
+# Copy this file to Grafana's provisioning/dashboards directory. The path below is where the package
+# installs the dashboards. In a checkout, they are in docs/dashboards.
 apiVersion: 1
 providers:
   - name: rpp-node

@@ -1,4 +1,4 @@
-# For provisioning/datasources of Grafana.
+# Copy this file to Grafana's provisioning/datasources directory.
 apiVersion: 1
 datasources:
   - name: Prometheus

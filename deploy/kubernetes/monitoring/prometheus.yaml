@@ -56,7 +56,7 @@ spec:
         runAsUser: 7400
         runAsGroup: 7400
         fsGroup: 7400
-        fsGroupChangePolicy: OnRootMismatch # a key that the group may read is refused
+        fsGroupChangePolicy: OnRootMismatch # rpp-node refuses a private key that the group can read
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: join

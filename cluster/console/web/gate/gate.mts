@@ -1,4 +1,4 @@
-// What people do with the console, in Chromium, on a cluster of processes. TestConsoleGate starts it.
+// This script uses the console as a user would, in Chromium, on a cluster of processes. TestConsoleGate starts it.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const cardOf = (page: Page, node: string) => page.getByRole("listitem", { name: 
 
 async function dropFile(page: Page, file: string, key: string) {
   await go(page, "Jobs");
-  await page.getByLabel("With key").fill(key);
+  await page.getByLabel("Idempotency key (optional)").fill(key);
   await drawn(page);
   const tools = await page.context().newCDPSession(page);
   for (const type of ["dragEnter", "dragOver", "drop"] as const) {
@@ -59,14 +59,14 @@ const own = await drop(acme, witness("consensus", 1), markup);
 await figure(acme).getByText("released").waitFor();
 assert.match(run("verify", await download(acme, "download proof")), /^verified consensus/);
 assert.ok(JSON.parse(readFileSync(await download(acme, "Download trace"), "utf8")).traceEvents.length > 5);
-await sees(acme, /bits are proven/);
+await sees(acme, /bits of proven security/);
 await sees(acme, markup);
 await go(acme, "Jobs");
 await sees(acme, markup);
 assert.equal(await acme.locator("img").count(), 0);
 assert.doesNotMatch(await acme.content(), new RegExp(`rival|secret|${foreign}|Audit`));
 await acme.getByLabel("Job or idempotency key").fill("secret");
-await sees(acme, "No such job.");
+await sees(acme, "No job matches.");
 await acme.evaluate((id) => (location.hash = `job/${id}`), foreign);
 await sees(acme, "C401-no-such-job");
 const damaged = witness("pruning", 4);
@@ -75,7 +75,7 @@ await dropFile(acme, damaged, "");
 await sees(acme, /parent.*invalid digest/);
 await drop(acme, witness("consensus", 2), "height-903627");
 await figure(acme).getByText("released").waitFor();
-await sees(acme, /bits are proven/);
+await sees(acme, /bits of proven security/);
 await inspect(acme, "job", ".gantt");
 const { spans } = JSON.parse(run("validator", "proofs", "get", own, "--timeline", "--json", "--as", "acme")).timeline as { spans: Record<string, string>[] };
 const total = (kind: string) => spans.filter((s) => s.kind === kind).reduce((sum, s) => sum + +s.duration_us!, 0);
@@ -110,7 +110,7 @@ await op.getByRole("button", { name: "routine records" }).click();
 // Containment never waits; to lift it takes two.
 await op.getByLabel(/^Family/).selectOption("pruning");
 await confirm(op, "Rotate keys");
-const contain = await confirm(op, "Freeze and contain", /Of 2 proofs 0 are false/);
+const contain = await confirm(op, "Freeze and contain", /Of 2 proofs, 0 are invalid/);
 assert.match(run(...contain.split(" ").slice(1)), /^pruning is frozen/); // the same incident: one lift ends it
 assert.throws(() => submit(5), /C409/);
 operator("cluster", "dual-control", "on", ...JSON.parse(operator("cluster", "dual-control", "show", "--json")).candidates);
@@ -120,7 +120,7 @@ await inspect(op, "audit", ".card");
 const door = await open(pageOf("worker-1"));
 await sees(door, "pruning is frozen");
 await door.locator(".finding", { hasText: "pruning is frozen" }).getByText(/^since .*Z, for \d+ (s|min)$/).waitFor();
-await sees(door, /^\d+ refused in all/); // a page that was opened later, at a worker, has the past
+await sees(door, /^Submissions refused: \d+/); // a page that was opened later, at a worker, has the past
 await shot(door, "staged-1");
 const auditor = await consoleOf("--as", "auditor");
 await go(auditor, "Audit and incidents");
@@ -154,7 +154,7 @@ await shot(orphan, "stale");
 await judge(orphan, "stale");
 await sees(op, `${leader} is dead`);
 await op.reload();
-await sees(op, /^\d+ released; the highest p95/); // the history has outlasted the leader that took it
+await sees(op, /^Proofs released: \d+\. The highest p95/); // the history has outlasted the leader that took it
 await op.locator(".plots canvas").nth(2).waitFor();
 await inspect(op, "now", ".finding p");
 
@@ -179,7 +179,7 @@ await shot(op, "dead");
 
 // Without a quorum the page says so, and calls unknown what it does not know.
 nodes.get([...nodes.keys()].find((name) => name.startsWith("voter") && name !== leader)!)!.child.kill("SIGKILL");
-await sees(op, "No leader answers");
+await sees(op, "No leader responds");
 await go(op, "Jobs");
 await op.locator(".card [role=alert]").waitFor({ timeout: 20e3 }); // sooner than a call of the command line gives up
 await shot(op, "no-quorum");

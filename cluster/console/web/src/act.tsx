@@ -6,42 +6,42 @@ import { shellWord, visible } from "./format";
 import { type Live, may } from "./live";
 import { Field, Trouble } from "./parts";
 
-interface Deed<K extends keyof Calls> {
+interface Action<K extends keyof Calls> {
   live: Live;
   label: string;
   effect: string;
-  /** The words of the equal command line. */
+  /** The arguments of the equivalent command line. */
   command: string[];
   name: K;
   request: Partial<Calls[K][0]>;
   said?: (answer: Calls[K][1]) => string;
-  /** The name to type before a deed that cannot be undone. */
+  /** The name that the user must type before an action that cannot be undone. */
   destroys?: string;
   disabled?: boolean;
 }
 
-function Confirm<K extends keyof Calls>({ deed, close }: { deed: Deed<K>; close: () => void }) {
+function Confirm<K extends keyof Calls>({ action, close }: { action: Action<K>; close: () => void }) {
   const [state, set] = useState<{ busy?: boolean; done?: string; problem?: Problem }>({});
   const [typed, setTyped] = useState("");
-  const sure = !deed.destroys || typed.trim() === deed.destroys;
+  const sure = !action.destroys || typed.trim() === action.destroys;
   const go = () => {
     set({ busy: true });
-    call(deed.name, deed.request).then((answer) => set({ done: deed.said?.(answer) ?? "Done." }), (error) => set({ problem: problemOf(error) }));
+    call(action.name, action.request).then((answer) => set({ done: action.said?.(answer) ?? "Done." }), (error) => set({ problem: problemOf(error) }));
   };
   return (
     <>
-      <h2>{deed.label} {deed.destroys}</h2>
-      {deed.destroys ? <p class="trouble"><b>This cannot be undone.</b> {visible(deed.effect)}</p> : <p>{visible(deed.effect)}</p>}
-      <p class="quiet">The same on the command line:</p>
-      <pre>{visible(`rpp-node ${deed.command.map(shellWord).join(" ")}${deed.live.viewer.flags}`)}</pre>
-      {deed.destroys && !state.done && <Field label={`Type ${deed.destroys} to confirm`} value={typed} set={setTyped} />}
+      <h2>{action.label} {action.destroys}</h2>
+      {action.destroys ? <p class="trouble"><b>This cannot be undone.</b> {visible(action.effect)}</p> : <p>{visible(action.effect)}</p>}
+      <p class="quiet">The equivalent command is:</p>
+      <pre>{visible(`rpp-node ${action.command.map(shellWord).join(" ")}${action.live.viewer.flags}`)}</pre>
+      {action.destroys && !state.done && <Field label={`Type ${action.destroys} to confirm`} value={typed} set={setTyped} />}
       <Trouble problem={state.problem} />
       <output>{state.busy ? "Working…" : state.done}</output>
       <div class="row">
         <button disabled={state.busy} onClick={close}>Close</button>
         {!state.done && (
-          <button class={deed.destroys ? "primary danger" : "primary"} disabled={state.busy || !sure} onClick={go}>
-            {state.problem ? "Try again" : deed.destroys ? `${deed.label} ${deed.destroys} permanently` : "Confirm"}
+          <button class={action.destroys ? "primary danger" : "primary"} disabled={state.busy || !sure} onClick={go}>
+            {state.problem ? "Try again" : action.destroys ? `${action.label} ${action.destroys} permanently` : "Confirm"}
           </button>
         )}
       </div>
@@ -49,14 +49,14 @@ function Confirm<K extends keyof Calls>({ deed, close }: { deed: Deed<K>; close:
   );
 }
 
-/** A button for whoever may. Its dialog lies outside the view, so that no update changes what is confirmed. */
-export function Act<K extends keyof Calls>(deed: Deed<K>) {
+/** A button for users who have the permission. Its dialog is outside the view, so that an update cannot change the action being confirmed. */
+export function Act<K extends keyof Calls>(action: Action<K>) {
   const ask = () => {
     const dialog = document.body.appendChild(document.createElement("dialog"));
-    dialog.ariaLabel = deed.label;
+    dialog.ariaLabel = action.label;
     dialog.addEventListener("close", () => dialog.remove());
-    render(<Confirm deed={deed} close={() => dialog.close()} />, dialog);
+    render(<Confirm action={action} close={() => dialog.close()} />, dialog);
     dialog.showModal();
   };
-  return may(deed.live, deed.name) ? <button class={deed.destroys && "danger"} disabled={deed.disabled} onClick={ask}>{deed.label}…</button> : null;
+  return may(action.live, action.name) ? <button class={action.destroys && "danger"} disabled={action.disabled} onClick={ask}>{action.label}…</button> : null;
 }

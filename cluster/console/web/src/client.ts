@@ -9,7 +9,7 @@ export class Refusal extends Error {
 
 export function problemOf(error: unknown): Problem {
   if (error instanceof Refusal) return error.problem;
-  return { code: "C509-unreachable", message: "The program that serves this page does not answer.", remedy: "start it again, or open the page of another node" };
+  return { code: "C509-unreachable", message: "The program that serves this page does not respond.", remedy: "restart the program, or open the console of another node" };
 }
 
 export async function call<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]>): Promise<Calls[K][1]> {
@@ -20,7 +20,7 @@ export async function call<K extends keyof Calls>(name: K, request: Partial<Call
 
 const againMs = 3000;
 
-/** Asks when the request or the stamp changes, and after a failure; one call at a time; not at all without a request. */
+/** Makes the call when the request or the stamp changes, and after a failure. At most one call runs at a time. Without a request, no call is made. */
 export function useCall<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]> | false, stamp: unknown = 0) {
   const key = JSON.stringify(request);
   const [state, set] = useState<{ key?: string; stamp?: unknown; answer?: Calls[K][1]; problem?: Problem }>({});

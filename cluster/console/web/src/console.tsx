@@ -21,8 +21,8 @@ const views: { path: string; title: string; needs: keyof Calls; View: ComponentT
 ];
 
 const leaderless = {
-  code: "C501-no-leader", message: "No leader answers, so jobs, quarantine and incidents cannot be read or changed.",
-  remedy: "an election takes a few seconds; if this stays, start the voters that are down until a majority runs",
+  code: "C501-no-leader", message: "No leader responds, so you cannot view or change jobs, quarantines or incidents.",
+  remedy: "wait a few seconds for a leader election; if this message remains, start stopped voters until a majority is running",
 };
 
 function Console() {
@@ -51,14 +51,14 @@ function Console() {
             return v.path !== "job" && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
           })}
         </nav>
-        <span class="quiet viewer">{live && (live.viewer.name || `as ${live.status.node} sees it, read-only`)}</span>
+        <span class="quiet viewer">{live && (live.viewer.name || `read-only view from ${live.status.node}`)}</span>
       </header>
       <main class={problem ? "stale" : ""}>
         <h1 tabIndex={-1} class={problem || view.path === "job" ? "wide" : "wide roomy"}>{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
         <Trouble problem={problem ?? (live && !led(live.status) && view.path !== "now" ? leaderless : undefined)} />
         {live && <view.View key={id} live={live} id={id} />}
       </main>
-      {live && !live.viewer.name && <footer class="quiet">For jobs and actions: <code>rpp-node console --as DIR</code>, with the folder of your identity.</footer>}
+      {live && !live.viewer.name && <footer class="quiet">To see jobs and perform actions, run <code>rpp-node console --as DIR</code>. DIR is your identity directory.</footer>}
     </>
   );
 }

@@ -10,7 +10,7 @@ export function hex(base64: string): string {
 }
 export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => String.fromCharCode(parseInt(pair, 16))));
 
-/** Cuts the digests in a text to the length that names have. */
+/** Shortens the digests in a text to 16 digits, the length used in names. */
 export const brief = (text: string) => text.replace(/\b([0-9a-f]{16})[0-9a-f]{48}\b/g, "$1…");
 export const percent = (share: number) => `${Math.round(100 * share)} %`;
 export const stateName = (state: JobState) => state.slice("JOB_STATE_".length).toLowerCase();
@@ -26,7 +26,7 @@ export function duration(ms: number): string {
 /** In UTC, like the logs. */
 export const moment = (ms: string | number) => (+ms ? `${new Date(+ms).toISOString().slice(0, 19).replace("T", " ")}Z` : "");
 
-/** Shows what would otherwise be invisible, or turn the text beside it around. */
+/** Escapes characters that are invisible or that change the direction of the text. */
 export const visible = (text: string) => text.replace(/[\p{Cc}\p{Cf}]/gu, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);
 
 export const shellWord = (word: string) => (/^[\w./:=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
@@ -38,18 +38,18 @@ export function size(bytes: number): string {
   return `${+(bytes / 1024 ** step).toPrecision(3)} ${["B", "KiB", "MiB", "GiB", "TiB", "PiB"][step]}`;
 }
 
-/** How long ago something was, in steps that are slow enough to read. */
+/** The time since an event, in units that change slowly enough to read. */
 export function age(ms: string | number, nowMs: string): string {
   const passed = Math.max(+nowMs - +ms, 0);
   return passed < 6e4 ? `${Math.floor(passed / 1e3)} s` : passed < 6e6 ? `${Math.floor(passed / 6e4)} min` : duration(passed);
 }
 
-/** A moment without its date if that is today's. */
+/** A timestamp, without the date if the date is today. */
 export const clock = (ms: string | number, nowMs: string) => moment(ms).replace(moment(nowMs).slice(0, 11), "");
 
 /** Shortens the URIs of certificates in a text to role, tenant and the start of the ID. */
 export const person = (text: string) =>
   text.replace(/rpp:\/\/[a-z0-9-]+\/([a-z]+)\/([0-9a-f]{16})[0-9a-f]*(?:\?tenant=([\w.-]+))?/g, (_, role, id, tenant) => (tenant ? `${role} of ${tenant} (${id})` : `${role}-${id}`));
 
-/** From a job's acceptance to its end, or until now. */
+/** The time from a job's acceptance to its end, or until now. */
 export const lasted = (job: Job, nowMs: string) => duration(Math.max((+job.finishedMs || +nowMs) - +job.acceptedMs, 0));

@@ -2,7 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import { call, problemOf } from "./client";
 import type { Calls, Finding, NodeUpdate, Problem, StatusResponse, Update, Viewer } from "./contracts";
 
-/** The cluster as it was last heard of. A node that has not changed is the same object. */
+/** The last known state of the cluster. An unchanged node keeps the same object. */
 export interface Live {
   viewer: Viewer;
   status: StatusResponse;
@@ -16,14 +16,14 @@ export const may = (live: Live, name: keyof Calls) => live.viewer.calls.includes
 /** Whether the status has the scheduler's figures. Without them the queue is unknown, not empty. */
 export const led = (status: StatusResponse) => !!status.queue?.classes.length;
 
-/** Changes whenever a job may have. */
+/** A value that changes whenever a job may have changed. */
 export const jobStamp = ({ status: s }: Live) => (s.queue?.running ? s.nowMs : s.commitIndex);
 
 const silenceMs = 5000;
 const retryMs = 1000;
-const paused = { code: "paused", message: "The page does not follow the cluster while it is hidden.", remedy: "" };
+const paused = { code: "paused", message: "Updates are paused while this page is hidden.", remedy: "" };
 
-/** Follows the event stream while the page can be seen. With a problem, what is shown is stale. */
+/** Follows the event stream while the page can be seen. If there is a problem, the displayed data is stale. */
 export function useLive() {
   const [state, set] = useState<{ live?: Live; problem?: Problem }>({});
   useEffect(() => {
@@ -54,7 +54,7 @@ export function useLive() {
         return stale(paused);
       }
       after(silenceMs, lost);
-      // A stream does not say why it is refused; a call does.
+      // A refused stream gives no reason, so a call is made first.
       call("Console/Viewer", {}).then((answer) => {
         source?.close();
         if (document.hidden) return;

@@ -18,12 +18,12 @@ const tones: Record<string, string> = Object.fromEntries(
   }).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone])),
 );
 
-/** A state as word, shape and colour: any one of them tells it. */
+/** Shows a state as a word, a shape and a colour. Each of the three is enough to identify the state. */
 export const Mark = ({ is }: { is: string }) => <span class={`mark ${tones[is] ?? "warn"}`}>{is}</span>;
 
 /** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
 export function Table({ heads, rows, none, layout }: { heads: string[]; rows?: Children[][]; none: string; layout?: "jobs" | "audit" | "grid" }) {
-  if (!rows?.length) return <p class="quiet">{rows ? none : "The cluster has not answered yet."}</p>;
+  if (!rows?.length) return <p class="quiet">{rows ? none : "Waiting for the cluster to respond."}</p>;
   return (
     <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>
       <thead><tr>{heads.map((head) => <th scope="col">{head}</th>)}</tr></thead>
@@ -40,7 +40,7 @@ export const Facts = ({ of, large }: { of: [string, Children][]; large?: boolean
   </dl>
 );
 
-/** Sets the commands in a remedy apart, to be copied; those that call a cluster get the flags. */
+/** Formats the commands in a remedy as code. Commands that call a cluster get the connection flags. */
 export const Remedy = ({ text, flags = "" }: { text: string; flags?: string }) =>
   text ? <p class="remedy"><b>What to do:</b> {text.split(/'(rpp-node [^']*)'/).map((part, i) => (i % 2 ? <code>{part}{/^rpp-node (cluster|incident|validator) /.test(part) && flags}</code> : part))}</p> : null;
 
@@ -65,7 +65,7 @@ interface FieldProps {
   value: string;
   set: (value: string) => void;
   options?: string[];
-  /** What the empty option is called. */
+  /** The label of the empty option. */
   empty?: string;
 }
 

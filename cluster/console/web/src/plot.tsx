@@ -6,7 +6,7 @@ export const colour = (name: string) => () => getComputedStyle(document.document
 
 export const axis: uPlot.Axis = { stroke: colour("--quiet"), grid: { stroke: colour("--line"), width: 1 }, ticks: { show: false } };
 
-/** A picture only: the text beside it has its figures. The options are read once, and new data are drawn in place. */
+/** The plot is hidden from screen readers, because the text beside it gives its figures. The options are read once, and new data are drawn in place. */
 export function Plot({ options, data }: { options: Omit<uPlot.Options, "width">; data: uPlot.AlignedData }) {
   const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot>(null);
   useEffect(() => {

@@ -7,7 +7,7 @@ export function FamilyActions({ live }: { live: Live }) {
   const [family, setFamily] = useState("");
   const [since, setSince] = useState("24h");
   const [reason, setReason] = useState("");
-  const id = `${family}-${live.status.nowMs}`; // named here, so that a second try finds the first
+  const id = `${family}-${live.status.nowMs}`; // chosen here, so that a retry finds the same incident
   return (
     <Card title="Freeze a family, or rotate its keys" wide>
       <div class="row">
@@ -17,12 +17,12 @@ export function FamilyActions({ live }: { live: Live }) {
         <Act live={live} label="Freeze and contain" disabled={!family} name="Console/Contain"
           request={{ id, family, reason, sinceMs: String(+live.status.nowMs - parseInt(since) * 36e5) }}
           command={["incident", "contain", "--family", family, "--since", since, "--id", id, ...(reason ? [`--reason=${reason}`] : [])]}
-          effect={`No job of ${family} is accepted, proved or released until the incident is lifted. Every voter verifies its proofs of the last ${since} again.`}
-          said={(i) => `${family} is frozen. Of ${i.proofs} proofs ${i.suspects.length} are false, and ${i.unchecked} could not be judged.`} />
+          effect={`The cluster will not accept, prove or release ${family} jobs until the incident is lifted. Every voter verifies the family's proofs from the last ${since} again.`}
+          said={(i) => `${family} is frozen. Of ${i.proofs} proofs, ${i.suspects.length} are invalid and ${i.unchecked} could not be verified.`} />
         <Act live={live} label="Rotate keys" disabled={!family} name="Key/Rotate" request={{ family }} command={["keys", "rotate", "--family", family]}
-          effect={`A new epoch of ${family}'s keys begins. Jobs of the former epoch count until the grace period ends. Under dual control this needs approval.`} />
+          effect={`This starts a new key epoch for the family ${family}. Jobs of the previous epoch stay valid until the grace period ends. If dual control is on, this action needs approval.`} />
       </div>
-      <p class="quiet">To drain or remove a node, use its card under <a href="#cluster">Nodes and devices</a>.</p>
+      <p class="quiet">To drain or remove a node, use its panel under <a href="#cluster">Nodes and devices</a>.</p>
     </Card>
   );
 }

@@ -11,12 +11,12 @@ function Approvals({ live }: { live: Live }) {
   return (
     <Card title="Dual control" wide>
       <Trouble problem={problem} />
-      <Table heads={["Request", "By", "Wanted by", "Until", "Action"]}
-        none={answer?.approvers.length ? `On: two of ${answer.approvers.join(", ")}. Nothing waits.` : "Off: every operator acts alone."}
+      <Table heads={["Request", "Requested by", "Approved by", "Expires", "Action"]}
+        none={answer?.approvers.length ? `Dual control is on. Dangerous commands need two of these approvers: ${answer.approvers.join(", ")}. No request is waiting.` : "Dual control is off. Any operator can run dangerous commands without approval."}
         rows={answer?.requests.map(({ id, act, by, consents, untilMs, approved }) => [act, by, consents.join(", "), moment(untilMs), <>
           {approved ? "Approved. " : <Act live={live} label="Approve" name="Control/Approve" request={{ id }} command={["cluster", "dual-control", "approve", id]}
-            effect={`You agree that ${by} does this once: ${act}. Nothing happens until they do.`} />}
-          <Act live={live} label="Reject" name="Control/Reject" request={{ id }} command={["cluster", "dual-control", "reject", id]} effect={`This request is void: ${act}.`} />
+            effect={`You allow ${by} to run this command once: ${act}. Your approval does not run the command.`} />}
+          <Act live={live} label="Reject" name="Control/Reject" request={{ id }} command={["cluster", "dual-control", "reject", id]} effect={`You reject this request: ${act}.`} />
         </>])} />
     </Card>
   );
@@ -27,11 +27,11 @@ function Incidents({ live }: { live: Live }) {
   return (
     <Card title="Incidents" wide>
       <Trouble problem={problem} />
-      <Table heads={["Incident", "Family", "Reason", "False proofs", "State"]} none="There has been none."
+      <Table heads={["Incident", "Family", "Reason", "Invalid proofs", "State"]} none="No incident has been recorded."
         rows={answer?.incidents.map(({ id, family, reason, suspects, proofs, checkedMs, liftedMs }) => [
           id, family, reason, +checkedMs ? <>{suspects.length} of {proofs}{suspects.map((job) => <> <JobLink id={job} /></>)}</> : "not checked yet", +liftedMs ? `lifted ${moment(liftedMs)}` : <>
             <Mark is="frozen" /> <Act live={live} label="Lift" name="Incident/Lift" request={{ id }} command={["incident", "lift", id]}
-              effect={`${family} is taken up again, unless another incident holds it. Under dual control this needs approval.`} />
+              effect={`The cluster resumes ${family} jobs, unless another incident also freezes this family. If dual control is on, this action needs approval.`} />
           </>])} />
     </Card>
   );
@@ -40,7 +40,7 @@ function Incidents({ live }: { live: Live }) {
 function Log({ live: { status } }: { live: Live }) {
   const [search, setSearch] = useState("");
   const [routine, setRoutine] = useState(false);
-  // To read every voter's log is dear: at most every five seconds, and a record may follow its commit by a moment.
+  // Reading every voter's log is expensive, so it happens at most every five seconds. A record may appear shortly after its commit.
   const round = Math.floor(+status.nowMs / 5e3);
   const [seen] = useState({ index: "", round });
   if (seen.index !== status.commitIndex) Object.assign(seen, { index: status.commitIndex, round });
@@ -54,7 +54,7 @@ function Log({ live: { status } }: { live: Live }) {
       </search>
       <Trouble problem={problem} />
       {!!answer?.missing.length && <p>The newest records of {answer.missing.join(", ")} could not be read.</p>}
-      <Table layout="audit" heads={["When", "Action", "Subject", "Who", "Detail", "Record"]} none="None among the latest; 'rpp-node audit export' has all."
+      <Table layout="audit" heads={["Time", "Action", "Subject", "Actor", "Detail", "Record"]} none="No recent record matches. Use 'rpp-node audit export' to get all records."
         rows={answer?.records.map((r) => [moment(r.atMs), r.action, brief(r.subject), brief(r.actor), brief(r.detail), `${r.node} #${r.sequence}`])} />
     </Card>
   );

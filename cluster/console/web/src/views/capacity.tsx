@@ -23,18 +23,18 @@ function Forecast() {
   const [round, setRound] = useState(0);
   const { answer, problem, stamp } = useCall("Console/Forecast", {}, round);
   return (
-    <Card title="What each further device gains" wide>
+    <Card title="Gain from each added device" wide>
       <Trouble problem={problem} />
       {answer?.curves.map((c) => (
         <>
-          <h3>{c.kind}: {c.knee < 0 ? "each further device still lowers the latency" : `more than ${c.knee} ${c.knee === 1 ? "device" : "devices"} would hardly lower the latency`}</h3>
+          <h3>{c.kind}: {c.knee < 0 ? "each added device still lowers the latency" : `more than ${c.knee} ${c.knee === 1 ? "device" : "devices"} would hardly lower the latency`}</h3>
           <CurvePlot curve={c} />
           <Table layout="grid" heads={["Devices", "p95", "Refused", "Busy", "Rates"]} none=""
             rows={c.points.map((p) => [p.count, duration(p.p95Ms), percent(p.refused), percent(p.busy), p.assumed ? "assumed" : "measured"])} />
         </>
       ))}
       {answer?.notes.map((note) => <p class="quiet">{note}</p>)}
-      <p class="quiet">The last day's load, simulated. <code>rpp-node capacity simulate</code> adds intervals and prices.</p>
+      <p class="quiet">These figures come from a simulation of the last day's load. <code>rpp-node capacity simulate</code> also gives uncertainty intervals and prices.</p>
       <button disabled={stamp !== round} onClick={() => setRound(round + 1)}>{stamp === round ? "Simulate again" : "Simulating…"}</button>
     </Card>
   );
@@ -42,9 +42,9 @@ function Forecast() {
 
 export function Capacity({ live }: { live: Live }) {
   const { capacity, nowMs } = live.status;
-  // Means of a quarter of an hour: a table that changed every second could not be read.
+  // The figures are 15-minute averages. The table is redrawn every ten seconds, so that it stays readable.
   const workers = useMemo(() => (
-    <Table heads={["Worker", "Busy", "Proofs per hour", "Another like it adds"]} none="No device takes work."
+    <Table heads={["Worker", "Busy", "Proofs per hour", "Gain from one more such worker"]} none="No device is available for jobs."
       rows={live.nodes.filter((n) => n.devices.length).map((n) => [
         n.name, ...(n.measured ? [`${n.busyPercent} %`, n.proofsPerHour, n.anotherPerHour || unknown] : ["–", "–", "–"]),
       ])} />
@@ -52,7 +52,7 @@ export function Capacity({ live }: { live: Live }) {
   return (
     <>
       {capacity && <Facts large of={[
-        ["Proofs per hour", Math.round(capacity.proofsPerHour)], ["Most possible per hour", Math.round(capacity.mostPerHour) || unknown],
+        ["Proofs per hour", Math.round(capacity.proofsPerHour)], ["Maximum per hour", Math.round(capacity.mostPerHour) || unknown],
         ["Utilisation", percent(capacity.utilisation)], ["Measured over", duration(+capacity.windowMs)],
       ]} />}
       {may(live, "Console/Forecast") && <Forecast />}

@@ -20,10 +20,10 @@ function Quarantine({ live }: { live: Live }) {
   return (
     <Card title="Quarantine" wide>
       <Trouble problem={problem} />
-      <Table heads={["What", "Evidence", "By", "Since", "Action"]} none="Nothing is in quarantine."
+      <Table heads={["Subject", "Evidence", "Added by", "Since", "Action"]} none="Nothing is in quarantine."
         rows={answer?.entries.map(({ kind, subject, tenant, reason, by, atMs }) => [`${kind} ${subject} ${tenant}`, reason, person(by), moment(atMs),
           <Act live={live} label="Lift" name="Cluster/LiftQuarantine" request={{ kind, subject, tenant }}
-            effect={`The ${kind} ${subject} is used again. Fix the cause first. Under dual control this needs approval.`}
+            effect={`The cluster will use the ${kind} ${subject} again. Fix the cause first. If dual control is on, this action needs approval.`}
             command={["cluster", "quarantine", "lift", kind, subject, ...(tenant ? [`--tenant=${tenant}`] : [])]} />])} />
     </Card>
   );
@@ -36,16 +36,16 @@ export function Cluster({ live }: { live: Live }) {
     <>
       <Card title="Nodes and devices" wide><Nodes live={live} /></Card>
       <Card title="Steals, hedges and splits">
-        <Table heads={["When", "What", "From", "To"]} none={led(status) ? "There were none recently." : "Unknown while no leader answers."}
+        <Table heads={["Time", "Decision", "From", "To"]} none={led(status) ? "No job was stolen, hedged or split recently." : "Unknown, because no leader responds."}
           rows={status.decisions.map((d) => [moment(d.atMs).slice(11), d.kind, d.from || (d.kind === "split" ? "the queue" : unknown), d.device || "the queue"])} />
       </Card>
       <Card title="Certificates that expire first">
         <Table heads={["Node", "Expires in"]} none="No node has reported its certificate."
           rows={ending.slice(0, certificatesShown).map((n) => [n.name, duration(Math.max(+n.certificateEndMs - +status.nowMs, 0))])} />
-        <p class="quiet">Nodes renew their own certificates. A failed renewal is reported under Now.</p>
+        <p class="quiet">Nodes renew their own certificates. The Now page reports a failed renewal.</p>
       </Card>
       {may(live, "Cluster/ListQuarantine") && <Quarantine live={live} />}
-      <Card title="Keys" wide><Keys live={live} /></Card>
+      <Card title="Circuit keys" wide><Keys live={live} /></Card>
     </>
   );
 }

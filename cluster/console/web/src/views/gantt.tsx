@@ -6,7 +6,7 @@ import { Table } from "../parts";
 const what = (s: Span) => (s.name || s.kind) + (s.shards.length ? `, shards ${s.shards.join(" ")}` : "");
 const why = (s: Span) => [s.reason, s.outcome].filter(Boolean).join(" → ");
 
-/** A lease that brought nothing, and shards that changed hands, stand out by pattern and by word. */
+/** A pattern and a label highlight each lease without a result, and shards that moved to another device. */
 function look(s: Span): [style: string, label: string] {
   if (s.kind === "lease" && !/^(proved|helped|not reported|$)/.test(s.outcome)) return ["lost", `✕ ${s.outcome}`];
   if (s.kind === "step" ? s.reason : s.reason.startsWith("stolen")) return ["moved", `${s.reason}: ${what(s)}`];
@@ -15,7 +15,7 @@ function look(s: Span): [style: string, label: string] {
 
 export function Gantt({ spans }: { spans: Span[] }) {
   const [all, setAll] = useState(false);
-  if (!spans.length) return <p class="quiet">None yet, or the voter that has it can't be reached.</p>;
+  if (!spans.length) return <p class="quiet">The job has no timeline yet, or the voter that stores the timeline is unreachable.</p>;
   const start = Math.min(...spans.map((s) => +s.startUs));
   const whole = Math.max(...spans.map((s) => +s.startUs + +s.durationUs - start), 1);
   const share = (us: number) => `${(100 * us) / whole}%`;
@@ -38,7 +38,7 @@ export function Gantt({ spans }: { spans: Span[] }) {
         ))}
         <div class="axis">{[0, 1, 2, 3, 4].map((i) => <span>{duration((i * whole) / 4e3)}</span>)}</div>
       </div>
-      <Table heads={["What", "Where", "At", "Took", "Why, and how it ended"]} none="No lease yet."
+      <Table heads={["Activity", "Device", "Start", "Duration", "Reason and outcome"]} none="The job has not been assigned to a device yet."
         rows={spans.filter((s) => all || s.kind === "lease").map((s) => [what(s), s.device, duration((+s.startUs - start) / 1e3), duration(+s.durationUs / 1e3), why(s)])} />
       <button aria-pressed={all} onClick={() => setAll(!all)}>List every step</button>
     </>

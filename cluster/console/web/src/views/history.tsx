@@ -7,7 +7,7 @@ import { Card, Trouble } from "../parts";
 import { axis, colour, Plot } from "../plot";
 
 const askEveryMs = 10e3;
-// In seconds, like the time axis. A young cluster's plots show at least the shortest span.
+// In seconds, like the time axis. A new cluster's plots show at least the shortest span.
 const hour = 3600, shortestSpan = 300;
 const counts = [1, 10, 100, 1e3, 1e4, 1e5, 1e6].flatMap((power) => [power, 2 * power, 5 * power]);
 
@@ -75,30 +75,30 @@ function chartsOf({ samples, everyMs }: History, now: number): Chart[] {
   const released = sum((s) => s.released), refused = sum((s) => s.refused);
   return [
     {
-      title: "Queue", summary: `The longest queue was ${peak((s) => s.waiting)}.`, unit: String,
+      title: "Queue", summary: `The highest number of waiting jobs was ${peak((s) => s.waiting)}.`, unit: String,
       series: [{ name: "waiting", tone: "good", shape: "line" }, { name: "running", tone: "warn", shape: "line" }],
       data: [times, column((s) => s.waiting), column((s) => s.running)],
     },
     {
-      title: "Latency", summary: released ? `${released} released; the highest p95 was ${duration(peak((s) => s.latencyP95Ms))}.` : "No proof was released.", unit: duration,
+      title: "Latency", summary: released ? `Proofs released: ${released}. The highest p95 was ${duration(peak((s) => s.latencyP95Ms))}.` : "No proof was released.", unit: duration,
       series: [{ name: "p95", tone: "good", shape: "line" }, { name: "median", tone: "warn", shape: "line" }],
       data: [times, column((s) => (s.released ? s.latencyP95Ms : null)), column((s) => (s.released ? s.latencyP50Ms : null))],
     },
     {
-      title: "Refusals per minute", summary: refused ? `${refused} refused in all.` : "No submission was refused.", unit: String,
+      title: "Refusals per minute", summary: refused ? `Submissions refused: ${refused}.` : "No submission was refused.", unit: String,
       series: [{ name: "refused", tone: "bad", shape: "bars" }],
       data: [[...minutes.keys()], [...minutes.values()].map((count) => count || null)],
     },
   ];
 }
 
-/** Queue, latency and refusals as the voters have kept them. */
+/** Plots of the queue, latency and refusals, from the samples that the voters keep. */
 export function LastHour({ nowMs }: { nowMs: string }) {
   const { answer, problem } = useCall("Console/History", {}, Math.floor(+nowMs / askEveryMs));
   const plots = useMemo(() => {
-    if (!answer) return <p class="quiet">The cluster has not answered yet.</p>;
-    if (!+answer.everyMs) return <p class="quiet">The node that answers is of an earlier release, which keeps no history.</p>;
-    if (!answer.samples.length) return <p class="quiet">There is no sample yet. A leader takes one every {+answer.everyMs / 1e3} seconds.</p>;
+    if (!answer) return <p class="quiet">Waiting for the cluster to respond.</p>;
+    if (!+answer.everyMs) return <p class="quiet">This node runs an older version, which keeps no history.</p>;
+    if (!answer.samples.length) return <p class="quiet">There is no data yet. The leader records a sample every {+answer.everyMs / 1e3} seconds.</p>;
     return <div class="plots">{chartsOf(answer, +nowMs / 1e3).map((chart) => <Figure chart={chart} />)}</div>;
   }, [answer]);
   return <Card title="The last hour" wide><Trouble problem={problem} />{plots}</Card>;

@@ -26,8 +26,8 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       <Facts large of={[
         ["State", <output><Mark is={stateName(job.state)} /></output>],
         ["Circuit", <Circuit of={job.spec} />],
-        [unfinished(job.state) ? "So far" : "Took", lasted(job, live.status.nowMs)],
-        ["Voters who verified", job.receipts.length],
+        [unfinished(job.state) ? "Time so far" : "Duration", lasted(job, live.status.nowMs)],
+        ["Voters that verified it", job.receipts.length],
       ]} />
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
       <div class="row wide">
@@ -35,7 +35,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         {answer.timeline && <button onClick={save("Console/Trace", ".trace.json")}>Download trace</button>}
         {unfinished(job.state) && (
           <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["validator", "proofs", "cancel", text]}
-            effect={live.viewer.tenant ? "Your request is taken back. The job ends unless another tenant wants the same proof." : "The job ends for every tenant who wants it."} />
+            effect={live.viewer.tenant ? "This withdraws your request. The job is cancelled unless another tenant has requested the same proof." : "This cancels the job for every tenant that has requested it."} />
         )}
       </div>
       <Card title="Timeline" wide><Gantt spans={answer.timeline?.spans ?? []} /></Card>
@@ -46,13 +46,13 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       <Card title="Request and soundness">
         <Facts of={[
           ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Scheduler", job.decision], ["Device", job.device],
-          ...job.subscriptions.map((s): [string, string] => [`Key of ${s.tenant}`, s.idempotencyKey]),
+          ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
         ]} />
         {statement.answer && (
           <p>
-            At least <b>{Math.floor(statement.answer.provenBits)} bits</b> are proven: a false statement passes one try in
-            2<sup>{Math.floor(statement.answer.provenBits)}</sup> at most. The proof does not hide its witness.
+            The proof has at least <b>{Math.floor(statement.answer.provenBits)} bits</b> of proven security: an attempt to prove a false statement succeeds with a probability of at most 1 in
+            2<sup>{Math.floor(statement.answer.provenBits)}</sup>. The proof does not hide its witness.
           </p>
         )}
       </Card>

@@ -8,7 +8,7 @@ import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
 const limit = 20;
-// A list that gets so many rows at once can be neither read nor clicked: it is held, and only its states go on.
+// If this many rows arrive at once, the list moves too fast to read. It then stops adding rows, and only the job states are updated.
 const rushing = 5;
 
 export function Jobs({ live }: { live: Live }) {
@@ -41,7 +41,7 @@ export function Jobs({ live }: { live: Live }) {
     </search>
   ), [filter, live.viewer]);
   const table = useMemo(() => (
-    <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "None among these; there are older ones." : "No such job."}
+    <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."}
       rows={answer?.jobs.map((j) => [
         <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs), <Circuit of={j.spec} />,
         j.subscriptions.map((s) => s.tenant).join(", "), j.subscriptions.map((s) => brief(s.idempotencyKey)).join(", "), moment(j.acceptedMs),
@@ -50,7 +50,7 @@ export function Jobs({ live }: { live: Live }) {
   return (
     <>
       {submit}
-      <Card title={pages.length ? "Newest first; there are newer ones" : "Newest first"} wide>
+      <Card title={pages.length ? "Jobs, newest first (newer jobs exist)" : "Jobs, newest first"} wide>
         {filters}
         <Trouble problem={problem} />
         {table}

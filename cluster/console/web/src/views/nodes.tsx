@@ -16,18 +16,18 @@ function Actions({ live, of: { name: node, draining: undo, role, devices } }: { 
       {(!voter || undo || devices.length > 0) && (
         <Act live={live} label={undo ? "Undo drain" : "Drain"} name="Cluster/Drain" request={{ node, undo }}
           command={["cluster", "drain", node, ...(undo ? ["--undo"] : [])]}
-          effect={undo ? `${node} gets work again.` : `${node} finishes its running jobs and gets no new ones. Jobs that wait there move to other nodes.`} />
+          effect={undo ? `${node} will receive jobs again.` : `${node} finishes its running jobs and receives no new jobs. Its waiting jobs move to other nodes.`} />
       )}
       <Act live={live} label="Remove" destroys={node} name="Cluster/Remove" request={{ node }} command={["cluster", "remove", node]}
         effect={`The certificate of ${node} is revoked, and the machine can only join again as a new node.${
-          voter ? " The cluster has one voter fewer. Under dual control this needs approval." : ""}`} />
+          voter ? " The cluster will have one voter fewer. If dual control is on, this action needs approval." : ""}`} />
     </div>
   );
 }
 
 type Drawn = Map<string, VNode>;
 
-/** A part of a card that looks as it did is the same object, which is not compared again. */
+/** Unchanged parts of a panel keep the same object, so that Preact skips them. */
 export function Nodes({ live }: { live: Live }) {
   const kept = useMemo(() => ({ parts: new Map() as Drawn }), [live.viewer]), before = kept.parts;
   const parts: Drawn = (kept.parts = new Map());

@@ -4,7 +4,7 @@ import { Card, Facts, JobLink, Mark, Remedy, Table } from "../parts";
 import { LastHour } from "./history";
 
 const runningShown = 8;
-const noLeader = "Unknown while no leader answers.";
+const noLeader = "Unknown, because no leader responds.";
 
 export function Now({ live }: { live: Live }) {
   const { status, findings, nodes, viewer } = live, { capacity, nowMs } = status;
@@ -16,12 +16,12 @@ export function Now({ live }: { live: Live }) {
         ["Leader", status.leader || "none"],
         ["Nodes alive", `${nodes.filter((n) => n.liveness === "alive").length} of ${nodes.length}`],
         ["Jobs waiting", queue?.waiting ?? unknown],
-        ["Oldest unproven", !queue ? unknown : +queue.oldestUnprovenMs ? duration(+queue.oldestUnprovenMs) : "none"],
+        ["Oldest unproved job", !queue ? unknown : +queue.oldestUnprovenMs ? duration(+queue.oldestUnprovenMs) : "none"],
         ["Proofs per hour", capacity ? Math.round(capacity.proofsPerHour) : unknown],
         ["Utilisation", capacity ? percent(capacity.utilisation) : unknown],
       ]} />
       <Card title="Health" wide>
-        {findings.length === 0 && <p><Mark is="healthy" /> Nothing needs you.</p>}
+        {findings.length === 0 && <p><Mark is="healthy" /> No action is needed.</p>}
         {findings.map((f) => (
           <div class="finding">
             <p>
@@ -34,7 +34,7 @@ export function Now({ live }: { live: Live }) {
       </Card>
       {may(live, "Console/History") && <LastHour nowMs={nowMs} />}
       <Card title="Queue">
-        <Table heads={["Class", "Waiting", "Wait, median", "Wait, p95"]} none={noLeader}
+        <Table heads={["Priority class", "Waiting", "Median wait", "p95 wait"]} none={noLeader}
           rows={queue?.classes.map((c) => [c.class, c.waiting, ...[c.waitP50Ms, c.waitP95Ms].map((ms) => (c.waitP95Ms ? duration(ms) : "–"))]) ?? []} />
       </Card>
       <Card title="Running">

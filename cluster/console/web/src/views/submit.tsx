@@ -11,7 +11,7 @@ const base64Of = (file: File) =>
   new Promise<string>((resolve, reject) => {
     const reader = new FileReader();
     reader.addEventListener("load", () => resolve((reader.result as string).split(",")[1] ?? ""));
-    reader.addEventListener("error", () => reject(refuse("E203-no-such-file", `${file.name} is no file that can be read.`)));
+    reader.addEventListener("error", () => reject(refuse("E203-no-such-file", `The file ${file.name} cannot be read.`)));
     reader.readAsDataURL(file);
   });
 
@@ -24,8 +24,8 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
     if (!file || state.busy) return;
     set({ busy: `Submitting ${file.name}…` });
     try {
-      if (more.length) throw refuse("E200-usage", "One file at a time.");
-      if (file.size > viewer.witnessBytes) throw refuse("E200-usage", `${file.name} is larger than a witness may be, ${viewer.witnessBytes >> 20} MiB.`);
+      if (more.length) throw refuse("E200-usage", "Submit only one file at a time.");
+      if (file.size > viewer.witnessBytes) throw refuse("E200-usage", `${file.name} exceeds the size limit for a witness, which is ${viewer.witnessBytes >> 20} MiB.`);
       const { job } = await call("Job/Submit", {
         family, idempotencyKey: key.trim(), tenant: tenant.trim().toLowerCase(), chainId: status.chainId, witness: await base64Of(file),
       });
@@ -44,13 +44,13 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
     return () => over.abort();
   }, [family, key, tenant, state]);
   return (
-    <Card title="Submit" wide late>
+    <Card title="Submit a job" wide late>
       <div class="row">
-        <Field label="Of family" value={family} set={setFamily} options={viewer.families} empty="as the file says" />
-        <Field label="With key (optional)" value={key} set={setKey} />
-        {!viewer.tenant && <Field label="For tenant" value={tenant} set={setTenant} />}
+        <Field label="Witness family" value={family} set={setFamily} options={viewer.families} empty="read from the file" />
+        <Field label="Idempotency key (optional)" value={key} set={setKey} />
+        {!viewer.tenant && <Field label="Submit for tenant" value={tenant} set={setTenant} />}
         <label class="drop">
-          Drop a witness file on this page, or choose one
+          Drop a witness file on this page, or choose a file
           <input type="file" onChange={({ currentTarget: input }) => {
             void submit([...(input.files ?? [])]);
             input.value = "";
