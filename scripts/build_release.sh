@@ -70,7 +70,7 @@ git -C "$work/source" -c advice.detachedHead=false checkout -q FETCH_HEAD
 cd "$work/source"
 
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
-version=$(sed -n 's/^const version = "\(.*\)"$/\1/p' cmd/rpp-node/version.go)
+version=$(sed -n 's/^const Version = "\(.*\)"$/\1/p' cmd/rpp-node/internal/buildinfo/version.go)
 version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%cd).${commit::8}
 
 # What the machine or its user has set does not reach the compiler.

@@ -5,8 +5,8 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path"
 	"path/filepath"
@@ -17,7 +17,10 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/rootca"
 	"rpp-node/cmd/rpp-node/internal/votekey"
 	"rpp-node/prover/circuit/gadget"
 )
@@ -63,8 +66,11 @@ func TestCompatFiles(t *testing.T) {
 	dir := filesOfRelease(t, "37d3f8c")
 	for name, read := range map[string]func(file string) error{
 		"state.bundle": func(file string) error {
-			c := verifyCmd{Proof: file}
-			return c.verifyFamily(&env{out: io.Discard, err: io.Discard, log: slog.New(slog.DiscardHandler)})
+			var said strings.Builder
+			if code := run([]string{"verify", file}, &cli.Env{Out: &said, Err: &said}); code != exit.OK {
+				return fmt.Errorf("exit %d: %s", code, &said)
+			}
+			return nil
 		},
 		"evidence.tar.gz": func(file string) error {
 			f, err := os.Open(file)
@@ -89,7 +95,7 @@ func TestCompatFiles(t *testing.T) {
 			return err
 		},
 		"root.sealed": func(file string) error {
-			sealed, err := readSealedRoot(file)
+			sealed, err := rootca.ReadSealedRoot(file)
 			if err != nil {
 				return err
 			}

@@ -7,12 +7,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/help"
 )
 
 func TestCandidates(t *testing.T) {
-	var c cli
+	var c commands
 	var out bytes.Buffer
-	parser, err := newParser(&c, &env{out: &out, err: &out}, func(int) {})
+	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,14 +31,14 @@ func TestCandidates(t *testing.T) {
 		"prove --profile = production-":         "production-fast", // as bash breaks it
 		"prove --family prun":                   "pruning",
 		"prove --wit":                           "--witness",
-		"prove -o ":                             completeFiles,
-		"start --data ":                         completeDirs,
-		"verify ":                               completeFiles,
+		"prove -o ":                             help.CompleteFiles,
+		"start --data ":                         help.CompleteDirs,
+		"verify ":                               help.CompleteFiles,
 		"help cluster token cr":                 "create",
 		"cluster status --json --decisions 1 d": "",
 	} {
 		var got []string
-		for _, c := range candidates(parser.Model.Node, strings.Split(line, " ")) {
+		for _, c := range help.Candidates(parser.Model.Node, strings.Split(line, " ")) {
 			name, _, _ := strings.Cut(c, "\t")
 			got = append(got, name)
 		}
@@ -43,7 +46,7 @@ func TestCandidates(t *testing.T) {
 			t.Errorf("%q: %q, want %q", line, got, want)
 		}
 	}
-	for _, c := range candidates(parser.Model.Node, []string{""}) {
+	for _, c := range help.Candidates(parser.Model.Node, []string{""}) {
 		if name, _, _ := strings.Cut(c, "\t"); name == "device" || name == "complete" {
 			t.Errorf("%s is hidden", name)
 		}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
 // Every key, given what it cannot be, ends every command that reads it with exit code 2 and
@@ -34,9 +36,9 @@ func TestEveryConfigurationErrorNamesItsKey(t *testing.T) {
 			}
 			for _, command := range commands {
 				var out, errs bytes.Buffer
-				exit := run([]string{command, "--config", file, "--data", filepath.Join(t.TempDir(), "none")}, &env{out: &out, err: &errs})
-				if exit != exitUsage || !strings.Contains(errs.String(), "E215-configuration: ") || !strings.Contains(errs.String(), key+": ") {
-					t.Errorf("%s with %s: exit code %d, want %d and the key: %s", command, strings.ReplaceAll(text, "\n", " "), exit, exitUsage, errs.String())
+				exitCode := run([]string{command, "--config", file, "--data", filepath.Join(t.TempDir(), "none")}, &cli.Env{Out: &out, Err: &errs})
+				if exitCode != exit.Usage || !strings.Contains(errs.String(), "E215-configuration: ") || !strings.Contains(errs.String(), key+": ") {
+					t.Errorf("%s with %s: exit code %d, want %d and the key: %s", command, strings.ReplaceAll(text, "\n", " "), exitCode, exit.Usage, errs.String())
 				}
 			}
 			keys++

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
 )
 
 // The entry point of the image founds a cluster once, joins with a pool token, brings a removed
@@ -18,7 +20,7 @@ func TestContainerEntryPoint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	script := fmt.Sprintf("entry=%s voter_port=%d worker_port=%d\n", quoted(entry), threePorts(t.Cleanup), threePorts(t.Cleanup)) + `
+	script := fmt.Sprintf("entry=%s voter_port=%d worker_port=%d\n", cli.ShellQuote(entry), threePorts(t.Cleanup), threePorts(t.Cleanup)) + `
 trap '[ $? = 0 ] || tail -n 20 *.log' EXIT
 await() { for i in $(seq 1200); do if eval "$1"; then return; fi; sleep 0.1; done; echo "never: $1"; exit 1; }
 printf '#!/bin/sh\necho "$POD"\n' > bin/hostname

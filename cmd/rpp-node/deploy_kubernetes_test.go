@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
 )
 
 // deployed returns a value of a YAML file below deploy as text, or "" if no document has it. In
@@ -68,7 +70,7 @@ func TestManifestsSurviveOperation(t *testing.T) {
 		{"workers.yaml", pod + "volumes.tokens.secret.optional", "true"},
 		{"autoscaling.yaml", metric + "metric.name", "rpp_cluster_waiting_work_seconds"},
 		{"autoscaling.yaml", metric + "target.type", "AverageValue"},
-		{"kustomization.yaml", "images.rpp-node.newTag", version},
+		{"kustomization.yaml", "images.rpp-node.newTag", buildinfo.Version},
 		{"monitoring/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
 		{"monitoring/prometheus.yml", "scrape_configs.0.tls_config.server_name", cluster + ".rpp.internal"},
 	} {

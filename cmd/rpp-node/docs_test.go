@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
 )
 
 // shellBlocks are the blocks of a document that a reader may paste into a shell.
@@ -49,9 +51,9 @@ func TestDocumentedCommandsParse(t *testing.T) {
 
 // The help of every command has an example of it.
 func TestEveryCommandShowsAnExample(t *testing.T) {
-	var c cli
+	var c commands
 	var out bytes.Buffer
-	parser, err := newParser(&c, &env{out: &out, err: &out}, func(int) {})
+	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,9 +94,9 @@ func parses(t *testing.T, file, line string) int {
 			break
 		}
 	}
-	var c cli
+	var c commands
 	var out bytes.Buffer
-	parser, err := newParser(&c, &env{out: &out, err: &out}, func(int) {})
+	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

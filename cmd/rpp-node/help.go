@@ -4,6 +4,9 @@ import (
 	"errors"
 
 	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
 // helpOptions are how help is laid out.
@@ -27,13 +30,13 @@ func (c *helpCmd) Help() string {
 	return "Examples:\n  rpp-node help\n  rpp-node help cluster token create"
 }
 
-func (c *helpCmd) Run(e *env) error {
-	return exitStatus(run(append(c.Command, "--help"), e))
+func (c *helpCmd) Run(e *cli.Env) error {
+	return exit.Status(run(append(c.Command, "--help"), e))
 }
 
 // helpForGroup shows what there is when a command line ends before it has named a command:
 // nothing was typed, or 'rpp-node cluster' alone.
-func helpForGroup(e *env, err error) bool {
+func helpForGroup(e *cli.Env, err error) bool {
 	var incomplete *kong.ParseError
 	if !errors.As(err, &incomplete) || incomplete.Context.Error != nil {
 		return false
@@ -46,7 +49,7 @@ func helpForGroup(e *env, err error) bool {
 	if len(at.Children) == 0 {
 		return false
 	}
-	ctx.Stdout = e.err
+	ctx.Stdout = e.Err
 	return ctx.PrintUsage(false) == nil
 }
 
@@ -54,8 +57,8 @@ func helpForGroup(e *env, err error) bool {
 type versionFlag bool
 
 // BeforeReset is called by the parser where it meets the flag.
-func (versionFlag) BeforeReset(app *kong.Kong, e *env) error {
+func (versionFlag) BeforeReset(app *kong.Kong, e *cli.Env) error {
 	err := (&versionCmd{}).Run(e)
-	app.Exit(exitOK)
+	app.Exit(exit.OK)
 	return err
 }

@@ -9,24 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-)
 
-func TestByteSize(t *testing.T) {
-	for text, want := range map[string]byteSize{
-		"300MiB": 300 << 20, "2GiB": 2 << 30, "1.5GiB": 3 << 29, "100 KiB": 100 << 10, "4096": 4096, "7B": 7, "1TiB": 1 << 40,
-	} {
-		var b byteSize
-		if err := b.UnmarshalText([]byte(text)); err != nil || b != want {
-			t.Errorf("%q is %d, %v, want %d", text, b, err, want)
-		}
-	}
-	for _, text := range []string{"", "MiB", "-1MiB", "0", "300MB", "NaN", "InfGiB", "1e30", "99999999TiB", "x"} {
-		var b byteSize
-		if err := b.UnmarshalText([]byte(text)); err == nil {
-			t.Errorf("%q is taken for %d bytes", text, b)
-		}
-	}
-}
+	"rpp-node/cmd/rpp-node/internal/bench"
+)
 
 // TestMemoryGate runs benchmarks, from the consensus-sized one up, as processes of their
 // own, and compares the peak that was predicted with the one that the system measured. A
@@ -89,12 +74,12 @@ func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash 
 	args := []string{"bench", "--circuit", circuit, "--profile", profile, "--log-rows", fmt.Sprint(rows), "--hash", hash, "--threads", fmt.Sprint(threads), "--json"}
 	args = append(args, flags...)
 	cell := strings.Join(args[1:], " ")
-	run := func(limit int64) benchResult {
+	run := func(limit int64) bench.Result {
 		out, err := exec.Command(bin, append(args, "--memory-limit", fmt.Sprint(limit))...).Output()
 		if err != nil {
 			t.Fatalf("%s, limit %d: %v", cell, limit, err)
 		}
-		var r benchResult
+		var r bench.Result
 		if err := json.Unmarshal(out, &r); err != nil {
 			t.Fatal(err)
 		}

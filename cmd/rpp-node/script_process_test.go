@@ -14,6 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"rpp-node/cluster/local"
+	"rpp-node/cmd/rpp-node/internal/serve"
 )
 
 // processPatience bounds the wait for what a process says, and for its end.
@@ -137,7 +138,7 @@ func scriptPorts(ts *testscript.TestScript, neg bool, args []string) {
 	for _, name := range args {
 		port := threePorts(ts.Defer)
 		ts.Setenv(name, strconv.Itoa(port))
-		ts.Setenv(name+"_HTTP", strconv.Itoa(port+portsBehind))
+		ts.Setenv(name+"_HTTP", strconv.Itoa(port+serve.PortsBehind))
 	}
 }
 

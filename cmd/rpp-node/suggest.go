@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/help"
 )
 
 // synonyms are words from other tools, with the command that does the same here.
@@ -56,7 +58,7 @@ func commandsNamed(root *kong.Node, word string) (found []string) {
 	for queue := slices.Clone(root.Children); len(queue) > 0; queue = queue[1:] {
 		if at := queue[0]; !at.Hidden {
 			if at.Name == word {
-				found = append(found, callOf(at))
+				found = append(found, help.CommandLine(at))
 			}
 			queue = append(queue, at.Children...)
 		}

@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/metrics"
+	"rpp-node/cmd/rpp-node/internal/cli"
 )
 
 var record = flag.String("record", "", "write what programs may rely on to a file, when a release is made")
@@ -53,7 +54,7 @@ func (s surface) missing(release []string) (gone []string) {
 func surfaceOf(t *testing.T) surface {
 	t.Helper()
 	s := surface{}
-	p, err := newParser(&cli{}, &env{out: io.Discard, err: io.Discard}, func(int) {})
+	p, err := newParser(&commands{}, &cli.Env{Out: io.Discard, Err: io.Discard}, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

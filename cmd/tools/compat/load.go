@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"go/types"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,7 +30,7 @@ type tree struct {
 
 // load type-checks packages of the tree in a directory. Those that it lacks are left out.
 func load(dir string, names []string) (*tree, error) {
-	patterns := []string{"./" + program}
+	patterns := []string{"./" + program + "/..."}
 	for _, n := range names {
 		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(n))); err == nil {
 			patterns = append(patterns, "./"+n)
@@ -42,13 +43,13 @@ func load(dir string, names []string) (*tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tree{packages: map[string]*types.Package{}}
+	t := &tree{packages: map[string]*types.Package{}, output: map[string]bool{}}
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("%s: %w", p.PkgPath, p.Errors[0])
 		}
-		if name := strings.TrimPrefix(p.PkgPath, module); name == program {
-			t.output = output(p)
+		if name := strings.TrimPrefix(p.PkgPath, module); strings.HasPrefix(name+"/", program+"/") {
+			maps.Copy(t.output, output(p))
 		} else {
 			t.packages[name] = p.Types
 		}

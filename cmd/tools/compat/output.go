@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/types"
 	"reflect"
@@ -10,8 +9,12 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// printer is the function through which every command prints JSON.
-const printer = "writeJSON"
+// printsJSON reports whether a call goes to the function through which every command prints JSON:
+// output.WriteJSON, or writeJSON in the releases that had all commands in one package.
+func printsJSON(call *ast.CallExpr) bool {
+	name := types.ExprString(call.Fun)
+	return len(call.Args) == 2 && (name == "output.WriteJSON" || name == "writeJSON")
+}
 
 // output lists the fields of the JSON that a program's commands print, by the type of the
 // command. Messages of the protocol are printed as such, and compared elsewhere.
@@ -24,10 +27,8 @@ func output(p *packages.Package) map[string]bool {
 				continue
 			}
 			ast.Inspect(f.Body, func(n ast.Node) bool {
-				if call, ok := n.(*ast.CallExpr); ok {
-					if name, ok := call.Fun.(*ast.Ident); ok && name.Name == printer && len(call.Args) == 2 {
-						walk(fields, owner(f), p.TypesInfo.TypeOf(call.Args[1]), nil)
-					}
+				if call, ok := n.(*ast.CallExpr); ok && printsJSON(call) {
+					walk(fields, owner(p.Name, f), p.TypesInfo.TypeOf(call.Args[1]), nil)
 				}
 				return true
 			})
@@ -36,16 +37,17 @@ func output(p *packages.Package) map[string]bool {
 	return fields
 }
 
-// owner names the command that a function belongs to.
-func owner(f *ast.FuncDecl) string {
-	if f.Recv == nil {
-		return f.Name.Name
+// owner names the command that a function belongs to. The name stays the same when the command
+// moves to another package: demo.Cmd, DemoCmd and demoCmd are one command.
+func owner(pkg string, f *ast.FuncDecl) string {
+	name := f.Name.Name
+	if f.Recv != nil {
+		name = strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*")
 	}
-	t := f.Recv.List[0].Type
-	if s, ok := t.(*ast.StarExpr); ok {
-		t = s.X
+	if name == "Cmd" {
+		name = pkg + name
 	}
-	return fmt.Sprint(t)
+	return strings.ToLower(name[:1]) + name[1:]
 }
 
 // walk adds the fields of a type, as encoding/json writes them.

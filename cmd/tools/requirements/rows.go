@@ -22,7 +22,7 @@ var parts = []part{
 		{4, "A node takes no mock proof", []string{"prover/proving.TestJudgeRejects"}, ""},
 		{5, "A wrong configuration ends before the start, with exit code 2 and the key's name", []string{"cmd/rpp-node.TestEveryConfigurationErrorNamesItsKey"}, ""},
 		{6, "The bits of security that are asked for are attained, or the start is refused", []string{"prover/soundness.TestFloorOfTheProfiles", "prover/proving.TestFloor"}, ""},
-		{7, "A circuit never changes under its version", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node.TestEditedManifests", "prover/circuit.TestVersions"}, ""},
+		{7, "A circuit never changes under its version", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node/internal/keycmd.TestEditedManifests", "prover/circuit.TestVersions"}, ""},
 		{8, "Nodes are upgraded one by one under load", []string{"make gate-upgrade"}, ""},
 	}},
 	{"Keys", []row{
@@ -31,7 +31,7 @@ var parts = []part{
 		{11, "The first proof brings a key that is not there", []string{"cluster/local.TestClusterProves"}, ""},
 		{12, "Keys survive a restart", []string{"cluster/local.TestStartedAgain"}, ""},
 		{13, "A damaged key is never used", []string{"store/keycache.TestDamage", "store/keydir.TestEveryFlipIsMended"}, ""},
-		{14, "Circuits and keys are checked against a manifest of checksums", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node.TestEditedManifests"}, ""},
+		{14, "Circuits and keys are checked against a manifest of checksums", []string{"cmd/rpp-node/testdata/script/manifest.txt", "cmd/rpp-node/internal/keycmd.TestEditedManifests"}, ""},
 		{15, "A new node gets its keys from others", []string{"cluster/local.TestVotersComeAndGo"}, ""},
 		{16, "Evictions from memory are bounded and counted", []string{"store/keycache/lru.TestEvictsWhatWasUnusedForLongest", "cluster/worker/child.TestKeys"}, ""},
 		{17, "A half-written key is never served", []string{"store/keydir.TestGC", "store/keydir.TestPutFails"}, ""},
@@ -110,7 +110,7 @@ var parts = []part{
 		{80, "Nobody gets in without certificate or token", []string{"cluster/local.TestOutsiders", "cluster/api.TestEveryRouteAsksForTheRight"}, ""},
 		{81, "Dangerous acts can be made to need two people", []string{"cluster/fsm.TestDualControl", "cmd/rpp-node/testdata/script/control.txt"}, ""},
 		{82, "One command packs signed evidence", []string{"cmd/rpp-node/internal/evidence.TestBundle"}, ""},
-		{83, "What happened between two times can be exported", []string{"cmd/rpp-node.TestFigures", "cmd/rpp-node/internal/evidence.TestBundle"}, ""},
+		{83, "What happened between two times can be exported", []string{"cmd/rpp-node/internal/incident.TestFigures", "cmd/rpp-node/internal/evidence.TestBundle"}, ""},
 	}},
 	{"Capacity", []row{
 		{84, "What a further device gains is known before it is bought", []string{"make gate-capacity", "cmd/rpp-node/internal/capacity.TestAssumedTimes"}, ""},

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+func TestDefaultDataDirectory(t *testing.T) {
+	dir := t.TempDir()
+	at := func(name string) string { return filepath.Join(dir, name) }
+	for _, name := range []string{"local", "installed"} {
+		var out bytes.Buffer
+		if code := run([]string{"init", "--data", at(name)}, &cli.Env{Out: &out, Err: &out}); code != exit.OK {
+			t.Fatalf("init: exit %d: %s", code, &out)
+		}
+	}
+	if err := os.Mkdir(at("checkout"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(at("program"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ local, installed, want string }{
+		{"local", "installed", "local"},
+		{"absent", "installed", "installed"},
+		{"checkout", "installed", "installed"},
+		{"program", "installed", "installed"},
+		{"absent", "checkout", "absent"},
+		{"absent", "program", "absent"},
+	} {
+		if got := remote.ChooseDataDir(at(c.local), at(c.installed)); got != at(c.want) {
+			t.Errorf("with %s and %s, the default is %s, want %s", c.local, c.installed, got, c.want)
+		}
+	}
+}
+
+func TestMisplacedCommandsAreSuggested(t *testing.T) {
+	want := map[string]string{
+		"status":         "try 'rpp-node cluster status'",
+		"cluster health": "try 'rpp-node validator health'",
+		"submit":         "try 'rpp-node validator proofs submit'",
+		"joim":           `did you mean "join"`,
+		"version status": "unexpected argument status\n",
+	}
+	for word, command := range synonyms {
+		want[word] = "try 'rpp-node " + command + "'"
+		var out bytes.Buffer
+		if code := run(append(strings.Fields(command), "--help"), &cli.Env{Out: &out, Err: &out}); code != exit.OK {
+			t.Errorf("%s stands for %q, which is no command: %s", word, command, &out)
+		}
+	}
+	for line, text := range want {
+		var out bytes.Buffer
+		if code := run(strings.Fields(line), &cli.Env{Out: &out, Err: &out}); code != exit.Usage || !strings.Contains(out.String(), text) {
+			t.Errorf("%s: exit %d, want %d with %q: %s", line, code, exit.Usage, text, &out)
+		}
+	}
+}
+
+func TestHelpIsGrouped(t *testing.T) {
+	var out bytes.Buffer
+	run([]string{"--help"}, &cli.Env{Out: &out, Err: &out})
+	for _, title := range commandGroups {
+		if strings.Count(out.String(), "\n"+title+"\n") != 1 {
+			t.Errorf("the help lacks the heading %q", title)
+		}
+	}
+	if strings.Contains(out.String(), "\nCommands:\n") {
+		t.Errorf("a command has no group tag:\n%s", &out)
+	}
+}

@@ -1,0 +1,78 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// RenewCmd renews a person's certificate. Nodes renew their own.
+type RenewCmd struct{ remote.Flags }
+
+func (c *RenewCmd) Help() string {
+	return "Commands that call a cluster do so by themselves, up to 30 days after a certificate's end. On the machine of a\n" +
+		"voter, --data brings its operator back however long ago that was, and makes one if the voter has none: the\n" +
+		"cluster takes the voter's word, and the audit log keeps it.\n\n" +
+		"Examples:\n  rpp-node renew --as me\n  rpp-node renew --data /var/lib/rpp"
+}
+
+// renewResult is what the command prints.
+type renewResult struct {
+	Identity string    `json:"identity"`
+	NotAfter time.Time `json:"not_after"`
+}
+
+func (c *RenewCmd) Run(e *cli.Env) error {
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	i, err := c.renew(ctx)
+	if err != nil {
+		return remote.ContextError(ctx, err)
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, renewResult{i.URI(), i.NotAfter})
+	}
+	_, err = fmt.Fprintf(e.Out, "%s is good until %s\n", i.URI(), i.NotAfter.Format(time.RFC3339))
+	return err
+}
+
+// renew asks as the person, and then as the voter in whose directory the person is.
+func (c *RenewCmd) renew(ctx context.Context) (identity.Identity, error) {
+	with, err := c.Options()
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	try := func(do func(context.Context) (identity.Identity, error)) (identity.Identity, error) {
+		ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+		defer cancel()
+		return do(ctx)
+	}
+	i, err := try(func(ctx context.Context) (identity.Identity, error) { return node.Renew(ctx, with) })
+	if err == nil || ctx.Err() != nil {
+		return i, err
+	}
+	if c.As != "" {
+		if errors.Is(err, node.ErrNotMember) {
+			err = fmt.Errorf("--as: %s: %w", c.As, identity.ErrNotJoined)
+		}
+		return i, err
+	}
+	i, again := try(func(ctx context.Context) (identity.Identity, error) { return node.Readmit(ctx, c.DataDir(), with) })
+	switch {
+	case again == nil:
+		return i, nil
+	case errors.Is(again, node.ErrNotMember):
+		return i, c.NoIdentity()
+	case errors.Is(err, node.ErrNotMember), errors.Is(err, node.ErrEnded), fault.Is(again, fault.CodeRevoked):
+		return i, again // the first try says nothing more
+	}
+	return i, errors.Join(err, again)
+}

@@ -1,0 +1,224 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// clusterStatusCmd shows how a cluster stands.
+type clusterStatusCmd struct {
+	remote.Flags
+	Decisions int `help:"Latest decisions to show." default:"10"`
+	remote.HealthWait
+}
+
+func (c *clusterStatusCmd) Help() string {
+	return "Any node answers for all. The cluster is unhealthy if it refuses every valid job, and degraded if it refuses some or if " +
+		"a part of it does not work. Each problem is shown with the time when it began and its remedy.\n\n" +
+		"With --wait-healthy the command waits until there is a leader, every node that has not " +
+		"been shut down is healthy and holds its keys, and the workers take work.\n\n" +
+		"Examples:\n" +
+		"  rpp-node cluster status --data a\n" +
+		"  rpp-node cluster status --wait-healthy 5m --data a\n" +
+		"  rpp-node cluster status --as me --api b.example.net:7400 --json"
+}
+
+func (c *clusterStatusCmd) Run(e *cli.Env) error {
+	c.ReadOnly()
+	if c.WaitHealthy > 0 {
+		return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error { return c.awaitHealth(ctx, e, to) })
+	}
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		resp, err := to.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		if err != nil {
+			return err
+		}
+		return c.print(e, resp.Msg)
+	})
+}
+
+// awaitHealth prints the first status that is healthy, or the last one when the time is over.
+// It keeps asking while no node answers, because the nodes may still be starting.
+func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *node.Caller) error {
+	notes := terminal.NewNotes(e.Err)
+	var s *rppv1.StatusResponse
+	var err error
+	said := ""
+	c.Repeat(ctx, func() bool {
+		ctx, cancel := context.WithTimeout(ctx, min(c.Timeout, max(c.WaitHealthy, remote.HealthTimeout)))
+		defer cancel()
+		if s, err = remote.ClusterStatus(ctx, to); err != nil {
+			_, exitCode := exit.Classify(err)
+			return exitCode == exit.Usage // Asking again does not help a caller who lacks the right.
+		}
+		remote.RequireWorkers(s)
+		if len(s.Reasons) > 0 && s.Reasons[0] != said {
+			said = s.Reasons[0]
+			notes.Say("waiting: " + said)
+		}
+		return s.Health == health.Healthy.String()
+	})
+	notes.Clear()
+	if err := cmp.Or(ctx.Err(), err); err != nil {
+		return err
+	}
+	var level health.Level
+	if err := errors.Join(c.print(e, s), level.UnmarshalText([]byte(s.Health))); err != nil {
+		return err
+	}
+	if level != health.Healthy {
+		return exit.Status(level.ExitCode())
+	}
+	return nil
+}
+
+func (c *clusterStatusCmd) print(e *cli.Env, s *rppv1.StatusResponse) error {
+	if c.JSON {
+		return output.WriteJSON(e.Out, output.ProtoJSON(s))
+	}
+	return printStatus(e.Out, s, max(c.Decisions, 0))
+}
+
+func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
+	_ = output.Line(w, 0, "cluster %s, chain %d: %s; leader %s, term %d, applied %d of %d; told by %s",
+		s.Cluster, s.ChainId, s.Health, cmp.Or(s.Leader, "none"), s.Term, s.AppliedIndex, s.CommitIndex, s.Node)
+	_ = remote.PrintFindings(w, s.Reasons, health.FromMessages(s.Findings))
+	if s.LogVersionReadable > s.LogVersion && s.LogVersion > 0 {
+		_ = output.Line(w, 2, "an upgrade can be finalised: 'rpp-node cluster finalise'")
+	}
+	printMinVersion(w, s)
+	fmt.Fprintln(w)
+	if err := printMembers(w, s.Members); err != nil {
+		return err
+	}
+	for _, print := range []func(io.Writer, *rppv1.StatusResponse) error{printDevices, printCapacity, printQueue} {
+		fmt.Fprintln(w)
+		if err := print(w, s); err != nil {
+			return err
+		}
+	}
+	if n := min(decisions, len(s.Decisions)); n > 0 {
+		fmt.Fprintln(w)
+		if err := printDecisions(w, s.Decisions[:n]); err != nil {
+			return err
+		}
+	}
+	if len(s.Keys) == 0 {
+		return nil
+	}
+	fmt.Fprintln(w)
+	return keycmd.PrintCoverage(w, s.Keys)
+}
+
+func printMembers(w io.Writer, members []*rppv1.Member) error {
+	t := output.NewTable(w, "NODE", "ROLE", "STATE", "RAFT", "HEALTH", "KEYS", "FREE DISK", "VERSION", "API")
+	for _, m := range members {
+		state := m.Liveness
+		if m.Draining {
+			state += ", draining"
+		}
+		if m.Quarantined {
+			state += ", quarantined"
+		}
+		level := m.Health
+		if !present(m) { // An older leader reports what the node said last.
+			level = ""
+		}
+		t.Row(m.Name, m.Role, state, m.RaftState, level, fmt.Sprintf("%d/%d", m.KeysReady, m.KeysWanted), output.Bytes(m.DiskFreeBytes), m.Version, m.ApiAddress)
+	}
+	return t.Flush()
+}
+
+// present reports whether a node is known to run, so that what it says about itself still holds.
+func present(m *rppv1.Member) bool { return m.Liveness == "alive" }
+
+func printDevices(w io.Writer, s *rppv1.StatusResponse) error {
+	t := output.NewTable(w, "DEVICE", "KERNELS", "THREADS", "QUEUED", "RUNNING", "CELLS/S")
+	for _, m := range s.Members {
+		if m.Liveness == "left" {
+			continue
+		}
+		for _, d := range m.Devices {
+			running := cmp.Or(jobName(d.Running), d.Standing)
+			if d.Quarantined {
+				running = "quarantined"
+			} else if m.Liveness == "dead" {
+				running = "its worker is dead"
+			}
+			t.Row(d.Name, d.Kind, d.Threads, d.Queued, running, rateRange(d))
+		}
+	}
+	return t.Flush()
+}
+
+// rateRange is a device's lowest and highest rate. A GPU has one for every variant; --json lists them.
+func rateRange(d *rppv1.Device) string {
+	var rates []float64
+	for key, rate := range d.Rates {
+		rates = append(rates, cmp.Or(d.SustainedRates[key], rate))
+	}
+	if len(rates) == 0 {
+		return ""
+	}
+	return strings.Join(slices.Compact([]string{shortNumber(slices.Min(rates)), shortNumber(slices.Max(rates))}), " to ")
+}
+
+// shortNumber writes three significant digits and a metric prefix, such as 3.74k or 25M.
+func shortNumber(x float64) string {
+	prefixes := []string{"", "k", "M", "G", "T"}
+	for x >= 999.5 && len(prefixes) > 1 {
+		x, prefixes = x/1000, prefixes[1:]
+	}
+	return fmt.Sprintf("%.3g%s", x, prefixes[0])
+}
+
+func printQueue(w io.Writer, s *rppv1.StatusResponse) error {
+	q := s.Queue
+	_ = output.Line(w, 0, "queue: %d waiting, %d running, %d assembled, the oldest %s; released %d, failed %d, cancelled %d; steals %d; refused by this leader %d",
+		q.GetWaiting(), q.GetRunning(), q.GetAssembled(), time.Duration(q.GetOldestUnprovenMs())*time.Millisecond,
+		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals(), q.GetRefused())
+	if len(q.GetClasses()) == 0 {
+		return nil
+	}
+	t := output.NewTable(w, "CLASS", "WAITING", "WAIT P50", "P95", "P99")
+	for _, c := range q.GetClasses() {
+		t.Row(c.Class, c.Waiting, output.Milliseconds(c.WaitP50Ms), output.Milliseconds(c.WaitP95Ms), output.Milliseconds(c.WaitP99Ms))
+	}
+	return t.Flush()
+}
+
+func printDecisions(w io.Writer, list []*rppv1.Decision) error {
+	t := output.NewTable(w, "AT", "DECISION", "JOB", "DEVICE", "FROM", "REASON")
+	for _, d := range list {
+		t.Row(output.Timestamp(d.AtMs), d.Kind, jobName(d.Job), d.Device, d.From, d.Reason)
+	}
+	return t.Flush()
+}
+
+// jobName is the short form of a job's identifier, nothing for none.
+func jobName(id []byte) string {
+	for _, b := range id {
+		if b != 0 {
+			return output.ShortHex(id)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,41 @@
+package admin
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// printCapacity is the part of a status that says what the workers make, and could make.
+func printCapacity(w io.Writer, s *rppv1.StatusResponse) error {
+	c := s.Capacity
+	if c == nil {
+		return output.Line(w, 0, "capacity: not known; a leader of this release tells it")
+	}
+	most := "what more there could be shows with the next proof"
+	if c.MostPerHour > 0 {
+		most = fmt.Sprintf("%.0f an hour at most, of this mix", c.MostPerHour)
+	}
+	err := output.Line(w, 0, "capacity: %.0f proofs an hour in the last %s, utilisation %.0f %%; %s",
+		c.ProofsPerHour, output.Duration((time.Duration(c.WindowMs) * time.Millisecond).Round(time.Second)), 100*c.Utilisation, most)
+	if err != nil || len(c.Workers) == 0 {
+		return err
+	}
+	_ = output.Line(w, 2, "The total counts released proofs. The rows count, over the same time, the proofs of the workers that take work now, repeated ones included.")
+	t := output.NewTable(w, "WORKER", "PROOFS/H", "UTILISATION", "AT MOST/H", "ANOTHER SUCH WORKER")
+	for _, k := range c.Workers {
+		most, another := "", ""
+		if k.MostPerHour > 0 {
+			most, another = fmt.Sprintf("%.0f", k.MostPerHour), fmt.Sprintf("+%.0f/h (+%.0f %%) ", k.AnotherPerHour, 100*k.AnotherPerHour/c.MostPerHour)
+		}
+		if k.SharesCores {
+			another += "only on another machine: these cores are shared"
+		}
+		t.Row(k.Name, fmt.Sprintf("%.0f", k.ProofsPerHour), fmt.Sprintf("%.0f %%", 100*k.Utilisation), most, strings.TrimSpace(another))
+	}
+	return t.Flush()
+}

@@ -1,0 +1,123 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// tokenCmd is about join tokens.
+type tokenCmd struct {
+	Create tokenCreateCmd `cmd:"" help:"Create a token that lets one node or person join, or a pool of workers."`
+	List   tokenListCmd   `cmd:"" help:"List tokens; their secrets are not kept."`
+	Revoke tokenRevokeCmd `cmd:"" help:"Make a token worthless."`
+}
+
+type tokenCreateCmd struct {
+	remote.Flags
+	Role   string        `arg:"" help:"voter, worker, validator, operator or auditor." enum:"voter,worker,validator,operator,auditor"`
+	Tenant string        `help:"Of a validator: whose jobs it submits."`
+	TTL    time.Duration `name:"ttl" help:"How long the token is valid: 24h at most, or 8784h with --pool." default:"10m"`
+	Pool   string        `help:"Make the token reusable by the workers of this pool. The leader removes pool workers that are gone." placeholder:"NAME"`
+	Limit  uint32        `help:"With --pool: how many workers the pool may have at a time." placeholder:"N"`
+}
+
+func (c *tokenCreateCmd) Help() string {
+	return "Prints the token alone, so that a script can take it.\n\n" +
+		"Examples:\n" +
+		"  rpp-node cluster token create voter --data a\n" +
+		"  rpp-node cluster token create validator --tenant acme --ttl 1h --data a\n" +
+		"  rpp-node cluster token create worker --pool spot --limit 50 --ttl 2160h --data a"
+}
+
+func (c *tokenCreateCmd) Run(e *cli.Env) error {
+	ttlMax := api.TokenLifetimeMax
+	if c.Pool != "" {
+		ttlMax = api.PoolTokenLifetimeMax
+	}
+	switch {
+	case c.TTL > ttlMax:
+		return exit.UsageError(fmt.Errorf("--ttl: %s, want %s at most", output.Duration(c.TTL), output.Duration(ttlMax)))
+	case (c.Pool == "") != (c.Limit == 0):
+		return exit.UsageError(errors.New("--pool and --limit are used together, as in --pool spot --limit 50"))
+	}
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit}))
+		if err != nil {
+			return err
+		}
+		if resp.Msg.Pool != c.Pool {
+			return fault.New(fault.CodeNotFinalised, "the leader runs a release without pool tokens")
+		}
+		if c.Pool != "" {
+			fmt.Fprintf(e.Err, "Up to %d workers of pool %s can join with this token until %s. Removing your identity from the cluster revokes it.\n", c.Limit, c.Pool, output.Timestamp(resp.Msg.ExpiresMs))
+		}
+		return c.Show(e, resp.Msg, "%s", resp.Msg.Token)
+	})
+}
+
+type tokenListCmd struct{ remote.Flags }
+
+func (c *tokenListCmd) Help() string {
+	return "Example:\n  rpp-node cluster token list --data a"
+}
+
+func (c *tokenListCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		resp, err := to.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+		}
+		t := output.NewTable(e.Out, "TOKEN", "ROLE", "TENANT", "EXPIRES", "SPENT BY", "CREATED BY", "POOL")
+		for _, k := range resp.Msg.Tokens {
+			pool := ""
+			if k.Pool != "" {
+				pool = fmt.Sprintf("%s (%d of %d workers)", k.Pool, k.Workers, k.Limit)
+			}
+			t.Row(k.Id, k.Role, k.Tenant, output.Timestamp(k.ExpiresMs), fmt.Sprintf("%.16s", k.SpentBy), who(k.CreatedBy), pool)
+		}
+		return t.Flush()
+	})
+}
+
+// who is the short form of a certificate's name: role and the beginning of the identifier.
+func who(uri string) string {
+	role, id := path.Split(strings.SplitN(uri, "?", 2)[0])
+	return fmt.Sprintf("%s %.16s", path.Base(role), id)
+}
+
+type tokenRevokeCmd struct {
+	remote.Flags
+	ID string `arg:"" name:"id" help:"As 'token list' shows it."`
+}
+
+func (c *tokenRevokeCmd) Help() string {
+	return "Workers that have joined with a pool token stay members.\n\nExample:\n  rpp-node cluster token revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
+}
+
+func (c *tokenRevokeCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		resp, err := to.Cluster.RevokeToken(ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: c.ID}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "token %s is worthless", c.ID)
+	})
+}

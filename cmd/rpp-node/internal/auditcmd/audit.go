@@ -1,0 +1,146 @@
+package auditcmd
+
+import (
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/store"
+	"rpp-node/store/audit"
+)
+
+// Cmd is about a node's audit log.
+type Cmd struct {
+	Show   auditShowCmd   `cmd:"" help:"Show the latest records of a node that runs."`
+	Export auditExportCmd `cmd:"" help:"Write the records of a node that runs to a file."`
+	Verify auditVerifyCmd `cmd:"" help:"Check the chain of a node's log, or of an export; exit 1 if a record was changed."`
+}
+
+type auditVerifyCmd struct {
+	auditSource
+	Anchor string `help:"Record that the log must have: audit_sequence and audit_head of the node in another one's 'cluster members --json'. A voter's is read from its own copy of the replicated log, too." placeholder:"SEQUENCE:HEX"`
+	Export string `help:"File of 'audit export' to check instead." type:"path" placeholder:"FILE"`
+}
+
+func (c *auditVerifyCmd) Help() string {
+	return "Of a node that runs the log is asked for; of one that is down it is read in the data directory. The chain shows whether a record was changed. Whoever can write to the disk can write the whole log anew: that shows by the anchor only, which every voter has.\n\n" +
+		"Examples:\n  rpp-node audit verify --data a\n  rpp-node audit verify --node voter-2 --as operator\n  rpp-node audit verify --data w1 --anchor 1042:9f2c..."
+}
+
+// auditResult is what the command prints.
+type auditResult struct {
+	Verdict string   `json:"verdict"`
+	Records uint64   `json:"records"`
+	Head    string   `json:"head"`
+	Anchor  uint64   `json:"anchor"` // the record that the log was compared with; 0: none is known
+	Faults  []string `json:"faults"`
+}
+
+func (c *auditVerifyCmd) Run(e *cli.Env) error {
+	data := c.DataDir()
+	_, missing := os.Stat(filepath.Join(data, "data"))
+	switch {
+	case c.Export != "":
+		return c.verifyExport(e)
+	case c.Node != "" || c.As != "" && missing != nil || host.CheckNotRunning(data) != nil:
+		return c.verifyRunning(e)
+	}
+	dir := filepath.Join(data, "data")
+	if _, err := os.Stat(dir); err != nil {
+		return exit.UsageError(fmt.Errorf("--data: %s holds no node's store: %w", data, fs.ErrNotExist))
+	}
+	anchors, err := c.anchors(e, data)
+	if err != nil {
+		return err
+	}
+	db, err := store.Open(store.Options{Dir: dir})
+	if err != nil {
+		return fmt.Errorf("%s: %w; if the node runs, stop it first", data, err)
+	}
+	defer db.Close()
+	log, err := audit.New(db, time.Now)
+	if err != nil {
+		return err
+	}
+	head := log.Head()
+	r := auditResult{Verdict: "sound", Records: head.Sequence, Head: hex.EncodeToString(head.Digest[:]), Faults: []string{}}
+	for _, a := range anchors {
+		switch holds, err := log.Holds(a); {
+		case err != nil:
+			return err
+		case !holds:
+			r.Faults = append(r.Faults, fmt.Sprintf("record %d is not the one that was anchored: the log was written anew", a.Sequence))
+		}
+		r.Anchor = max(r.Anchor, a.Sequence)
+	}
+	err = log.Verify(1, 0, func(f audit.Fault) bool {
+		r.Faults = append(r.Faults, f.String())
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	return c.print(e, data, &r)
+}
+
+func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err error) {
+	if len(r.Faults) > 0 {
+		r.Verdict = "broken"
+	}
+	if c.JSON {
+		err = output.WriteJSON(e.Out, r)
+	} else {
+		_, err = fmt.Fprintf(e.Out, "%s: %d records, head %.16s\n", r.Verdict, r.Records, r.Head)
+		if r.Anchor > 0 {
+			fmt.Fprintf(e.Out, "  compared with the anchor, record %d\n", r.Anchor)
+		} else {
+			fmt.Fprintln(e.Out, "  compared with no anchor: see --help")
+		}
+		for _, f := range r.Faults {
+			fmt.Fprintln(e.Out, " ", f)
+		}
+	}
+	if err == nil && len(r.Faults) > 0 {
+		err = fmt.Errorf("%w: the audit log of %s has %d faults", exit.ErrRejected, what, len(r.Faults))
+	}
+	return err
+}
+
+// anchors are the heads that the log must go on from.
+func (c *auditVerifyCmd) anchors(e *cli.Env, data string) (list []audit.Head, err error) {
+	own, err := node.ReadAnchor(identity.OS, data, e.Log)
+	if err != nil && !errors.Is(err, node.ErrNotMember) {
+		return nil, fmt.Errorf("%s: the anchor: %w; if the node runs, stop it first", data, err)
+	}
+	if own.Sequence > 0 {
+		list = append(list, own)
+	}
+	named, err := c.named()
+	return append(list, named...), err
+}
+
+// named is the anchor of the flag.
+func (c *auditVerifyCmd) named() ([]audit.Head, error) {
+	if c.Anchor == "" {
+		return nil, nil
+	}
+	sequence, digest, _ := strings.Cut(strings.TrimSpace(c.Anchor), ":")
+	n, err := strconv.ParseUint(sequence, 10, 64)
+	head, hexErr := hex.DecodeString(digest)
+	if err != nil || hexErr != nil || n == 0 || len(head) != 32 {
+		return nil, exit.UsageError(fmt.Errorf("--anchor: %q, want a record's number, a colon and 64 hexadecimal digits", c.Anchor))
+	}
+	return []audit.Head{{Sequence: n, Digest: audit.Digest(head)}}, nil
+}

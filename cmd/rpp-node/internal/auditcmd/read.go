@@ -1,0 +1,319 @@
+package auditcmd
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/store/audit"
+)
+
+// auditSource says whose log is read: each node has its own.
+type auditSource struct {
+	remote.Flags
+	Node string `help:"Whose log; without it that of the node of --data, or of whoever answers." placeholder:"NAME"`
+}
+
+// choose makes the calls go to the node whose log is wanted, and returns what the cluster
+// knows of it: nil if nobody was named.
+func (f *auditSource) choose(ctx context.Context, to *node.Caller) (*rppv1.Member, error) {
+	name := f.Node
+	if own, err := node.ReadMembership(identity.OS, f.DataDir()); name == "" && f.As == "" && len(f.API) == 0 && err == nil {
+		name = own.Name
+	}
+	if name == "" {
+		s, err := remote.ClusterStatus(ctx, to)
+		if err != nil {
+			return nil, err
+		}
+		name = s.Node
+	}
+	resp, err := to.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range resp.Msg.Members {
+		if m.Name != name && m.Id != name {
+			continue
+		}
+		if m.Role != identity.Voter.String() {
+			return nil, exit.UsageError(fmt.Errorf("--node: %s is a %s, which people do not call: stop it, and read its log there with --data", m.Name, m.Role))
+		}
+		to.SetAddresses([]string{m.ApiAddress})
+		return m, nil
+	}
+	return nil, fault.New(fault.CodeNoMember, "no node %q", name)
+}
+
+// Read hands over the records, JSON lines, as they come.
+func Read(ctx context.Context, to *node.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
+	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	for stream.Receive() {
+		if err := each(stream.Msg().Lines); err != nil {
+			return err
+		}
+	}
+	return stream.Err()
+}
+
+// Range chooses records by time.
+type Range struct {
+	Since cli.Time `help:"Only what came later: how long ago, or a time." placeholder:"24h|TIME"`
+	Until cli.Time `help:"Only what came earlier." placeholder:"1h|TIME"`
+}
+
+func (r *Range) Request() *rppv1.ReadAuditRequest {
+	req := &rppv1.ReadAuditRequest{}
+	if !r.Since.IsZero() {
+		req.SinceMs = r.Since.UnixMilli()
+	}
+	if !r.Until.IsZero() {
+		req.UntilMs = r.Until.UnixMilli()
+	}
+	return req
+}
+
+type auditShowCmd struct {
+	auditSource
+	Range
+	Last uint32 `help:"So many of the newest; 0 shows all." default:"50"`
+}
+
+func (c *auditShowCmd) Help() string {
+	return "Reads the log of a node that runs. With --json each record is a line, as 'audit export' writes it.\n\n" +
+		"Examples:\n  rpp-node audit show --data a\n  rpp-node audit show --since 24h --last 0 --node voter-2 --data a"
+}
+
+func (c *auditShowCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		if _, err := c.choose(ctx, to); err != nil {
+			return err
+		}
+		req := c.Request()
+		req.Last = c.Last
+		t := output.NewTable(e.Out, "RECORD", "TIME", "ACTION", "SUBJECT", "BY", "DETAIL")
+		err := Read(ctx, to, req, func(lines []byte) error {
+			if c.JSON {
+				_, err := e.Out.Write(lines)
+				return err
+			}
+			return EachRecord(lines, func(r audit.Record) error {
+				t.Row(fmt.Sprint(r.Sequence), output.Timestamp(r.AtMS), r.Action, r.Subject, r.Actor, Detail(r))
+				return nil
+			})
+		})
+		if err != nil || c.JSON {
+			return err
+		}
+		return t.Flush()
+	})
+}
+
+func EachRecord(lines []byte, do func(audit.Record) error) error {
+	for line := range bytes.Lines(lines) {
+		var r audit.Record
+		if err := json.Unmarshal(line, &r); err != nil {
+			return err
+		}
+		if err := do(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func Detail(r audit.Record) string {
+	var list []string
+	for _, p := range r.Detail {
+		list = append(list, p.Key+"="+p.Value)
+	}
+	return strings.Join(list, " ")
+}
+
+type auditExportCmd struct {
+	auditSource
+	Range
+	Out string `short:"o" required:"" help:"File to write." type:"output"`
+	CSV bool   `name:"csv" help:"For a spreadsheet; without it JSON, a record a line, which 'audit verify --export' checks."`
+}
+
+func (c *auditExportCmd) Help() string {
+	return "Examples:\n  rpp-node audit export -o audit.jsonl --data a\n  rpp-node audit export --csv --since 7d -o audit.csv --data a"
+}
+
+func (c *auditExportCmd) Run(e *cli.Env) error {
+	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		if _, err := c.choose(ctx, to); err != nil {
+			return err
+		}
+		var b bytes.Buffer
+		err := Read(ctx, to, c.Request(), func(lines []byte) error { b.Write(lines); return nil })
+		if err != nil {
+			return err
+		}
+		file, records := b.Bytes(), bytes.Count(b.Bytes(), []byte("\n"))
+		if c.CSV {
+			if file, err = Table(file); err != nil {
+				return err
+			}
+		}
+		if err := fileio.Write(c.Out, file); err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, map[string]any{"file": c.Out, "records": records})
+		}
+		_, err = fmt.Fprintf(e.Out, "%s: %d records\n", c.Out, records)
+		return err
+	})
+}
+
+// Table makes an export one for spreadsheets.
+func Table(lines []byte) ([]byte, error) {
+	var b bytes.Buffer
+	t := csv.NewWriter(&b)
+	_ = t.Write([]string{"record", "time", "action", "subject", "by", "detail"}) // Flush tells its error
+	err := EachRecord(lines, func(r audit.Record) error {
+		return t.Write(Cells(fmt.Sprint(r.Sequence), time.UnixMilli(r.AtMS).UTC().Format(time.RFC3339Nano), r.Action, r.Subject, r.Actor, Detail(r)))
+	})
+	t.Flush()
+	return b.Bytes(), errors.Join(err, t.Error())
+}
+
+// Cells keeps text as text in spreadsheets, which take what begins so for a formula.
+func Cells(list ...string) []string {
+	for i, s := range list {
+		if strings.ContainsAny(s[:min(len(s), 1)], "=+-@\t\r") {
+			list[i] = "'" + s
+		}
+	}
+	return list
+}
+
+// verifyRunning checks the log of a node that runs, against the anchor that the cluster has
+// of it.
+func (c *auditVerifyCmd) verifyRunning(e *cli.Env) error {
+	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		m, err := c.choose(ctx, to)
+		if err != nil {
+			return err
+		}
+		anchors, err := c.named()
+		if err != nil {
+			return err
+		}
+		if m.AuditSequence > 0 && len(m.AuditHead) == 32 {
+			anchors = append(anchors, audit.Head{Sequence: m.AuditSequence, Digest: audit.Digest(m.AuditHead)})
+		}
+		from, to_ := io.Pipe()
+		go func() {
+			to_.CloseWithError(Read(ctx, to, &rppv1.ReadAuditRequest{}, func(lines []byte) error {
+				_, err := to_.Write(lines)
+				return err
+			}))
+		}()
+		defer from.Close()
+		return c.report(e, m.Name, from, anchors, true)
+	})
+}
+
+// verifyExport checks a file.
+func (c *auditVerifyCmd) verifyExport(e *cli.Env) error {
+	f, err := os.Open(c.Export)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	anchors, err := c.named()
+	if err != nil {
+		return err
+	}
+	return c.report(e, c.Export, f, anchors, false)
+}
+
+// report reads a log as an export. A whole one begins with its first record.
+func (c *auditVerifyCmd) report(e *cli.Env, what string, in io.Reader, anchors []audit.Head, whole bool) error {
+	r := auditResult{Verdict: "sound", Faults: []string{}}
+	seen := &watcher{anchors: anchors}
+	head, err := audit.VerifyExport(io.TeeReader(in, seen), func(f audit.Fault) bool {
+		r.Faults = append(r.Faults, f.String())
+		return len(r.Faults) < maxAuditFaults
+	})
+	if err != nil {
+		return err
+	}
+	if whole && seen.first > 1 {
+		r.Faults = append(r.Faults, fmt.Sprintf("the log begins with record %d", seen.first))
+	}
+	for _, a := range anchors {
+		switch {
+		case slices.Contains(seen.held, a):
+			r.Anchor = max(r.Anchor, a.Sequence)
+		case whole || a.Sequence >= seen.first && a.Sequence <= head.Sequence:
+			r.Faults = append(r.Faults, fmt.Sprintf("record %d is not the one that was anchored: the log was written anew", a.Sequence))
+		}
+	}
+	r.Records, r.Head = seen.count, hex.EncodeToString(head.Digest[:])
+	return c.print(e, what, &r)
+}
+
+// maxAuditFaults bounds what is said of one log.
+const maxAuditFaults = 1000
+
+// watcher looks for anchors in an export as it goes by.
+type watcher struct {
+	anchors, held []audit.Head
+	first, count  uint64
+	line          []byte // begun
+}
+
+func (w *watcher) Write(p []byte) (int, error) {
+	for rest := p; len(rest) > 0; {
+		part, more, whole := bytes.Cut(rest, []byte("\n"))
+		w.line = append(w.line, part...)
+		if rest = more; !whole {
+			break
+		}
+		var r struct {
+			Sequence uint64 `json:"sequence"`
+			Digest   string `json:"digest"`
+		}
+		if json.Unmarshal(w.line, &r) == nil {
+			w.count++
+			if w.first == 0 {
+				w.first = r.Sequence
+			}
+			for _, a := range w.anchors {
+				if a.Sequence == r.Sequence && a.Digest.String() == r.Digest {
+					w.held = append(w.held, a)
+				}
+			}
+		}
+		w.line = w.line[:0]
+	}
+	return len(p), nil
+}

@@ -1,0 +1,207 @@
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+)
+
+// benchFamiliesCmd proves and verifies real inputs of the circuit families.
+type benchFamiliesCmd struct {
+	Family  []string `help:"Families; all by default."`
+	Variant string   `help:"Variant of the one family named; without it the smallest that takes the size."`
+	Size    int      `help:"Size of the samples, in each family's unit; 0 for its default." default:"0"`
+	Runs    int      `help:"Proofs of each family, each of another sample." default:"5"`
+	Seed    uint64   `help:"Seed of the first sample." default:"1"`
+	Profile string   `help:"production, production-fast, fast or bench." default:"production"`
+	Hash    string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
+	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
+	JSON    bool     `help:"Print the result as JSON."`
+
+	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
+}
+
+func (c *benchFamiliesCmd) Help() string {
+	return "Prove times are from the witness's bytes to the proof's, verify times from the proof's bytes to the verdict.\n\n" +
+		"Examples:\n  rpp-node bench families\n  rpp-node bench families --family consensus --runs 30 --json"
+}
+
+// familyFigures are what the proofs of one family took.
+type familyFigures struct {
+	Family     string           `json:"family"`
+	Variant    string           `json:"variant"`
+	Input      string           `json:"input"` // the first one
+	Runs       int              `json:"runs"`
+	LogRows    int              `json:"log_rows"` // of the tallest table
+	Columns    int              `json:"columns"`  // of all tables
+	Cells      uint64           `json:"cells"`
+	ProveMS    output.Quantiles `json:"prove_ms"`
+	VerifyMS   output.Quantiles `json:"verify_ms"`
+	ProofBytes output.Quantiles `json:"proof_bytes"`
+	PeakBytes  int64            `json:"peak_memory_bytes"`
+	Pages      string           `json:"pages"`
+	Bits       float64          `json:"proven_bits"`
+
+	Helpers []offline.ParticipantStats `json:"helpers,omitempty"` // over all runs
+	GPU     *gpu.Usage                 `json:"gpu,omitempty"`
+}
+
+// familiesResult is what the command prints.
+type familiesResult struct {
+	Date     string           `json:"date"`
+	Revision string           `json:"revision"`
+	Device   string           `json:"device"`
+	Threads  int              `json:"threads"`
+	Profile  string           `json:"profile"`
+	Hash     string           `json:"hash"`
+	Families []*familyFigures `json:"families"`
+}
+
+func (c *benchFamiliesCmd) Run(e *cli.Env) error {
+	profile, hash, err := cli.ProfileAndHash(c.Profile, c.Hash)
+	if err != nil {
+		return err
+	}
+	if c.Runs < 1 || c.Runs > 10_000 {
+		return exit.UsageError(fmt.Errorf("--runs: %d, want 1 to 10000", c.Runs))
+	}
+	if c.Size < 0 {
+		return exit.UsageError(fmt.Errorf("--size: %d, want 0 or more", c.Size))
+	}
+	if c.Variant != "" && len(c.Family) != 1 {
+		return exit.UsageError(errors.New("--variant: name its family with --family, and no other"))
+	}
+	dev, err := offline.ThreadsPerParticipant(c.Threads, c.Participants)
+	if err != nil {
+		return err
+	}
+	var families []*circuit.Family
+	for _, f := range circuit.Families() {
+		if len(c.Family) == 0 {
+			families = append(families, &f)
+		}
+	}
+	for _, name := range c.Family {
+		f, err := circuit.ByName(name)
+		if err != nil {
+			return exit.UsageError(fmt.Errorf("--family: %w", err))
+		}
+		families = append(families, f)
+	}
+	_, on := e.Prover(dev)
+	r := familiesResult{
+		Date: time.Now().UTC().Format(time.DateOnly), Revision: buildinfo.Revision(), Device: on, Threads: dev.Workers(), Profile: c.Profile, Hash: c.Hash,
+	}
+	notes := terminal.NewNotes(e.Err)
+	for _, f := range families {
+		figures, err := c.measure(e, f, profile, hash, dev, notes.Say)
+		if err != nil {
+			return fmt.Errorf("%s: %w", f.Name, err)
+		}
+		r.Families = append(r.Families, figures)
+	}
+	notes.Clear()
+	if c.JSON {
+		return output.WriteJSON(e.Out, &r)
+	}
+	return r.print(e)
+}
+
+// measure proves and verifies samples of one family.
+func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundness.Profile, hash merkle.Kind, dev *device.CPU, say func(string)) (*familyFigures, error) {
+	size, err := offline.SampleSize(f, c.Variant, c.Size)
+	if err != nil {
+		return nil, err
+	}
+	floor := offline.SecurityFloor(nil, c.Profile)
+	accelerator, _ := e.Prover(dev)
+	judge := proving.NewVerifier(floor)
+	var keys *proving.Keys
+	var others offline.Participants
+	defer others.Stop()
+	var prove, verify, bytes []float64
+	r := &familyFigures{Family: f.Name, Runs: c.Runs}
+	host.ResetPeakMemory()
+	for i := range c.Runs {
+		say(fmt.Sprintf("%s, proof %d of %d", f.Name, i+1, c.Runs))
+		w, err := f.SampleOf(circuit.SampleOptions{Variant: c.Variant, Size: size, Seed: c.Seed + uint64(i)})
+		if err != nil {
+			return nil, err
+		}
+		witness := w.Binary()
+		start := time.Now()
+		in, err := proving.Prepare(f.Name, witness)
+		if err != nil {
+			return nil, err
+		}
+		prepared := output.MillisSince(start)
+		if keys == nil {
+			if err := others.Start(c.Participants-1, in.Variant, c.Profile, c.Hash, 0, dev); err != nil {
+				return nil, err
+			}
+			vk, pk, err := keycmd.ProvingKey(in.Variant, profile, hash, 0, "", dev)
+			if err != nil {
+				return nil, err
+			}
+			keys = &proving.Keys{VK: vk, PK: pk}
+			defer keys.Release()
+		}
+		spec, _, err := in.Spec(keys.VK, 0)
+		if err != nil {
+			return nil, err
+		}
+		start = time.Now()
+		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Helpers: others.All, Accelerator: accelerator})
+		if err != nil {
+			return nil, err
+		}
+		file := made.File.Encode()
+		prove = append(prove, prepared+output.MillisSince(start))
+		start = time.Now()
+		if err := judge.Judge(keys.VK, spec, file); err != nil {
+			return nil, err
+		}
+		verify, bytes = append(verify, output.MillisSince(start)), append(bytes, float64(len(file)))
+		if i == 0 {
+			r.Variant, r.Input, r.Cells = in.Variant.Name, w.Summary(), made.Cells
+			r.LogRows, r.Columns, r.Bits = slices.Max(made.File.LogHeights), offline.DescribeSystem(in.Variant.Circuit()).Columns, made.Report.Proven().Bits()
+		}
+	}
+	r.ProveMS, r.VerifyMS, r.ProofBytes, r.PeakBytes = output.QuantilesOf(prove), output.QuantilesOf(verify), output.QuantilesOf(bytes), host.PeakMemory()
+	r.Pages, r.Helpers, r.GPU = memory.Pages(), others.Report(e.Err), e.GPUUsage()
+	return r, nil
+}
+
+func (r *familiesResult) print(e *cli.Env) error {
+	fmt.Fprintf(e.Out, "%s, revision %s, %s, %d threads, %s, %s tree; times in ms\n", r.Date, r.Revision, r.Device, r.Threads, r.Profile, r.Hash)
+	if others := len(r.Families[0].Helpers); others > 0 {
+		fmt.Fprintf(e.Out, "%d participants; threads and peak are the first one's\n", 1+others)
+	}
+	t := output.NewTable(e.Out, "FAMILY", "RUNS", "ROWS", "COLUMNS", "CELLS", "PROVE P50", "P95", "MAX", "VERIFY P50", "P95", "MAX", "BYTES P95", "PEAK", "BITS")
+	ms := func(v float64) string { return strings.TrimSuffix(fmt.Sprintf("%.1f", v), ".0") }
+	for _, f := range r.Families {
+		t.Row(f.Family+"/"+f.Variant, f.Runs, fmt.Sprintf("2^%d", f.LogRows), f.Columns, f.Cells, ms(f.ProveMS.P50), ms(f.ProveMS.P95), ms(f.ProveMS.Max),
+			ms(f.VerifyMS.P50), ms(f.VerifyMS.P95), ms(f.VerifyMS.Max), int(f.ProofBytes.P95), output.Bytes(uint64(f.PeakBytes)), fmt.Sprintf("%.2f", math.Floor(f.Bits*100)/100))
+	}
+	return t.Flush()
+}

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+
+	"rpp-node/cmd/internal/gpus"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/kernels"
+	"rpp-node/prover/shard"
+)
+
+// UseDevice makes the device of that name the one that runs: "cpu" is the fastest kernel
+// set that this processor has, or the one that the environment variable asks for.
+func UseDevice(name string) error {
+	if name == "cpu" || gpu.Name(name) != "" {
+		if err := kernels.Err(); err != nil {
+			return exit.UsageError(err)
+		}
+		return nil
+	}
+	for _, s := range kernels.Supported() {
+		if device.CPUName(s) == name {
+			kernels.Use(s)
+			return nil
+		}
+	}
+	return exit.UsageError(fmt.Errorf("--device: %q is not a device of this machine; use one of: cpu, %s, or of 'gpu list'", name, strings.Join(CPUNames(), ", ")))
+}
+
+// CPUNames are the names of the devices of this machine, slowest first.
+func CPUNames() []string {
+	var names []string
+	for _, s := range kernels.Supported() {
+		names = append(names, device.CPUName(s))
+	}
+	return names
+}
+
+// CPU is the CPU with n workers, or with one for each core if n is 0.
+func CPU(n int) (*device.CPU, error) {
+	if n < 0 || n > 1024 {
+		return nil, exit.UsageError(fmt.Errorf("--threads: %d, want 0 to 1024", n))
+	}
+	if n == 0 {
+		n = runtime.GOMAXPROCS(0)
+	}
+	return device.NewCPU(n), nil
+}
+
+// OpenGPU opens what --device names for a command that proves in this process. Nodes leave that to their
+// devices' processes; any other command would ignore it.
+func (e *Env) OpenGPU(command string) (err error) {
+	switch {
+	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device"}, command):
+	case slices.Contains([]string{"prove", "bench run", "bench families"}, command):
+		e.GPU, err = gpus.Open(e.Device)
+	default:
+		err = exit.UsageError(errors.New("--device: a GPU is for prove, bench, bench families, worker and start"))
+	}
+	return err
+}
+
+// CPUDevice is --device for what runs on the processor.
+func (e *Env) CPUDevice() string {
+	if gpu.Name(e.Device) != "" {
+		return "cpu"
+	}
+	return e.Device
+}
+
+// Prover returns the GPU that is open, if one is, and the name of what proves.
+func (e *Env) Prover(cpu *device.CPU) (shard.Accelerator, string) {
+	if e.GPU == nil {
+		return nil, cpu.Name()
+	}
+	return e.GPU, e.GPU.Name
+}
+
+// GPUUsage is what the GPU has done, nil without one. It warns if the processor had to take over.
+func (e *Env) GPUUsage() *gpu.Usage {
+	if e.GPU == nil {
+		return nil
+	}
+	u := e.GPU.Usage()
+	if u.Fallbacks > 0 {
+		fmt.Fprintf(e.Err, "warning: %s has failed (%s); the processor has taken over\n", e.GPU.Name, u.Failure)
+	}
+	return &u
+}
+
+var ErrFrugalGPU = exit.UsageError(errors.New("--frugal is for a proof on the processor: leave it or --device out"))

@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+)
+
+// RequireFlags is the parser's refusal of missing flags, for flags that only one form of a command needs.
+func RequireFlags(ctx *kong.Context, names ...string) error {
+	var missing []string
+	for _, f := range ctx.Flags() {
+		if slices.Contains(names, f.Name) && f.Target.IsZero() {
+			missing = append(missing, f.Summary())
+		}
+	}
+	if len(missing) > 0 {
+		return exit.UsageError(fmt.Errorf("missing flags: %s", strings.Join(missing, ", ")))
+	}
+	return nil
+}
+
+// RefuseFlags refuses flags on the command line that belong to the other form of a command.
+func RefuseFlags(ctx *kong.Context, why string, names ...string) error {
+	for _, step := range ctx.Path {
+		if step.Flag != nil && !step.Resolved && slices.Contains(names, step.Flag.Name) {
+			return exit.UsageError(fmt.Errorf("--%s: %s", step.Flag.Name, why))
+		}
+	}
+	return nil
+}
+
+// Family finds the family that a flag names.
+func Family(name string) (*circuit.Family, error) {
+	f, err := circuit.ByName(name)
+	if err != nil {
+		return nil, exit.UsageError(fmt.Errorf("--family: %w", err))
+	}
+	return f, nil
+}
+
+func ProfileAndHash(profile, hash string) (soundness.Profile, merkle.Kind, error) {
+	p, err := soundness.ProfileByName(profile)
+	if err != nil {
+		return p, 0, err
+	}
+	k, ok := merkle.KindByName(hash)
+	if !ok {
+		return p, 0, exit.UsageError(fmt.Errorf("--hash: %q, want poseidon2 or keccak", hash))
+	}
+	return p, k, nil
+}

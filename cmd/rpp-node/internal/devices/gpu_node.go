@@ -1,0 +1,86 @@
+package devices
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/health"
+	"rpp-node/cmd/internal/gpus"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/prover/gpu"
+)
+
+// gpuPatience bounds a question to a driver, with the compiling of its kernels.
+const gpuPatience = 5 * time.Minute
+
+// ChooseGPUs lets --device override the configuration, and spells its names alike.
+func ChooseGPUs(d *config.Devices, flag string) error {
+	if gpu.Name(flag) != "" {
+		d.UseGPU, d.GPUs = true, []string{flag}
+	}
+	for i, typed := range d.GPUs {
+		if d.GPUs[i] = gpu.Name(typed); d.GPUs[i] == "" || slices.Contains(d.GPUs[:i], d.GPUs[i]) {
+			return exit.UsageError(fmt.Errorf("devices.gpus: %.40q: want names such as cuda:0 or opencl:1, each once", typed))
+		}
+	}
+	return nil
+}
+
+// askGPUs runs 'gpu …' in a process of its own: a driver that crashes or hangs must not take a node along.
+func askGPUs(answer any, args ...string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), gpuPatience)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, self, slices.Concat([]string{"gpu"}, args, []string{"--json"})...).Output()
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
+		words, _, _ := strings.Cut(strings.TrimPrefix(string(ended.Stderr), "rpp-node: "), "\n")
+		return errors.New(cmp.Or(words, err.Error()))
+	}
+	return cmp.Or(err, json.Unmarshal(out, answer))
+}
+
+// NodeGPUs are the cards that a node is to use and that give known answers, and what its health says of them.
+// Without any it works with its processor.
+func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about health.GPU) {
+	if off := os.Getenv(health.GPUSwitch); !d.UseGPU || health.GPUDisabled(off) {
+		return nil, health.NewGPU(d.UseGPU, off, nil)
+	}
+	names, reasons := d.GPUs, []string(nil)
+	if len(names) == 0 {
+		var found gpuList
+		if err := askGPUs(&found, "list"); err != nil {
+			found.Reason = err.Error()
+		}
+		if names = gpus.Cards(found.Devices); len(names) == 0 {
+			reasons = append(reasons, cmp.Or(found.Reason, "no GPU was found"))
+		}
+	}
+	for _, name := range names {
+		log.Info("checking a GPU", "gpu", name)
+		var i gpu.Info
+		if err := askGPUs(&i, "check", name); err != nil {
+			reasons = append(reasons, name+": "+err.Error())
+			continue
+		}
+		cards = append(cards, i)
+		about.Devices = append(about.Devices, health.GPUDevice{Kind: i.Name, Model: i.Model, MemoryBytes: i.MemoryBytes, ECC: i.ECC})
+	}
+	if about.Enabled, about.Reason = len(cards) > 0, strings.Join(reasons, "; "); about.Reason != "" {
+		about.Missing = about.Reason
+		log.Warn("the node runs without a GPU that it was to use", "reason", about.Reason)
+	}
+	return cards, about
+}

@@ -1,0 +1,100 @@
+package devices
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"runtime"
+	"strconv"
+	"syscall"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/child"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/cmd/internal/gpus"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/host"
+	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/kernels"
+)
+
+// ProcessCmd is the process of one device. Workers start it.
+type ProcessCmd struct {
+	Threads int          `default:"0"`
+	Memory  cli.ByteSize `name:"memory-limit"`
+	Keys    cli.ByteSize `name:"key-cache"`
+}
+
+func (c *ProcessCmd) Run(e *cli.Env) error {
+	dev, err := cli.CPU(c.Threads)
+	if err != nil {
+		return err
+	}
+	// A signal to all processes of a service reaches this one too. When it ends is for the
+	// worker to say, which may want to finish what runs: it closes the pipe.
+	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
+	host.IgnoreHangup()
+	host.DisableCoreDumps()
+	return gpus.Serve(gpu.Name(e.Device), device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
+}
+
+// Share is what one device of a node may use.
+type Share struct {
+	Count   int
+	Threads int
+	Memory  int64
+	Keys    int64 // memory for keys that are not in use
+	GPURoom int64 // memory of the card, if the device is one
+}
+
+// Shares divides the machine among a node's devices, as far as the configuration does not.
+func Shares(d config.Devices, worker bool, cards int) Share {
+	s := Share{Count: d.Count, Threads: d.Threads, Memory: int64(d.Memory)}
+	if s.Count < 0 {
+		s.Count = 0
+		if worker && cards == 0 {
+			s.Count = 1
+		}
+	}
+	n := max(s.Count+cards, 1)
+	if s.Threads == 0 {
+		s.Threads = max(runtime.GOMAXPROCS(0)/n, 1)
+	}
+	if s.Memory == 0 {
+		s.Memory = host.TotalMemory() / 4 * 3 / int64(n)
+	}
+	return s
+}
+
+// Open starts a device process of this program.
+func Open(ctx context.Context, name, kernel string, s Share, log *slog.Logger) (worker.Device, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	command := []string{self, "--device", kernel, "device", "--threads", strconv.Itoa(s.Threads)}
+	if s.Memory > 0 {
+		command = append(command, fmt.Sprintf("--memory-limit=%dB", s.Memory))
+	}
+	if s.Keys > 0 {
+		command = append(command, fmt.Sprintf("--key-cache=%dB", s.Keys))
+	}
+	d, err := child.Open(ctx, child.Options{
+		Name: name, Command: command, Env: os.Environ(), Threads: s.Threads, MemoryBytes: s.Memory, Nice: child.DefaultNice, Log: log, Now: time.Now,
+		GPUBytes: gpu.Admits(s.GPURoom, s.Memory),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+// OpenReference starts a device with the portable kernels, which decides disputes.
+func OpenReference(ctx context.Context, log *slog.Logger) (worker.Device, error) {
+	return Open(ctx, "reference", proverdevice.CPUName(kernels.Portable), Share{Threads: 1}, log)
+}

@@ -1,0 +1,35 @@
+package exit
+
+import (
+	"errors"
+	"fmt"
+)
+
+var ErrTargetMissed = errors.New("no fleet of these kinds meets the target: raise their max, add a faster kind, or ask for less")
+
+// UsageError is a mistake in the command line that the parser cannot see.
+type usageError struct{ error }
+
+func (e usageError) Unwrap() error { return e.error }
+
+// UsageError marks err as a mistake of the user, which ends the command with exit code 2.
+func UsageError(err error) error { return usageError{err} }
+
+// IsUsageError reports whether err wraps an error that UsageError has marked.
+func IsUsageError(err error) bool { return as[usageError](err) }
+
+// StartUpError is a node that did not start.
+type startUpError struct{ error }
+
+func (e startUpError) Unwrap() error { return e.error }
+
+// StartUpError marks err as the reason why a node did not start, which ends the command with exit code 3.
+func StartUpError(err error) error { return startUpError{err} }
+
+// Status ends a command that has said all there is to say with an exit code of its own.
+type Status int
+
+func (e Status) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
+
+// ErrRejected is wrapped by rejections that no package below has a type for.
+var ErrRejected = errors.New("rejected")

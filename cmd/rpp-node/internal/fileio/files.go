@@ -1,0 +1,260 @@
+package fileio
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/google/renameio/v2"
+
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/prover/plaintext"
+)
+
+// input is an open file whose first bytes are known before the rest is read.
+type input struct {
+	io.Reader // from the first byte; it can seek if the file is regular
+	name      string
+	Head      []byte // the first HeadBytes, or all of a shorter file
+	size      int64  // -1 for a pipe or a device
+	Close     func()
+}
+
+// HeadBytes is how much of a file is read to check its header.
+const HeadBytes = 4096
+
+// Open opens a file, - being standard input. A file that is not there, is a directory or
+// may not be read is a mistake in the command line; a failing disk is not.
+func Open(name string) (*input, error) {
+	f, in := os.Stdin, &input{name: "standard input", size: -1, Close: func() {}}
+	if name != "-" {
+		var err error
+		if f, err = os.Open(name); err != nil {
+			return nil, exit.UsageError(err)
+		}
+		in.name, in.Close = name, func() { _ = f.Close() } // The file was only read.
+	}
+	var err error
+	if in.Head, err = io.ReadAll(io.LimitReader(f, HeadBytes)); err != nil {
+		in.Close()
+		if errors.Is(err, syscall.EISDIR) {
+			err = exit.UsageError(fmt.Errorf("%s: is a directory, want a file", in.name))
+		}
+		return nil, err
+	}
+	if len(in.Head) < HeadBytes {
+		in.Reader, in.size = bytes.NewReader(in.Head), int64(len(in.Head))
+		return in, nil
+	}
+	in.Reader = io.MultiReader(bytes.NewReader(in.Head), f)
+	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() >= HeadBytes { // Files of /proc have size 0.
+		if start, err := f.Seek(-HeadBytes, io.SeekCurrent); err == nil {
+			in.Reader, in.size = f, info.Size()-start
+		}
+	}
+	return in, nil
+}
+
+// ReadAll reads the whole file. It refuses a regular file of more than limit bytes without reading it.
+func (in *input) ReadAll(limit int64) ([]byte, error) {
+	var b []byte
+	var err error
+	switch {
+	case in.size > limit:
+	case in.size >= 0:
+		buffer := bytes.NewBuffer(make([]byte, 0, in.size+bytes.MinRead))
+		_, err = buffer.ReadFrom(io.LimitReader(in, limit+1))
+		b = buffer.Bytes()
+	default:
+		b, err = io.ReadAll(io.LimitReader(in, limit+1))
+	}
+	if max(in.size, int64(len(b))) > limit {
+		return nil, exit.UsageError(fmt.Errorf("%s: more than %d bytes", in.name, limit))
+	}
+	return b, err
+}
+
+// Read reads a file of at most limit bytes, - being standard input.
+func Read(name string, limit int64) ([]byte, error) {
+	return ReadChecked(name, limit, func([]byte) error { return nil })
+}
+
+// ReadChecked is Read for a format with a large limit. If the file is longer than HeadBytes,
+// check sees its first bytes before the rest is read. Shorter files are left to their decoders.
+func ReadChecked(name string, limit int64, check func(head []byte) error) ([]byte, error) {
+	in, err := Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	if len(in.Head) == HeadBytes && in.size <= limit {
+		if err := check(in.Head); err != nil {
+			return nil, fmt.Errorf("%s: %w", in.name, err)
+		}
+	}
+	return in.ReadAll(limit)
+}
+
+// ReadJSON is Read for a JSON format with a large limit. It refuses a file whose first bytes
+// are not JSON or name another format, with an error that wraps invalid. format may be empty.
+func ReadJSON(name string, limit int64, format string, invalid error) ([]byte, error) {
+	return ReadChecked(name, limit, func(head []byte) error {
+		named, err := plaintext.FormatInHead(head)
+		if err != nil {
+			return fmt.Errorf("%w: %w", invalid, err)
+		}
+		if format != "" && named != "" && !strings.EqualFold(strings.TrimSpace(named), format) {
+			return fmt.Errorf("%w: format: %s, want %q", invalid, plaintext.Quote(named), format)
+		}
+		return nil
+	})
+}
+
+// ReadText is Read for what people write, in the encodings that their editors use.
+func ReadText(name string, limit int64) ([]byte, error) {
+	b, err := Read(name, limit)
+	if err != nil {
+		return nil, err
+	}
+	if b, err = plaintext.UTF8(b); err != nil {
+		return nil, exit.UsageError(fmt.Errorf("%s: %w", name, err))
+	}
+	return b, nil
+}
+
+// Write writes an output, - being standard output. A file is replaced whole, or not at
+// all, also behind symbolic links; a device or a pipe is written into.
+func Write(name string, b []byte) error {
+	return WriteStream(name, func(w io.Writer) error {
+		_, err := w.Write(b)
+		return err
+	})
+}
+
+// WriteStream is Write for what may be larger than memory. write may be called again.
+func WriteStream(name string, write func(io.Writer) error) error {
+	err := put(name, write)
+	if err != nil {
+		return fmt.Errorf("writing %s: %w", name, err)
+	}
+	return nil
+}
+
+func put(name string, write func(io.Writer) error) error {
+	if fd, ok := Descriptor(name); ok {
+		own, err := syscall.Dup(fd) // whoever has the other goes on with it
+		if err != nil {
+			return err
+		}
+		return writeInto(os.NewFile(uintptr(own), name), write)
+	}
+	info, err := os.Stat(name)
+	if err == nil && info.IsDir() {
+		return exit.UsageError(errors.New("is a directory, want a file"))
+	}
+	if err == nil && !info.Mode().IsRegular() {
+		return open(name, 0, write)
+	}
+	there := err == nil
+	if name, err = behindLinks(name); err != nil {
+		return err
+	}
+	err = replace(name, write)
+	if there && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EBUSY)) {
+		// The file may be written though its directory may not, or is a mount of its own, as
+		// containers have them: it cannot be replaced.
+		return open(name, os.O_TRUNC, write)
+	}
+	return err
+}
+
+// replace puts a new file in place of what lies at a path.
+func replace(name string, write func(io.Writer) error) error {
+	f, err := renameio.NewPendingFile(name, renameio.WithTempDir(filepath.Dir(name)), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
+	if err != nil {
+		return err
+	}
+	defer f.Cleanup()
+	if err := write(f); err != nil {
+		return err
+	}
+	return f.CloseAtomicallyReplace()
+}
+
+// open writes into what lies at a path.
+func open(name string, flags int, write func(io.Writer) error) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|flags, 0)
+	if err != nil {
+		return err
+	}
+	return writeInto(f, write)
+}
+
+func writeInto(f *os.File, write func(io.Writer) error) error {
+	return errors.Join(write(f), f.Close())
+}
+
+// StdoutFD is the descriptor that - stands for.
+const StdoutFD = 1
+
+// Descriptor finds the open file that a name stands for. Opened by its name, a file that
+// the shell appends to would be replaced.
+func Descriptor(name string) (fd int, ok bool) {
+	switch name {
+	case "-", "/dev/stdout":
+		return StdoutFD, true
+	case "/dev/stderr":
+		return StdoutFD + 1, true
+	}
+	for _, dir := range []string{"/dev/fd/", "/proc/self/fd/"} {
+		if digits, ok := strings.CutPrefix(name, dir); ok {
+			n, err := strconv.ParseUint(digits, 10, 31)
+			return int(n), err == nil
+		}
+	}
+	return 0, false
+}
+
+// linksMax is how many symbolic links may lead to each other, as for the kernel.
+const linksMax = 40
+
+// behindLinks follows the symbolic links at a path, to a file that need not be there.
+func behindLinks(name string) (string, error) {
+	for range linksMax {
+		to, err := os.Readlink(name)
+		if err != nil {
+			return name, nil // no link, or nothing at all
+		}
+		if !filepath.IsAbs(to) {
+			to = name[:strings.LastIndexByte(name, '/')+1] + to // not cleaned: .. may follow a link
+		}
+		name = to
+	}
+	return "", syscall.ELOOP
+}
+
+// CheckOutput looks, before work that may take minutes, whether its result can be written
+// at all.
+func CheckOutput(name string) error {
+	if _, ok := Descriptor(name); ok {
+		return nil
+	}
+	info, err := os.Stat(name)
+	if err == nil && info.IsDir() {
+		return exit.UsageError(fmt.Errorf("%s: is a directory, want a file", name))
+	}
+	if name, err = behindLinks(name); err == nil {
+		_, err = os.Stat(filepath.Dir(name))
+	}
+	if err != nil {
+		return exit.UsageError(err)
+	}
+	return nil
+}

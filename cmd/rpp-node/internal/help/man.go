@@ -1,0 +1,171 @@
+package help
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+)
+
+// ManCmd prints manual pages, made from what the parser knows.
+type ManCmd struct {
+	Command []string `arg:"" optional:"" help:"Command whose page to print; that of the program if none is named."`
+	All     string   `help:"Write the pages of all commands into this directory instead, which is made if need be." placeholder:"DIR" type:"path"`
+}
+
+func (c *ManCmd) Help() string {
+	return "Examples:\n" +
+		"  rpp-node man cluster status | man -l -\n" +
+		"  rpp-node man --all /usr/local/share/man/man1"
+}
+
+func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
+	at := app.Model.Node
+	if c.All != "" {
+		if len(c.Command) > 0 {
+			return exit.UsageError(fmt.Errorf("--all writes every page: name no command with it"))
+		}
+		if err := os.MkdirAll(c.All, 0o755); err != nil {
+			return err
+		}
+		return writePages(c.All, at)
+	}
+	for _, word := range c.Command {
+		child := childNamed(at, word)
+		if child == at {
+			return exit.UsageError(fmt.Errorf("no command %q; 'rpp-node help' lists them", strings.Join(c.Command, " ")))
+		}
+		at = child
+	}
+	_, err := e.Out.Write(manPage(at))
+	return err
+}
+
+// writePages writes the pages of a command and of all below it.
+func writePages(dir string, at *kong.Node) error {
+	if at.Hidden {
+		return nil
+	}
+	if err := fileio.Write(filepath.Join(dir, pageName(at)+".1"), manPage(at)); err != nil {
+		return err
+	}
+	for _, child := range at.Children {
+		if err := writePages(dir, child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// CommandLine is how a command is called, without flags and arguments.
+func CommandLine(at *kong.Node) string {
+	if at.Parent == nil {
+		return at.Name
+	}
+	return CommandLine(at.Parent) + " " + at.Name
+}
+
+func pageName(at *kong.Node) string { return strings.ReplaceAll(CommandLine(at), " ", "-") }
+
+// roff escapes text for troff: a hyphen that is typed stays one, and no line is a request.
+func roff(text string) string {
+	text = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(text)
+	if strings.HasPrefix(text, ".") || strings.HasPrefix(text, "'") {
+		text = `\&` + text
+	}
+	return text
+}
+
+// manPage writes the page of a command.
+func manPage(at *kong.Node) []byte {
+	var b bytes.Buffer
+	about, _, _ := strings.Cut(at.Help, "\n\n")
+	fmt.Fprintf(&b, ".TH %s 1 \"\" \"rpp\\-node %s\" \"rpp\\-node\"\n", strings.ToUpper(roff(pageName(at))), buildinfo.Version)
+	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(pageName(at)), roff(strings.TrimSuffix(about, ".")))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.nh\n.B %s\n%s\n.hy\n", roff(CommandLine(at)), roff(strings.TrimSpace(strings.TrimPrefix(at.Summary(), at.Path()))))
+	b.WriteString(".SH DESCRIPTION\n")
+	manText(&b, at.Help)
+	manText(&b, at.Detail)
+	if len(at.Positional) > 0 {
+		b.WriteString(".SH ARGUMENTS\n")
+		for _, p := range at.Positional {
+			fmt.Fprintf(&b, ".TP\n.I %s\n%s\n", roff(p.Summary()), roff(p.Help))
+		}
+	}
+	manFlags(&b, at)
+	manCommands(&b, at)
+	b.WriteString(".SH EXIT STATUS\n0 ok, 1 proof or check rejected, 2 usage or configuration, 3 start\\-up, 4 runtime.\n")
+	if at.Parent != nil {
+		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", roff(pageName(at.Parent)))
+	}
+	return b.Bytes()
+}
+
+// manText writes paragraphs. Indented lines, which are commands, stay lines.
+func manText(w io.Writer, text string) {
+	if text == "" {
+		return
+	}
+	fmt.Fprintln(w, ".PP")
+	verbatim := false
+	for line := range strings.Lines(text) {
+		line = strings.TrimSuffix(line, "\n")
+		indent := strings.HasPrefix(line, "  ")
+		switch {
+		case indent && !verbatim:
+			fmt.Fprintln(w, ".PP\n.RS 4\n.nf")
+		case !indent && verbatim:
+			fmt.Fprintln(w, ".fi\n.RE")
+		}
+		verbatim = indent
+		switch {
+		case line == "Example:" || line == "Examples:":
+			fmt.Fprintln(w, ".SH EXAMPLES")
+		case line == "":
+			fmt.Fprintln(w, ".PP")
+		default:
+			fmt.Fprintln(w, roff(strings.TrimSpace(line)))
+		}
+	}
+	if verbatim {
+		fmt.Fprintln(w, ".fi\n.RE")
+	}
+}
+
+func manFlags(w io.Writer, at *kong.Node) {
+	fmt.Fprintln(w, ".SH OPTIONS")
+	for _, group := range at.AllFlags(true) {
+		for _, f := range group {
+			name := "--" + f.Name
+			if f.Short != 0 {
+				name = fmt.Sprintf("-%c, %s", f.Short, name)
+			}
+			if !f.IsBool() {
+				name += "=" + f.FormatPlaceHolder()
+			}
+			fmt.Fprintf(w, ".TP\n.B %s\n%s\n", roff(name), roff(kong.DefaultHelpValueFormatter(f.Value)))
+		}
+	}
+}
+
+// manCommands lists what is directly below a command.
+func manCommands(w io.Writer, at *kong.Node) {
+	if len(at.Children) == 0 {
+		return
+	}
+	fmt.Fprintln(w, ".SH COMMANDS")
+	for _, child := range at.Children {
+		if !child.Hidden {
+			fmt.Fprintf(w, ".TP\n.BR %s (1)\n%s\n", roff(pageName(child)), roff(child.Help))
+		}
+	}
+}

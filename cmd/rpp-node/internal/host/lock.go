@@ -1,0 +1,32 @@
+package host
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"rpp-node/cluster/node"
+)
+
+// CheckNotRunning says which process runs the node of a data directory, nil if none does. The
+// kernel knows who holds the lock on the node's store, which ends with the process.
+func CheckNotRunning(data string) error {
+	f, err := os.Open(node.LockFile(data))
+	if err != nil {
+		return nil
+	}
+	defer f.Close() // this process holds no lock on it that would go with the file
+	lock := syscall.Flock_t{Type: syscall.F_WRLCK}
+	if err := syscall.FcntlFlock(f.Fd(), syscall.F_GETLK, &lock); err != nil || lock.Type == syscall.F_UNLCK {
+		return nil
+	}
+	dir, err := filepath.Abs(data)
+	if err != nil {
+		dir = data
+	}
+	if lock.Pid <= 0 {
+		return fmt.Errorf("the node in %s already runs, in another container or on another machine", dir)
+	}
+	return fmt.Errorf("the node in %s already runs, pid %d", dir, lock.Pid)
+}

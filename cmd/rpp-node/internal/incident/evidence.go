@@ -1,0 +1,208 @@
+package incident
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/evidence"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// EvidenceCmd is for auditors.
+type EvidenceCmd struct {
+	Collect evidenceCollectCmd `cmd:"" help:"Pack what shows how a cluster is, signed by you."`
+	Verify  evidenceVerifyCmd  `cmd:"" help:"Check a bundle; exit 1 if anything in it was changed."`
+}
+
+type evidenceCollectCmd struct {
+	remote.Flags
+	Out   string   `short:"o" required:"" help:"File to write." type:"output"`
+	Paths []string `arg:"" optional:"" name:"path" help:"Files and folders to take along: test logs, summaries, dashboards."`
+}
+
+func (c *evidenceCollectCmd) Help() string {
+	return "The bundle has the cluster's status, incidents and quarantine, each voter's health, metrics and audit log, and the files that you name, " +
+		"with a manifest of their checksums. It is a tar.gz.\n\n" +
+		"Example:\n  rpp-node evidence collect -o evidence.tar.gz summaries docs/dashboards --data a"
+}
+
+func (c *evidenceCollectCmd) Run(e *cli.Env) error {
+	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		m, err := collect(ctx, to, &rppv1.ReadAuditRequest{})
+		if err != nil {
+			return err
+		}
+		for _, path := range c.Paths {
+			if path, err = cli.ExpandHome(path); err != nil {
+				return exit.UsageError(err)
+			}
+			if err := addPath(m, path); err != nil {
+				return err
+			}
+		}
+		return pack(e, to, m, c.Out, c.JSON)
+	})
+}
+
+// pack signs and writes a bundle.
+func pack(e *cli.Env, to *node.Caller, m *evidence.Manifest, out string, asJSON bool) error {
+	if err := fileio.WriteStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
+		return err
+	}
+	if asJSON {
+		return output.WriteJSON(e.Out, m)
+	}
+	_, err := fmt.Fprintf(e.Out, "%s: %d files, signed by %s\n", out, len(m.Files), m.By)
+	return err
+}
+
+// collect asks every voter. One that does not answer is no reason to have nothing: what it
+// said instead is in its place.
+func collect(ctx context.Context, to *node.Caller, of *rppv1.ReadAuditRequest) (*evidence.Manifest, error) {
+	s, err := remote.ClusterStatus(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	incidents, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	quarantine, err := to.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	m := &evidence.Manifest{Cluster: s.Cluster, MadeMS: time.Now().UnixMilli(), By: to.Identity.URI()}
+	for name, value := range map[string]any{
+		"cluster/status.json": output.ProtoJSON(s), "cluster/incidents.json": output.ProtoJSON(incidents.Msg), "cluster/quarantine.json": output.ProtoJSON(quarantine.Msg),
+	} {
+		var b bytes.Buffer
+		if err := output.WriteJSON(&b, value); err != nil {
+			return nil, err
+		}
+		m.Add(name, b.Bytes())
+	}
+	everyone := []string{}
+	for _, v := range s.Members {
+		if v.Role != identity.Voter.String() {
+			continue
+		}
+		everyone = append(everyone, v.ApiAddress)
+		for name, page := range map[string]string{"status.json": "/status/node", "health.json": "/health", "metrics.txt": "/metrics"} {
+			b, err := to.Page(ctx, v.ApiAddress, page)
+			if err != nil {
+				name, b = name+".error.txt", []byte(err.Error()+"\n")
+			}
+			m.Add("nodes/"+v.Name+"/"+name, b)
+		}
+		to.SetAddresses([]string{v.ApiAddress})
+		var log bytes.Buffer
+		one, cancel := context.WithTimeout(ctx, nodePatience)
+		err := auditcmd.Read(one, to, of, func(lines []byte) error { log.Write(lines); return nil })
+		cancel()
+		m.Add("nodes/"+v.Name+"/audit.jsonl", log.Bytes())
+		if err != nil {
+			m.Add("nodes/"+v.Name+"/audit.error.txt", []byte(err.Error()+"\n"))
+		}
+	}
+	to.SetAddresses(everyone)
+	return m, nil
+}
+
+// nodePatience bounds the wait for one node of several.
+const nodePatience = time.Minute
+
+// addPath adds a file, or all regular files below a folder, under files/ and its own name.
+func addPath(m *evidence.Manifest, path string) error {
+	path, err := filepath.Abs(path) // Now . and .. have names too.
+	if err != nil {
+		return err
+	}
+	top := freeName(m, "files/"+strings.ToValidUTF8(cmp.Or(strings.TrimPrefix(filepath.Base(path), "/"), "root"), "_"))
+	if path, err = filepath.EvalSymlinks(path); err != nil {
+		return exit.UsageError(err)
+	}
+	return filepath.WalkDir(path, func(name string, d fs.DirEntry, err error) error {
+		if err != nil || !d.Type().IsRegular() {
+			return err
+		}
+		room := m.Room()
+		if room < 0 {
+			return exit.UsageError(fmt.Errorf("%s: the bundle is full; name fewer files", name))
+		}
+		b, err := fileio.Read(name, room)
+		if err != nil {
+			return err
+		}
+		below, err := filepath.Rel(path, name)
+		if err != nil {
+			return err
+		}
+		m.Add(strings.ToValidUTF8(filepath.ToSlash(filepath.Join(top, below)), "_"), b)
+		return nil
+	})
+}
+
+// freeName returns name, or name-2, name-3 and so on if the bundle has a file or folder of that name.
+func freeName(m *evidence.Manifest, name string) string {
+	free := name
+	taken := func(f evidence.File) bool { return strings.HasPrefix(f.Name+"/", free+"/") }
+	for n := 2; slices.ContainsFunc(m.Files, taken); n++ {
+		free = fmt.Sprintf("%s-%d", name, n)
+	}
+	return free
+}
+
+type evidenceVerifyCmd struct {
+	File string `arg:"" help:"Bundle to check." type:"path"`
+	Root string `help:"SHA-256 of the root certificate that must stand behind the signature." placeholder:"HEX"`
+	JSON bool   `help:"Print the result as JSON."`
+}
+
+func (c *evidenceVerifyCmd) Help() string {
+	return "Works without a cluster. Whoever has no cluster at hand compares the printed root with the one that its operator tells.\n\n" +
+		"Example:\n  rpp-node evidence verify evidence.tar.gz"
+}
+
+func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
+	f, err := os.Open(c.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	m, who, err := evidence.Verify(f)
+	if errors.Is(err, evidence.ErrBundle) {
+		return fmt.Errorf("%w: %s: %w", exit.ErrRejected, c.File, err)
+	}
+	if err != nil {
+		return err
+	}
+	root := fmt.Sprintf("%x", who.Root)
+	if want := strings.ToLower(strings.TrimSpace(c.Root)); want != "" && want != root {
+		return fmt.Errorf("%w: %s: signed under the root %s", exit.ErrRejected, c.File, root)
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": root, "manifest": m})
+	}
+	_, err = fmt.Fprintf(e.Out, "sound: %d files of cluster %s, collected %s\n  signed by %s\n  root %s\n", len(m.Files), m.Cluster, output.Timestamp(m.MadeMS), who.URI(), root)
+	return err
+}

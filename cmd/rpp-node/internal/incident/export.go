@@ -1,0 +1,200 @@
+package incident
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"encoding/hex"
+	"fmt"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/evidence"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/cmd/rpp-node/internal/validator"
+)
+
+type incidentExportCmd struct {
+	remote.Flags
+	ID   string   `name:"id" required:"" help:"As 'incident list' shows it." placeholder:"NAME"`
+	From cli.Time `help:"Begin of the time to look at; without it when the incident's proofs begin to be in doubt." placeholder:"24h|TIME"`
+	To   cli.Time `help:"Its end; without it when the incident was lifted, or the present." placeholder:"1h|TIME"`
+	Out  string   `short:"o" required:"" help:"File to write." type:"output"`
+	Logs []string `help:"Log files to take along: their lines of that time." type:"existingfile" placeholder:"FILE,..."`
+}
+
+func (c *incidentExportCmd) Help() string {
+	return "Like 'evidence collect', for one incident: audit lines, jobs and released proofs of its family in that time, its figures minute by minute, health and metrics of every voter as they are now, " +
+		"the lines of the logs that you name, and a report with a post-mortem to fill in.\n\n" +
+		"Example:\n  rpp-node incident export --id ticket-17 --logs /var/log/rpp.log -o ticket-17.tar.gz --data a"
+}
+
+func (c *incidentExportCmd) Run(e *cli.Env) error {
+	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		i, err := incident(ctx, to, c.ID)
+		if err != nil {
+			return err
+		}
+		from, until := i.SinceMs, i.LiftedMs
+		if !c.From.IsZero() {
+			from = c.From.UnixMilli()
+		}
+		if !c.To.IsZero() {
+			until = c.To.UnixMilli()
+		} else if until == 0 {
+			until = time.Now().UnixMilli()
+		}
+		if until < from {
+			return exit.UsageError(fmt.Errorf("--to: lies before --from"))
+		}
+		m, err := collect(ctx, to, &rppv1.ReadAuditRequest{SinceMs: from, UntilMs: until})
+		if err != nil {
+			return err
+		}
+		m.Incident, m.FromMS, m.ToMS = i.Id, from, until
+		jobs, err := jobsOf(ctx, to, i.Family, from, until)
+		if err != nil {
+			return err
+		}
+		if err := addJobs(ctx, to, m, jobs); err != nil {
+			return err
+		}
+		if err := addTables(m); err != nil {
+			return err
+		}
+		table, err := figures(jobs, from, until)
+		if err != nil {
+			return err
+		}
+		m.Add("figures.csv", table)
+		for _, name := range c.Logs {
+			b, err := logExcerpt(name, from, until)
+			if err != nil {
+				return err
+			}
+			if len(b) == 0 {
+				_ = output.Line(e.Err, 0, "warning: %s has no line from %s to %s", name, output.Timestamp(from), output.Timestamp(until))
+			}
+			m.Add(fmt.Sprintf("logs/%d.log", len(m.Files)), b)
+		}
+		m.Add("report.md", report(i, jobs, from, until))
+		return pack(e, to, m, c.Out, c.JSON)
+	})
+}
+
+func incident(ctx context.Context, to *node.Caller, id string) (*rppv1.Incident, error) {
+	resp, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range resp.Msg.Incidents {
+		if i.Id == id {
+			return i, nil
+		}
+	}
+	return nil, fault.New(fault.CodeNoEntry, "no incident %q: see 'rpp-node incident list'", id)
+}
+
+// jobsOf lists the jobs of a family that were accepted or ended in a time.
+func jobsOf(ctx context.Context, to *node.Caller, family string, from, until int64) (list []*rppv1.Job, err error) {
+	for page := ""; ; {
+		resp, err := to.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: family, Limit: 1000, Page: page}))
+		if err != nil {
+			return nil, err
+		}
+		for _, j := range resp.Msg.Jobs {
+			if j.AcceptedMs <= until && (j.FinishedMs == 0 || j.FinishedMs >= from) {
+				list = append(list, j)
+			}
+		}
+		if page = resp.Msg.NextPage; page == "" {
+			return list, nil
+		}
+	}
+}
+
+// maxExportedProofs bounds the proofs of an export: the table names them all.
+const maxExportedProofs = 200
+
+func addJobs(ctx context.Context, to *node.Caller, m *evidence.Manifest, jobs []*rppv1.Job) error {
+	var b bytes.Buffer
+	t := csv.NewWriter(&b)
+	_ = t.Write([]string{"job", "state", "accepted", "finished", "proof", "made by", "code", "reason"}) // Flush tells its error
+	proofs := 0
+	for _, j := range jobs {
+		_ = t.Write(auditcmd.Cells(hex.EncodeToString(j.Id), validator.StateName(j.State), output.Timestamp(j.AcceptedMs), output.Timestamp(j.FinishedMs), hex.EncodeToString(j.ProofDigest), j.Device, j.Code, j.Reason))
+		if len(j.ProofDigest) == 0 || proofs == maxExportedProofs {
+			continue
+		}
+		proofs++
+		name := fmt.Sprintf("proofs/%x.proof", j.Id)
+		file, err := to.FetchFile(ctx, j.Id, j.ProofDigest)
+		if err != nil { // of a suspect, no voter hands it out
+			name, file = name+".error.txt", []byte(err.Error()+"\n")
+		}
+		m.Add(name, file)
+	}
+	t.Flush()
+	m.Add("jobs.csv", b.Bytes())
+	return t.Error()
+}
+
+// addTables writes the audit logs once more, for spreadsheets.
+func addTables(m *evidence.Manifest) error {
+	for _, f := range m.Files {
+		name, ok := strings.CutSuffix(f.Name, "/audit.jsonl")
+		if !ok {
+			continue
+		}
+		table, err := auditcmd.Table(f.Content)
+		if err != nil {
+			return err
+		}
+		m.Add(name+"/audit.csv", table)
+	}
+	return nil
+}
+
+type incidentReportCmd struct {
+	remote.Flags
+	ID  string `arg:"" name:"id" help:"As 'incident list' shows it."`
+	Out string `short:"o" default:"-" help:"File to write." type:"output"`
+}
+
+func (c *incidentReportCmd) Help() string {
+	return "Markdown: how fast the family's proofs were before, during and after, what was found, and a post-mortem to fill in.\n\n" +
+		"Example:\n  rpp-node incident report ticket-17 -o post-mortem.md --data a"
+}
+
+func (c *incidentReportCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		i, err := incident(ctx, to, c.ID)
+		if err != nil {
+			return err
+		}
+		until := time.Now().UnixMilli()
+		jobs, err := jobsOf(ctx, to, i.Family, i.SinceMs, until)
+		if err != nil {
+			return err
+		}
+		text := report(i, jobs, i.SinceMs, until)
+		if c.JSON {
+			return output.WriteJSON(e.Out, map[string]any{"incident": output.ProtoJSON(i), "report": string(text)})
+		}
+		if c.Out == "-" {
+			_, err := e.Out.Write(text)
+			return err
+		}
+		return fileio.Write(c.Out, text)
+	})
+}

@@ -1,0 +1,72 @@
+package incident
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// report is what a post-mortem begins with: figures from the cluster, and what only people know
+// left open.
+func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
+	var b bytes.Buffer
+	say := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	say("# Incident %s\n", markdown(i.Id))
+	say("| | |\n|---|---|")
+	for _, row := range [][2]string{
+		{"family", i.Family}, {"in doubt since", output.Timestamp(i.SinceMs)}, {"contained", output.Timestamp(i.AtMs) + " by " + i.By}, {"reason", i.Reason},
+		{"verified again", fmt.Sprintf("%d proofs, %d invalid, %d could not be judged", i.Proofs, len(i.Suspects), i.Unchecked)},
+		{"lifted", strings.TrimSpace(output.Timestamp(i.LiftedMs) + " " + i.LiftedBy)},
+	} {
+		say("| %s | %s |", row[0], markdown(row[1]))
+	}
+	for _, id := range i.Suspects {
+		say("\nNo proof: job `%x`", id)
+	}
+	say("\n## Performance\n\nJobs of the family from %s to %s, from acceptance to release.\n", output.Timestamp(from), output.Timestamp(until))
+	say("| accepted | released | p50 ms | p95 ms | failed |\n|---|---|---|---|---|")
+	end := until + 1
+	if i.LiftedMs != 0 {
+		end = i.LiftedMs
+	}
+	for _, phase := range []struct {
+		name        string
+		begin, over int64
+	}{{"before it was contained", 0, i.AtMs}, {"meanwhile", i.AtMs, end}, {"afterwards", end, until + 1}} {
+		var released []*rppv1.Job
+		failed := 0
+		for _, j := range jobs {
+			if j.AcceptedMs < phase.begin || j.AcceptedMs >= phase.over {
+				continue
+			}
+			switch j.State {
+			case rppv1.JobState_JOB_STATE_RELEASED:
+				released = append(released, j)
+			case rppv1.JobState_JOB_STATE_FAILED, rppv1.JobState_JOB_STATE_QUARANTINED:
+				failed++
+			}
+		}
+		p50, p95 := "", ""
+		for _, f := range familiesOf(released) { // there is one, or none
+			p50, p95 = fmt.Sprintf("%.0f", f.P50), fmt.Sprintf("%.0f", f.P95)
+		}
+		say("| %s | %d | %s | %s | %d |", phase.name, len(released), p50, p95, failed)
+	}
+	say("\n## Post-mortem\n")
+	for _, question := range []string{
+		"What happened, and who noticed it how?", "Who was affected, and for how long?", "What was the cause?",
+		"What was done, in which order? (`audit.csv` has every act)", "What went well, and what was luck?",
+		"Which alert should have fired earlier, or not at all?", "What changes, by whom, until when?",
+	} {
+		say("### %s\n\n", question)
+	}
+	return b.Bytes()
+}
+
+// markdown keeps text of people as text in a table.
+func markdown(s string) string {
+	return strings.NewReplacer("\\", "\\\\", "|", "\\|", "`", "\\`", "<", "&lt;", "*", "\\*", "[", "\\[", "\n", " ").Replace(s)
+}

@@ -1,0 +1,177 @@
+package keycmd
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+	"rpp-node/store/keydir"
+)
+
+// Cmd works on the key directory, and on the keys of a cluster.
+type Cmd struct {
+	Derive   keysDeriveCmd   `cmd:"" help:"Derive keys and store them; what is there and sound stays."`
+	List     keysListCmd     `cmd:"" help:"List the keys of a cluster, or the files of the key directory."`
+	Show     keysShowCmd     `cmd:"" help:"Show one verifying key and the bits it attains."`
+	Verify   keysVerifyCmd   `cmd:"" help:"Check every key, or the built-in circuits against a manifest; exit 1 if one is wrong."`
+	GC       keysGCCmd       `cmd:"" name:"gc" help:"Remove incomplete, damaged and superseded files."`
+	Manifest keysManifestCmd `cmd:"" help:"Print the checksum manifest of circuits and keys."`
+	Coverage keysCoverageCmd `cmd:"" help:"Show which node of a cluster holds which key."`
+	Rotate   keysRotateCmd   `cmd:"" help:"Start a new epoch of a family's keys in a cluster."`
+}
+
+// combination is one key of one variant.
+type combination struct {
+	variant *circuit.Variant
+	profile soundness.Profile
+	hash    merkle.Kind
+}
+
+// combinations lists the keys of a family (all if it is empty) and profile (likewise). A
+// variant has no key under a profile that rules its heights out. Circuits have their newest
+// version.
+func combinations(family, profile string) ([]combination, error) {
+	return combinationsOf(family, profile, func(f *circuit.Family, name string) []*circuit.Variant { return f.Versions(name)[:1] })
+}
+
+// everyCombination lists the keys of all versions of all circuits.
+func everyCombination() ([]combination, error) {
+	return combinationsOf("", "", (*circuit.Family).Versions)
+}
+
+func combinationsOf(family, profile string, versions func(f *circuit.Family, variant string) []*circuit.Variant) ([]combination, error) {
+	var profiles []soundness.Profile
+	if profile == "" {
+		profiles = soundness.Profiles()
+	} else {
+		p, err := soundness.ProfileByName(profile)
+		if err != nil {
+			return nil, err
+		}
+		profiles = append(profiles, p)
+	}
+	families := circuit.Families()
+	if family != "" {
+		f, err := cli.Family(family)
+		if err != nil {
+			return nil, err
+		}
+		families = []circuit.Family{*f}
+	}
+	var out []combination
+	var none error
+	for _, f := range families {
+		var variants []*circuit.Variant
+		for i := range f.Variants {
+			variants = append(variants, versions(&f, f.Variants[i].Name)...)
+		}
+		for _, v := range variants {
+			for _, p := range profiles {
+				for _, h := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
+					switch _, err := derive.Check(v, p, h); {
+					case err == nil:
+						out = append(out, combination{v, p, h})
+					case errors.Is(err, system.ErrHeights):
+						none = err
+					default:
+						return nil, err
+					}
+				}
+			}
+		}
+	}
+	if len(out) == 0 {
+		return nil, none
+	}
+	return out, nil
+}
+
+type keysDeriveCmd struct {
+	Keys    string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
+	Family  string `help:"Circuit family; all if not given."`
+	Profile string `help:"Profile; all if not given." default:"production"`
+	JSON    bool   `help:"Print as JSON."`
+}
+
+func (c *keysDeriveCmd) Help() string {
+	return "Example:\n  rpp-node keys derive --family pruning --keys /var/lib/rpp/keys"
+}
+
+type keyLine struct {
+	File        string `json:"file"`
+	Fingerprint string `json:"fingerprint,omitempty"`
+	Bytes       int64  `json:"bytes"`
+	State       string `json:"state"`
+	Detail      string `json:"detail,omitempty"`
+}
+
+func printKeys(e *cli.Env, lines []keyLine, asJSON bool) error {
+	if len(lines) == 0 {
+		fmt.Fprintln(e.Err, "note: no key file matched, so nothing was listed, verified or removed")
+	}
+	if asJSON {
+		return output.WriteJSON(e.Out, lines)
+	}
+	for _, l := range lines {
+		fmt.Fprintf(e.Out, "%-52s %.16s %10d  %s %s\n", l.File, l.Fingerprint, l.Bytes, l.State, l.Detail)
+	}
+	return nil
+}
+
+func (c *keysDeriveCmd) Run(e *cli.Env) error {
+	list, err := combinations(c.Family, c.Profile)
+	if err != nil {
+		return err
+	}
+	d, err := OpenDir(c.Keys)
+	if err != nil {
+		return err
+	}
+	dev, err := cli.CPU(0)
+	if err != nil {
+		return err
+	}
+	lines := []keyLine{}
+	for _, k := range list {
+		vk, r, err := d.Verifying(k.variant, k.profile, k.hash, dev)
+		if err != nil {
+			return err
+		}
+		_, _, pr, err := d.proving(k.variant, k.profile, k.hash, 0, dev)
+		if err != nil {
+			return err
+		}
+		for _, r := range []keydir.Result{r, pr} {
+			if r.Unsaved != nil {
+				return fmt.Errorf("%s: %w", r.Entry.Name, r.Unsaved)
+			}
+			l := keyLine{r.Entry.Name.File(), vk.Fingerprint().String(), int64(len(r.Entry.Blob)), string(r.Outcome), ""}
+			if r.Damage != nil {
+				l.Detail = r.Damage.Error()
+			}
+			lines = append(lines, l)
+		}
+	}
+	return printKeys(e, lines, c.JSON)
+}
+
+func keyLines(infos []keydir.Info) []keyLine {
+	lines := []keyLine{}
+	for _, i := range infos {
+		l := keyLine{File: i.File, Bytes: i.Bytes, State: string(i.State)}
+		if i.Fingerprint != [32]byte{} {
+			l.Fingerprint = fmt.Sprintf("%x", i.Fingerprint)
+		}
+		if i.Err != nil {
+			l.Detail = i.Err.Error()
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}

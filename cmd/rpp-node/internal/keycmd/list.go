@@ -1,0 +1,134 @@
+package keycmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"connectrpc.com/connect"
+	"github.com/alecthomas/kong"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/circuit"
+)
+
+// keysListCmd lists the key directory, or what a cluster has.
+type keysListCmd struct {
+	remote.Flags
+	Keys    string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
+	Cluster bool   `help:"List the cluster's keys; --as, --api and --data ask for the same."`
+}
+
+func (c *keysListCmd) Help() string {
+	return "Of a cluster: the epoch of each family, how many of its keys each node holds, and the keys.\n\n" +
+		"Examples:\n" +
+		"  rpp-node keys list --data /var/lib/rpp\n" +
+		"  rpp-node keys list --as me --json\n" +
+		"  rpp-node keys list --keys /var/lib/rpp/keys --json"
+}
+
+// AfterApply looks whether a flag was typed that only a cluster needs. Where an identity comes
+// from the environment, the command goes on being about the directory.
+func (c *keysListCmd) AfterApply(k *kong.Context) error {
+	for _, p := range k.Path {
+		if p.Flag != nil && slices.Contains([]string{"as", "api", "data"}, p.Flag.Name) {
+			c.Cluster = true
+		}
+	}
+	return nil
+}
+
+func (c *keysListCmd) Run(e *cli.Env) error {
+	if c.Cluster {
+		return showCoverage(e, &c.Flags, func(m *rppv1.CoverageResponse) error {
+			if err := printFamilies(e.Out, m); err != nil {
+				return err
+			}
+			fmt.Fprintln(e.Out)
+			return PrintCoverage(e.Out, m.Keys)
+		})
+	}
+	d, err := existingKeys(c.Keys)
+	if err != nil {
+		return err
+	}
+	infos, err := d.List()
+	if err != nil {
+		return err
+	}
+	return printKeys(e, keyLines(infos), c.JSON)
+}
+
+// showCoverage asks which node holds which key, and prints it, or the whole answer as JSON.
+func showCoverage(e *cli.Env, f *remote.Flags, print func(*rppv1.CoverageResponse) error) error {
+	return f.ReadOnly().Call(func(ctx context.Context, to *node.Caller) error {
+		resp, err := to.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+		if err != nil {
+			return err
+		}
+		if f.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+		}
+		return print(resp.Msg)
+	})
+}
+
+// printFamilies prints how many of a family's keys each node holds.
+func printFamilies(w io.Writer, m *rppv1.CoverageResponse) error {
+	epochs := map[string]*rppv1.FamilyKeys{}
+	for _, f := range m.Families {
+		epochs[f.Family] = f
+	}
+	type share struct{ ready, wanted int }
+	held, nodes := map[string]map[string]share{}, map[string]bool{}
+	for _, k := range m.Keys {
+		if held[k.Family] == nil {
+			held[k.Family] = map[string]share{}
+		}
+		for name, state := range k.Nodes {
+			if nodes[name] = true; k.GraceUntilMs != 0 {
+				continue // of a former epoch
+			}
+			s := held[k.Family][name]
+			s.wanted++
+			if state == Ready {
+				s.ready++
+			}
+			held[k.Family][name] = s
+		}
+	}
+	names := slices.Sorted(maps.Keys(nodes))
+	t := output.NewTable(w, append([]string{"FAMILY", "EPOCH", "SINCE"}, names...)...)
+	for _, f := range circuit.Families() {
+		cells := []any{f.Name, "", ""}
+		if e := epochs[f.Name]; e != nil {
+			cells[1], cells[2] = e.Epoch, output.Timestamp(e.RotatedMs)
+		}
+		for _, n := range names {
+			cell := ""
+			if s := held[f.Name][n]; s.wanted > 0 {
+				cell = fmt.Sprintf("%d/%d", s.ready, s.wanted)
+			}
+			cells = append(cells, cell)
+		}
+		t.Row(cells...)
+	}
+	return t.Flush()
+}
+
+// keysCoverageCmd shows which node holds which key.
+type keysCoverageCmd struct{ remote.Flags }
+
+func (c *keysCoverageCmd) Help() string {
+	return "Example:\n  rpp-node keys coverage --as me"
+}
+
+func (c *keysCoverageCmd) Run(e *cli.Env) error {
+	return showCoverage(e, &c.Flags, func(m *rppv1.CoverageResponse) error { return PrintCoverage(e.Out, m.Keys) })
+}

@@ -1,0 +1,50 @@
+package keycmd
+
+import (
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/key"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+)
+
+// verifyingKey finds a variant's verifying key: in the key directory, or derived.
+func verifyingKey(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, dir string, dev device.Device) (*key.Verifying, error) {
+	if dir == "" {
+		return derive.Verifying(v, p, hash, dev)
+	}
+	d, err := OpenDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	vk, _, err := d.Verifying(v, p, hash, dev)
+	return vk, err
+}
+
+// ProvingKey finds a variant's proving key for a chain in the same way.
+func ProvingKey(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, chainID uint64, dir string, dev device.Device) (*key.Verifying, *stark.Key, error) {
+	if dir != "" {
+		d, err := OpenDir(dir)
+		if err != nil {
+			return nil, nil, err
+		}
+		vk, pk, _, err := d.proving(v, p, hash, chainID, dev)
+		if err != nil {
+			return nil, nil, err
+		}
+		pk.Programs.Compile()
+		return vk, pk, nil
+	}
+	vk, err := derive.Verifying(v, p, hash, dev)
+	if err != nil {
+		return nil, nil, err
+	}
+	pk, err := derive.Proving(vk, v.Circuit(), chainID, dev)
+	if err != nil {
+		return nil, nil, err
+	}
+	pk.Programs.Compile()
+	return vk, pk, nil
+}

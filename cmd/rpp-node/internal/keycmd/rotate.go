@@ -1,0 +1,120 @@
+package keycmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// keysRotateCmd starts a new epoch of a family's keys.
+type keysRotateCmd struct {
+	remote.Flags
+	Family   string         `name:"family" help:"Circuit family." placeholder:"FAMILY"`
+	Grace    *time.Duration `help:"How long jobs and leases of the former epoch still count; 0s ends them at once. Without it limits.key_grace of the leader, an hour by default." placeholder:"DURATION"`
+	Epoch    uint64         `help:"The epoch to begin; the next one by default. If the family is already in that epoch, nothing changes, so the command can be repeated safely." placeholder:"N"`
+	Position string         `arg:"" optional:"" name:"family" help:"The same as --family."`
+}
+
+func (c *keysRotateCmd) Help() string {
+	return "A key follows from its circuit, so its fingerprint stays; what changes is the epoch that jobs and leases carry. " +
+		"After the grace those of the former epoch are refused with C606-key-epoch: submit such a job again. " +
+		"Released proofs can be fetched and verified as before.\n\n" +
+		"Examples:\n" +
+		"  rpp-node keys rotate --family consensus --data /var/lib/rpp\n" +
+		"  rpp-node keys rotate --family consensus --grace 0s --as operator --json"
+}
+
+func (c *keysRotateCmd) Run(e *cli.Env) error {
+	family := c.Family
+	switch {
+	case family == "":
+		family = c.Position
+	case c.Position != "" && c.Position != family:
+		return exit.UsageError(fmt.Errorf("--family %s, and %s beside it: name one family", family, c.Position))
+	}
+	if family == "" {
+		return exit.UsageError(errors.New("name the family with --family"))
+	}
+	if _, err := cli.Family(family); err != nil {
+		return err
+	}
+	req := &rppv1.RotateRequest{Family: family, Epoch: c.Epoch}
+	if c.Grace != nil {
+		ms := c.Grace.Milliseconds()
+		req.GraceMs = &ms
+	}
+	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		m, err := rotateOnce(ctx, to.Keys, req)
+		if err != nil {
+			return err
+		}
+		until := "does not count any more"
+		if m.GraceUntilMs > m.RotatedMs {
+			until = "counts until " + output.Timestamp(m.GraceUntilMs)
+		}
+		return c.Show(e, m, "%s is in epoch %d; the former one %s", family, m.Epoch, until)
+	})
+}
+
+// rotateTries bounds the calls of one rotation whose outcome stays unknown.
+const rotateTries = 3
+
+// rotateOnce begins exactly one epoch. It names the epoch in the request, so a call that the client
+// repeats changes nothing. After a call with an unknown outcome it reads the family's epoch before
+// it calls again, because a leader of an earlier release ignores the epoch in the request.
+func rotateOnce(ctx context.Context, keys rppv1connect.KeyServiceClient, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
+	var uncertain error
+	for try := 0; ; try++ {
+		present, err := presentEpoch(ctx, keys, req.Family)
+		switch {
+		case err != nil && uncertain == nil:
+			return nil, err
+		case err == nil && req.Epoch > 1 && present.Epoch == req.Epoch:
+			return present, nil
+		case err != nil || try == rotateTries:
+			return nil, fmt.Errorf("the rotation may have taken place; repeat it safely with --epoch %d: %w", req.Epoch, uncertain)
+		case req.Epoch == 0:
+			req.Epoch = present.Epoch + 1
+		}
+		resp, err := keys.Rotate(ctx, connect.NewRequest(req))
+		if err == nil {
+			return resp.Msg, nil
+		}
+		if ctx.Err() == nil && !fault.Is(err, fault.CodeNoQuorum) && !fault.Is(err, fault.CodeUnreachable) {
+			return nil, err
+		}
+		uncertain = err
+	}
+}
+
+// presentEpoch describes a family's present epoch like the answer to the rotation that began it.
+func presentEpoch(ctx context.Context, keys rppv1connect.KeyServiceClient, family string) (*rppv1.RotateResponse, error) {
+	resp, err := keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	present := &rppv1.RotateResponse{Epoch: 1}
+	for _, f := range resp.Msg.Families {
+		if f.Family == family {
+			present = &rppv1.RotateResponse{Epoch: f.Epoch, RotatedMs: f.RotatedMs, GraceUntilMs: f.RotatedMs}
+		}
+	}
+	for _, k := range resp.Msg.Keys {
+		if k.Family == family {
+			present.GraceUntilMs = max(present.GraceUntilMs, k.GraceUntilMs)
+		}
+	}
+	return present, nil
+}

@@ -1,0 +1,40 @@
+package offline
+
+import (
+	"fmt"
+	"io"
+
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitFilePrefix begins a definition, a statement and a traces file.
+const circuitFilePrefix = "RPP"
+
+func readDefinition(name string) (*system.System, error) {
+	return fileio.ReadSized(name, circuitFilePrefix, definition.MaxBytes, definition.Read)
+}
+
+func readStatement(name string, s *system.System) (*verifier.Statement, error) {
+	return fileio.ReadSized(name, circuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
+		return definition.ReadStatement(f, size, s)
+	})
+}
+
+// fitsMachine refuses work that needs more memory than the machine or its container has.
+func fitsMachine(need int64) error {
+	if have := host.TotalMemory(); have > 0 && need > have {
+		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", &proving.MemoryError{Need: need, Limit: have})
+	}
+	return nil
+}
+
+// describeProtocol names the kind of proof that a user's circuit has.
+func describeProtocol(s *system.System) string {
+	p := s.Protocol()
+	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", p.Kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
+}

@@ -1,0 +1,197 @@
+package offline
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/estimate"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/key"
+	"rpp-node/prover/poseidon2"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitsInspectCmd describes a user's own circuit.
+type circuitsInspectCmd struct {
+	Circuit   string `arg:"" help:"Circuit definition file, such as one that RPP_DUMP wrote." type:"path"`
+	Statement string `help:"Statement file that gives the heights of the tables." type:"path" xor:"heights"`
+	LogRows   *int   `name:"log-rows" placeholder:"16" help:"Without a statement, log2 of the rows of every table that has no preprocessed columns." xor:"heights"`
+	Threads   int    `help:"Threads for which to estimate time and memory; 0 for all cores." default:"0"`
+	JSON      bool   `help:"Print the result as JSON."`
+}
+
+func (c *circuitsInspectCmd) Help() string {
+	return "The time is estimated by proving the circuit on short tables of zeros on this machine.\n\n" +
+		"Examples:\n" +
+		"  rpp-node circuits inspect mine.circuit --statement mine.statement\n" +
+		"  rpp-node circuits inspect mine.circuit --log-rows 20 --json"
+}
+
+// defaultLogRows is the height that is assumed without a statement.
+const defaultLogRows = 16
+
+// inspection is what the command prints.
+type inspection struct {
+	Format        string           `json:"format"`
+	Kind          string           `json:"kind"`
+	Field         string           `json:"field"`
+	Degree        int              `json:"extension_degree"`
+	Hash          string           `json:"hash"`
+	Challenger    string           `json:"challenger"`
+	OwnConstants  bool             `json:"own_round_constants"`
+	FRI           map[string]int   `json:"fri"`
+	PoWBits       map[string]int   `json:"pow_bits"`
+	Tables        []inspectedTable `json:"tables"`
+	Soundness     soundness.Report `json:"soundness"`
+	Device        string           `json:"device"`
+	Threads       int              `json:"threads"`
+	ExpectedMS    float64          `json:"expected_ms,omitempty"` // absent if the trial proof failed
+	ExpectedBytes int64            `json:"expected_memory_bytes"`
+	Warnings      []string         `json:"warnings"`
+}
+
+type inspectedTable struct {
+	Name         string            `json:"name"`
+	LogHeight    int               `json:"log_height"`
+	Columns      int               `json:"columns"`
+	Preprocessed int               `json:"preprocessed_columns"`
+	Periodic     int               `json:"periodic_columns"`
+	Publics      int               `json:"public_values"`
+	Constraints  int               `json:"constraints"`
+	Degree       int               `json:"degree"`
+	Chunks       int               `json:"quotient_chunks"`
+	Lookups      []inspectedLookup `json:"lookups"`
+}
+
+// inspectedLookup sums up the lookup columns of one kind on one bus.
+type inspectedLookup struct {
+	Kind     string `json:"kind"`
+	Bus      string `json:"bus,omitempty"`
+	Columns  int    `json:"columns"`
+	Messages int    `json:"messages"`
+	Degree   int    `json:"degree"`
+}
+
+func (c *circuitsInspectCmd) Run(e *cli.Env) error {
+	dev, err := cli.CPU(c.Threads)
+	if err != nil {
+		return err
+	}
+	s, err := readDefinition(c.Circuit)
+	if err != nil {
+		return err
+	}
+	st, err := c.statement(s)
+	if err != nil {
+		return err
+	}
+	heights := st.LogHeights
+	r := inspect(s, heights)
+	if r.Soundness, err = key.Analyse(s, heights); err != nil {
+		return err
+	}
+	r.Device, r.Threads = dev.Name(), dev.Workers()
+	r.ExpectedBytes = proving.CustomFootprint(s, st, dev.Workers(), false).Peak
+	if took, err := estimate.ProofTime(s, heights, dev, time.Now); err != nil {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))
+	} else {
+		r.ExpectedMS = float64(took.Microseconds()) / 1000
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, r)
+	}
+	return r.print(e, s)
+}
+
+// statement reads the statement, or makes one with only the heights that --log-rows and the
+// preprocessed columns give.
+func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, error) {
+	if c.Statement != "" {
+		return readStatement(c.Statement, s)
+	}
+	var heights []int
+	for i := range s.Circuit.Tables {
+		switch t := &s.Circuit.Tables[i]; {
+		case t.PrepWidth > 0:
+			heights = append(heights, t.PrepLogHeight)
+		case c.LogRows != nil:
+			heights = append(heights, *c.LogRows)
+		default:
+			heights = append(heights, max(0, min(defaultLogRows, s.Ext.Base.TwoAdicity()-s.LogExtension(i))))
+		}
+	}
+	if err := definition.CheckHeights(s, heights); err != nil {
+		return nil, fmt.Errorf("%w; pass --statement, or another --log-rows", err)
+	}
+	return &verifier.Statement{LogHeights: heights}, nil
+}
+
+func inspect(s *system.System, heights []int) *inspection {
+	p, f := s.Custom, s.FRI
+	r := &inspection{
+		Format: p.Format.String(), Kind: p.Kind.String(), Field: s.Ext.Base.Name(), Degree: s.Ext.D,
+		Hash: s.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.Permutations != nil,
+		FRI: map[string]int{
+			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
+			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
+		},
+		PoWBits:  map[string]int{"lookup": p.LookupPoWBits, "ood": p.OODPoWBits, "batch": p.BatchPoWBits, "commit": f.CommitPoWBits, "query": f.QueryPoWBits},
+		Warnings: inspectionWarnings(s, heights),
+	}
+	for i, h := range heights {
+		r.Tables = append(r.Tables, inspectTable(s, i, h))
+	}
+	return r
+}
+
+func inspectTable(s *system.System, table, logHeight int) inspectedTable {
+	t, layout := &s.Circuit.Tables[table], &s.Layout.Tables[table]
+	out := inspectedTable{
+		Name: t.Name, LogHeight: logHeight, Columns: t.Width, Preprocessed: t.PrepWidth, Periodic: t.Periodic, Publics: t.Publics,
+		Constraints: len(t.Constraints), Degree: t.BaseDegree(t.Degrees(s.Circuit.Field)), Chunks: 1 << layout.LogChunks, Lookups: []inspectedLookup{},
+	}
+	places := map[[2]string]int{}
+	for k, l := range t.Lookups {
+		kind := map[air.LookupKind]string{air.Local: "local", air.Global: "global", air.Exclusive: "exclusive"}[l.Kind]
+		at, ok := places[[2]string{kind, l.Bus}]
+		if !ok {
+			at, out.Lookups = len(out.Lookups), append(out.Lookups, inspectedLookup{Kind: kind, Bus: l.Bus})
+			places[[2]string{kind, l.Bus}] = at
+		}
+		sum := &out.Lookups[at]
+		sum.Columns, sum.Messages, sum.Degree = sum.Columns+1, sum.Messages+len(l.Tuples), max(sum.Degree, layout.Columns[k].Degree)
+	}
+	return out
+}
+
+// inspectionWarnings lists what the security bits do not show.
+func inspectionWarnings(s *system.System, heights []int) []string {
+	warnings := []string{}
+	if slices.ContainsFunc(s.Circuit.Tables, func(t air.Table) bool { return t.Periodic > 0 }) {
+		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
+	}
+	if errors.Is(s.CheckHeights(heights), system.ErrHeights) {
+		warnings = append(warnings, "A table has fewer committed rows than the Merkle cap has digests, so nothing binds its rows. 'rpp-node verify' refuses such proofs. Lower the cap height.")
+	}
+	if p := s.Custom.Permutations; p != nil {
+		all := p.All()
+		if slices.ContainsFunc(all[:], func(own *poseidon2.Perm) bool {
+			standard := poseidon2.New(own.Field(), own.Width())
+			return own.PartialRounds() < standard.PartialRounds() || own.FullRoundsHalf() < standard.FullRoundsHalf()
+		}) {
+			warnings = append(warnings, "A Poseidon2 permutation has fewer rounds than Plonky3's default. The security bits assume a secure hash.")
+		}
+	}
+	if s.HasPreprocessed() && !definition.HasValues(s) {
+		warnings = append(warnings, "The definition lacks its preprocessed values, so it serves only for verifying.")
+	}
+	return warnings
+}

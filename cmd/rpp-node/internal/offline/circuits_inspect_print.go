@@ -1,0 +1,60 @@
+package offline
+
+import (
+	"fmt"
+	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/system"
+)
+
+// print shows an inspection to a person.
+func (r *inspection) print(e *cli.Env, s *system.System) error {
+	constants := ""
+	if r.OwnConstants {
+		constants = ", own round constants"
+	}
+	f, p := s.FRI, s.Custom
+	fmt.Fprintf(e.Out, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)
+	fmt.Fprintf(e.Out, "FRI: blow-up %d, %d queries, arity up to 2^%d, final polynomial of %d coefficients, cap heights %d and %d\n",
+		1<<f.LogBlowup, f.NumQueries, f.MaxLogArity, 1<<f.LogFinalPolyLen, f.CapHeight, p.FoldCapHeight)
+	fmt.Fprintf(e.Out, "Proof-of-work bits: lookups %d, out-of-domain point %d, batching %d, each fold %d, queries %d\n\n",
+		p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits, f.CommitPoWBits, f.QueryPoWBits)
+	tables := output.NewTable(e.Out, "TABLE", "NAME", "ROWS", "COLUMNS", "PREPROCESSED", "PERIODIC", "PUBLIC", "CONSTRAINTS", "DEGREE", "CHUNKS")
+	lookups := output.NewTable(e.Out, "TABLE", "LOOKUP", "BUS", "COLUMNS", "MESSAGES", "DEGREE")
+	for i, t := range r.Tables {
+		tables.Row(i, t.Name, fmt.Sprintf("2^%d", t.LogHeight), t.Columns, t.Preprocessed, t.Periodic, t.Publics, t.Constraints, t.Degree, t.Chunks)
+		for _, l := range t.Lookups {
+			lookups.Row(i, l.Kind, l.Bus, l.Columns, l.Messages, l.Degree)
+		}
+	}
+	if err := tables.Flush(); err != nil {
+		return err
+	}
+	if s.Circuit.HasLookups() {
+		fmt.Fprintln(e.Out)
+		if err := lookups.Flush(); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(e.Out, "\nSecurity: %s\n", r.Soundness.Lines()[0])
+	if r.ExpectedMS > 0 {
+		took := time.Duration(r.ExpectedMS * float64(time.Millisecond))
+		fmt.Fprintf(e.Out, "Expected time: about %s on %s with %d threads\n", twoDigits(took), r.Device, r.Threads)
+	}
+	fmt.Fprintf(e.Out, "Expected memory: %d MiB\n", r.ExpectedBytes>>20+1)
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
+	}
+	return nil
+}
+
+// twoDigits rounds an estimate to two significant digits.
+func twoDigits(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 100 {
+		unit *= 10
+	}
+	return d.Round(unit)
+}

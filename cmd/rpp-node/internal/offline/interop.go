@@ -1,0 +1,173 @@
+package offline
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
+	"rpp-node/prover/interop"
+	"rpp-node/prover/key"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// InteropCmd works on circuits as files. The security floor does not apply: the bits that
+// the parameters attain are printed.
+type InteropCmd struct {
+	Prove  interopProveCmd  `cmd:"" help:"Write the proof of an instance with traces."`
+	Verify interopVerifyCmd `cmd:"" help:"Verify a bare proof; exit 0 or 1."`
+}
+
+type interopFiles struct {
+	Circuit  string `arg:"" help:"rpp-circuit-1 file." type:"path"`
+	Instance string `arg:"" help:"rpp-instance-1 file." type:"path"`
+	Proof    string `arg:"" help:"Proof in upstream's encoding." type:"path"`
+	Threads  int    `help:"Worker threads; 0 for all cores." default:"0"`
+	JSON     bool   `help:"Print the result as JSON."`
+}
+
+// load reads the circuit, derives its preprocessed commitment, and reads the instance.
+func (f *interopFiles) load() (*stark.Key, *interop.Instance, *device.CPU, error) {
+	dev, err := cli.CPU(f.Threads)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	b, err := fileio.ReadJSON(f.Circuit, interop.MaxFileBytes, interop.CircuitFormat, interop.ErrFile)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	s, err := interop.DecodeCircuit(b, func(name string) ([]byte, error) {
+		if !filepath.IsLocal(name) {
+			return nil, exit.UsageError(fmt.Errorf("%s: tables: %q is not below the circuit's folder", f.Circuit, name))
+		}
+		return fileio.ReadJSON(filepath.Join(filepath.Dir(f.Circuit), name), interop.MaxFileBytes, "", interop.ErrFile)
+	})
+	if err != nil {
+		return nil, nil, nil, fmt.Errorf("%s: %w", f.Circuit, err)
+	}
+	if b, err = fileio.ReadJSON(f.Instance, interop.MaxFileBytes, interop.InstanceFormat, interop.ErrFile); err != nil {
+		return nil, nil, nil, err
+	}
+	in, err := interop.DecodeInstance(b, s)
+	if err != nil {
+		return nil, nil, nil, fmt.Errorf("%s: %w", f.Instance, err)
+	}
+	if err := s.CheckHeights(in.LogHeights); err != nil {
+		return nil, nil, nil, fmt.Errorf("%s: %w", f.Instance, err)
+	}
+	if err := s.CheckPublics(in.Publics); err != nil {
+		return nil, nil, nil, fmt.Errorf("%s: %w", f.Instance, err)
+	}
+	return stark.NewKey(s, dev), in, dev, nil
+}
+
+// interopResult is what the commands print.
+type interopResult struct {
+	Verdict    string           `json:"verdict"`
+	ProofBytes int              `json:"proof_bytes"`
+	Millis     float64          `json:"ms"`
+	Soundness  soundness.Report `json:"soundness"`
+}
+
+func (r *interopResult) print(e *cli.Env, asJSON bool) error {
+	if asJSON {
+		return output.WriteJSON(e.Out, r)
+	}
+	fmt.Fprintf(e.Out, "%s %d bytes, %.1f ms\n", r.Verdict, r.ProofBytes, r.Millis)
+	for _, line := range r.Soundness.Lines() {
+		fmt.Fprintln(e.Out, line)
+	}
+	return nil
+}
+
+type interopProveCmd struct {
+	interopFiles `embed:""`
+	Force        bool `help:"Prove even if the traces break a constraint; the proof will be rejected."`
+}
+
+func (c *interopProveCmd) Help() string {
+	return "Example:\n  rpp-node interop prove fib.circuit.json fib.instance.json fib.bin"
+}
+
+func (c *interopProveCmd) Run(e *cli.Env) error {
+	if err := e.PrepareOutput(c.Proof); err != nil {
+		return err
+	}
+	k, in, dev, err := c.load()
+	if err != nil {
+		return err
+	}
+	if in.Traces == nil {
+		return exit.UsageError(fmt.Errorf("%s: traces: missing; proving needs them", c.Instance))
+	}
+	if !c.Force {
+		if err := k.Sys.Circuit.Check(in.Traces, in.Publics); err != nil {
+			return err
+		}
+	}
+	report, err := key.Analyse(k.Sys, in.LogHeights)
+	if err != nil {
+		return err
+	}
+	watch := NewStages(e.Err, "interop")
+	if c.JSON {
+		watch.Out = nil
+	}
+	start := time.Now()
+	p, err := stark.Prove(k, &stark.Witness{Traces: in.Traces, Publics: in.Publics},
+		stark.Options{Device: dev, Plan: shard.DefaultPlan(), Begin: watch.Begin, Consume: true, Force: c.Force})
+	if err != nil {
+		return err
+	}
+	took := output.MillisSince(start)
+	b := codec.Format{Ext: k.Sys.Ext, Hash: k.Sys.Hash}.Encode(nil, p)
+	if err := fileio.Write(c.Proof, b); err != nil {
+		return err
+	}
+	e.Log.Info("proved", "circuit", c.Circuit, "ms", took, "bytes", len(b))
+	return (&interopResult{"proved", len(b), took, report}).print(e, c.JSON)
+}
+
+type interopVerifyCmd struct {
+	interopFiles `embed:""`
+}
+
+func (c *interopVerifyCmd) Help() string {
+	return "Example:\n  rpp-node interop verify fib.circuit.json fib.instance.json fib.bin"
+}
+
+func (c *interopVerifyCmd) Run(e *cli.Env) error {
+	k, in, _, err := c.load()
+	if errors.Is(err, system.ErrHeights) || errors.Is(err, system.ErrPublics) {
+		return fmt.Errorf("%w: %w", exit.ErrRejected, err) // no proof is one of such an instance
+	}
+	if err != nil {
+		return err
+	}
+	b, err := fileio.Read(c.Proof, codec.MaxInteropBytes)
+	if err != nil {
+		return err
+	}
+	report, err := key.Analyse(k.Sys, in.LogHeights)
+	if err != nil {
+		return err
+	}
+	start := time.Now()
+	st := &verifier.Statement{LogHeights: in.LogHeights, Publics: in.Publics}
+	if err := verifier.VerifyBytes(k.Sys, st, b, codec.MaxInteropBytes); err != nil {
+		return err
+	}
+	took := output.MillisSince(start)
+	e.Log.Info("verified", "circuit", c.Circuit, "ms", took, "bytes", len(b))
+	return (&interopResult{"verified", len(b), took, report}).print(e, c.JSON)
+}

@@ -1,0 +1,93 @@
+package offline
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+)
+
+// SecurityFloor is the security floor in force: the flag's, else the default one, which falls
+// where a development profile is asked for by name.
+func SecurityFloor(flag *float64, asked string) float64 {
+	if flag != nil {
+		return *flag
+	}
+	if p, err := soundness.ProfileByName(asked); err == nil && p.Development() {
+		return 0
+	}
+	return soundness.DefaultFloor
+}
+
+// lowerFloor adds to the error of a proof with too few bits how to ask for fewer.
+func lowerFloor(err error) error {
+	var below *soundness.BelowFloorError
+	if errors.As(err, &below) {
+		return fmt.Errorf("%w; or pass --security-floor to ask for less", err)
+	}
+	return err
+}
+
+// witnessError gives a witness that proves nothing its place among rejections. Broken
+// constraints have codes of their own.
+func witnessError(err error) error {
+	var w *proving.InvalidWitness
+	if errors.As(err, &w) && !w.Broken {
+		return fmt.Errorf("%w: %w", exit.ErrRejected, w.Err)
+	}
+	return err
+}
+
+// ReadWitness reads a witness file. If family is empty, it returns the family that the file names.
+func ReadWitness(family, file string) (string, []byte, error) {
+	b, err := fileio.ReadChecked(file, circuit.MaxWitnessBytes, func(head []byte) error {
+		if plaintext.MayBeJSON(head) {
+			return nil
+		}
+		if _, err := circuit.FamilyOf(head); err != nil {
+			return fmt.Errorf("%w: %w", exit.ErrRejected, err)
+		}
+		return nil
+	})
+	if err != nil || family != "" {
+		return family, b, err
+	}
+	f, err := circuit.FamilyOf(b)
+	if err != nil {
+		return "", nil, exit.UsageError(fmt.Errorf("%s: %w; pass --family to see what the family's reader expects", file, err))
+	}
+	return f.Name, b, nil
+}
+
+// LoadWitness reads a witness file and finds the variant that it is for. family may be empty.
+func LoadWitness(family, file string) (*proving.Prepared, error) {
+	if family != "" {
+		if _, err := cli.Family(family); err != nil {
+			return nil, err
+		}
+	}
+	family, b, err := ReadWitness(family, file)
+	if err != nil {
+		return nil, err
+	}
+	in, err := proving.Prepare(family, b)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s: %w", exit.ErrRejected, file, err)
+	}
+	return in, nil
+}
+
+// ExplainMemoryLimit adds to the error of a proof that does not fit how to make it fit.
+func ExplainMemoryLimit(err error) error {
+	var m *proving.MemoryError
+	if errors.As(err, &m) {
+		return fmt.Errorf("--memory-limit: %w; raise the limit, use fewer --threads or a smaller circuit", err)
+	}
+	return err
+}

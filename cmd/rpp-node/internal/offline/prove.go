@@ -1,0 +1,237 @@
+package offline
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/interop"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// ProveCmd proves a witness of a family, or the traces of a user's own circuit.
+type ProveCmd struct {
+	Family   string       `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
+	Witness  string       `help:"Witness file, JSON or binary. Required without --circuit." type:"path"`
+	Out      string       `short:"o" help:"Proof file to write. Required." type:"output"`
+	Upstream string       `name:"upstream-out" help:"Also write the bare proof in upstream's encoding, and FILE.instance.json." type:"output"`
+	Profile  string       `help:"production, production-fast, fast or bench." default:"production"`
+	Hash     string       `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
+	ChainID  uint64       `name:"chain-id" help:"Chain that the proof is bound to; 0 for development." default:"0"`
+	Keys     string       `help:"Key directory; without it keys are derived." env:"RPP_KEYS" type:"path"`
+	Floor    *float64     `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse; without it 100, or none for a development profile (fast, bench) named by --profile."`
+	Threads  int          `help:"Worker threads; 0 for all cores." default:"0"`
+	Shards   int          `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
+	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
+	Frugal   bool         `help:"Take less memory and more time: rows are made again instead of kept. Overrides --log-shards."`
+	JSON     bool         `help:"Print the result as JSON."`
+
+	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
+
+	Circuit   string `help:"Prove your own circuit instead of a family: its definition file. The output is a bare Plonky3 proof, and no security floor applies unless one is given." type:"path"`
+	Statement string `help:"With --circuit: the statement file." type:"path"`
+	Traces    string `help:"With --circuit: the traces file." type:"path"`
+}
+
+func (c *ProveCmd) Help() string {
+	return "Examples:\n" +
+		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
+		"  rpp-node prove --family pruning --witness block.json -o block.proof\n" +
+		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof\n" +
+		"  rpp-node prove --family pruning --witness block.json --participants 2 -o same.proof\n" +
+		"  rpp-node prove --family pruning --witness block.json --device cuda -o same.proof\n" +
+		"  rpp-node prove --circuit mine.circuit --statement mine.statement --traces mine.traces -o mine.proof"
+}
+
+// proveResult is what the command prints.
+type proveResult struct {
+	Family      string             `json:"family"`
+	Variant     string             `json:"variant"`
+	Version     uint32             `json:"version"`            // of the circuit
+	Weakness    string             `json:"weakness,omitempty"` // of a superseded version
+	Profile     string             `json:"profile"`
+	Hash        string             `json:"hash"`
+	ChainID     uint64             `json:"chain_id"`
+	Device      string             `json:"device"`
+	Fingerprint string             `json:"fingerprint"`
+	ProofBytes  int                `json:"proof_bytes"`
+	FileBytes   int                `json:"file_bytes"`
+	ProveMS     float64            `json:"prove_ms"`
+	Stages      map[string]float64 `json:"stages_ms"`
+	PeakBytes   int64              `json:"peak_memory_bytes"`
+	Pages       string             `json:"pages"`
+	Soundness   soundness.Report   `json:"soundness"`
+	Helpers     []ParticipantStats `json:"helpers,omitempty"`
+	GPU         *gpu.Usage         `json:"gpu,omitempty"`
+}
+
+// ProofJob is one proof to make.
+type ProofJob struct {
+	Input   *proving.Prepared
+	Profile soundness.Profile
+	Hash    merkle.Kind
+	chainID uint64
+	keys    string
+	Floor   float64
+	shards  int
+	memory  cli.ByteSize
+	frugal  bool
+	helpers []*proving.Helper
+	Dev     *device.CPU
+	gpu     shard.Accelerator
+	on      string // the name of either
+	Show    io.Writer
+	Log     *slog.Logger
+}
+
+// proved is a proof just made.
+type proved struct {
+	*proving.Made
+	sys   *system.System
+	Took  float64
+	Watch *stages
+}
+
+// Run makes the keys and proves.
+func (j *ProofJob) Run() (*proved, error) {
+	watch := NewStages(j.Show, j.Input.Variant.Family)
+	watch.log = j.Log
+	if j.Show != nil {
+		fmt.Fprintf(j.Show, "%s/%s: %s profile, %s tree, on %s; deriving its key\n", j.Input.Variant.Family, j.Input.Variant.Name, j.Profile.Name, j.Hash, cmp.Or(j.on, j.Dev.Name()))
+	}
+	defer watch.run()()
+	vk, pk, err := keycmd.ProvingKey(j.Input.Variant, j.Profile, j.Hash, j.chainID, j.keys, j.Dev)
+	if err != nil {
+		return nil, err
+	}
+	plan := shard.DefaultPlan()
+	plan.LogShards = j.shards
+	made, err := j.Input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, proving.Options{
+		Device: j.Dev, Plan: plan, Floor: j.Floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.Begin,
+		Frugal: j.frugal, Helpers: j.helpers, Accelerator: j.gpu,
+	})
+	if err != nil {
+		return nil, ExplainMemoryLimit(witnessError(lowerFloor(err)))
+	}
+	return &proved{Made: made, sys: pk.Sys, Took: watch.total(), Watch: watch}, nil
+}
+
+// warn says so if the proof to come is for development only.
+func (j *ProofJob) warn(r soundness.Report) {
+	if err := soundness.CheckFloor(r, soundness.DefaultFloor); err != nil && j.Show != nil {
+		fmt.Fprintf(j.Show, "warning: for development only: %v\n", err)
+	}
+}
+
+// Verify checks the proof that was just made.
+func (p *proved) Verify() error {
+	return verifier.VerifyBytes(p.sys, &verifier.Statement{LogHeights: p.File.LogHeights, Publics: p.File.Publics}, p.File.Proof, codec.MaxProofBytes)
+}
+
+func (c *ProveCmd) Run(e *cli.Env, ctx *kong.Context) error {
+	if c.Circuit != "" {
+		if err := c.checkCircuitFlags(ctx, e); err != nil {
+			return err
+		}
+		return c.proveCircuit(e)
+	}
+	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
+		return err
+	}
+	return c.proveFamily(e)
+}
+
+func (c *ProveCmd) proveFamily(e *cli.Env) error {
+	profile, hash, err := cli.ProfileAndHash(c.Profile, c.Hash)
+	if err != nil {
+		return err
+	}
+	dev, err := ThreadsPerParticipant(c.Threads, c.Participants)
+	if err != nil {
+		return err
+	}
+	if c.Participants > 1 && (c.Memory != 0 || c.Frugal) {
+		return exit.UsageError(errors.New("--participants: --memory-limit and --frugal are for a proof by one process; leave them out"))
+	}
+	if c.Frugal && e.GPU != nil {
+		return cli.ErrFrugalGPU
+	}
+	in, err := LoadWitness(c.Family, c.Witness)
+	if err != nil {
+		return err
+	}
+	WarnSuperseded(e.Err, c.Witness, in.Variant.Version, in.Variant.Weakness, remedyOfWitness)
+	var others Participants
+	defer others.Stop()
+	if err := others.Start(c.Participants-1, in.Variant, c.Profile, c.Hash, c.ChainID, dev); err != nil {
+		return err
+	}
+	show := e.Err
+	if c.JSON {
+		show = nil
+	}
+	job := ProofJob{
+		Input: in, Profile: profile, Hash: hash, chainID: c.ChainID, keys: c.Keys, frugal: c.Frugal, helpers: others.All,
+		Floor: SecurityFloor(c.Floor, c.Profile), shards: c.Shards, memory: c.Memory, Dev: dev, Show: show, Log: e.Log,
+	}
+	job.gpu, job.on = e.Prover(dev)
+	p, err := job.Run()
+	if err != nil {
+		return err
+	}
+	v := in.Variant
+	e.Log.Info("proved", "family", v.Family, "variant", v.Name, "profile", profile.Name, "hash", c.Hash, "chain_id", c.ChainID, "device", job.on,
+		"fingerprint", fmt.Sprintf("%x", p.File.Fingerprint), "ms", p.Took, "bytes", len(p.File.Proof))
+	b := p.File.Encode()
+	if err := fileio.Write(c.Out, b); err != nil {
+		return err
+	}
+	if c.Upstream != "" {
+		if err := writeUpstream(c.Upstream, p); err != nil {
+			return err
+		}
+	}
+	r := proveResult{
+		Family: v.Family, Variant: v.Name, Version: v.Version, Weakness: v.Weakness, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
+		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
+		ProveMS: p.Took, Stages: p.Watch.Took, PeakBytes: host.PeakMemory(), Pages: memory.Pages(), Soundness: p.Report,
+		Helpers: others.Report(e.Err), GPU: e.GPUUsage(),
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, &r)
+	}
+	fmt.Fprintf(e.Out, "proved %s/%s %s in %.0f ms, %d bytes, %s\n", v.Family, v.Name, in.Witness.Summary(), r.ProveMS, r.FileBytes, p.Report.Lines()[0])
+	return nil
+}
+
+// writeUpstream writes the bare proof and, beside it, its instance without traces: with
+// the exported circuit they are all that upstream's verifier needs.
+func writeUpstream(name string, p *proved) error {
+	instance, err := interop.EncodeInstance(p.sys.Ext.Base, p.sys.Circuit.Name, &interop.Instance{LogHeights: p.File.LogHeights, Publics: p.File.Publics})
+	if err != nil {
+		return err
+	}
+	if err := fileio.Write(name+".instance.json", instance); err != nil {
+		return err
+	}
+	return fileio.Write(name, p.File.Proof)
+}

@@ -1,0 +1,145 @@
+package offline
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/key"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitProveResult is what 'prove --circuit' prints.
+type circuitProveResult struct {
+	Verdict    string             `json:"verdict"`
+	Format     string             `json:"format"`
+	Kind       string             `json:"kind"`
+	Hash       string             `json:"hash"`
+	Device     string             `json:"device"`
+	ProofBytes int                `json:"proof_bytes"`
+	ProveMS    float64            `json:"prove_ms"`
+	Stages     map[string]float64 `json:"stages_ms"`
+	PeakBytes  int64              `json:"peak_memory_bytes"`
+	Soundness  soundness.Report   `json:"soundness"`
+}
+
+// checkCircuitFlags refuses a command line that mixes a user's circuit with a built-in family.
+func (c *ProveCmd) checkCircuitFlags(ctx *kong.Context, e *cli.Env) error {
+	if gpu.Name(e.Device) != "" {
+		return exit.UsageError(errors.New("--device: the GPU kernels do not support users' circuits; leave the flag out"))
+	}
+	return cmp.Or(
+		cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit",
+			"family", "witness", "upstream-out", "profile", "hash", "chain-id", "keys", "participants"),
+		cli.RequireFlags(ctx, "statement", "traces", "out"))
+}
+
+// proveCircuit proves a statement about a user's own circuit.
+func (c *ProveCmd) proveCircuit(e *cli.Env) error {
+	dev, err := cli.CPU(c.Threads)
+	if err != nil {
+		return err
+	}
+	s, err := readDefinition(c.Circuit)
+	if err != nil {
+		return err
+	}
+	st, err := readStatement(c.Statement, s)
+	if err != nil {
+		return err
+	}
+	report, err := key.Analyse(s, st.LogHeights)
+	if err == nil && c.Floor != nil {
+		err = soundness.CheckFloor(report, *c.Floor)
+	}
+	if err != nil {
+		return err
+	}
+	watch := NewStages(e.Err, "circuit")
+	if watch.log = e.Log; c.JSON {
+		watch.Out = nil
+	}
+	proof, err := c.makeCircuitProof(s, st, dev, watch)
+	if err != nil {
+		return err
+	}
+	if err := fileio.Write(c.Out, proof); err != nil {
+		return err
+	}
+	r := circuitProveResult{
+		Verdict: "proved", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(), Device: dev.Name(),
+		ProofBytes: len(proof), ProveMS: watch.total(), Stages: watch.Took, PeakBytes: host.PeakMemory(), Soundness: report,
+	}
+	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
+	if c.JSON {
+		return output.WriteJSON(e.Out, &r)
+	}
+	fmt.Fprintf(e.Out, "proved %s, in %.0f ms, %d bytes, %s\n", describeProtocol(s), r.ProveMS, r.ProofBytes, report.Lines()[0])
+	return nil
+}
+
+func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, dev *device.CPU, watch *stages) ([]byte, error) {
+	defer watch.run()()
+	// The prediction needs only the shapes, so a proof that is too large is refused before any work.
+	footprint := proving.CustomFootprint(s, st, dev.Workers(), c.Frugal)
+	if err := fitsMachine(footprint.Peak); err != nil {
+		return nil, err
+	}
+	tidy, err := proving.Admit(footprint, int64(c.Memory))
+	if err != nil {
+		return nil, ExplainMemoryLimit(err)
+	}
+	file, err := fileio.OpenSized(c.Traces, circuitFilePrefix, definition.MaxTracesBytes)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	read := func() ([]matrix.Matrix, error) {
+		traces, err := definition.TraceFile{Data: file, Size: file.Size}.Read(s, st.LogHeights, dev.For)
+		if errors.Is(err, io.EOF) {
+			err = errors.New("the file became shorter while it was read")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", c.Traces, err)
+		}
+		return traces, nil
+	}
+	watch.Begin("read")
+	traces, err := read()
+	if err != nil {
+		return nil, err
+	}
+	custom, err := proving.NewCustom(s, dev)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
+	}
+	defer custom.Release()
+	plan := shard.DefaultPlan()
+	plan.LogShards = c.Shards
+	proof, contradiction := custom.Prove(st, traces, stark.Options{Device: dev, Plan: plan, Frugal: c.Frugal, Begin: NotifyAll(tidy, watch.Begin)})
+	if !errors.Is(contradiction, stark.ErrContradiction) {
+		return proof, contradiction
+	}
+	watch.Begin("check")
+	if traces, err = read(); err != nil {
+		return nil, err
+	}
+	return nil, cmp.Or(custom.Diagnose(st, traces, nil), contradiction)
+}

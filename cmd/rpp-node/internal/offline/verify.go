@@ -1,0 +1,224 @@
+package offline
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/container"
+	"rpp-node/prover/field"
+	"rpp-node/prover/key"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/store/keydir"
+)
+
+// VerifyCmd verifies a proof file.
+type VerifyCmd struct {
+	Proof      string   `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
+	VK         string   `name:"vk" help:"Verifying key file that the proof must be of. It counts only if this release derives the same key from its own circuit." type:"path"`
+	ChainID    uint64   `name:"chain-id" help:"Chain that the proof must be bound to." default:"0"`
+	Keys       string   `help:"Key directory." env:"RPP_KEYS" type:"path"`
+	Profile    string   `help:"Profile that the proof must have. Naming a development profile (fast, bench) accepts its few bits."`
+	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse."`
+	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Refuse superseded circuit versions below N, also in a bundle. Families that have no later version are not affected."`
+	JSON       bool     `help:"Print the result as JSON."`
+
+	Circuit   string `help:"Verify a bare Plonky3 proof of your own circuit: its definition file." type:"path"`
+	Statement string `help:"With --circuit: the statement file." type:"path"`
+}
+
+func (c *VerifyCmd) Help() string {
+	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
+		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
+		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
+}
+
+// verifyResult is what the command prints.
+type verifyResult struct {
+	Verdict     string           `json:"verdict"`
+	Family      string           `json:"family"`
+	Variant     string           `json:"variant"`
+	Version     uint32           `json:"version"`            // of the circuit
+	Weakness    string           `json:"weakness,omitempty"` // of a superseded version
+	Profile     string           `json:"profile"`
+	Hash        string           `json:"hash"`
+	ChainID     uint64           `json:"chain_id"`
+	Fingerprint string           `json:"fingerprint"`
+	Publics     [][]uint32       `json:"public_values"`
+	Statement   []circuit.Value  `json:"statement"`
+	ProofBytes  int              `json:"proof_bytes"`
+	VerifyMS    float64          `json:"verify_ms"`
+	Soundness   soundness.Report `json:"soundness"`
+}
+
+// key finds the verifying key that the file must be judged by. Where it comes from does not
+// matter: proving.Begin compares it with what this release derives.
+func (c *VerifyCmd) key(own *derive.Keeper, f *container.File) (*key.Verifying, error) {
+	if c.VK != "" {
+		b, err := fileio.Read(c.VK, 2*key.MaxBytes)
+		if err != nil {
+			return nil, err
+		}
+		if e, err := keydir.Unwrap(b); err == nil { // a file of the key directory
+			b = e.Blob
+		}
+		vk, err := key.Decode(b)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", c.VK, err)
+		}
+		return vk, nil
+	}
+	vk, err := own.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
+	if err != nil || c.Keys == "" {
+		return vk, err
+	}
+	return vk, c.keep(vk)
+}
+
+// keep stores the key in the key directory, for whoever works there next.
+func (c *VerifyCmd) keep(vk *key.Verifying) error {
+	dev, err := cli.CPU(0)
+	if err != nil {
+		return err
+	}
+	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return err
+	}
+	d, err := keycmd.OpenDir(c.Keys)
+	if err != nil {
+		return err
+	}
+	_, _, err = d.Verifying(v, vk.Profile, vk.Hash, dev)
+	return err
+}
+
+func (c *VerifyCmd) Run(e *cli.Env, ctx *kong.Context) error {
+	if c.Circuit == "" {
+		if err := cli.RefuseFlags(ctx, "this flag needs --circuit", "statement"); err != nil {
+			return err
+		}
+		return c.verifyFamily(e)
+	}
+	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version")
+	if err := cmp.Or(familyFlags, cli.RequireFlags(ctx, "statement")); err != nil {
+		return err
+	}
+	return c.verifyCircuit(e)
+}
+
+func (c *VerifyCmd) verifyFamily(e *cli.Env) error {
+	in, err := fileio.Open(c.Proof)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	if bundle.Is(in.Head) {
+		return c.verifyBundle(e, in.Reader)
+	}
+	b, err := in.ReadAll(container.MaxBytes)
+	if err != nil {
+		return err
+	}
+	f, err := container.Decode(b)
+	if err == nil {
+		err = bundle.Alone(bundle.Of(f))
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.Proof, err)
+	}
+	r, err := c.check(e, new(derive.Keeper), f)
+	if err != nil {
+		return err
+	}
+	WarnSuperseded(e.Err, c.Proof, r.Version, r.Weakness, RemedyOfProof)
+	if c.JSON {
+		return output.WriteJSON(e.Out, r)
+	}
+	fmt.Fprintf(e.Out, "verified %s/%s %s, %s tree, chain %d, key %.16s: %.1f ms, %d bytes\ncircuit version %d\n", r.Family, r.Variant, r.Profile, r.Hash, r.ChainID, r.Fingerprint, r.VerifyMS, r.ProofBytes, r.Version)
+	if err := PrintStatement(e.Out, r.Statement); err != nil {
+		return err
+	}
+	for _, line := range r.Soundness.Lines() {
+		fmt.Fprintln(e.Out, line)
+	}
+	return nil
+}
+
+// check verifies one proof.
+func (c *VerifyCmd) check(e *cli.Env, own *derive.Keeper, f *container.File) (*verifyResult, error) {
+	vk, err := c.key(own, f)
+	if errors.Is(err, circuit.ErrUnknown) || errors.Is(err, key.ErrMismatch) {
+		return nil, fmt.Errorf("%w: %s: %w", exit.ErrRejected, c.Proof, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// The file's words about itself only choose the key; from here on the key decides.
+	switch fp := vk.Fingerprint(); {
+	case vk.Family != f.Family || vk.Variant != f.Variant:
+		return nil, fmt.Errorf("%w: the proof is of %s/%s, the key is for %s/%s", exit.ErrRejected, f.Family, f.Variant, vk.Family, vk.Variant)
+	case fp != f.Fingerprint:
+		return nil, fmt.Errorf("%w: the proof names key %x, this key is %s; fetch the key of that release, or derive it", exit.ErrRejected, f.Fingerprint, fp)
+	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
+		// The field decides how the public values were read; none may be a label only.
+		return nil, fmt.Errorf("%w: the proof says %s, %s, %s, its key %s, %s, %s", exit.ErrRejected, f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)
+	case c.Profile != "" && c.Profile != f.Profile:
+		return nil, fmt.Errorf("%w: the proof has profile %s, expected %s (--profile)", exit.ErrRejected, f.Profile, c.Profile)
+	case f.ChainID != c.ChainID:
+		return nil, fmt.Errorf("%w: the proof is bound to chain %d, expected %d (--chain-id)", exit.ErrRejected, f.ChainID, c.ChainID)
+	}
+	j, err := proving.Begin(vk, c.ChainID, f.LogHeights, SecurityFloor(c.Floor, c.Profile))
+	var below *soundness.BelowFloorError
+	if errors.As(err, &below) {
+		return nil, fmt.Errorf("%w: %w, or --profile %s", exit.ErrRejected, lowerFloor(err), f.Profile)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
+		return nil, err
+	}
+	start := time.Now()
+	if err := j.Verify(f.Publics, f.Proof); err != nil {
+		return nil, err
+	}
+	r := verifyResult{
+		Verdict: "verified", Family: f.Family, Variant: f.Variant, Version: vk.Version, Profile: vk.Profile.Name, Hash: vk.Hash.String(), ChainID: f.ChainID,
+		Fingerprint: vk.Fingerprint().String(), ProofBytes: len(f.Proof), VerifyMS: output.MillisSince(start), Soundness: j.Report,
+	}
+	e.Log.Info("verified", "family", r.Family, "variant", r.Variant, "profile", r.Profile, "hash", r.Hash, "chain_id", r.ChainID,
+		"fingerprint", r.Fingerprint, "ms", r.VerifyMS, "bytes", r.ProofBytes)
+	r.Publics = canonical(field.ByName(f.Field), f.Publics)
+	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
+	if err != nil {
+		return nil, err
+	}
+	r.Weakness = v.Weakness
+	r.Statement, err = v.Values(f.Publics)
+	return &r, err
+}
+
+// canonical returns public values as the integers that they stand for.
+func canonical(base *field.Field, publics [][]field.Elem) (out [][]uint32) {
+	for _, p := range publics {
+		list := []uint32{}
+		for _, x := range p {
+			list = append(list, base.Uint(x))
+		}
+		out = append(out, list)
+	}
+	return out
+}

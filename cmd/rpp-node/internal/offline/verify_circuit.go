@@ -1,0 +1,141 @@
+package offline
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/key"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitVerifyResult is what 'verify --circuit' prints.
+type circuitVerifyResult struct {
+	Verdict    string     `json:"verdict"`
+	Format     string     `json:"format"`
+	Kind       string     `json:"kind"`
+	Hash       string     `json:"hash"`
+	LogHeights []int      `json:"log_heights"`
+	Publics    [][]uint32 `json:"public_values"`
+	// The digests are absent if the statement has no periodic columns, or a fresh transcript.
+	PeriodicDigest string           `json:"periodic_digest,omitempty"`
+	StartDigest    string           `json:"transcript_start_digest,omitempty"`
+	ProofBytes     int              `json:"proof_bytes"`
+	VerifyMS       float64          `json:"verify_ms"`
+	Soundness      soundness.Report `json:"soundness"`
+}
+
+// verifyCircuit verifies a bare proof of a statement about a user's own circuit.
+func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
+	s, err := readDefinition(c.Circuit)
+	if err != nil {
+		return err
+	}
+	st, err := readStatement(c.Statement, s)
+	if errors.Is(err, system.ErrHeights) || errors.Is(err, system.ErrPublics) {
+		return fmt.Errorf("%w: %w", exit.ErrRejected, err) // such a statement has no proof
+	}
+	if err != nil {
+		return err
+	}
+	report, err := key.Analyse(s, st.LogHeights)
+	if err == nil {
+		err = soundness.CheckFloor(report, SecurityFloor(c.Floor, ""))
+	}
+	if _, below := errors.AsType[*soundness.BelowFloorError](err); below {
+		return fmt.Errorf("%w: %w", exit.ErrRejected, lowerFloor(err))
+	}
+	if err != nil {
+		return err
+	}
+	proof, err := fileio.ReadSized(c.Proof, "", definition.MaxProofBytes, readBareProof)
+	if err != nil {
+		return err
+	}
+	// A file that is not even a proof is rejected below, without the work of a commitment.
+	if _, err := s.Codec().Decode(proof, definition.MaxProofBytes); err == nil {
+		if err := commitToValues(s); err != nil {
+			return fmt.Errorf("%s: %w", c.Circuit, err)
+		}
+	}
+	start := time.Now()
+	if err := verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes); err != nil {
+		return err
+	}
+	r := circuitVerifyResult{
+		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
+		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: output.MillisSince(start), Soundness: report,
+	}
+	r.PeriodicDigest, r.StartDigest = statementDigests(st)
+	e.Log.Info("verified", "circuit", c.Circuit, "ms", r.VerifyMS, "bytes", r.ProofBytes)
+	if c.JSON {
+		return output.WriteJSON(e.Out, &r)
+	}
+	fmt.Fprintf(e.Out, "verified %s: %.1f ms, %d bytes\n", describeProtocol(s), r.VerifyMS, r.ProofBytes)
+	if r.PeriodicDigest != "" {
+		fmt.Fprintf(e.Out, "The statement supplies periodic columns, which are a part of the constraints. Check that they are yours: digest %s\n", r.PeriodicDigest)
+	}
+	if r.StartDigest != "" {
+		fmt.Fprintf(e.Out, "The statement supplies the start of the transcript: digest %s\n", r.StartDigest)
+	}
+	fmt.Fprint(e.Out, report)
+	return nil
+}
+
+// statementDigests identifies the two parts of a statement that a verdict does not list. Each
+// digest is BLAKE3 of a statement file that has nothing but that part.
+func statementDigests(st *verifier.Statement) (periodic, start string) {
+	digest := func(part *verifier.Statement) string {
+		return fmt.Sprintf("%x", blake3.Sum256(definition.EncodeStatement(part)))
+	}
+	if tables := len(st.Periodic); slices.ContainsFunc(st.Periodic, func(columns [][]field.Elem) bool { return len(columns) > 0 }) {
+		periodic = digest(&verifier.Statement{LogHeights: make([]int, tables), Publics: make([][]field.Elem, tables), Periodic: st.Periodic})
+	}
+	if len(st.Start.Sponge)+len(st.Start.Input)+len(st.Start.Output) > 0 {
+		start = digest(&verifier.Statement{Start: st.Start})
+	}
+	return periodic, start
+}
+
+func readBareProof(f io.ReaderAt, size int64) ([]byte, error) {
+	if size > definition.MaxProofBytes {
+		return nil, fmt.Errorf("%w: %w: %d bytes, but the limit is %d", exit.ErrRejected, codec.ErrTooLarge, size, definition.MaxProofBytes)
+	}
+	proof := make([]byte, size)
+	_, err := io.ReadFull(io.NewSectionReader(f, 0, size), proof)
+	return proof, err
+}
+
+// commitToValues computes the preprocessed commitment of a definition that has the values, and
+// compares it with the definition's own if there is one.
+func commitToValues(s *system.System) error {
+	if !definition.HasValues(s) {
+		return nil
+	}
+	if err := fitsMachine(proving.KeyBytes(s)); err != nil {
+		return err
+	}
+	dev, err := cli.CPU(0)
+	if err != nil {
+		return err
+	}
+	custom, err := proving.NewCustom(s, dev)
+	if err == nil {
+		custom.Release()
+	}
+	return err
+}

@@ -1,0 +1,72 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"runtime/debug"
+	"strings"
+
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/capacity/page"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// answerFlags are those of every command that simulates.
+type answerFlags struct {
+	HTML  string `name:"html" help:"Write the answer as a page with plots, too." placeholder:"FILE" type:"output"`
+	Seeds int    `help:"Runs behind each figure, 9 to 1000." default:"20"`
+	Seed  uint64 `help:"Where their luck comes from." default:"1"`
+	LoadSource
+}
+
+func (f *answerFlags) chance() capacity.Chance { return capacity.Chance{Seed: f.Seed, Seeds: f.Seeds} }
+
+// simulating is interruptible for work that is all small objects, which gcPercent would collect
+// for most of the time.
+func simulating() (context.Context, func()) {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(300)
+	}
+	return cli.SignalContext()
+}
+
+func (f *answerFlags) show(e *cli.Env, answer any, p *page.Page) error {
+	if f.HTML != "" {
+		if err := fileio.Write(f.HTML, p.HTML()); err != nil {
+			return err
+		}
+	}
+	if f.JSON {
+		return output.WriteJSON(e.Out, answer)
+	}
+	_ = output.Line(e.Out, 0, "%s", p.Headline) // a failed write shows again below
+	for _, s := range p.Sections {
+		if err := printSection(e.Out, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func printSection(w io.Writer, s page.Section) error {
+	if s.Title != "" {
+		fmt.Fprintln(w)
+		_ = output.Line(w, 0, "%s:", s.Title)
+	}
+	for _, text := range s.Text {
+		_ = output.Line(w, 0, "%s", text)
+	}
+	var heads []string
+	for _, h := range s.Heads {
+		heads = append(heads, strings.ToUpper(h))
+	}
+	t := output.NewTable(w, heads...)
+	for _, cells := range s.Rows {
+		t.Row(output.Cells(cells)...)
+	}
+	return t.Flush()
+}

@@ -1,0 +1,134 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/load"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+const (
+	// live names the cluster's own recording, liveSpan how much of it is taken without --since.
+	live     = "live"
+	liveSpan = 24 * time.Hour
+)
+
+// LoadSource says which cluster's load, and of which time.
+type LoadSource struct {
+	auditcmd.Range
+	remote.Flags
+}
+
+// read takes a time of a file, or of the cluster's recording.
+func (f *LoadSource) read(name string, of auditcmd.Range) (*load.Recording, error) {
+	period := of.Request()
+	if period.UntilMs != 0 && period.UntilMs <= period.SinceMs {
+		return nil, exit.UsageError(errors.New("--until: not after --since"))
+	}
+	if strings.EqualFold(strings.TrimSpace(name), live) {
+		return f.Fetch(period.SinceMs, period.UntilMs)
+	}
+	b, err := fileio.ReadJSON(name, load.MaxBytes, load.Format, load.ErrFormat)
+	if err != nil {
+		return nil, err
+	}
+	r, err := load.Decode(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return r.Between(period.SinceMs, period.UntilMs), nil
+}
+
+func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
+	r := &load.Recording{}
+	err := f.Call(func(ctx context.Context, to *node.Caller) error {
+		s, err := remote.ClusterStatus(ctx, to) // for the cluster's clock
+		if err != nil {
+			return err
+		}
+		r.ToMS = min(cmp.Or(untilMS, s.NowMs), s.NowMs)
+		sinceMS = cmp.Or(sinceMS, r.ToMS-liveSpan.Milliseconds())
+		early := max(sinceMS-(load.FleetEvery+time.Minute).Milliseconds(), 0) // for the fleet at the beginning
+		stream, err := to.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: early, UntilMs: untilMS}))
+		if err != nil {
+			return api.FromError(err)
+		}
+		defer stream.Close()
+		for stream.Receive() {
+			if err := r.Append(stream.Msg().Lines); err != nil {
+				return err
+			}
+			if voter := stream.Msg().Missing; voter != "" {
+				r.Missing = append(r.Missing, voter)
+			}
+		}
+		if err := stream.Err(); err != nil {
+			return api.FromError(err)
+		}
+		return r.Settle()
+	})
+	if err != nil {
+		return nil, err
+	}
+	return r.Between(sinceMS, untilMS), nil
+}
+
+// recordings reads --load and --rates. --since and --until are of the first that is a recording.
+func (f *questionFlags) recordings() (jobs, rates *load.Recording, err error) {
+	var ofRates auditcmd.Range
+	if _, absent := os.Stat(f.Load); absent != nil && strings.Contains(f.Load, "=") {
+		jobs, err = capacity.Generate(f.Load, f.For, f.Seed)
+		ofRates = f.Range
+	} else {
+		jobs, err = f.read(f.Load, f.Range)
+	}
+	if err != nil || f.Rates == "" {
+		return jobs, jobs, err
+	}
+	rates, err = f.read(f.Rates, ofRates)
+	return jobs, rates, err
+}
+
+type capacityRecordCmd struct {
+	Output string `short:"o" help:"Where it goes; - for standard output." required:"" placeholder:"FILE" type:"output"`
+	LoadSource
+}
+
+func (c *capacityRecordCmd) Help() string {
+	return "Voters keep eight days; without --since one is taken. No witness is in it, and no tenant's name.\n\n" +
+		"Examples:\n  rpp-node capacity record --data a --since 7d -o week.jsonl"
+}
+
+func (c *capacityRecordCmd) Run(e *cli.Env) error {
+	r, err := c.read(live, c.Range)
+	if err != nil {
+		return err
+	}
+	if err := fileio.WriteStream(c.Output, r.Write); err != nil {
+		return err
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, map[string]any{"file": c.Output, "jobs": len(r.Jobs), "from_ms": r.FromMS, "to_ms": r.ToMS, "missing": append([]string{}, r.Missing...)})
+	}
+	for _, voter := range r.Missing {
+		_ = output.Line(e.Out, 0, "no recording could be had of %s: jobs that ended while it led are missing", voter)
+	}
+	return output.Line(e.Out, 0, "wrote %s: %d jobs from %s to %s", c.Output, len(r.Jobs), output.Timestamp(r.FromMS), output.Timestamp(r.ToMS))
+}

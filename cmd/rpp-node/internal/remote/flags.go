@@ -1,0 +1,201 @@
+package remote
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/proto"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/transport"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// LongTimeout bounds the calls that wait for other nodes.
+const LongTimeout = 10 * time.Minute
+
+// Flags say as whom a command calls a cluster, and where.
+type Flags struct {
+	As   string   `help:"Directory with the identity to call as, made by 'rpp-node join'. Without it the operator of the voter in DATA, which is created on first use." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
+	API  []string `name:"api" help:"Nodes to call; one is enough. Without it those that the identity's directory names." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	Data string   `help:"Data directory of a node on this machine. The default is ./rpp-node if it holds a node, otherwise /var/lib/rpp." env:"RPP_DATA" placeholder:"DIR" type:"path"`
+	JSON bool     `help:"Print the answer as JSON."`
+
+	Timeout time.Duration `help:"How long to go on trying while nobody answers or leads." default:"30s"`
+
+	observer bool // see observing
+}
+
+// IdentityDir is the directory of the identity.
+func (f *Flags) IdentityDir() string {
+	if f.As != "" {
+		return f.As
+	}
+	return node.OperatorDir(f.DataDir())
+}
+
+func (f *Flags) DataDir() string {
+	if f.Data != "" {
+		return f.Data
+	}
+	return DefaultDataDir()
+}
+
+// Open makes the access. The caller closes it.
+func (f *Flags) Open() (*node.Caller, error) { return f.OpenWith(false) }
+
+// OpenWith is open; a patient caller waits when the cluster has too much to do.
+func (f *Flags) OpenWith(patient bool) (*node.Caller, error) {
+	with, err := f.Options()
+	if err != nil {
+		return nil, err
+	}
+	with.Patient = patient
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
+	defer cancel()
+	if f.As == "" {
+		return f.callLocally(ctx, with)
+	}
+	c, err := node.CallRenewed(ctx, with)
+	if errors.Is(err, node.ErrNotMember) {
+		return nil, fmt.Errorf("--as: %s: %w", f.As, identity.ErrNotJoined)
+	}
+	return c, err
+}
+
+// Options says how to call as the identity.
+func (f *Flags) Options() (node.Calling, error) {
+	addresses, err := f.addresses()
+	return node.Calling{Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP}, err
+}
+
+// addresses are those to call: the ones asked for, or what the node whose operator calls
+// knows of the voters; none leaves it to the identity's directory.
+func (f *Flags) addresses() ([]string, error) {
+	asked, err := ParseAddresses("--api", f.API)
+	if err != nil || len(asked) > 0 || f.As != "" {
+		return asked, err
+	}
+	own, err := node.ReadMembership(identity.OS, node.OperatorDir(f.DataDir()))
+	if err != nil {
+		return nil, nil
+	}
+	if m, err := node.ReadMembership(identity.OS, f.DataDir()); err == nil {
+		return append(own.Voters, m.Voters...), nil
+	}
+	return nil, nil
+}
+
+// ParseAddresses reads the addresses that a flag names, or its variable, which may come from a
+// file, with a line end.
+func ParseAddresses(flag string, list []string) (clean []string, err error) {
+	for _, text := range list {
+		if strings.TrimSpace(text) == "" {
+			continue
+		}
+		a, err := hosts.Address(text, false)
+		if err != nil {
+			return nil, exit.UsageError(fmt.Errorf("%s: %w", flag, err))
+		}
+		clean = append(clean, a)
+	}
+	return clean, nil
+}
+
+// ShellArgs are the flags that call as the same person, for commands to copy.
+func (f *Flags) ShellArgs() string {
+	to := ""
+	if len(f.API) > 0 {
+		to = " --api " + cli.ShellQuote(strings.Join(f.API, ","))
+	}
+	if f.As == "" {
+		return to + " --data " + cli.ShellQuote(f.DataDir())
+	}
+	return to + " --as " + cli.ShellQuote(f.As)
+}
+
+// Call runs what a command does with its access, until it is interrupted or its time is
+// over.
+func (f *Flags) Call(do func(context.Context, *node.Caller) error) error {
+	return f.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
+		ctx, cancel := context.WithTimeout(ctx, f.Timeout)
+		defer cancel()
+		return do(ctx, to)
+	})
+}
+
+// CallLong is calling for what waits for other nodes.
+func (f *Flags) CallLong(do func(context.Context, *node.Caller) error) error {
+	f.Timeout = max(f.Timeout, LongTimeout)
+	return f.Call(do)
+}
+
+// CallUnbounded is calling without an end.
+func (f *Flags) CallUnbounded(do func(context.Context, *node.Caller) error) error {
+	c, err := f.Open()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	err = do(ctx, c)
+	if err == nil && !c.Identity.Role.Node() && time.Until(c.Identity.NotAfter) < renewBefore {
+		// What was asked for is done; if this fails, the next call tries again.
+		if with, err := f.Options(); err == nil {
+			_, _ = node.Renew(ctx, with)
+		}
+	}
+	return ContextError(ctx, err)
+}
+
+// ContextError prefers an interruption to the error that it made.
+func ContextError(ctx context.Context, err error) error {
+	if err == nil || ctx.Err() == nil {
+		return err
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return ctx.Err()
+	}
+	if known := cli.InterruptError(""); errors.As(err, &known) {
+		return known
+	}
+	return cli.InterruptError("interrupted")
+}
+
+// Show prints an answer: as JSON, or in words.
+func (f *Flags) Show(e *cli.Env, m proto.Message, format string, args ...any) error {
+	if f.JSON {
+		return output.WriteJSON(e.Out, output.ProtoJSON(m))
+	}
+	_, err := fmt.Fprintf(e.Out, format+"\n", args...)
+	return err
+}
+
+// renewBefore is how long before its end a person's certificate is renewed by whatever
+// command is run: a third of the seven days that it lasts.
+const renewBefore = identity.PersonLifetimeDefault / 3
+
+// HealthTimeout is when a node that does not answer is unhealthy.
+const HealthTimeout = 5 * time.Second
+
+func ClusterStatus(ctx context.Context, c *node.Caller) (*rppv1.StatusResponse, error) {
+	resp, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	if err != nil {
+		return nil, api.FromError(err)
+	}
+	return resp.Msg, nil
+}

@@ -1,0 +1,50 @@
+package remote
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/health"
+)
+
+// healthPause is the time between two attempts of a command that waits for health.
+const healthPause = 250 * time.Millisecond
+
+// HealthWait is the flag of the commands that can wait for a healthy answer.
+type HealthWait struct {
+	WaitHealthy time.Duration `help:"Ask again until the answer is healthy, for at most this long (such as 5m). The last answer is printed, and the exit code is 0 if it is healthy, 20 if degraded, and 21 if unhealthy." placeholder:"DURATION"`
+}
+
+// Repeat calls try until it returns true, the time to wait is over, or ctx ends. It calls try
+// at least once, and lets the last call finish, so that the caller has a complete answer.
+func (w HealthWait) Repeat(ctx context.Context, try func() (done bool)) {
+	for end := time.Now().Add(w.WaitHealthy); !try() && time.Now().Before(end); {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(min(healthPause, time.Until(end))):
+		}
+	}
+}
+
+// RequireWorkers makes a status degraded while a worker takes no work yet. A worker that has
+// just started reports itself as healthy while it measures its devices, but a cluster without
+// another worker refuses jobs until it has finished.
+func RequireWorkers(s *rppv1.StatusResponse) {
+	if s.Capacity == nil { // The leader is of a release that does not report who takes work.
+		return
+	}
+	for _, m := range s.Members {
+		expected := m.Liveness == "alive" && !m.Draining && !m.Quarantined &&
+			slices.ContainsFunc(m.Devices, func(d *rppv1.Device) bool { return !d.Quarantined })
+		if !expected || slices.ContainsFunc(s.Capacity.Workers, func(w *rppv1.WorkerCapacity) bool { return w.Name == m.Name }) {
+			continue
+		}
+		s.Reasons = append(s.Reasons, m.Name+" does not take work yet")
+		if s.Health == health.Healthy.String() {
+			s.Health = health.Degraded.String()
+		}
+	}
+}

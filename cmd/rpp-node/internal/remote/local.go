@@ -1,0 +1,147 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"syscall"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+)
+
+// InstalledDataDir is the data directory of the systemd units and the container image.
+const InstalledDataDir = "/var/lib/rpp"
+
+// admissionTimeout bounds the creation of an operator, even for commands that wait much longer.
+const admissionTimeout = 30 * time.Second
+
+// DefaultDataDir is the data directory of the node on this machine when no flag or variable names one.
+func DefaultDataDir() string { return ChooseDataDir(config.Default().Node.Data, InstalledDataDir) }
+
+// ChooseDataDir prefers the local directory, which 'init' creates by default. It chooses the installed
+// directory if that holds a node, or may hold one that this user is not allowed to see.
+func ChooseDataDir(local, installed string) string {
+	if info, err := os.Stat(local); err == nil && info.IsDir() {
+		for _, dir := range []string{local, node.OperatorDir(local)} {
+			if _, err := node.ReadMembership(identity.OS, dir); !errors.Is(err, node.ErrNotMember) {
+				return local
+			}
+		}
+	}
+	_, err := node.ReadMembership(identity.OS, installed)
+	if errors.Is(err, node.ErrNotMember) || errors.Is(err, syscall.ENOTDIR) {
+		return local
+	}
+	return installed
+}
+
+// ReadOnly marks a command that only reads what every node may read. Such a command uses the
+// node's own identity if the data directory has no usable operator, so it needs no quorum.
+func (f *Flags) ReadOnly() *Flags {
+	f.observer = true
+	return f
+}
+
+// callLocally opens the access of a command without --as: as the operator in the data directory.
+// If that operator is missing or expired long ago, the node's identity stands in for it or, on a
+// voter, has the cluster admit it.
+func (f *Flags) callLocally(ctx context.Context, with node.Calling) (*node.Caller, error) {
+	data := f.DataDir()
+	open := node.CallRenewed
+	if f.observer { // Renewing can take the whole timeout when there is no quorum.
+		open = renewBriefly
+	}
+	c, err := open(ctx, with)
+	switch {
+	case errors.Is(err, syscall.ENOTDIR):
+		return nil, NotDirectoryError(data)
+	case errors.Is(err, fs.ErrPermission):
+		return nil, exit.UsageError(fmt.Errorf("%w; run the command as root or as the owner of %s, or name your own identity with --as or RPP_IDENTITY", err, data))
+	case !errors.Is(err, node.ErrNotMember) && !errors.Is(err, node.ErrEnded):
+		return c, err
+	}
+	m, missing := node.ReadMembership(identity.OS, data)
+	switch {
+	case missing != nil && errors.Is(err, node.ErrEnded):
+		return nil, err
+	case errors.Is(missing, node.ErrNotMember):
+		return nil, f.NoIdentity()
+	case missing != nil:
+		return nil, missing
+	case m.Role != identity.Voter.String() && m.Role != identity.Worker.String():
+		return nil, exit.UsageError(fmt.Errorf("%s holds an identity with the role %s and no node: use --as %s", data, m.Role, cli.ShellQuote(data)))
+	case f.observer:
+		with.Dir = data
+		return node.Call(with)
+	case m.Role == identity.Worker.String():
+		return nil, exit.UsageError(fmt.Errorf("%s is the data directory of a worker, which has no operator: run the command on a voter, or name an identity with --as or RPP_IDENTITY", data))
+	}
+	return admitOperator(ctx, data, with)
+}
+
+// renewBriefly is node.CallRenewed for a command that can do without the renewal.
+func renewBriefly(ctx context.Context, with node.Calling) (*node.Caller, error) {
+	ctx, cancel := context.WithTimeout(ctx, HealthTimeout)
+	defer cancel()
+	return node.CallRenewed(ctx, with)
+}
+
+// NoIdentity is the error of a data directory that holds neither an operator nor a node.
+func (f *Flags) NoIdentity() error {
+	return exit.UsageError(fmt.Errorf("no identity in %s: name one with --as or RPP_IDENTITY, or the data directory of a voter with --data or RPP_DATA", f.IdentityDir()))
+}
+
+// admitOperator gives a voter's data directory an operator, as 'rpp-node renew --data' does.
+func admitOperator(ctx context.Context, data string, with node.Calling) (*node.Caller, error) {
+	unlock, err := lockOperator(data)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if c, err := node.Call(with); err == nil {
+		return c, nil // A command that ran at the same time has created it.
+	}
+	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
+	defer cancel()
+	_, err = node.Readmit(ctx, data, with)
+	switch {
+	case fault.Is(err, fault.CodeRevoked):
+		return nil, err
+	case err != nil:
+		return nil, fmt.Errorf("%s has no valid operator identity, and the cluster did not issue one: %w. "+
+			"This needs a quorum: repeat the command, or 'rpp-node renew --data %s', when a majority of voters runs. "+
+			"'rpp-node cluster status' and 'rpp-node cluster members' work without a quorum", data, err, cli.ShellQuote(data))
+	}
+	return node.Call(with)
+}
+
+// lockOperator waits until no other command creates the operator of a data directory. Two commands
+// at once could leave the key of one beside the certificate of the other.
+func lockOperator(data string) (unlock func(), err error) {
+	dir := node.OperatorDir(data)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	f, err := os.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(fmt.Errorf("lock %s: %w", dir, err), f.Close())
+	}
+	return func() { f.Close() }, nil
+}
+
+// NotDirectoryError is said of a data directory that is a file: such as this program, where it was
+// built into the current directory, which has the name of the default.
+func NotDirectoryError(data string) error {
+	return exit.UsageError(fmt.Errorf("%s is a file: name a directory with --data", data))
+}

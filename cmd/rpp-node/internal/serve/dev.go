@@ -1,0 +1,192 @@
+package serve
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"text/tabwriter"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/local"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/worker"
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/devices"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/webconsole"
+)
+
+// DevCmd runs a cluster in one process.
+type DevCmd struct {
+	Voters  int    `help:"Voters." default:"3"`
+	Workers int    `help:"Workers." default:"2"`
+	Threads int    `help:"Worker threads of each device; 0 divides all cores among them." default:"0"`
+	Data    string `help:"Directory to keep the cluster in: started again, it goes on there. Without it a temporary one, removed at the end." placeholder:"DIR" type:"path"`
+	JSON    bool   `help:"Print addresses and identities as JSON."`
+}
+
+func (c *DevCmd) Help() string {
+	return "Everything is as on separate machines (certificates, encrypted gossip, stores, device processes), on free ports\n" +
+		"of loopback. Runs until SIGTERM or SIGINT.\n\n" +
+		"Examples:\n" +
+		"  rpp-node dev\n" +
+		"  rpp-node dev --voters 1 --workers 1 --data devcluster"
+}
+
+// devResult is what the command prints.
+type devResult struct {
+	Cluster   string    `json:"cluster"`
+	Data      string    `json:"data" type:"path"`
+	Nodes     []devNode `json:"nodes"`
+	API       []string  `json:"api"`
+	Operator  string    `json:"operator"`
+	Validator string    `json:"validator"`
+	Console   string    `json:"console"`
+}
+
+type devNode struct {
+	Name string `json:"name"`
+	API  string `json:"api"`
+	HTTP string `json:"http"`
+}
+
+// devTenant is whose jobs the validator of 'rpp-node dev' submits.
+const devTenant = "dev"
+
+func (c *DevCmd) Run(e *cli.Env) error {
+	if c.Voters < 1 || c.Voters > 9 || c.Workers < 0 || c.Workers > 16 {
+		return exit.UsageError(fmt.Errorf("--voters: %d, want 1 to 9; --workers: %d, want 0 to 16", c.Voters, c.Workers))
+	}
+	dir := c.Data
+	if dir == "" {
+		temporary, err := os.MkdirTemp("", "rpp-dev-")
+		if err != nil {
+			return exit.StartUpError(err)
+		}
+		defer os.RemoveAll(temporary)
+		dir = temporary
+	}
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	o, err := LocalOptions(e, dir, "dev", c.Voters, c.Workers, c.Threads)
+	if err != nil {
+		return err
+	}
+	o.Log = c.log(e)
+	cluster, err := local.Start(ctx, o)
+	if err != nil {
+		return exit.StartUpError(err)
+	}
+	defer cluster.Close()
+	v, err := cluster.Validator(ctx, devTenant)
+	if err != nil {
+		return exit.StartUpError(err)
+	}
+	v.Close()
+	address, end, err := webconsole.ServeLocal(ctx, e, dir, cluster.Addresses())
+	if err != nil {
+		return err
+	}
+	defer end()
+	r := devResult{
+		Cluster: "dev", Data: dir, API: cluster.Addresses(), Operator: node.OperatorDir(filepath.Join(dir, "voter-1")), Validator: filepath.Join(dir, "validator-"+devTenant),
+		Console: address,
+	}
+	for _, name := range cluster.Names() {
+		n := cluster.Node(name)
+		r.Nodes = append(r.Nodes, devNode{name, n.APIAddress(), n.HTTPAddress()})
+	}
+	if err := c.print(e, &r); err != nil {
+		return err
+	}
+	return awaitEnd(ctx, cluster)
+}
+
+// log is the nodes' log: what is wrong, or what --log-level asks for.
+func (c *DevCmd) log(e *cli.Env) func(string) *slog.Logger {
+	l := config.Log{Level: "warn", Format: "text"}
+	if e.LogLevel != "off" {
+		l.Level = e.LogLevel
+	}
+	return func(node string) *slog.Logger { return nodeLog(e, l).With("node", node) }
+}
+
+func (c *DevCmd) print(e *cli.Env, r *devResult) error {
+	if c.JSON {
+		return output.WriteJSON(e.Out, r)
+	}
+	w := tabwriter.NewWriter(e.Out, 0, 0, 2, ' ', 0)
+	for _, n := range r.Nodes {
+		fmt.Fprintf(w, "%s\tAPI %s\tstatus http://%s/status/cluster\n", n.Name, n.API, n.HTTP)
+	}
+	fmt.Fprintln(w, "the console, for one browser:", r.Console)
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(e.Out, "the cluster runs; to call it from another terminal:\n"+
+		"  export RPP_API=%s\n"+
+		"  rpp-node cluster status --as %s\n"+
+		"  rpp-node validator proofs submit --as %s --family pruning --witness block.json --wait -o block.proof\n",
+		strings.Join(r.API, ","), cli.ShellQuote(r.Operator), cli.ShellQuote(r.Validator))
+	return err
+}
+
+// awaitEnd waits for a signal, or for a node that cannot go on.
+func awaitEnd(ctx context.Context, c *local.Cluster) error {
+	faulted := make(chan error, len(c.Names()))
+	for _, name := range c.Names() {
+		n := c.Node(name)
+		go func() {
+			select {
+			case <-n.Faulted():
+				if fault.Is(n.Fault(), fault.CodeRevoked) {
+					return // on purpose: the others go on
+				}
+				faulted <- fmt.Errorf("%s cannot go on: %w", n.Name(), n.Fault())
+			case <-ctx.Done():
+			}
+		}()
+	}
+	select {
+	case err := <-faulted:
+		return err
+	case <-ctx.Done():
+		return nil
+	}
+}
+
+// LocalOptions are those of a cluster in this process, whose device processes are this
+// program.
+func LocalOptions(e *cli.Env, dir, name string, voters, workers, threadsEach int) (local.Options, error) {
+	dev, err := cli.CPU(threadsEach)
+	if err != nil {
+		return local.Options{}, err
+	}
+	s := devices.Share{Threads: dev.Workers()}
+	if threadsEach == 0 {
+		s.Threads = max(s.Threads/max(workers, 1), 1)
+	}
+	// Nodes that come and go on purpose complain of each other; who wants to hear it says so.
+	log := func(node string) *slog.Logger {
+		if e.LogLevel == "off" {
+			return slog.New(slog.DiscardHandler)
+		}
+		return nodeLog(e, config.Log{Level: e.LogLevel, Format: "text"}).With("node", node)
+	}
+	progress := terminal.NewNotes(e.Err)
+	return local.Options{
+		Dir: dir, Cluster: name, Voters: voters, Workers: workers, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log,
+		Device: func(ctx context.Context, node string, i int) (worker.Device, error) {
+			return devices.Open(ctx, fmt.Sprintf("%s/%d", node, i), e.Device, s, log(node))
+		},
+		Reference: func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log("reference")) },
+		Progress:  progress.Say,
+	}, nil
+}

@@ -1,0 +1,152 @@
+package serve
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// configFile is the configuration in a data directory.
+const configFile = "config.toml"
+
+// PortsBehind is how many ports follow the one of --listen.
+const PortsBehind = 2
+
+// nodeFlags say which node a command is about: a configuration, and what the command line
+// puts over it.
+type nodeFlags struct {
+	Data      string `help:"Data directory (rpp-node if nothing names one)." env:"RPP_DATA" placeholder:"DIR" type:"path"`
+	Config    string `help:"Configuration file; without it DATA/config.toml if it is there, else the defaults (docs/configuration.md)." env:"RPP_CONFIG" placeholder:"FILE" type:"path"`
+	Name      string `help:"The node's name; the host's if nothing gives one."`
+	Listen    string `help:"Address of the API; gossip has the port after it, local status pages the one after that." placeholder:"HOST:PORT"`
+	Advertise string `help:"Host that others dial, if it is not the one listened on." placeholder:"HOST"`
+}
+
+// load reads the configuration and puts the flags over it.
+func (f *nodeFlags) load() (config.Config, error) {
+	c, err := f.read()
+	if err != nil {
+		return c, err
+	}
+	if f.Data != "" {
+		c.Node.Data = f.Data
+	}
+	if c.Node.Data, err = cli.ExpandHome(c.Node.Data); err != nil {
+		return c, exit.UsageError(fmt.Errorf("node.data: %w", err))
+	}
+	if err := applyOverrides(&c); err != nil {
+		return c, err
+	}
+	if f.Name != "" {
+		c.Node.Name = f.Name
+	}
+	if c.Node.Name == "" {
+		c.Node.Name = hostName()
+	}
+	if f.Listen != "" {
+		if err := listenOn(&c.Listen, f.Listen); err != nil {
+			return c, err
+		}
+	}
+	if f.Advertise != "" {
+		host, err := hosts.Host(f.Advertise)
+		if err == nil && hosts.Unspecified(host) {
+			err = fmt.Errorf("%q names no host that others can dial", host)
+		}
+		if err != nil {
+			return c, exit.UsageError(fmt.Errorf("--advertise: %w", err))
+		}
+		c.Listen.AdvertiseAPI = withHost(c.Listen.API, host)
+		c.Listen.AdvertiseGossip = withHost(c.Listen.Gossip, host)
+	}
+	return c, c.Check()
+}
+
+// read reads the configuration file.
+func (f *nodeFlags) read() (config.Config, error) {
+	file := f.Config
+	if file == "" {
+		file = f.ownFile()
+	}
+	r, err := os.Open(file)
+	if errors.Is(err, fs.ErrNotExist) && f.Config == "" {
+		return config.Default(), nil
+	}
+	if errors.Is(err, syscall.ENOTDIR) && f.Config == "" {
+		return config.Config{}, remote.NotDirectoryError(filepath.Dir(file))
+	}
+	if err != nil {
+		return config.Config{}, exit.UsageError(fmt.Errorf("--config: %w", err))
+	}
+	defer r.Close()
+	c, err := config.Read(r)
+	if err != nil {
+		return c, fmt.Errorf("%s: %w", file, err)
+	}
+	return c, nil
+}
+
+// ownFile is where the data directory has its configuration.
+func (f *nodeFlags) ownFile() string {
+	data := f.Data
+	if data == "" {
+		data = config.Default().Node.Data
+	}
+	return filepath.Join(data, configFile)
+}
+
+// hostName is the host's name in the form that nodes' names have, or "node".
+func hostName() string {
+	name, _ := os.Hostname()
+	name, _, _ = strings.Cut(strings.ToLower(name), ".")
+	if !config.Name.MatchString(name) {
+		return "node"
+	}
+	return name
+}
+
+// listenOn sets the three addresses that follow from one.
+func listenOn(l *config.Listen, address string) error {
+	clean, err := hosts.Address(address, true)
+	if err != nil {
+		return exit.UsageError(fmt.Errorf("--listen: %w", err))
+	}
+	host, text, _ := net.SplitHostPort(clean)
+	port, err := strconv.ParseUint(text, 10, 16)
+	if err != nil || port == 0 || port > 65535-PortsBehind {
+		return exit.UsageError(fmt.Errorf("--listen: port %q: want 1 to %d, for the two after it are used as well", text, 65535-PortsBehind))
+	}
+	at := func(host string, port uint64) string { return net.JoinHostPort(host, strconv.FormatUint(port, 10)) }
+	pages := "127.0.0.1" // plain HTTP never leaves the machine
+	if ip := net.ParseIP(host); ip != nil && ip.IsLoopback() {
+		pages = host
+	}
+	l.API, l.Gossip, l.HTTP = at(host, port), at(host, port+1), at(pages, port+2)
+	return nil
+}
+
+// withHost is an address at another host.
+func withHost(address, host string) string {
+	_, port, _ := net.SplitHostPort(address)
+	return net.JoinHostPort(host, port)
+}
+
+// advertised is where others reach an address of this node.
+func advertised(listen, advertise string) string {
+	if advertise != "" {
+		return advertise
+	}
+	return listen
+}

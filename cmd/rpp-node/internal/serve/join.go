@@ -1,0 +1,161 @@
+package serve
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/transport"
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
+)
+
+// joinTimeout bounds the asking for a certificate.
+const joinTimeout = 60 * time.Second
+
+// JoinCmd joins a cluster.
+type JoinCmd struct {
+	nodeFlags
+	Token string `arg:"" help:"Token of 'rpp-node cluster token create'; - reads it from standard input."`
+	JSON  bool   `help:"Print the result as JSON."`
+	entranceFlags
+}
+
+// entranceFlags name where the voters are reached, besides the addresses that a token or a data
+// directory names.
+type entranceFlags struct {
+	Peers []string `help:"Addresses of voters' APIs, or of a TCP load balancer before them; one is enough. Needed when the voters cannot be reached at their own addresses, or have all moved at once." env:"RPP_PEERS" placeholder:"HOST:PORT,..."`
+	API   []string `name:"api" help:"Like --peers, but used only for joining. A worker or a person keeps the addresses that it joined with." env:"RPP_API" placeholder:"HOST:PORT,..."`
+}
+
+// entrances lists the addresses to join through.
+func (f *entranceFlags) entrances() ([]string, error) {
+	peers, err := remote.ParseAddresses("--peers", f.Peers)
+	if err != nil {
+		return nil, err
+	}
+	api, err := remote.ParseAddresses("--api", f.API)
+	return append(peers, api...), err
+}
+
+func (c *JoinCmd) Help() string {
+	return "The token says which cluster, and in which role. A node (voter, worker) gets a data directory that 'start' or\n" +
+		"'worker' runs from; a person (validator, operator, auditor) gets a directory for --as.\n\n" +
+		"Examples:\n" +
+		"  rpp-node join \"$TOKEN\" --data b --name b --listen 127.0.0.1:7410\n" +
+		"  rpp-node join - --data me < token\n" +
+		"  rpp-node join \"$TOKEN\" --data me --api balancer.example.org:443"
+}
+
+// tokenFileMax bounds what holds a token: in UTF-16 it takes twice its length.
+const tokenFileMax = 2*identity.MaxTokenBytes + 64
+
+// readToken reads a token as it arrives from files, mails and terminals: in another
+// encoding, in quotes, broken into lines.
+func readToken(text string) (identity.Token, error) {
+	if !strings.Contains(text, "\x00") { // a shell's $(...) drops the zeros of UTF-16, and the marks stay
+		text = strings.TrimPrefix(strings.TrimPrefix(text, "\xff\xfe"), "\xfe\xff")
+	}
+	b, err := plaintext.UTF8([]byte(text))
+	if err != nil {
+		return identity.Token{}, fault.New(fault.CodeToken, "join token: %w", err)
+	}
+	return identity.ParseToken(strings.Trim(strings.Join(strings.Fields(string(b)), ""), `"'`))
+}
+
+// joinResult is what the command prints.
+type joinResult struct {
+	Cluster string `json:"cluster"`
+	Role    string `json:"role"`
+	Name    string `json:"name"`
+	ChainID uint64 `json:"chain_id"`
+	Data    string `json:"data"`
+}
+
+func (c *JoinCmd) Run(e *cli.Env) error {
+	if c.Token == "-" {
+		b, err := fileio.Read("-", tokenFileMax)
+		if err != nil {
+			return err
+		}
+		c.Token = string(b)
+	}
+	t, err := readToken(c.Token)
+	if err != nil {
+		return err
+	}
+	peers, err := c.entrances()
+	if err != nil {
+		return err
+	}
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	var m *node.Membership
+	var data, next string
+	if t.Role.Node() {
+		k, err := c.load()
+		if err != nil {
+			return err
+		}
+		data = k.Node.Data
+		if m, err = c.joinNode(ctx, t, k, peers); err != nil {
+			return err
+		}
+		next = fmt.Sprintf("rpp-node %s --data %s", commandOf(t.Role), cli.ShellQuote(data))
+	} else {
+		if data = c.Data; data == "" {
+			data = t.Role.String()
+		}
+		if m, err = join(ctx, t, node.Joining{Data: data, Peers: peers}); err != nil {
+			return err
+		}
+		next = "rpp-node cluster status --as " + cli.ShellQuote(data)
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, &joinResult{Cluster: m.Cluster, Role: m.Role, Name: m.Name, ChainID: m.ChainID, Data: data})
+	}
+	fmt.Fprintf(e.Out, "joined cluster %s as %s; the identity is in %s\nnext: %s\n", m.Cluster, t.Role.One(), data, next)
+	return nil
+}
+
+// commandOf is the command that runs a node of a role.
+func commandOf(r identity.Role) string {
+	if r == identity.Worker {
+		return "worker"
+	}
+	return "start"
+}
+
+// joinNode spends a token for a node and keeps its configuration.
+func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config, peers []string) (*node.Membership, error) {
+	m, err := join(ctx, t, node.Joining{
+		Data: k.Node.Data, Name: k.Node.Name, Peers: peers,
+		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
+	})
+	if err != nil {
+		return nil, err
+	}
+	_, err = f.keep(k, identity.OS)
+	return m, err
+}
+
+// join spends a token.
+func join(ctx context.Context, t identity.Token, j node.Joining) (*node.Membership, error) {
+	if err := notMember(j.Data); err != nil && !j.Again {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	defer cancel()
+	j.Token, j.Version, j.Disk, j.Now, j.Rand, j.Dial = t, buildinfo.Version, identity.OS, time.Now, rand.Reader, transport.TCP
+	return node.Join(ctx, j)
+}

@@ -1,0 +1,266 @@
+package serve
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"runtime/debug"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cluster/transport"
+	"rpp-node/cluster/worker"
+	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/devices"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/gpu"
+)
+
+// StartCmd runs a voter.
+type StartCmd struct {
+	runFlags
+	Devices *int `help:"Device processes of this voter; none by default." placeholder:"N" signed:""`
+}
+
+func (c *StartCmd) Help() string {
+	return "Runs until SIGTERM or SIGINT, which let what runs on its devices finish; a second one ends it at once.\n\n" +
+		"Examples:\n" +
+		"  rpp-node start --data a\n" +
+		"  rpp-node start --data b --name b --listen 127.0.0.1:7410 --join \"$(rpp-node cluster token create voter --data a)\""
+}
+
+func (c *StartCmd) Run(e *cli.Env) error { return c.run(e, identity.Voter, c.Devices) }
+
+// WorkerCmd runs a worker.
+type WorkerCmd struct {
+	runFlags
+	Devices *int `help:"Device processes; one by default." placeholder:"N" signed:""`
+}
+
+func (c *WorkerCmd) Help() string {
+	return "Runs until SIGTERM or SIGINT, which let what runs on its devices finish; a second one ends it at once. SIGUSR1\n" +
+		"says that the machine will be taken away soon (a spot instance): what cannot be proved in time is handed back.\n\n" +
+		"Examples:\n" +
+		"  rpp-node worker --data w --name w --listen 127.0.0.1:7430 --join \"$(rpp-node cluster token create worker --data a)\"\n" +
+		"  rpp-node worker --data w --devices 2 --threads 8 --memory 16GiB\n" +
+		"  rpp-node worker --data w --device cuda:0"
+}
+
+func (c *WorkerCmd) Run(e *cli.Env) error { return c.run(e, identity.Worker, c.Devices) }
+
+// runFlags say how a node is run.
+type runFlags struct {
+	nodeFlags
+	entranceFlags
+	Join    string        `help:"Token to join with, if the data directory belongs to no cluster yet. A pool worker that the leader has removed joins again with it." env:"RPP_JOIN" placeholder:"TOKEN"`
+	Threads *int          `help:"Worker threads of each device; all cores divided among them by default." placeholder:"N"`
+	Memory  cli.ByteSize  `help:"Most memory of each device, such as 4GiB; three quarters of the machine's divided among them by default."`
+	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for devices to finish when told to stop." default:"1m"`
+	Signal  string        `name:"reclaim-signal" help:"Signal that announces that the machine will be taken away." enum:"USR1,USR2,HUP" default:"USR1"`
+	Notice  time.Duration `name:"reclaim-notice" help:"How long after that signal the machine stays." default:"2m"`
+	JSON    bool          `help:"Print addresses as JSON."`
+}
+
+func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
+	k, err := f.load()
+	if err != nil {
+		return err
+	}
+	if deviceCount != nil {
+		k.Devices.Count = *deviceCount
+	}
+	if f.Threads != nil {
+		k.Devices.Threads = *f.Threads
+	}
+	if f.Memory != 0 {
+		k.Devices.Memory = config.Bytes(f.Memory)
+	}
+	if err := k.Check(); err != nil {
+		return err
+	}
+	if err := devices.ChooseGPUs(&k.Devices, e.Device); err != nil {
+		return err
+	}
+	if err := f.belong(e, role, k); err != nil {
+		return err
+	}
+	if lacks := f.lacks(k); lacks != "" {
+		fmt.Fprintln(e.Err, "warning:", lacks)
+	}
+	for {
+		err := runNode(e, k, f)
+		if !fault.Is(err, fault.CodeRetired) || f.Join == "" {
+			return err
+		}
+		fmt.Fprintf(e.Err, "%s; joining again\n", fault.Of(err).Message)
+		if err := f.rejoin(k); err != nil {
+			return err
+		}
+	}
+}
+
+// rejoin has a pool worker that the leader retired join again with its token.
+func (f *runFlags) rejoin(k config.Config) error {
+	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	if err != nil {
+		return err
+	}
+	t, err := readToken(f.Join)
+	if err != nil {
+		return err
+	}
+	peers, err := f.entrances()
+	if err != nil {
+		return err
+	}
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	_, err = join(ctx, t, node.Joining{
+		Data: k.Node.Data, Name: m.Name, Peers: peers, Again: true,
+		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
+	})
+	return err
+}
+
+// belong makes sure that the data directory is that of a node of the role, joining if it is
+// nobody's yet.
+func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error {
+	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	switch {
+	case errors.Is(err, node.ErrNotMember) && f.Join != "":
+		t, err := readToken(f.Join)
+		if err != nil {
+			return err
+		}
+		if t.Role != role {
+			return exit.UsageError(fmt.Errorf("--join: the token is for %s, this command runs %s", t.Role.One(), role.One()))
+		}
+		peers, err := f.entrances()
+		if err != nil {
+			return err
+		}
+		ctx, stop := cli.SignalContext()
+		defer stop()
+		_, err = f.joinNode(ctx, t, k, peers)
+		return err
+	case errors.Is(err, node.ErrNotMember) && interrupted(k.Node.Data):
+		return fmt.Errorf("%s: 'rpp-node init' or 'join' was interrupted: run it again: %w", k.Node.Data, err)
+	case err != nil:
+		return fmt.Errorf("%s: %w", k.Node.Data, err)
+	case m.Role != role.String():
+		return exit.UsageError(fmt.Errorf("%s holds a %s of cluster %s, this command runs a %s", k.Node.Data, m.Role, m.Cluster, role))
+	case f.Join != "":
+		// A service's command line has it for good, so one that has been used is no mistake.
+		if t, err := readToken(f.Join); err == nil && t.Cluster != m.Cluster {
+			return exit.UsageError(fmt.Errorf("--join: the token is for cluster %s, and %s belongs to cluster %s: name another directory with --data", t.Cluster, k.Node.Data, m.Cluster))
+		}
+		fmt.Fprintf(e.Err, "--join is not used: %s is node %s of cluster %s already; to join as another node, name a new directory with --data\n", k.Node.Data, m.Name, m.Cluster)
+	}
+	return nil
+}
+
+// nodeAddresses is what a node that runs prints.
+type nodeAddresses struct {
+	Node    string `json:"node"`
+	Role    string `json:"role"`
+	Cluster string `json:"cluster"`
+	ID      string `json:"id"`
+	API     string `json:"api"`
+	Gossip  string `json:"gossip"`
+	HTTP    string `json:"http"`
+	PID     int    `json:"pid"`
+}
+
+// runNode runs a node until a signal or a fault ends it.
+func runNode(e *cli.Env, k config.Config, f *runFlags) error {
+	signals := listenForSignals(f.Signal)
+	defer signals.stop()
+	peers, err := remote.ParseAddresses("--peers", f.Peers)
+	if err != nil {
+		return err
+	}
+	n, err := openNode(e, k, peers)
+	if err != nil {
+		return err
+	}
+	m := n.Membership()
+	a := nodeAddresses{
+		Node: n.Name(), Role: m.Role, Cluster: m.Cluster, ID: n.ID().String(), API: n.APIAddress(), Gossip: n.GossipAddress(), HTTP: n.HTTPAddress(), PID: os.Getpid(),
+	}
+	if f.JSON {
+		err = output.WriteJSON(e.Out, &a)
+	} else {
+		_, err = fmt.Fprintf(e.Out, "%s (%s of cluster %s) runs: API %s, gossip %s, status http://%s/status/node\n", a.Node, a.Role, a.Cluster, a.API, a.Gossip, a.HTTP)
+	}
+	if err != nil {
+		e.Log.Warn("nobody reads where the node runs", "error", err) // it serves all the same
+	}
+	return errors.Join(signals.await(e, n, f), n.Close())
+}
+
+// openNode starts a node.
+func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(100) // a node holds little that is live, and makes no proofs itself
+	}
+	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	if err != nil {
+		return nil, err
+	}
+	if err := host.CheckNotRunning(k.Node.Data); err != nil {
+		return nil, exit.StartUpError(err)
+	}
+	log := nodeLog(e, k.Log).With("node", m.Name)
+	cards, about := devices.NodeGPUs(k.Devices, log)
+	s := devices.Shares(k.Devices, m.Role == identity.Worker.String(), len(cards))
+	name := func(i int) string { return fmt.Sprintf("%s/%d", m.Name, i) }
+	for i := range cards {
+		about.Devices[i].Name = name(s.Count + i)
+	}
+	s.Keys = int64(k.Store.KeyCache)
+	n, err := node.Open(context.Background(), node.Config{
+		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
+		Listen: hosts.Listen, Dial: transport.TCP,
+		Device: func(ctx context.Context, i int) (worker.Device, error) {
+			if i < s.Count {
+				return devices.Open(ctx, name(i), e.CPUDevice(), s, log)
+			}
+			card, s := cards[i-s.Count], s
+			s.GPURoom = gpu.Room(card)
+			return devices.Open(ctx, name(i), card.Name, s, log)
+		},
+		Reference: func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
+		Devices:   s.Count + len(cards), GPUs: about, Peers: peers,
+	})
+	if err != nil {
+		return nil, exit.StartUpError(err)
+	}
+	return n, nil
+}
+
+// nodeLog is a node's structured log.
+func nodeLog(e *cli.Env, l config.Log) *slog.Logger {
+	var level slog.Level
+	if err := level.UnmarshalText([]byte(l.Level)); err != nil {
+		level = slog.LevelInfo // Check has seen it
+	}
+	if e.LogLevel == "debug" {
+		level = slog.LevelDebug
+	}
+	o := &slog.HandlerOptions{Level: level}
+	if l.Format == "json" {
+		return slog.New(withoutRepeats(slog.NewJSONHandler(e.Err, o)))
+	}
+	return slog.New(withoutRepeats(slog.NewTextHandler(e.Err, o)))
+}

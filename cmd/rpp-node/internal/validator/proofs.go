@@ -1,0 +1,321 @@
+package validator
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
+)
+
+// proofsCmd is a validator's business with proofs.
+type proofsCmd struct {
+	Submit  proofsSubmitCmd  `cmd:"" help:"Ask for a proof of a witness."`
+	Get     proofsGetCmd     `cmd:"" help:"Show a job."`
+	Watch   proofsWatchCmd   `cmd:"" help:"Follow a job until its end."`
+	List    proofsListCmd    `cmd:"" help:"List jobs, newest first."`
+	Cancel  proofsCancelCmd  `cmd:"" help:"Take a request back."`
+	Fetch   proofsFetchCmd   `cmd:"" help:"Fetch a released proof."`
+	Verify  proofsVerifyCmd  `cmd:"" help:"Have a node verify a proof file or a bundle; exit 1 if it rejects it."`
+	Preload proofsPreloadCmd `cmd:"" help:"Have every node hold the keys of all or some families."`
+}
+
+// jobFlags name a job.
+type jobFlags struct {
+	Job    string `arg:"" optional:"" help:"Identifier of the job, 64 hexadecimal digits, or its first ones, 8 at least."`
+	Key    string `name:"idempotency-key" help:"In its place: the key that it was submitted with." placeholder:"KEY"`
+	Tenant string `help:"With the key, of an operator or auditor: whose." placeholder:"TENANT"`
+}
+
+// Identifiers of jobs, and how many jobs are looked through for one that is cut.
+const (
+	jobDigits      = 64
+	jobDigitsLeast = 8
+	jobsSearched   = 20_000
+)
+
+// check refuses what names no job, before anybody is asked.
+func (j *jobFlags) check() error {
+	j.Job = strings.ToLower(strings.Trim(strings.TrimSpace(j.Job), ".…"))
+	switch n := len(j.Job); {
+	case (j.Job == "") == (j.Key == ""):
+		return exit.UsageError(fmt.Errorf("name a job, by its identifier or with --idempotency-key"))
+	case j.Job == "":
+		return nil
+	case n < jobDigitsLeast || n > jobDigits || strings.Trim(j.Job, "0123456789abcdef") != "":
+		return exit.UsageError(fmt.Errorf("job %s: want %d hexadecimal digits, or the first %d at least", plaintext.Quote(j.Job), jobDigits, jobDigitsLeast))
+	}
+	return nil
+}
+
+// id finds the identifier; it is nil if the job is named by its key.
+func (j *jobFlags) id(ctx context.Context, from *node.Caller) ([]byte, error) {
+	if err := j.check(); err != nil || j.Job == "" {
+		return nil, err
+	}
+	if len(j.Job) == jobDigits {
+		return hex.DecodeString(j.Job)
+	}
+	jobs, err := (&proofsListCmd{Limit: jobsSearched}).list(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	var found []byte
+	for _, job := range jobs {
+		switch {
+		case !strings.HasPrefix(hex.EncodeToString(job.Id), j.Job):
+		case found != nil:
+			return nil, exit.UsageError(fmt.Errorf("job %s: several begin so, such as %x and %x", j.Job, found, job.Id))
+		default:
+			found = job.Id
+		}
+	}
+	if found == nil {
+		return nil, fault.New(fault.CodeNoJob, "no job begins with %s", j.Job)
+	}
+	return found, nil
+}
+
+// get finds the job.
+func (j *jobFlags) get(ctx context.Context, from *node.Caller) (*rppv1.Job, error) {
+	id, err := j.id(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant}))
+	if err == nil && id != nil {
+		err = node.SameJob(id, resp.Msg.Job)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg.Job, nil
+}
+
+// StateName is a job's state in words.
+func StateName(s rppv1.JobState) string { return output.EnumName(s.Descriptor(), s.Number()) }
+
+// JobError is why a job that has ended has no proof.
+func JobError(j *rppv1.Job) error {
+	switch {
+	case j.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(j.State):
+		return nil
+	case j.State == rppv1.JobState_JOB_STATE_CANCELLED:
+		return fmt.Errorf("%w: job %x was cancelled", exit.ErrRejected, j.Id)
+	}
+	f := &fault.Error{Kind: fault.KindOf(fault.Code(j.Code)), Code: fault.Code(j.Code), Message: fmt.Sprintf("job %x is %s: %s", j.Id, StateName(j.State), j.Reason), Remedy: j.Remedy}
+	if f.Kind == 0 {
+		f.Kind = fault.Internal
+	}
+	return f
+}
+
+// printJob prints all that is known of a job.
+func printJob(w io.Writer, j *rppv1.Job) error {
+	s := j.GetSpec()
+	fmt.Fprintf(w, "%x\n", j.Id)
+	t := output.NewTable(w)
+	t.Row("  state", StateName(j.State))
+	t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
+	if s.GetVersion() != 0 {
+		t.Row("  circuit", fmt.Sprintf("version %d", s.Version))
+	}
+	if s.GetWeakness() != "" {
+		t.Row("  warning", fmt.Sprintf("version %d is superseded: %s", s.Version, s.Weakness))
+	}
+	t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
+	t.Row("  accepted", output.Timestamp(j.AcceptedMs))
+	if j.FinishedMs != 0 {
+		t.Row("  finished", fmt.Sprintf("%s (after %s)", output.Timestamp(j.FinishedMs), time.Duration(j.FinishedMs-j.AcceptedMs)*time.Millisecond))
+	}
+	t.Row("  attempts", fmt.Sprintf("%d, revived %d times", j.Attempts, j.Revived))
+	if j.Device != "" {
+		t.Row("  device", j.Device)
+	}
+	if j.Decision != "" {
+		t.Row("  decision", j.Decision)
+	}
+	if j.Code != "" {
+		t.Row("  code", j.Code)
+		t.Row("  reason", j.Reason)
+		t.Row("  remedy", j.Remedy)
+	}
+	if len(j.ProofDigest) > 0 {
+		t.Row("  proof", fmt.Sprintf("%x, %d bytes, %d receipts", j.ProofDigest, j.ProofBytes, len(j.Receipts)))
+	}
+	values := offline.StatementOf(s)
+	if err := t.Flush(); err != nil || len(values) == 0 {
+		return err
+	}
+	fmt.Fprintln(w, "public values")
+	return offline.PrintStatement(w, values)
+}
+
+type proofsGetCmd struct {
+	remote.Flags
+	jobFlags
+	Timeline bool   `help:"Show who did which step when. With it or --trace, --json prints job and timeline."`
+	Trace    string `help:"Write the timeline as a Chrome trace, which Perfetto and chrome://tracing draw." placeholder:"FILE" type:"output"`
+}
+
+func (c *proofsGetCmd) Help() string {
+	return "Examples:\n  rpp-node validator proofs get 9f2c... --as me\n  rpp-node validator proofs get --idempotency-key block-17 --as me --json\n" +
+		"  rpp-node validator proofs get 9f2c... --timeline --trace job.json --as me"
+}
+
+func (c *proofsGetCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		job, err := c.get(ctx, to)
+		if err != nil {
+			return err
+		}
+		if c.Timeline || c.Trace != "" {
+			return c.withTimeline(ctx, e, to, job.Id)
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(job))
+		}
+		return printJob(e.Out, job)
+	})
+}
+
+type proofsListCmd struct {
+	remote.Flags
+	Tenant string `help:"Only of this tenant."`
+	State  string `help:"Only in this state: accepted, running, assembled, released, failed, cancelled or quarantined." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
+	Family string `help:"Only of this family."`
+	Limit  int    `help:"Most jobs to list." default:"100"`
+}
+
+func (c *proofsListCmd) Help() string {
+	return "Example:\n  rpp-node validator proofs list --state running --as me"
+}
+
+func (c *proofsListCmd) Run(e *cli.Env) error {
+	if c.Limit < 1 {
+		return exit.UsageError(fmt.Errorf("--limit: %d, want 1 or more", c.Limit))
+	}
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		jobs, err := c.list(ctx, to)
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			out := []any{}
+			for _, j := range jobs {
+				out = append(out, output.ProtoJSON(j))
+			}
+			return output.WriteJSON(e.Out, out)
+		}
+		t := output.NewTable(e.Out, "JOB", "FAMILY", "STATE", "ACCEPTED", "ATTEMPTS", "DEVICE", "PROOF")
+		for _, j := range jobs {
+			size := ""
+			if j.ProofBytes > 0 {
+				size = output.Bytes(j.ProofBytes)
+			}
+			t.Row(output.Cell{Long: hex.EncodeToString(j.Id), Short: output.ShortHex(j.Id)}, j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size)
+		}
+		return t.Flush()
+	})
+}
+
+func (c *proofsListCmd) list(ctx context.Context, from *node.Caller) ([]*rppv1.Job, error) {
+	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: rppv1.JobState(rppv1.JobState_value["JOB_STATE_"+strings.ToUpper(c.State)])}
+	var jobs []*rppv1.Job
+	for {
+		req.Limit = uint32(min(c.Limit-len(jobs), api.ListCountMax))
+		resp, err := from.Jobs.List(ctx, connect.NewRequest(req))
+		if err != nil {
+			return nil, err
+		}
+		jobs = append(jobs, resp.Msg.Jobs...)
+		if req.Page = resp.Msg.NextPage; req.Page == "" || len(jobs) >= c.Limit {
+			return jobs, nil
+		}
+	}
+}
+
+type proofsCancelCmd struct {
+	remote.Flags
+	jobFlags
+}
+
+func (c *proofsCancelCmd) Help() string {
+	return "A job that others have asked for too goes on for them.\n\nExample:\n  rpp-node validator proofs cancel 9f2c... --as me"
+}
+
+func (c *proofsCancelCmd) Run(e *cli.Env) error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		id, err := c.id(ctx, to)
+		if err != nil {
+			return err
+		}
+		resp, err := to.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id, IdempotencyKey: c.Key, Tenant: c.Tenant}))
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg.Job))
+		}
+		_, err = fmt.Fprintf(e.Out, "job %x is %s\n", resp.Msg.Job.Id, StateName(resp.Msg.Job.State))
+		return err
+	})
+}
+
+type proofsFetchCmd struct {
+	remote.Flags
+	jobFlags
+	Out string `short:"o" help:"Proof file to write." required:"" type:"output"`
+}
+
+func (c *proofsFetchCmd) Help() string {
+	return "Example:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me"
+}
+
+func (c *proofsFetchCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		job, err := c.get(ctx, to)
+		if err != nil {
+			return err
+		}
+		if err := fetchProof(ctx, to, job, c.Out); err != nil {
+			return err
+		}
+		offline.WarnSuperseded(e.Err, c.Out, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(job))
+		}
+		_, err = fmt.Fprintf(e.Out, "wrote %s: %d bytes\n", c.Out, job.ProofBytes)
+		return err
+	})
+}
+
+// fetchProof writes a job's proof to a file, if it is one.
+func fetchProof(ctx context.Context, from *node.Caller, job *rppv1.Job, file string) error {
+	b, err := from.FetchProof(ctx, job)
+	if err != nil {
+		return err
+	}
+	if err := fileio.Write(file, b); err != nil {
+		return fmt.Errorf("the proof is released and can be fetched again: %w", err)
+	}
+	return nil
+}

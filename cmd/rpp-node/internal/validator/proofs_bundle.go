@@ -1,0 +1,139 @@
+package validator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"sync"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
+)
+
+// runBundle is submit for a chain of witnesses.
+func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
+	if n := len(c.Children); c.Witness != "" || n < 1 || n > bundle.MaxChildren {
+		return exit.UsageError(fmt.Errorf("--bundle: %d files, want 1 to %d, and no --witness", n, bundle.MaxChildren))
+	}
+	to, err := c.OpenWith(true)
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+	n := terminal.NewNotes(e.Err)
+	defer n.Clear()
+	n.Say(fmt.Sprintf("checking %d witnesses", len(c.Children)))
+	variants, witnesses, err := loadChain(c.Family, c.Children)
+	if err != nil {
+		return c.nameChild(err)
+	}
+	c.Family = variants[0].Family
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	chain, err := c.proveBundle(ctx, n, to, witnesses)
+	switch n.Clear(); {
+	case err != nil && ctx.Err() != nil:
+		return cli.InterruptError("interrupted; what was accepted goes on, and the same command finds it")
+	case err != nil:
+		return c.nameChild(remote.ContextError(ctx, err))
+	}
+	for i, job := range chain.Children[:min(len(chain.Children), len(variants))] {
+		if s := job.GetSpec(); s != nil {
+			node.Describe(s, cmp.Or(s.Version, variants[i].Version)) // A node of an earlier release names no version.
+			offline.WarnSuperseded(e.Err, offline.ChildName(i), s.Version, s.Weakness, offline.RemedyOfJob)
+		}
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, output.ProtoJSON(chain))
+	}
+	for i, job := range chain.Children {
+		fmt.Fprintf(e.Out, "child %d: job %x is %s\n", i+1, job.Id, StateName(job.State))
+	}
+	_, err = fmt.Fprintf(e.Out, "bundle of %d is %s: from %x to %x\n", len(chain.Children), StateName(chain.State), chain.Before, chain.After)
+	return err
+}
+
+// nameChild says which file an error is about.
+func (c *proofsSubmitCmd) nameChild(err error) error {
+	var child *bundle.ChildError
+	if errors.As(err, &child) {
+		return fmt.Errorf("%s: %w", c.Children[child.Child-1], err)
+	}
+	return err
+}
+
+// loadChain reads witnesses on all cores, and refuses them before any is proved if they are no chain.
+// It also returns the variant of each witness. family may be empty.
+func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, error) {
+	variants := make([]*circuit.Variant, len(files))
+	witnesses, stated, errs := make([][]byte, len(files)), make([]bundle.Statement, len(files)), make([]error, len(files))
+	var all sync.WaitGroup
+	cores := runtime.GOMAXPROCS(0)
+	for core := range cores {
+		all.Go(func() {
+			for i := core; i < len(files); i += cores {
+				p, err := offline.LoadWitness(family, files[i])
+				if errs[i] = err; err == nil {
+					witnesses[i], stated[i] = p.Witness.Binary(), bundle.Statement{Family: p.Variant.Family, Variant: p.Variant.Name}
+					stated[i].Publics, errs[i] = p.Publics()
+					variants[i] = p.Variant
+				}
+			}
+		})
+	}
+	all.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return nil, nil, err
+	}
+	_, err := bundle.Check(stated)
+	return variants, witnesses, err
+}
+
+func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *node.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+	count := len(witnesses)
+	submitting, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
+	defer cancel()
+	ids, err := to.SubmitBundle(submitting, c.request(to, nil), witnesses, func(k int) { n.Say(fmt.Sprintf("%d of %d accepted", k, count)) })
+	if err != nil {
+		return nil, err
+	}
+	if c.Wait || c.Out != "" {
+		file, err := to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
+			job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
+				n.Say(fmt.Sprintf("child %d of %d, %s", child, count, jobNote(j)))
+				return nil
+			})
+			if err != nil {
+				return nil, err
+			}
+			return job, JobError(job)
+		})
+		if err == nil && c.Out != "" {
+			err = fileio.Write(c.Out, file)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	asking, done := context.WithTimeout(ctx, c.Timeout)
+	defer done()
+	resp, err := to.Jobs.GetBundle(asking, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
+}

@@ -1,0 +1,255 @@
+package validator
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
+)
+
+type proofsSubmitCmd struct {
+	remote.Flags
+	Family   string   `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
+	Witness  string   `help:"Witness file, JSON or binary; - for standard input." placeholder:"FILE" type:"path"`
+	Bundle   bool     `help:"Instead of --witness: the files that follow are a chain, each beginning where the one before ends. They are proved side by side, into one file. Implies --retry."`
+	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order."`
+	Profile  string   `help:"production, production-fast, fast or bench." default:"production"`
+	Hash     string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
+	ChainID  *uint64  `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
+	Key      string   `name:"idempotency-key" help:"Name of the request: submitting it again finds the same job." placeholder:"KEY"`
+	Tenant   string   `help:"Of an operator: whose job it is." placeholder:"TENANT"`
+	Retry    bool     `help:"Wait as the cluster asks to when it has too much to do, or no device for the job; otherwise that is an error that says when to try again."`
+	Wait     bool     `help:"Wait until the proof is released."`
+	Out      string   `short:"o" help:"Proof file to write; implies --wait." placeholder:"FILE" type:"output"`
+}
+
+func (c *proofsSubmitCmd) Help() string {
+	return "When it returns, the job survives the loss of any minority of voters.\n\n" +
+		"Examples:\n" +
+		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
+		"  rpp-node validator proofs submit --family pruning --witness block.json --wait -o block.proof --as me\n" +
+		"  rpp-node validator proofs submit --family pruning --witness block.json --idempotency-key block-17 --as me --json\n" +
+		"  rpp-node validator proofs submit --family state --bundle segment-*.bin -o block.bundle --as me"
+}
+
+func (c *proofsSubmitCmd) Run(e *cli.Env) error {
+	switch {
+	case c.Bundle:
+		return c.runBundle(e)
+	case len(c.Children) > 0:
+		return exit.UsageError(fmt.Errorf("unexpected argument %s: one witness goes after --witness, several after --bundle", plaintext.Quote(c.Children[0])))
+	case c.Witness == "":
+		return exit.UsageError(errors.New("missing flags: --witness=FILE"))
+	}
+	family, witness, err := offline.ReadWitness(c.Family, c.Witness)
+	if errors.Is(err, exit.ErrRejected) { // The cluster would answer with this code.
+		return fault.New(fault.CodeWitness, "%s", err)
+	} else if err != nil {
+		return err
+	}
+	c.Family = family
+	to, err := c.OpenWith(c.Retry)
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	return remote.ContextError(ctx, c.run(ctx, e, to, witness))
+}
+
+func (c *proofsSubmitCmd) request(to *node.Caller, witness []byte) *rppv1.SubmitRequest {
+	return &rppv1.SubmitRequest{
+		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash,
+		ChainId: *cmp.Or(c.ChainID, &to.Membership.ChainID), IdempotencyKey: c.Key, Tenant: c.Tenant,
+	}
+}
+
+func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *node.Caller, witness []byte) error {
+	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
+	defer cancel()
+	resp, err := to.Submit(submitting, c.request(to, witness))
+	if ctx.Err() != nil {
+		return cli.InterruptError("interrupted before the cluster had answered: it may have the job; see 'rpp-node validator proofs list" + c.ShellArgs() + "'")
+	}
+	if err != nil {
+		return err
+	}
+	job := resp.Job
+	offline.WarnSuperseded(e.Err, c.Witness, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
+	if !c.Wait && c.Out == "" {
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
+		}
+		if !resp.Existing && noWorker(submitting, to) {
+			defer fmt.Fprintln(e.Err, waitsForWorker)
+		}
+		known := ""
+		if resp.Existing {
+			known = ", known already"
+		}
+		_, err := fmt.Fprintf(e.Out, "job %x is %s%s\n", job.Id, StateName(job.State), known)
+		return err
+	}
+	id := job.Id
+	if job, err = watchJob(ctx, e.Err, to, id); err == nil {
+		err = c.finish(ctx, e, to, id, job)
+	}
+	if err != nil && ctx.Err() != nil {
+		return c.goesOn(id)
+	}
+	return err
+}
+
+// goesOn says what an interruption leaves to be done: the cluster has the job.
+func (c *proofsSubmitCmd) goesOn(id []byte) error {
+	out := c.Out
+	if out == "" || out == "-" {
+		out = "FILE"
+	}
+	return cli.InterruptError(fmt.Sprintf("interrupted; job %x goes on. Once it is released, fetch its proof:\n  rpp-node validator proofs watch %x%s\n  rpp-node validator proofs fetch %x -o %s%s",
+		id, id, c.ShellArgs(), id, cli.ShellQuote(out), c.ShellArgs()))
+}
+
+// finish shows a job that has ended and fetches its proof.
+func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *node.Caller, id []byte, job *rppv1.Job) error {
+	if err := node.SameJob(id, job); err != nil {
+		return err
+	}
+	if c.JSON {
+		if err := output.WriteJSON(e.Out, output.ProtoJSON(job)); err != nil {
+			return err
+		}
+	}
+	if err := JobError(job); err != nil {
+		return err
+	}
+	if c.Out != "" {
+		if err := fetchProof(ctx, to, job, c.Out); err != nil {
+			return err
+		}
+	}
+	if c.JSON {
+		return nil
+	}
+	_, err := fmt.Fprintf(e.Out, "job %x is released after %s: %d bytes, %d receipts\n", job.Id, time.Duration(job.FinishedMs-job.AcceptedMs)*time.Millisecond, job.ProofBytes, len(job.Receipts))
+	return err
+}
+
+// watchJob follows a job to its end and shows how it gets on.
+func watchJob(ctx context.Context, show io.Writer, to *node.Caller, id []byte) (*rppv1.Job, error) {
+	n := terminal.NewNotes(show)
+	defer n.Clear()
+	looking, stop := context.WithCancel(ctx)
+	var looks sync.WaitGroup
+	defer looks.Wait()
+	defer stop()
+	started := false
+	return to.Watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
+		n.Say(jobNote(j))
+		if waits := j.State == rppv1.JobState_JOB_STATE_ACCEPTED; !waits {
+			stop()
+		} else if !started {
+			started = true
+			looks.Go(func() { lookForWorkers(looking, n, to) })
+		}
+		return nil
+	})
+}
+
+// workerPause lies between two looks for workers.
+const workerPause = 5 * time.Second
+
+const waitsForWorker = "no worker is connected; the job waits for one"
+
+// lookForWorkers says so when there is nobody who could prove, and when there is again.
+func lookForWorkers(ctx context.Context, n *terminal.Notes, to *node.Caller) {
+	for missing := false; ; {
+		none := noWorker(ctx, to)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case none && !missing:
+			n.Say(waitsForWorker)
+		case missing && !none:
+			n.Say("a worker is connected")
+		}
+		missing = none
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(workerPause):
+		}
+	}
+}
+
+// noWorker tells whether no node has a device. If nobody says, it is no.
+func noWorker(ctx context.Context, to *node.Caller) bool {
+	s, err := remote.ClusterStatus(ctx, to)
+	return err == nil && !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return m.Liveness == "alive" && len(m.Devices) > 0 })
+}
+
+// jobNote is a job's state on one line.
+func jobNote(j *rppv1.Job) string {
+	s := fmt.Sprintf("job %s: %s", output.ShortHex(j.Id), StateName(j.State))
+	if j.Device != "" {
+		s += " on " + j.Device
+	}
+	if j.Attempts > 1 {
+		s += fmt.Sprintf(", attempt %d", j.Attempts)
+	}
+	if j.Decision != "" {
+		s += ": " + j.Decision
+	}
+	return s
+}
+
+type proofsWatchCmd struct {
+	remote.Flags
+	jobFlags
+}
+
+func (c *proofsWatchCmd) Help() string {
+	return "Ends with the job: exit 0 if it is released, otherwise as its code says. With --json one line for each change.\n\n" +
+		"Example:\n  rpp-node validator proofs watch 9f2c... --as me"
+}
+
+func (c *proofsWatchCmd) Run(e *cli.Env) error {
+	return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
+		job, err := c.get(ctx, to)
+		if err != nil {
+			return err
+		}
+		lines := json.NewEncoder(e.Out)
+		job, err = to.Watch(ctx, [32]byte(job.Id), func(j *rppv1.Job) error {
+			if c.JSON {
+				return lines.Encode(output.ProtoJSON(j))
+			}
+			_, err := fmt.Fprintln(e.Out, jobNote(j))
+			return err
+		})
+		if ctx.Err() != nil {
+			return cli.InterruptError("interrupted; the job goes on")
+		}
+		if err != nil {
+			return err
+		}
+		return JobError(job)
+	})
+}

@@ -1,0 +1,85 @@
+package validator
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+)
+
+// withTimeline shows a job with its timeline, or writes that to a file.
+func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *node.Caller, id []byte) error {
+	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	if err != nil {
+		return err
+	}
+	m := resp.Msg
+	if m.Timeline == nil {
+		fmt.Fprintln(e.Err, "no timeline: the job had no device, or the voter that led at its end is away or of an earlier release")
+	}
+	if c.Trace != "" && m.Timeline != nil {
+		b, err := ChromeTrace(m.Timeline)
+		if err == nil {
+			err = fileio.Write(c.Trace, b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if c.JSON {
+		return output.WriteJSON(e.Out, output.ProtoJSON(m))
+	}
+	if err := printJob(e.Out, m.Job); err != nil || !c.Timeline || len(m.Timeline.GetSpans()) == 0 {
+		return err
+	}
+	fmt.Fprintln(e.Out)
+	return printTimeline(e.Out, m.Timeline)
+}
+
+// printTimeline prints a line for each span, and one for a device's run of like steps with the pauses between them.
+func printTimeline(w io.Writer, line *rppv1.Timeline) error {
+	var spans []*rppv1.Span
+	latest, pause := map[string]*rppv1.Span{}, map[string]*rppv1.Span{}
+	for _, s := range line.Spans {
+		s = proto.CloneOf(s)
+		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+		if s.Name == "coordinate" {
+			spans, pause[s.Device] = append(spans, s), s
+			continue
+		}
+		between := pause[s.Device]
+		delete(pause, s.Device)
+		if run := latest[s.Device]; s.Kind == "step" && run.GetName() == s.Name && run.GetReason() == s.Reason && run != nil {
+			spans = slices.DeleteFunc(spans, func(x *rppv1.Span) bool { return x == between })
+			run.DurationUs, run.Shards = s.StartUs+s.DurationUs-run.StartUs, append(run.Shards, s.Shards...)
+			run.SentBytes, run.ReceivedBytes = run.SentBytes+s.SentBytes, run.ReceivedBytes+s.ReceivedBytes
+			continue
+		}
+		spans, latest[s.Device] = append(spans, s), s
+	}
+	ms := func(us int64) string { return fmt.Sprintf("%.1f", float64(us)/1000) }
+	t := output.NewTable(w, "AT MS", "TOOK MS", "DEVICE", "WHAT", "SHARDS", "BYTES", "NOTE")
+	for _, s := range spans {
+		slices.Sort(s.Shards)
+		size, note := "", s.Reason
+		if n := s.SentBytes + s.ReceivedBytes; n > 0 {
+			size = output.Bytes(n)
+		}
+		if s.Kind == "lease" {
+			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
+		}
+		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(s.Name, s.Kind), strings.Trim(fmt.Sprint(slices.Compact(s.Shards)), "[]"), size, note)
+	}
+	return t.Flush()
+}

@@ -1,0 +1,130 @@
+package validator
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/container"
+	"rpp-node/prover/key"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/proving"
+)
+
+// proofsVerifyCmd has a node verify a proof file or a bundle.
+type proofsVerifyCmd struct {
+	remote.Flags
+	Proof      string `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
+	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Refuse superseded circuit versions below N. The cluster's own minimum applies too."`
+
+	keys derive.Keeper
+}
+
+func (c *proofsVerifyCmd) Help() string {
+	return "The node that is asked verifies, by the cluster's key; 'rpp-node verify' does the same here, offline. " +
+		"A bundle is sent child by child, and its links are checked here.\n\n" +
+		"Examples:\n  rpp-node validator proofs verify block.proof --as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me"
+}
+
+func (c *proofsVerifyCmd) Run(e *cli.Env) error {
+	in, err := fileio.Open(c.Proof)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	if bundle.Is(in.Head) {
+		return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
+			r, err := node.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
+				return bundle.VerifyStream(in.Reader, each)
+			}, func(f *container.File) (*rppv1.VerifyResponse, error) {
+				ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+				defer cancel()
+				return c.ask(ctx, to, f.Encode(), true)
+			})
+			if err != nil {
+				return err
+			}
+			return c.print(e, r)
+		})
+	}
+	b, err := in.ReadAll(api.ProofBytesMax)
+	if err != nil {
+		return err
+	}
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		r, err := c.ask(ctx, to, b, false)
+		if err != nil {
+			return err
+		}
+		return c.print(e, r)
+	})
+}
+
+// ask has the node verify one proof file.
+func (c *proofsVerifyCmd) ask(ctx context.Context, to *node.Caller, file []byte, child bool) (*rppv1.VerifyResponse, error) {
+	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child}))
+	if err != nil {
+		return nil, err
+	}
+	r, s := resp.Msg, resp.Msg.Spec
+	if !r.Accepted || s.GetVersion() != 0 {
+		return r, nil
+	}
+	// A node of an earlier release neither names the version nor knows the minimum.
+	if len(s.GetKeyFingerprint()) != len(key.Digest{}) {
+		return nil, fault.New(fault.CodeInternal, "the answer names no key")
+	}
+	vk, err := c.keys.Named(s.Family, s.Variant, s.Profile, s.Hash, key.Digest(s.KeyFingerprint))
+	if err != nil {
+		return nil, err
+	}
+	node.Describe(s, vk.Version)
+	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
+		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
+	}
+	return r, nil
+}
+
+func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
+	out := e.Out
+	if c.JSON {
+		if err := output.WriteJSON(e.Out, output.ProtoJSON(r)); err != nil {
+			return err
+		}
+		out = io.Discard // Warnings still go to standard error.
+	}
+	if !r.Accepted {
+		return &fault.Error{Kind: fault.Rejected, Code: fault.Code(r.Code), Message: fmt.Sprintf("%s: %s", c.Proof, r.Reason)}
+	}
+	if len(r.Children) == 0 {
+		offline.WarnSuperseded(e.Err, c.Proof, r.Spec.Version, r.Spec.Weakness, offline.RemedyOfProof)
+		return printVerdict(out, "verified", &rppv1.VerifiedChild{Spec: r.Spec, VerifyMs: r.VerifyMs, ProvenBits: r.ProvenBits})
+	}
+	fmt.Fprintf(out, "verified a bundle of %d proofs: from %x to %x\n", len(r.Children), r.Before, r.After)
+	for i, child := range r.Children {
+		offline.WarnSuperseded(e.Err, offline.ChildName(i), child.Spec.Version, child.Spec.Weakness, offline.RemedyOfProof)
+		if err := printVerdict(out, offline.ChildName(i)+":", child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func printVerdict(w io.Writer, lead string, r *rppv1.VerifiedChild) error {
+	s, bits := r.Spec, math.Floor(r.ProvenBits*100)/100 // Bits are never rounded up.
+	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %.2f bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
+	return offline.PrintStatement(w, offline.StatementOf(s))
+}

@@ -1,0 +1,114 @@
+package validator
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// Cmd is what a validator does with a cluster.
+type Cmd struct {
+	Proofs proofsCmd `cmd:"" help:"Submit, watch and fetch proofs."`
+	VRF    vrfCmd    `cmd:"" name:"vrf" help:"Keys of a validator: rotate, inspect, export, sign."`
+	Health healthCmd `cmd:"" help:"Say how a node, or the cluster, is: exit 0 healthy, 20 degraded, 21 unhealthy."`
+}
+
+// healthCmd is made for probes.
+type healthCmd struct {
+	HTTP string   `help:"Local status port of a node, to ask for that node's health." placeholder:"HOST:PORT" default:"127.0.0.1:7402" env:"RPP_HTTP"`
+	As   string   `help:"Ask for the whole cluster's health instead, as this identity." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
+	API  []string `name:"api" help:"With --as: nodes to call." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	JSON bool     `help:"Print the answer as JSON."`
+	remote.HealthWait
+}
+
+func (c *healthCmd) Help() string {
+	return "A node that does not answer within five seconds is unhealthy. With --http the exit code is that of the node itself: a voter " +
+		"also prints the problems of the cluster, but stays healthy while only workers are missing. With --as it is that of the cluster.\n\n" +
+		"Examples:\n" +
+		"  rpp-node validator health --http 127.0.0.1:7402\n" +
+		"  rpp-node validator health --http 127.0.0.1:7402 --wait-healthy 5m\n" +
+		"  rpp-node validator health --as me --json"
+}
+
+func (c *healthCmd) Run(e *cli.Env) error {
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	ask := c.askNode
+	if c.As != "" {
+		ask = c.askCluster
+	}
+	var h health.Health
+	var err error
+	c.Repeat(ctx, func() bool {
+		ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout)
+		defer cancel()
+		h, err = ask(ctx)
+		return err == nil && h.Level == health.Healthy || exit.IsUsageError(err)
+	})
+	switch {
+	case exit.IsUsageError(err):
+		return err
+	case c.WaitHealthy > 0 && ctx.Err() != nil:
+		return remote.ContextError(ctx, ctx.Err())
+	case err != nil:
+		h = health.Health{Level: health.Unhealthy, Reasons: []string{exit.Explain(err)}}
+	}
+	if c.JSON {
+		err = output.WriteJSON(e.Out, &h)
+	} else {
+		err = remote.PrintHealth(e.Out, h)
+	}
+	if code := h.Level.ExitCode(); err == nil && code != exit.OK {
+		return exit.Status(code)
+	}
+	return err
+}
+
+// askNode reads a node's own judgement from its status pages.
+func (c *healthCmd) askNode(ctx context.Context) (h health.Health, err error) {
+	address, err := hosts.Address(c.HTTP, false)
+	if err != nil {
+		return h, exit.UsageError(fmt.Errorf("--http: %w", err))
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/health", nil)
+	if err != nil {
+		return h, exit.UsageError(fmt.Errorf("--http: %w", err))
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return h, err
+	}
+	defer resp.Body.Close()
+	if err := json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&h); err != nil {
+		return h, fmt.Errorf("%s answers what is no health (HTTP %d): %w", c.HTTP, resp.StatusCode, err)
+	}
+	return h, nil
+}
+
+// askCluster asks a node about the whole cluster.
+func (c *healthCmd) askCluster(ctx context.Context) (h health.Health, err error) {
+	f := remote.Flags{As: c.As, API: c.API}
+	to, err := f.Open()
+	if err != nil {
+		return h, exit.UsageError(err)
+	}
+	defer to.Close()
+	s, err := remote.ClusterStatus(ctx, to)
+	if err != nil {
+		return h, err
+	}
+	if c.WaitHealthy > 0 {
+		remote.RequireWorkers(s)
+	}
+	return health.OfStatus(s)
+}

@@ -1,0 +1,210 @@
+package validator
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/cmd/rpp-node/internal/votekey"
+)
+
+// vrfCmd is about a validator's keys: for its VRF, and for its votes.
+type vrfCmd struct {
+	Rotate  vrfRotateCmd  `cmd:"" help:"Make new keys and register their roots; they serve two epochs later."`
+	Inspect vrfInspectCmd `cmd:"" help:"Show the keys that are registered, and which of them are here."`
+	Export  vrfExportCmd  `cmd:"" help:"Write what others must know of the keys, without secrets."`
+	Sign    vrfSignCmd    `cmd:"" help:"Sign a vote; no leaf of a key ever signs twice."`
+}
+
+// votekeys are the caller's keys, beside the identity that registers them.
+func votekeys(f *remote.Flags) votekey.Dir {
+	return votekey.Dir{Path: filepath.Join(f.IdentityDir(), "validator"), Disk: identity.OS}
+}
+
+// holdFolder keeps other processes out of a folder that it makes if need be. The lock ends with
+// the process.
+func holdFolder(path string) (done func(), err error) {
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		return nil, err
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil {
+		f.Close()
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return func() { f.Close() }, nil
+}
+
+// registered lists what the caller has registered, by epoch.
+func registered(ctx context.Context, to *node.Caller) ([]*rppv1.ValidatorKeys, error) {
+	resp, err := to.Keys.ListValidators(ctx, connect.NewRequest(&rppv1.ListValidatorsRequest{Own: true}))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg.Validators, nil
+}
+
+type vrfRotateCmd struct {
+	remote.Flags
+	Epoch  *uint64 `help:"The chain's present epoch; without it the one after that of the last rotation." placeholder:"N"`
+	Revoke string  `help:"Revoke the former keys at once, for this reason: they were seen by others. Until the new ones serve there are none." placeholder:"REASON"`
+}
+
+func (c *vrfRotateCmd) Help() string {
+	return "The new keys serve from two epochs later on, and the former ones no more from then. " +
+		"The secrets stay in the folder 'validator' beside the identity: keep a copy of it. " +
+		"The keys belong to the identity that runs the command, so an operator cannot rotate a validator's keys.\n\n" +
+		"With --revoke the keys are always new. If the epoch already has keys, those are revoked too, and the new keys take the next epoch.\n\n" +
+		"Examples:\n" +
+		"  rpp-node validator vrf rotate --epoch 812 --as me\n" +
+		"  rpp-node validator vrf rotate --epoch 812 --revoke 'disk was stolen' --as me --json"
+}
+
+func (c *vrfRotateCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		// A timer and a person may rotate at once: the second finds what the first has made.
+		done, err := holdFolder(votekeys(&c.Flags).Path)
+		if err != nil {
+			return err
+		}
+		defer done()
+		r, err := votekeys(&c.Flags).Rotate(ctx, keyRegistry{to}, c.Epoch, c.Revoke, rand.Reader)
+		if errors.Is(err, votekey.ErrEpoch) {
+			return exit.UsageError(fmt.Errorf("--%w", err))
+		}
+		if err != nil {
+			return err
+		}
+		owner := fmt.Sprintf("%s-%.16s", to.Identity.Role, to.Identity.ID)
+		if to.Identity.Role != identity.Validator {
+			fmt.Fprintf(e.Err, "warning: these are the keys of %s, which is not a validator. No validator's keys were rotated or revoked: "+
+				"to do that, run this command with --as and the validator's directory.\n", owner)
+		}
+		if c.Epoch != nil && r.Keys.GetEpoch() != *c.Epoch {
+			fmt.Fprintf(e.Err, "note: epoch %d already had keys, so the new keys are registered for epoch %d\n", r.Keys.GetEpoch()-1, r.Keys.GetEpoch())
+		}
+		former := "no others were registered"
+		switch {
+		case r.Unchanged:
+			former = "they were already registered, and nothing has changed"
+		case r.Revoked > 0:
+			former = fmt.Sprintf("%d former ones are revoked", r.Revoked)
+		case r.Earlier > 0 && c.Revoke != "":
+			former = "the former ones are revoked"
+		case r.Earlier > 0:
+			former = "the former ones serve until then"
+		}
+		return c.Show(e, r.RegisterValidatorResponse, "keys of    %s\npublic key %x\nvrf root   %x\nthey serve from epoch %d on; %s",
+			owner, r.Keys.GetPublicKey(), r.Keys.GetVrfRoot(), r.Keys.GetServesFrom(), former)
+	})
+}
+
+// keyRegistry is the cluster's record of the caller's keys.
+type keyRegistry struct{ to *node.Caller }
+
+func (r keyRegistry) Registered(ctx context.Context) ([]*rppv1.ValidatorKeys, error) {
+	return registered(ctx, r.to)
+}
+
+func (r keyRegistry) Register(ctx context.Context, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
+	resp, err := r.to.Keys.RegisterValidator(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
+}
+
+type vrfInspectCmd struct{ remote.Flags }
+
+func (c *vrfInspectCmd) Help() string {
+	return "NEXT LEAF is the first leaf of the signing key that has not signed.\n\nExample:\n  rpp-node validator vrf inspect --as me"
+}
+
+func (c *vrfInspectCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		list, err := registered(ctx, to)
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(&rppv1.ListValidatorsResponse{Validators: list}))
+		}
+		t := output.NewTable(e.Out, "SERVES FROM", "PUBLIC KEY", "VRF ROOT", "REGISTERED", "NEXT LEAF", "SECRET", "STATE")
+		for _, r := range list {
+			secret, state := "here", "valid"
+			switch _, err := votekeys(&c.Flags).Load(r.Epoch, r.PublicKey); {
+			case errors.Is(err, fs.ErrNotExist):
+				secret = "not here"
+			case err != nil:
+				secret = "damaged"
+			}
+			if r.Revoked {
+				state = "revoked: " + r.Reason
+			} else if fsm.Exhausted(r.NextLeaf) {
+				state = "from a backup, cannot sign: rotate"
+			}
+			t.Row(r.ServesFrom, output.ShortHex(r.PublicKey), output.ShortHex(r.VrfRoot), output.Timestamp(r.RegisteredMs), r.NextLeaf, secret, state)
+		}
+		return t.Flush()
+	})
+}
+
+type vrfExportCmd struct {
+	remote.Flags
+	Out string `short:"o" help:"File to write; standard output if not given." placeholder:"FILE" type:"output"`
+}
+
+func (c *vrfExportCmd) Help() string {
+	return "JSON with every registration that is not revoked, for whoever keeps the chain's set of validators.\n\n" +
+		"Example:\n  rpp-node validator vrf export -o validator.json --as me"
+}
+
+// exportedKeys is what others must know of a registration.
+type exportedKeys struct {
+	Validator  string `json:"validator"`
+	ServesFrom uint64 `json:"serves_from"`
+	PublicKey  string `json:"public_key"`
+	VRFRoot    string `json:"vrf_root"`
+}
+
+func (c *vrfExportCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *node.Caller) error {
+		list, err := registered(ctx, to)
+		if err != nil {
+			return err
+		}
+		out := []exportedKeys{}
+		for _, r := range list {
+			if !r.Revoked {
+				out = append(out, exportedKeys{fmt.Sprintf("%x", r.Validator), r.ServesFrom, fmt.Sprintf("%x", r.PublicKey), fmt.Sprintf("%x", r.VrfRoot)})
+			}
+		}
+		if len(out) == 0 {
+			fmt.Fprintln(e.Err, "warning: this identity has no valid voting keys; name the validator's directory with --as, or run 'rpp-node validator vrf rotate'")
+		}
+		if c.Out == "" {
+			return output.WriteJSON(e.Out, out)
+		}
+		return fileio.WriteStream(c.Out, func(w io.Writer) error { return output.WriteJSON(w, out) })
+	})
+}

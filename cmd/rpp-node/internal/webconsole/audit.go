@@ -1,0 +1,148 @@
+package webconsole
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/store/audit"
+)
+
+const (
+	// auditRead records of each voter are read when the page is first opened, and later only new ones.
+	auditRead = 20_000
+	// auditKept of each voter's routine records can be searched, and as many of its other records.
+	auditKept = 2000
+	// auditShown of the records that are found are shown.
+	auditShown = 30
+)
+
+// auditTail is what has been read of one voter's log. Routine records are kept apart, so that they displace no others.
+type auditTail struct {
+	next             uint64
+	routine, notable []audit.Record
+}
+
+// auditTails has a tail for each voter, by its ID.
+type auditTails struct {
+	mu      sync.Mutex // guards byVoter and the tails, also while they are read from the voters
+	byVoter map[string]*auditTail
+}
+
+// isRoutine says whether a record is one of those that nodes write all the time while all is well.
+func isRoutine(r audit.Record) bool {
+	for _, p := range r.Detail {
+		if p.Key == "code" && p.Value != "" {
+			return false
+		}
+	}
+	return slices.Contains([]string{"job.accept", "proof.make", "proof.verify", "key.derive", "certificate.renew"}, r.Action)
+}
+
+func (t *auditTail) add(r audit.Record) error {
+	list := &t.notable
+	if isRoutine(r) {
+		list = &t.routine
+	}
+	*list, t.next = append((*list)[max(len(*list)-auditKept+1, 0):], r), r.Sequence+1
+	return nil
+}
+
+// find returns the latest records that match, as the page shows them.
+func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames) (found []*consolev1.AuditRecord) {
+	lists, search := [][]audit.Record{t.notable}, strings.ToLower(q.Search)
+	if q.Routine {
+		lists = append(lists, t.routine)
+	}
+	for _, list := range lists {
+		for i, enough := len(list)-1, len(found)+auditShown; i >= 0 && len(found) < enough; i-- {
+			l := list[i]
+			r := &consolev1.AuditRecord{
+				Node: voter, Sequence: l.Sequence, AtMs: l.AtMS, Action: l.Action,
+				Actor: names.readable(l.Actor), Subject: names.readable(l.Subject), Detail: names.readable(auditcmd.Detail(l)),
+			}
+			if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail, l.Actor, l.Subject, auditcmd.Detail(l))), search) {
+				found = append(found, r)
+			}
+		}
+	}
+	return found
+}
+
+// nodeNames are the names of the members, by hexadecimal ID.
+type nodeNames map[string]string
+
+// identityText matches a certificate's URI, or a bare ID.
+var identityText = regexp.MustCompile(`(?:rpp://[a-z0-9-]+/([a-z]+)/)?\b([0-9a-f]{64})\b(?:\?tenant=([\w.-]+))?`)
+
+// readable replaces the URIs and IDs of nodes by their names, and the URIs of persons by role, tenant and a short ID.
+func (n nodeNames) readable(text string) string {
+	return identityText.ReplaceAllStringFunc(text, func(match string) string {
+		parts := identityText.FindStringSubmatch(match)
+		role, id, tenant := parts[1], parts[2], parts[3]
+		if role == "" || n[id] != "" {
+			return cmp.Or(n[id], match)
+		}
+		if tenant != "" {
+			return role + " of " + tenant + " (" + id[:16] + ")"
+		}
+		return role + "-" + id[:16] // as dual control names a person
+	})
+}
+
+// audit merges the latest records of the voters: each has written those of the time when it led.
+func (v *viewer) audit(ctx context.Context, q *consolev1.AuditQuery) (*consolev1.AuditLog, error) {
+	bounded, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	s, err := remote.ClusterStatus(bounded, v.Caller)
+	if err != nil {
+		return nil, err
+	}
+	names := nodeNames{}
+	for _, m := range s.Members {
+		names[m.Id] = m.Name
+	}
+	v.tails.mu.Lock()
+	defer v.tails.mu.Unlock()
+	log, tails := new(consolev1.AuditLog), map[string]*auditTail{}
+	for _, m := range s.Members {
+		if m.Role != identity.Voter.String() {
+			continue
+		}
+		tail := cmp.Or(v.tails.byVoter[m.Id], &auditTail{})
+		if tails[m.Id] = tail; m.Liveness == "dead" || v.extend(ctx, tail, m) != nil {
+			log.Missing = append(log.Missing, m.Name)
+		}
+		log.Records = append(log.Records, tail.find(m.Name, q, names)...)
+	}
+	v.tails.byVoter = tails
+	slices.SortFunc(log.Records, func(a, b *consolev1.AuditRecord) int {
+		return cmp.Or(cmp.Compare(b.AtMs, a.AtMs), cmp.Compare(b.Sequence, a.Sequence))
+	})
+	log.Records = log.Records[:min(len(log.Records), auditShown)]
+	return log, nil
+}
+
+// extend reads a voter's new records. If the time runs out, the next call goes on where this one ended.
+func (v *viewer) extend(ctx context.Context, tail *auditTail, voter *rppv1.Member) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
+	defer cancel()
+	flags := v.flags
+	flags.API = []string{voter.ApiAddress}
+	to, err := flags.Open()
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+	return auditcmd.Read(ctx, to, &rppv1.ReadAuditRequest{From: tail.next, Last: auditRead}, func(lines []byte) error { return auditcmd.EachRecord(lines, tail.add) })
+}

@@ -1,0 +1,105 @@
+package webconsole
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+)
+
+// Cmd serves the console to one browser of this machine.
+type Cmd struct {
+	remote.Flags
+	Port      uint16        `help:"Port on 127.0.0.1; 0 takes a free one." default:"0"`
+	Idle      time.Duration `help:"How long a session lasts while its page is closed or hidden." default:"30m"`
+	NoBrowser bool          `help:"Only print the address."`
+}
+
+func (c *Cmd) Help() string {
+	return "The address works once, and your certificate stays in this process. Runs until SIGTERM or SIGINT.\n\n" +
+		"Examples:\n  rpp-node console --as me\n  rpp-node console --data a --port 7499 --no-browser"
+}
+
+func (c *Cmd) Run(e *cli.Env) error {
+	if c.Idle < 5*time.Second {
+		return exit.UsageError(fmt.Errorf("--idle: %v, want 5s or more", c.Idle))
+	}
+	ctx, stop := cli.SignalContext()
+	defer stop()
+	address, end, err := c.serve(ctx, e)
+	if err != nil {
+		return err
+	}
+	defer end()
+	if c.JSON {
+		err = output.WriteJSON(e.Out, map[string]string{"address": address})
+	} else {
+		err = output.Line(e.Out, 0, "the console, for one browser: %s", address)
+	}
+	if err != nil {
+		return err
+	}
+	if !c.NoBrowser {
+		file, err := openBrowser(address)
+		defer os.Remove(file)
+		if err != nil {
+			fmt.Fprintf(e.Err, "open it yourself: %v\n", err)
+		}
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// serve returns the first address. Those of later sessions go to standard error.
+func (c *Cmd) serve(ctx context.Context, e *cli.Env) (address string, end func(), err error) {
+	to, err := c.Open()
+	if err != nil {
+		return "", nil, err
+	}
+	l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", c.Port))
+	if err != nil {
+		to.Close()
+		return "", nil, exit.StartUpError(err)
+	}
+	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 64 << 10}
+	server.Handler = (&viewer{Caller: to, flags: c.Flags}).handler().Private(ctx, c.Idle, func(path string) {
+		if next := "http://" + l.Addr().String() + path; address == "" {
+			address = next
+		} else {
+			fmt.Fprintln(e.Err, "the console's session has ended; for a new one:", next)
+		}
+	})
+	go server.Serve(l)
+	return address, func() { server.Close(); to.Close() }, nil
+}
+
+// ServeLocal serves that of the operator of a cluster in this process.
+func ServeLocal(ctx context.Context, e *cli.Env, dir string, voters []string) (address string, end func(), err error) {
+	c := Cmd{Flags: remote.Flags{Data: filepath.Join(dir, "voter-1"), API: voters, Timeout: 30 * time.Second}, Idle: 30 * time.Minute}
+	return c.serve(ctx, e)
+}
+
+// openBrowser hands the address over in a file of the user's own: a command line is everybody's to read.
+func openBrowser(address string) (file string, err error) {
+	f, err := os.CreateTemp("", "rpp-console-*.html")
+	if err != nil {
+		return "", err
+	}
+	_, err = fmt.Fprintf(f, `<!doctype html><meta http-equiv="refresh" content="0; url=%s">`, address)
+	opener := exec.Command("xdg-open", f.Name())
+	if err = cmp.Or(err, f.Close()); err == nil {
+		err = opener.Start()
+		go opener.Wait()
+	}
+	return f.Name(), err
+}

@@ -1,0 +1,140 @@
+package webconsole
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/console"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node"
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/incident"
+	"rpp-node/cmd/rpp-node/internal/planner"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/proving"
+)
+
+// viewer is the person for whom a console calls.
+type viewer struct {
+	*node.Caller
+	flags remote.Flags
+	costs proving.Predictor
+	tails auditTails
+}
+
+// readTimeout bounds what a page asks for by itself. Without a quorum it shows the error soon, and asks again.
+const readTimeout = 5 * time.Second
+
+// prompt bounds a call by readTimeout.
+func prompt[Req, Resp any](call func(context.Context, Req) (Resp, error)) func(context.Context, Req) (Resp, error) {
+	return func(ctx context.Context, req Req) (Resp, error) {
+		ctx, cancel := context.WithTimeout(ctx, readTimeout)
+		defer cancel()
+		return call(ctx, req)
+	}
+}
+
+// handler has the calls that the page makes, as far as the person has the right. The cluster asks again.
+func (v *viewer) handler() console.Door {
+	id := v.Identity
+	d := console.Door{
+		Name: strings.TrimSpace(id.Role.String() + " " + id.Tenant), Tenant: id.Tenant, Flags: v.flags.ShellArgs(),
+		Status: v.status, Calls: map[string]console.Call{},
+	}
+	add := func(name, right string, c console.Call) {
+		if identity.ScopeOf(id.Role, identity.Action("/rpp.v1."+strings.Replace(right, "/", "Service/", 1))) != identity.None {
+			d.Calls[name] = c
+		}
+	}
+	for name, c := range map[string]console.Call{
+		"Job/Submit":             console.Pass(v.submit),
+		"Job/Get":                console.Pass(prompt(v.Jobs.Get)),
+		"Job/List":               console.Pass(prompt(v.Jobs.List)),
+		"Job/Cancel":             console.Pass(v.Jobs.Cancel),
+		"Cluster/Drain":          console.Pass(v.Cluster.Drain),
+		"Cluster/Remove":         console.Pass(v.Cluster.Remove),
+		"Cluster/ListQuarantine": console.Pass(prompt(v.Cluster.ListQuarantine)),
+		"Cluster/LiftQuarantine": console.Pass(v.Cluster.LiftQuarantine),
+		"Key/Rotate":             console.Pass(v.Keys.Rotate),
+		"Incident/ListIncidents": console.Pass(prompt(v.Incidents.ListIncidents)),
+		"Incident/Lift":          console.Pass(v.Incidents.Lift),
+		"Control/GetControl":     console.Pass(prompt(v.Control.GetControl)),
+		"Control/Approve":        console.Pass(v.Control.Approve),
+		"Control/Reject":         console.Pass(v.Control.Reject),
+	} {
+		add(name, name, c)
+	}
+	add("Console/Statement", "Job/Get", console.Answer(prompt(v.statement)))
+	add("Console/Trace", "Job/Get", console.Answer(v.trace))
+	add("Console/Proof", "Job/FetchProof", console.Answer(v.proof))
+	add("Console/Contain", "Incident/Contain", console.Answer(v.contain))
+	add("Console/Audit", "Audit/ReadAudit", console.Answer(v.audit))
+	add("Console/Forecast", "Capacity/ReadLoad", console.Answer(v.forecast))
+	console.WithHistory(prompt(v.history))(&d)
+	return d
+}
+
+func (v *viewer) history(ctx context.Context, q *rppv1.HistoryQuery) (*rppv1.History, error) {
+	resp, err := v.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{History: q}))
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(resp.Msg.History, &rppv1.History{}), nil // A node of an earlier release has none.
+}
+
+// status also learns of voters that the identity's directory does not know: a console stays open while they change.
+func (v *viewer) status(ctx context.Context) (*rppv1.StatusResponse, error) {
+	s, err := remote.ClusterStatus(ctx, v.Caller)
+	if err == nil && len(v.flags.API) == 0 {
+		addresses := []string{v.Address()}
+		for _, m := range s.Members {
+			if m.Role == identity.Voter.String() && !slices.Contains(addresses, m.ApiAddress) {
+				addresses = append(addresses, m.ApiAddress)
+			}
+		}
+		v.SetAddresses(addresses)
+	}
+	return s, err
+}
+
+func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1.Incident, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), remote.LongTimeout) // a page that is closed stops no half of it
+	defer cancel()
+	resp, err := v.Incidents.Contain(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	_, final, err := incident.Recheck(ctx, v.Caller, resp.Msg.Incident.Id)
+	if err != nil {
+		return nil, fault.New(fault.Of(err).Code, "%s is frozen by %s, but its proofs were not all verified again: %v", req.Family, resp.Msg.Incident.Id, err)
+	}
+	return final, nil
+}
+
+func (v *viewer) forecast(ctx context.Context, _ *consolev1.Nothing) (*consolev1.Forecast, error) {
+	r, err := (&planner.LoadSource{Flags: v.flags}).Fetch(0, 0)
+	if err != nil {
+		return nil, err
+	}
+	s, err := capacity.Simulate(ctx, capacity.Question{Load: r, Rates: r, Chance: capacity.Chance{Seed: 1, Seeds: 9}, Trying: func(string) {}})
+	if err != nil {
+		return &consolev1.Forecast{Notes: []string{"There is no curve yet: " + err.Error()}}, nil
+	}
+	f := &consolev1.Forecast{Notes: s.Notes}
+	for _, c := range s.Curves {
+		curve := &consolev1.Curve{Kind: c.Kind, Knee: int32(*cmp.Or(c.Knee, new(-1)))}
+		for _, p := range c.Points {
+			curve.Points = append(curve.Points, &consolev1.Point{Count: uint32(p.Count), P95Ms: p.P95, Refused: p.Refused, Busy: p.Busy, Assumed: p.Assumed})
+		}
+		f.Curves = append(f.Curves, curve)
+	}
+	return f, nil
+}

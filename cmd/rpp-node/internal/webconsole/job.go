@@ -1,0 +1,62 @@
+package webconsole
+
+import (
+	"context"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/consolev1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cmd/rpp-node/internal/validator"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/spec"
+)
+
+// submit takes the family from the witness file if the request names none. The cluster then says
+// what is wrong with the rest of the file.
+func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+	if m := req.Msg; m.Family == "" {
+		f, err := circuit.FamilyOf(m.Witness)
+		if err != nil {
+			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see what its reader expects", err)
+		}
+		m.Family = f.Name
+	}
+	return v.Jobs.Submit(ctx, req)
+}
+
+// proof is verified here, as by every client.
+func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
+	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job)
+	return &consolev1.Download{Data: file}, err
+}
+
+func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
+	resp, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: req.Id, Timeline: true}))
+	if err != nil {
+		return nil, err
+	} else if resp.Msg.Timeline == nil {
+		return nil, fault.New(fault.CodeNotFound, "no voter that can be reached has the timeline")
+	}
+	file, err := validator.ChromeTrace(resp.Msg.Timeline)
+	return &consolev1.Download{Data: file}, err
+}
+
+func (v *viewer) statement(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Statement, error) {
+	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	s := resp.Msg.GetJob().GetSpec()
+	cost, err := v.costs.Cost(&spec.Spec{Family: s.GetFamily(), Variant: s.GetVariant(), Profile: s.GetProfile(), Hash: s.GetHash()}, 1)
+	if err != nil {
+		return nil, err
+	}
+	values, err := formatPublics(s)
+	return &consolev1.Statement{Values: values, ProvenBits: cost.Bits}, err
+}
