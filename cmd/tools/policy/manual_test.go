@@ -2,8 +2,11 @@ package main
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -64,6 +67,49 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 		values := columnValues(t, page, c.heading, c.columns...)
 		if want := fmt.Sprintf(c.sentence, slices.Min(values), slices.Max(values)); !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the table below %q", want, c.heading)
+		}
+	}
+}
+
+// docs/README.md links to every page of the manual. A directory with its own README.md lists its pages there.
+func TestIndexListsEveryPage(t *testing.T) {
+	docs := os.DirFS(filepath.Join(repository, "docs"))
+	pages := 0
+	err := fs.WalkDir(docs, ".", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(page) != ".md" || page == "README.md" {
+			return err
+		}
+		pages++
+		index, link := "README.md", page
+		local := path.Join(path.Dir(page), "README.md")
+		if _, err := fs.Stat(docs, local); err == nil && local != page {
+			index, link = local, path.Base(page)
+		}
+		if !strings.Contains(readPage(t, "docs/"+index), "]("+link+")") {
+			t.Errorf("docs/%s has no link to %s", index, link)
+		}
+		return nil
+	})
+	if err != nil || pages == 0 {
+		t.Fatalf("found %d pages: %v", pages, err)
+	}
+}
+
+// The README's table has the sections of the index, and puts each page in the same section.
+func TestReadmeIsGroupedLikeTheIndex(t *testing.T) {
+	sections := strings.Split(readPage(t, "docs/README.md"), "\n## ")[1:]
+	rows := regexp.MustCompile(`(?m)^\| \*\*(.+?)\*\* \|(.*)`).FindAllStringSubmatch(readPage(t, "README.md"), -1)
+	if len(rows) != len(sections) || len(rows) == 0 {
+		t.Fatalf("README.md has %d sections, but docs/README.md has %d", len(rows), len(sections))
+	}
+	for i, row := range rows {
+		if title, _, _ := strings.Cut(sections[i], "\n"); title != row[1] {
+			t.Errorf("section %d is %q in README.md, but %q in docs/README.md", i+1, row[1], title)
+		}
+		for _, link := range relativeLink.FindAllStringSubmatch(row[2], -1) {
+			if !strings.Contains(sections[i], "]("+strings.TrimPrefix(link[1], "docs/")) {
+				t.Errorf("README.md lists %s under %q, but docs/README.md does not", link[1], row[1])
+			}
 		}
 	}
 }
