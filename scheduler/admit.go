@@ -79,7 +79,7 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	}
 	if wait := s.backlog(a.Class); fits && wait > s.config.WaitMax {
 		return Verdict{
-			Code: CodeOverload, Reason: fmt.Sprintf("it would wait %s, the limit is %s", brief(wait), s.config.WaitMax),
+			Code: CodeOverload, Reason: fmt.Sprintf("the job would wait %s, but the limit is %s", brief(wait), s.config.WaitMax),
 			RetryAfter: retryAfter(wait - s.config.WaitMax),
 		}
 	}
@@ -90,9 +90,9 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 func (s *Scheduler) lack(memory uint64) string {
 	switch roomy, some := s.roomiest(memory, 0); {
 	case roomy:
-		return "every worker that could hold it is of a release that lacks its circuit: upgrade one"
+		return "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 	case some:
-		return fmt.Sprintf("no device has the %d MiB that it takes: add a worker with more memory", memory>>20)
+		return fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory", memory>>20)
 	}
 	return s.whyNoDevice()
 }
@@ -100,10 +100,10 @@ func (s *Scheduler) lack(memory uint64) string {
 // counts refuses what would be one job too many.
 func (s *Scheduler) counts(tenant string, c Class) Verdict {
 	if limit, n := s.jobsLimit(c), s.unfinished(); n >= limit {
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, %s may bring them to %d", n, c, limit), RetryAfter: s.perJob(n)}
+		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, limit), RetryAfter: s.perJob(n)}
 	}
 	if limit, n := s.tenantLimit(tenant), s.unfinishedOf(tenant); n >= limit {
-		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs of %d", n, limit), RetryAfter: s.perJob(s.unfinished())}
+		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", n, limit), RetryAfter: s.perJob(s.unfinished())}
 	}
 	return Verdict{OK: true}
 }

@@ -150,7 +150,7 @@ func (s *Scheduler) reallot(ahead []*lease) {
 		case *left > 0:
 			*left--
 		default:
-			const reason = "all that waits ends earlier if another device has it"
+			const reason = "the waiting jobs finish earlier if another device runs this job"
 			s.note(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
 			s.withdraw(l, nil, "steal: "+reason)
 			l.job.moves++

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrConfig is what Validate's errors wrap.
-var ErrConfig = errors.New("scheduler: configuration")
+var ErrConfig = errors.New("scheduler: invalid configuration")
 
 // Config holds what an operator may turn. DefaultConfig is the place to start.
 type Config struct {

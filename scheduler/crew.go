@@ -61,7 +61,7 @@ func (s *Scheduler) split(j *job, crew []*device, share float64, reason string) 
 // conductor without one of them may take as long as it would alone.
 func (s *Scheduler) vacate(l *lease, reason string) {
 	if l.conducts {
-		s.disband(l.job, "its conductor is gone: "+reason)
+		s.disband(l.job, "the coordinator is gone: "+reason)
 	}
 	for _, c := range l.job.leases {
 		if l.helps && c.conducts {
@@ -80,7 +80,7 @@ func (s *Scheduler) disband(j *job, reason string) {
 // for them to let their former seats go; or, early in a term, for the conductor that they still have.
 func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 	if !s.now.Before(s.joinUntil) && len(j.leases) == 0 && j.splits < splitsMax {
-		s.disband(j, "its conductor has not come")
+		s.disband(j, "the coordinator did not reconnect")
 	}
 	if j.splits == 0 || j.splits >= splitsMax || j.alone || j.wanted > 1 || s.othersWait() {
 		return false, false
@@ -97,7 +97,7 @@ func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 	if crew == nil {
 		return false, false
 	}
-	s.split(j, crew, 0, "the conductor is lost: its helpers go on with what they have")
+	s.split(j, crew, 0, "the coordinator is lost: the helpers continue with the results that they have")
 	s.dequeue(j)
 	return true, false
 }
@@ -105,7 +105,7 @@ func (s *Scheduler) takeOver(j *job) (placed, wait bool) {
 // conducted takes a conductor's report, and tells whether that is all there is to do about it.
 func (s *Scheduler) conducted(l *lease, r Report) bool {
 	j, w := l.job, l.device.worker
-	reason := fmt.Sprintf("%s on %s, which conducted: %s", r.Outcome, l.device.id, clip(r.Reason))
+	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, clip(r.Reason))
 	maps.DeleteFunc(w.cutOff, func(_ WorkerID, until time.Time) bool { return until.Before(s.now) })
 	if r.Moved { // its time says more of a helper than of itself
 		l.share = 0
@@ -118,7 +118,7 @@ func (s *Scheduler) conducted(l *lease, r Report) bool {
 	for _, h := range j.helpers {
 		// Their reports are on the way, with their journals.
 		if h.dismissed = (r.Outcome == Proved || r.Spoiled) && !slices.Contains(r.Unreached, h.device.id); !h.dismissed {
-			s.cancel(h, "its conductor has ended")
+			s.cancel(h, "the coordinator has stopped")
 		}
 	}
 	if r.Outcome != Crashed || r.Spoiled {
@@ -164,7 +164,7 @@ func (s *Scheduler) helped(l *lease, r Report) {
 // mourn does not wait for the lease of a conductor that the leader and a helper have both lost.
 func (s *Scheduler) mourn(l *lease) {
 	if l.forsaken && !l.device.worker.connected {
-		s.lose(l, "neither the leader nor a helper hears the conductor")
+		s.lose(l, "neither the leader nor any helper can reach the coordinator")
 	}
 }
 
@@ -177,7 +177,7 @@ func (s *Scheduler) setApart(id DeviceID) {
 // audited blames who is shown to be wrong. That clears the others.
 func (s *Scheduler) audited(e Audited) {
 	for _, id := range e.False {
-		s.accuse(id, id.worker(), "its result of a step differs from the reference's, made by the same build")
+		s.accuse(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}
 	for _, id := range e.Crew {
 		if d := s.byID[id]; d != nil && len(e.False) > 0 {
@@ -204,7 +204,7 @@ func (s *Scheduler) recall() {
 			continue
 		}
 		if slices.ContainsFunc(s.classes[:], func(c *class) bool { return c.jobs.len() > 0 && s.displaces(c.jobs.first(), l) }) {
-			const reason = "another job waits for the device"
+			const reason = "another job is waiting for the device"
 			s.counters.Recalls++
 			s.note(Decision{Kind: "recall", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			s.cancel(l, reason)
@@ -230,7 +230,7 @@ func (s *Scheduler) relieveHelpers() {
 			continue
 		}
 		if s.now.Sub(l.start) > s.patience(d.run(l.job))+s.config.Lease && s.idleFor(l.job) == nil {
-			s.disband(l.job, "its conductor is late")
+			s.disband(l.job, "the coordinator is late")
 		}
 	}
 }

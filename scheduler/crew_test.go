@@ -71,13 +71,13 @@ func TestPlan(t *testing.T) {
 		{3, 2, 40e6, "split over 2", nil}, // one of three would have two shards all the same
 		{5, 4, 40e6, "split over 4", nil},
 		{4, 2, 40e6, "split over 2", func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 }},
-		{4, 1, 560e3, "kept whole: 56ms", nil},
+		{4, 1, 560e3, "not split: the job takes 56ms", nil},
 		{1, 1, 40e6, "no idle device", nil},
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Shares = false }},
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Build = "other" }},
 		{2, 1, 40e6, "no idle device", func(_ *Config, w *WorkerJoined) { w.Devices[0].MemoryBytes = 1 << 30 }},
-		{2, 1, 40e6, "eat the gain", func(c *Config, _ *WorkerJoined) { c.SplitBandwidth = 12.5e6 }},
-		{2, 1, 40e6, "eat the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
+		{2, 1, 40e6, "cancel the gain", func(c *Config, _ *WorkerJoined) { c.SplitBandwidth = 12.5e6 }},
+		{2, 1, 40e6, "cancel the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
 		{2, 2, 40e6, "split over 2", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 6e6} }}, // a noisy calibration
 	} {
 		wantGrants(t, newFleet(c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
@@ -90,7 +90,7 @@ func TestNothingIsSplitWhileJobsWait(t *testing.T) {
 		if r := f.Admit(f.at, Ask{More: more}).Reservation; more {
 			job.Reservation = r
 		}
-		wantGrants(t, f.step(job), 1, "other jobs wait")
+		wantGrants(t, f.step(job), 1, "other jobs are waiting")
 	}
 }
 
@@ -115,7 +115,7 @@ func TestHelpersTakeOverOnce(t *testing.T) {
 	first := f.step(cuttable(1, State, 40e6))
 	f.step(WorkerLost{Worker: first[0].Worker})
 	second := f.step(reportOf(first[1], Orphaned))
-	wantGrants(t, second, 3, "its helpers go on")
+	wantGrants(t, second, 3, "the helpers continue")
 	wantGrants(t, f.step(reportOf(second[0], Crashed)), 1, "an attempt has failed")
 	if !second[0].Resumes || f.View().Counters.Suspicions != 0 {
 		t.Errorf("%+v, %+v", second[0], f.View().Counters)
@@ -127,7 +127,7 @@ func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
 	r := reportOf(f.step(cuttable(1, State, 40e6))[0], Crashed)
 	r.Spoiled = true
 	again := f.step(r)
-	if wantGrants(t, again, 1, "kept whole"); again[0].Device != "c/0" || again[0].Alone || f.View().Counters.Suspicions != 0 {
+	if wantGrants(t, again, 1, "not split"); again[0].Device != "c/0" || again[0].Alone || f.View().Counters.Suspicions != 0 {
 		t.Errorf("%+v, %+v", again[0], f.View().Counters)
 	}
 }

@@ -28,7 +28,7 @@ func (s *Scheduler) compare(j *job, r result) {
 func (s *Scheduler) contradict(j *job, a, b result) {
 	if a.build != b.build {
 		odd := s.odd(a, b)
-		s.drainDevice(odd, "another build, and another digest of one job: it needs the cluster's build")
+		s.drainDevice(odd, "the device runs a different build and made a different proof for the same job: install the cluster's build")
 		return
 	}
 	s.ask(j, a, b)
@@ -47,13 +47,13 @@ func (s *Scheduler) ask(j *job, disputed ...result) bool {
 	d := s.disputes[j.ID]
 	if d == nil {
 		if len(s.disputes) >= disputesMax {
-			s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "too many at once: not asked"})
+			s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "too many disputes are open, so no reference proof was requested"})
 			return false
 		}
 		d = &dispute{}
 		s.disputes[j.ID] = d
 		s.counters.Disputes++
-		reason := fmt.Sprintf("%s and %s made different proofs under one build", disputed[0].device, disputed[1].device)
+		reason := fmt.Sprintf("%s and %s made different proofs with the same build", disputed[0].device, disputed[1].device)
 		s.note(Decision{Kind: "dispute", Job: j.ID, Device: disputed[1].device, From: disputed[0].device, Reason: reason})
 		s.do(RunReference{Job: j.ID, Reason: reason})
 	}
@@ -81,7 +81,7 @@ func (s *Scheduler) reference(e ReferenceResult) {
 		return
 	}
 	if e.Err != "" {
-		s.note(Decision{Kind: "reference", Job: e.Job, Reason: "no answer, nobody is blamed: " + clip(e.Err)})
+		s.note(Decision{Kind: "reference", Job: e.Job, Reason: "no reference proof was made, so no device is blamed: " + clip(e.Err)})
 		if waiting {
 			s.conclude(j, j.likelier())
 		}
@@ -99,7 +99,7 @@ func (s *Scheduler) reference(e ReferenceResult) {
 			}
 			continue
 		}
-		s.accuse(r.device, r.worker, "its proof differs from the reference's, made by the same build")
+		s.accuse(r.device, r.worker, "its proof differs from the reference proof of the same build")
 	}
 	switch {
 	case !waiting:
@@ -108,10 +108,10 @@ func (s *Scheduler) reference(e ReferenceResult) {
 	default:
 		j.attempts++
 		if j.attempts >= s.config.AttemptsMax {
-			s.fail(j, CodeAttempts, fmt.Sprintf("no device made the reference's proof in %s", plural(j.attempts, "attempt")))
+			s.fail(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.attempts, "attempt")))
 			return
 		}
-		s.anew(j, 1, "no device made the reference's proof")
+		s.anew(j, 1, "no device reproduced the reference proof")
 	}
 }
 
@@ -126,11 +126,11 @@ func (s *Scheduler) proofRejected(e ProofRejected) {
 	if d := s.byID[j.assembled.device]; d != nil {
 		d.verified = false
 	}
-	reason := fmt.Sprintf("voters reject the proof by %s (%s): %s", j.assembled.device, clip(e.Code), clip(e.Reason))
+	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.assembled.device, clip(e.Code), clip(e.Reason))
 	s.note(Decision{Kind: "rejected", Job: j.ID, Device: j.assembled.device, Reason: reason})
 	j.rejected = append(j.rejected, e.ProofDigest)
 	if len(j.rejected) > 1 {
-		s.fail(j, CodeProofRejected, reason+"; so was an earlier one")
+		s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		return
 	}
 	s.anew(j, 2, reason)
@@ -159,7 +159,7 @@ func (s *Scheduler) judge(j *job) bool {
 		return true
 	}
 	s.setState(j, JobDisputed)
-	j.decision = "two devices disagree: the reference decides"
+	j.decision = "two devices disagree: a reference proof will decide"
 	if !s.ask(j, a, b) {
 		s.conclude(j, j.likelier())
 	}
@@ -175,26 +175,26 @@ func (s *Scheduler) judgeAlone(j *job) bool {
 // agree and the fault is not theirs.
 func (s *Scheduler) conclude(j *job, r result) {
 	if j.sampling() && (s.quarantine.devices[r.device] || s.quarantine.workers[r.worker]) {
-		s.anew(j, 1, "its device was quarantined while the sample waited")
+		s.anew(j, 1, "the device was quarantined while its proof waited for the sample check")
 		return
 	}
 	j.wanted = 1
 	if slices.Contains(j.rejected, r.digest) {
-		s.fail(j, CodeProofRejected, fmt.Sprintf("voters reject a proof that %s makes as well", r.device))
+		s.fail(j, CodeProofRejected, fmt.Sprintf("%s made the same proof that the voters rejected", r.device))
 		return
 	}
 	for _, old := range j.results {
 		switch {
 		case !slices.Contains(j.rejected, old.digest):
 		case old.build == r.build:
-			s.accuse(old.device, old.worker, "voters reject its proof, and its build makes another elsewhere")
+			s.accuse(old.device, old.worker, "the voters rejected its proof, and the same build made a different proof on another device")
 		default:
-			s.drainDevice(old, "another build, and voters reject its proof")
+			s.drainDevice(old, "the device runs a different build, and the voters rejected its proof")
 		}
 	}
 	reason := "repeated after a rejection"
 	if len(j.rejected) == 0 {
-		reason = fmt.Sprintf("a sample, proved by %s", plural(len(j.round), "device"))
+		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.round), "device"))
 	}
 	s.assemble(j, r, reason)
 }

@@ -1,43 +1,52 @@
-// Package scheduler decides which device proves which job. It is a pure state machine:
-// Step(now, event) returns actions, Admit answers whether a job may be accepted. The
-// leader's runtime feeds it and carries out what it says; the simulator does the same with
-// a model of the world. There is no goroutine, clock, socket, disk or randomness in it,
-// and no result depends on the order of a map: equal calls give equal actions.
+// Package scheduler decides which device proves which job. It is a pure state machine: Step(now,
+// event) returns actions, and Admit reports whether a job may be accepted. The leader sends it
+// events and executes its actions. The simulator does the same with a model of the cluster.
 //
-// # Words
+// The package uses no goroutines, clock, network, disk or randomness, and no result depends on map
+// iteration order. Equal calls therefore give equal actions.
 //
-// A job is one proof to make. A Part is what one device does of it: all, or a seat in a crew,
-// whose first device conducts and whose others help. A Lease is the right to run a Part until a
-// deadline, a Fence its name: (term, sequence), growing with every grant. An Attempt is the lease
-// of a whole proof or of a conductor, from grant to report.
+// # Terms
 //
-// # What the caller owes
+//   - A job is a request for one proof.
+//   - A Part is the work that one device does for a job: the whole proof, or one position in a
+//     proving group. The first device of a group is the coordinator, and the other devices are
+//     helpers. Identifiers call the group a crew, a position a seat, and the coordinator the
+//     conductor.
+//   - A Lease is the right to run a Part until a deadline.
+//   - A Fence identifies a lease. It is a pair (term, sequence) that increases with every grant.
+//   - An Attempt is the lease of a whole proof or of a coordinator, from its grant to its report.
 //
-//   - One goroutine, or one lock, around all methods.
-//   - A new Scheduler for each term in which this node leads, with that term. First the
-//     live jobs (JobAccepted) and the quarantines in Raft, then the workers' sessions.
-//   - now never needs to grow (it is clamped), but leases are only as good as it is.
-//   - Actions in their order. WakeAt replaces the WakeAt before it: send a Tick then.
-//   - Every Assembled ends in JobFinished, ProofRejected or ProofLost; every RunReference
-//     in ReferenceResult; every Fail and QuarantineSpec, once in Raft, in JobFinished.
-//   - Proofs of reports are kept, by digest, until the job is assembled with another or
-//     ends: a repeated proof is compared before it is assembled.
-//   - An admitted job ends in JobAccepted with its reservation, or in Release.
-//   - Worker, device and build names are those of the authenticated session.
+// # Requirements for the caller
 //
-// # What always holds
+//   - Call all methods from one goroutine, or under one lock.
+//   - Create a new Scheduler for each Raft term in which this node is the leader, and pass that
+//     term. First send the unfinished jobs (JobAccepted) and the quarantines from the Raft state,
+//     and then the workers' sessions.
+//   - The time may go backwards, because it is clamped. However, leases are only as accurate as the
+//     time that the caller passes.
+//   - Execute actions in order. Each WakeAt replaces the previous WakeAt. Send a Tick at that time.
+//   - Answer every Assembled with JobFinished, ProofRejected or ProofLost. Answer every
+//     RunReference with ReferenceResult. Answer every Fail and QuarantineSpec with JobFinished,
+//     once it is committed in Raft.
+//   - Keep each reported proof, by digest, until the job is assembled with another proof or ends. A
+//     repeated proof is compared before it is assembled.
+//   - Follow each admission with JobAccepted, which carries the reservation, or with Release.
+//   - Take the names of workers, devices and builds from the authenticated session.
 //
-//   - A job that is known is queued, leased, assembled, disputed or ended; it leaves only
-//     by JobFinished or JobCancelled.
-//   - A job has at most one live attempt; two for a hedge, or while two devices repeat what
-//     the voters rejected, never on one device.
-//   - A crew is granted in one step, to idle devices, while no other job waits.
-//   - A report is heard only under its lease's fence, from its lease's device.
-//   - A part that a worker announces is adopted only if this term has leased the job to that
-//     device, or if the term has just begun and the worker was a member before.
+// # Invariants
+//
+//   - A known job is queued, leased, assembled, disputed or ended. Only JobFinished and
+//     JobCancelled remove it.
+//   - A job has at most one live attempt. It may have two during a hedge, or while two devices
+//     repeat a proof that the voters rejected. The two attempts are never on the same device.
+//   - A proving group is granted in one step, to idle devices, and only while no other job is
+//     waiting.
+//   - A report is accepted only with the fence of its lease and from the device of its lease.
+//   - A part that a worker announces is adopted only if the job was leased to that device in this
+//     term, or if the term has just begun and the worker was already a member.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs); nothing walks over the jobs but View, and with
-//     Config.DeviceWait a survey every few seconds.
-//   - Leases make work efficient, not safe: whatever runs twice gives the same bytes, and
-//     only voters release.
+//   - A step costs O(devices + log jobs). Only View iterates over all jobs, and, if
+//     Config.DeviceWait is set, a scan every few seconds.
+//   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes,
+//     and only the voters release proofs.
 package scheduler

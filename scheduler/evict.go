@@ -26,7 +26,7 @@ func (s *Scheduler) evict(w *worker) {
 		reason := ""
 		switch {
 		case w.drained || w.draining:
-			reason = "the worker drains"
+			reason = "the worker is draining"
 		case d.drained:
 			reason = "the device is drained"
 		}
@@ -42,7 +42,7 @@ func (s *Scheduler) evict(w *worker) {
 			}
 			why := reason
 			if why == "" && !d.inTime(at) {
-				why = "the node is reclaimed before it would finish"
+				why = "the node will be reclaimed before the job would finish"
 			}
 			if why == "" || l.running || l.revoking {
 				continue

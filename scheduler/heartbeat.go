@@ -37,12 +37,12 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
 			l.listed = true
 		} else if l.listed || s.now.Sub(l.granted) > s.config.DeliveryGrace {
-			s.lose(l, "the worker no longer lists it")
+			s.lose(l, "the worker no longer lists the lease")
 		}
 	}
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over {
 		s.started(l, state.RunningFor)
-		s.keep(l, "it had started")
+		s.keep(l, "the job had already started")
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.overran(l)
 		}

@@ -177,7 +177,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		if spec.Revived <= old.Revived {
 			return // replayed
 		}
-		s.forget(old, "the job was revived")
+		s.forget(old, "the job was started again after it had ended")
 	}
 	j := &job{
 		Job: spec, wanted: 1, more: asked != nil && asked.more,

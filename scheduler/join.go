@@ -13,7 +13,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	w := s.workers[e.Worker]
 	if w == nil {
 		if len(s.workers) >= workersMax {
-			s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is one too many (%d)", e.Worker, workersMax)})
+			s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is refused: the limit is %d workers", e.Worker, workersMax)})
 			return
 		}
 		w = &worker{id: e.Worker, cutOff: map[WorkerID]time.Time{}}
@@ -34,7 +34,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	for _, d := range w.devices {
 		for i := len(d.queue) - 1; i >= 0; i-- {
 			if l := d.queue[i]; !kept[l.fence] {
-				s.lose(l, "the worker came back without it")
+				s.lose(l, "the worker reconnected without the job")
 			}
 		}
 	}
@@ -45,7 +45,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		}
 	}
 	if idle {
-		s.do(Directive{Worker: w.id, Order: Idle, Reason: "nothing resident is wanted"})
+		s.do(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
 	s.evict(w)
 }
@@ -78,7 +78,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 	}
 	for _, d := range slices.Clone(w.devices) {
 		if !offered[d.id] {
-			s.dropDevice(d, "the worker came back without the device")
+			s.dropDevice(d, "the worker reconnected without the device")
 		}
 	}
 }
@@ -94,11 +94,11 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if kept[r.Fence] {
 		delete(kept, r.Fence)
 		l := s.leases[r.Fence]
-		s.keep(l, "it had started")
+		s.keep(l, "the job had already started")
 		delete(s.leases, l.fence)
 		l.fence = s.fence()
 		s.leases[l.fence] = l
-		s.resume(l, r, "its lease runs on")
+		s.resume(l, r, "the lease is still valid")
 		return true
 	}
 	if why := s.unwanted(w, r); why != "" {
@@ -111,7 +111,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		j.splits = max(j.splits, 1)
 	}
 	if r.Helps {
-		s.resume(l, r, "it helps with a job that has no proof yet")
+		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}
 	s.counters.Adoptions++
@@ -120,8 +120,8 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.dequeue(j)
 	}
 	j.decision = "adopted from " + string(d.id)
-	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: "nobody else has it"})
-	s.resume(l, r, "nobody else has the job: adopted")
+	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: "no other device has the job"})
+	s.resume(l, r, "adopted, because no other device has the job")
 	return true
 }
 
@@ -143,23 +143,23 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 	case d == nil || d.worker != w:
 		return "the worker does not offer the device"
 	case d.quarantined || d.drained:
-		return "the device gets no work"
+		return "the device may not receive work"
 	case r.Fence.Term > s.term:
-		return "its fence is of a later term"
+		return "the fence is from a later term"
 	case !j.wasWith(d) && !s.fromEarlierTerm(w, r):
 		return "the job was not granted to this device"
 	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
-		return "the job needs no such helper"
+		return "the job does not need this helper"
 	case !r.Helps && j.need() <= 0:
-		return "the job is " + j.state.String() + " without it"
+		return "the job is " + j.state.String() + " without this device"
 	case j.on(d):
-		return "the device has the job already"
+		return "the device already has the job"
 	case !d.fits(j):
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"
 	case !r.Finished && d.unfinished() >= s.depth(d):
-		return "the device holds one job at a time until a proof of it is released"
+		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
 }

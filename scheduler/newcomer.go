@@ -29,7 +29,7 @@ func (s *Scheduler) disbelieve() {
 		if l == nil || !s.disbelieved(l) {
 			continue
 		}
-		reason := fmt.Sprintf("%s runs it for %s instead of %s, and has proved nothing yet", d.id, brief(s.now.Sub(l.start)), brief(l.predicted))
+		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, brief(s.now.Sub(l.start)), brief(l.predicted))
 		s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		l.job.avoid(d)
 		s.cancel(l, reason)

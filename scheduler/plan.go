@@ -24,18 +24,18 @@ const (
 // its time; none if it stays whole. why is for the grant's reason.
 func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, why string) {
 	whole := first.run(j)
-	kept := func(reason string) ([]*device, float64, string) { return nil, 0, "; kept whole: " + reason }
+	kept := func(reason string) ([]*device, float64, string) { return nil, 0, "; not split: " + reason }
 	switch {
 	case s.config.SplitMax < 2 || j.Shards < 2:
 		return nil, 0, ""
 	case j.Cells < s.config.SplitCells:
-		return kept(fmt.Sprintf("%s, too small to gain", brief(whole)))
+		return kept(fmt.Sprintf("the job takes %s, which is too short to gain from a split", brief(whole)))
 	case j.splits > 0 || j.alone || j.wanted > 1 || len(j.avoided) > 0 || len(j.helpers) > 0:
 		return kept("an attempt has failed")
 	case j.more || s.othersWait():
-		return kept("other jobs wait")
+		return kept("other jobs are waiting")
 	case !s.seats(first, j):
-		return kept("its device is busy, or takes no part in splits")
+		return kept("the device is busy or does not take part in splits")
 	}
 	idle := []*device{first}
 	for _, d := range s.devices {
@@ -56,7 +56,7 @@ func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, 
 		}
 	}
 	if crew == nil {
-		return kept(fmt.Sprintf("%s, of which the network or slower devices would eat the gain", brief(whole)))
+		return kept(fmt.Sprintf("the job takes %s, and the network or slower devices would cancel the gain", brief(whole)))
 	}
 	return crew, share, fmt.Sprintf("%s, split over %d devices: %s instead of %s", kind(j.RateKey, j.Class), len(crew), brief(scale(float64(whole)*share)), brief(whole))
 }

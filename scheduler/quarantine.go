@@ -41,7 +41,7 @@ func (s *Scheduler) accuse(id DeviceID, w WorkerID, reason string) {
 	s.do(QuarantineDevice{Device: id, Worker: w, Reason: reason})
 	s.deviceQuarantined(id)
 	if n := s.quarantinedOf(w); n >= s.config.NodeDevices {
-		reason := fmt.Sprintf("%s of it quarantined", plural(n, "device"))
+		reason := fmt.Sprintf("the node has %s in quarantine", plural(n, "device"))
 		s.note(Decision{Kind: "quarantine-node", Device: DeviceID(w), Reason: reason})
 		s.do(QuarantineNode{Worker: w, Reason: reason})
 		s.workerQuarantined(w)
@@ -156,7 +156,7 @@ func (s *Scheduler) count(tenant string, at time.Time) {
 	}
 	until := s.now.Add(s.config.IntakeClosedFor)
 	s.quarantine.closed[tenant] = until
-	reason := fmt.Sprintf("%s of the tenant quarantined within %v", plural(len(recent), "spec"), s.config.IntakeWindow)
+	reason := fmt.Sprintf("the tenant had %s quarantined within %v", plural(len(recent), "spec"), s.config.IntakeWindow)
 	s.counters.IntakesClosed++
 	s.note(Decision{Kind: "close-intake", Reason: fmt.Sprintf("tenant %s: %s", clip(tenant), reason)})
 	s.do(CloseIntake{Tenant: tenant, Until: until, Reason: reason})

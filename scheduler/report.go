@@ -11,16 +11,16 @@ func (s *Scheduler) report(r Report) {
 	l := s.leases[r.Fence]
 	switch {
 	case l == nil:
-		s.discard(r.Fence, "no lease has this fence: it expired, was taken back, or is of another term")
+		s.discard(r.Fence, "no lease has this fence: the lease expired, was revoked, or is from another term")
 		return
 	case l.device.worker.id != r.Worker || l.device.id != r.Device || l.job.ID != r.Job:
-		s.discard(r.Fence, "the lease is of another device or job")
+		s.discard(r.Fence, "the lease belongs to another device or job")
 		return
 	}
 	j, d := l.job, l.device
 	s.free(l)
 	if r.Wrong { // a worker's word is enough against its own device
-		s.accuse(d.id, d.worker.id, "its worker says: "+clip(r.Reason))
+		s.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))
 	}
 	if l.over {
 		if r.Outcome == Proved && !l.helps {
@@ -86,7 +86,7 @@ func (s *Scheduler) proved(j *job, r result) {
 	}
 	if j.wanted > 1 {
 		if !s.judge(j) {
-			s.again(j, "a second device is to repeat it")
+			s.again(j, "a second device must repeat the proof")
 		}
 		return
 	}
@@ -96,7 +96,7 @@ func (s *Scheduler) proved(j *job, r result) {
 
 func (s *Scheduler) assemble(j *job, r result, reason string) {
 	s.dequeue(j)
-	s.cancelAll(j, "another attempt has proved it")
+	s.cancelAll(j, "another attempt has proved the job")
 	s.setState(j, JobAssembled)
 	j.assembled, j.decision = r, reason
 	s.counters.Assembled++
@@ -143,7 +143,7 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 		j.invalid = append(j.invalid, d.id)
 	}
 	j.avoid(d)
-	reason := fmt.Sprintf("invalid witness, says %s", d.id)
+	reason := fmt.Sprintf("invalid witness, reported by %s", d.id)
 	if r.Reason != "" {
 		reason += ": " + clip(r.Reason)
 	}
@@ -155,7 +155,7 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 	case j.need() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.avoids(l.device) }):
 		// Another worker is at it already.
 	case s.another(j):
-		s.again(j, reason+"; another worker is to say")
+		s.again(j, reason+"; another worker will check the witness")
 	default:
 		s.askWitness(j, d, reason)
 	}
@@ -165,13 +165,13 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 func (s *Scheduler) askWitness(j *job, d *device, reason string) {
 	if s.disputes[j.ID] != nil || len(s.disputes) >= disputesMax {
 		j.attempts++
-		s.unsettled(j, reason, "a voter is busy with others")
+		s.unsettled(j, reason, "the voter is busy with other jobs")
 		return
 	}
 	s.dequeue(j)
-	s.cancelAll(j, "a voter says whether the witness is invalid")
+	s.cancelAll(j, "a voter is checking whether the witness is invalid")
 	s.setState(j, JobDisputed)
-	j.decision = reason + "; a voter is to say, there is no other worker"
+	j.decision = reason + "; a voter will check the witness, because there is no other worker"
 	s.disputes[j.ID] = &dispute{witness: reason}
 	s.counters.Disputes++
 	s.note(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision})
@@ -187,22 +187,22 @@ func (s *Scheduler) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 		j.attempts++
 		s.unsettled(j, d.witness, clip(e.Err))
 	default:
-		s.note(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is good: a voter has made its proof"})
+		s.note(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is valid: a voter has made a proof from it"})
 		for _, id := range slices.Clone(j.invalid) {
-			s.accuse(id, id.worker(), "called a witness invalid of which a voter made a proof")
+			s.accuse(id, id.worker(), "it reported a witness as invalid, but a voter made a proof from that witness")
 		}
 		j.invalid = nil
-		s.anew(j, 1, "a voter found the witness good")
+		s.anew(j, 1, "a voter found that the witness is valid")
 	}
 }
 
 // unsettled has a job whose witness only one worker has judged tried again, for a while.
 func (s *Scheduler) unsettled(j *job, said, why string) {
 	if j.attempts >= s.config.AttemptsMax {
-		s.fail(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could say: %s", said, why))
+		s.fail(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", said, why))
 		return
 	}
-	s.anew(j, 1, said+"; no voter could say: "+why)
+	s.anew(j, 1, said+"; no voter could check the witness: "+why)
 }
 
 // contradicted blames the devices that called the witness of a released proof invalid.
@@ -212,9 +212,9 @@ func (s *Scheduler) contradicted(j *job) {
 		switch {
 		case d == nil:
 		case d.build == j.assembled.build:
-			s.accuse(d.id, d.worker.id, "called a witness invalid of which a proof was released")
+			s.accuse(d.id, d.worker.id, "it reported a witness as invalid, but a proof from that witness was released")
 		default:
-			s.drainDevice(result{device: d.id, worker: d.worker.id, build: d.build}, "another build called a witness invalid of which a proof was released")
+			s.drainDevice(result{device: d.id, worker: d.worker.id, build: d.build}, "the device runs a different build and reported a witness as invalid, but a proof from that witness was released")
 		}
 	}
 }

@@ -33,13 +33,13 @@ func (s *Scheduler) findStranded() {
 		lack, known := lacks[need]
 		if !known {
 			if fits, _ := s.roomiest(need.memory, need.level); !fits {
-				lack = "waits for a worker: " + s.lack(need.memory)
+				lack = "waiting for a worker: " + s.lack(need.memory)
 			}
 			lacks[need] = lack
 		}
 		switch {
 		case lack == "" && !j.stranded.IsZero():
-			j.stranded, j.decision = time.Time{}, "waits for its turn"
+			j.stranded, j.decision = time.Time{}, "waiting in the queue"
 		case lack == "":
 		case j.stranded.IsZero():
 			j.stranded, j.decision = s.now, lack
@@ -56,6 +56,6 @@ func (s *Scheduler) findStranded() {
 		return 1
 	})
 	for _, j := range overdue[:min(len(overdue), overdueMax)] {
-		s.fail(j, CodeNoDevice, fmt.Sprintf("it has waited %s for a worker: %s", s.config.DeviceWait, s.lack(j.MemoryBytes)))
+		s.fail(j, CodeNoDevice, fmt.Sprintf("the job has waited %s for a worker: %s", s.config.DeviceWait, s.lack(j.MemoryBytes)))
 	}
 }

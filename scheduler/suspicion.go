@@ -18,7 +18,7 @@ func (s *Scheduler) suspect(j *job, d *device, o Outcome, said string) {
 		if l.running && !l.over && !l.split() {
 			s.setAlone(l.job)
 			l.job.blame(d.worker.id)
-			s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran beside another that " + o.String()})
+			s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
 		}
 	}
 	j.blame(d.worker.id)
@@ -32,13 +32,13 @@ func (s *Scheduler) suspect(j *job, d *device, o Outcome, said string) {
 	limit = max(limit, 2)
 	switch {
 	case len(j.suspect) >= limit:
-		s.quarantineSpec(j, fmt.Sprintf("%s, %s of %d", reason, plural(len(j.suspect), "worker"), limit))
+		s.quarantineSpec(j, fmt.Sprintf("%s; the job has failed on %s, and the limit is %d", reason, plural(len(j.suspect), "worker"), limit))
 	case j.attempts >= s.config.AttemptsMax && len(j.suspect) == 1:
-		s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried: the fault may be the worker's", reason, j.attempts, s.config.AttemptsMax))
+		s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried the job, so the worker may be at fault", reason, j.attempts, s.config.AttemptsMax))
 	case j.attempts >= s.config.AttemptsMax:
 		s.quarantineSpec(j, fmt.Sprintf("%s, attempt %d of %d, on %s", reason, j.attempts, s.config.AttemptsMax, plural(len(j.suspect), "worker")))
 	default:
-		s.again(j, reason+"; runs alone next")
+		s.again(j, reason+"; the next attempt runs alone")
 	}
 }
 
@@ -72,7 +72,7 @@ func (s *Scheduler) setback(j *job, d *device) {
 // beside it, on a device with more memory if there is one, else on another worker, and nothing
 // is quarantined.
 func (s *Scheduler) short(j *job, d *device, said string) {
-	reason := fmt.Sprintf("%s on %s, which was to need %d MiB", OutOfMemory, d.id, j.MemoryBytes>>20)
+	reason := fmt.Sprintf("%s on %s, although the job was predicted to need %d MiB", OutOfMemory, d.id, j.MemoryBytes>>20)
 	if said != "" {
 		reason += ": " + clip(said)
 	}
@@ -81,10 +81,10 @@ func (s *Scheduler) short(j *job, d *device, said string) {
 	j.outgrown = max(j.outgrown, d.memory)
 	s.setback(j, d)
 	if j.attempts >= s.config.AttemptsMax {
-		s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: a device with more memory proves it", reason, j.attempts, s.config.AttemptsMax))
+		s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.attempts, s.config.AttemptsMax))
 		return
 	}
-	s.again(j, reason+"; runs alone next")
+	s.again(j, reason+"; the next attempt runs alone")
 }
 
 // setAlone moves a queued job to the flow of those that run alone.
@@ -113,13 +113,13 @@ func (s *Scheduler) standingCount() int {
 
 // overran ends a part that its worker should have ended: it runs longer than its limit.
 func (s *Scheduler) overran(l *lease) {
-	s.cancel(l, "it runs longer than its time limit")
+	s.cancel(l, "the job exceeded its time limit")
 	if l.split() {
 		l.job.splits = splitsMax
-		s.again(l.job, "a participant runs longer than its time limit")
+		s.again(l.job, "a participant exceeded its time limit")
 		return
 	}
-	s.suspect(l.job, l.device, TimeLimit, "the worker did not end it")
+	s.suspect(l.job, l.device, TimeLimit, "the worker did not stop the job")
 }
 
 // quarantineSpec proposes the quarantine and ends the job.

@@ -15,7 +15,7 @@ func (s *Scheduler) wake() {
 	}
 	waiting := s.waiting() > 0
 	if s.expiries.len() > 0 {
-		sooner(s.expiries.first().expires, "a lease ends")
+		sooner(s.expiries.first().expires, "a lease expires")
 	}
 	if waiting {
 		sooner(s.holdUntil, "grants begin")
@@ -26,10 +26,10 @@ func (s *Scheduler) wake() {
 	idle := !s.now.Before(s.holdUntil) && s.anyIdle()
 	for _, d := range s.devices {
 		if d.failures > 0 {
-			sooner(d.restUntil, "a device has rested")
+			sooner(d.restUntil, "a device's pause after a failure ends")
 		}
 		if waiting && len(d.queue) > 0 && len(d.queue) < s.depth(d) {
-			sooner(s.freeAt(d).Add(-s.config.AheadTime), "a device is free soon")
+			sooner(s.freeAt(d).Add(-s.config.AheadTime), "a device will soon be free")
 		}
 		if waiting && len(d.queue) > 1 {
 			if head := d.head(); head != nil {
@@ -37,7 +37,7 @@ func (s *Scheduler) wake() {
 			}
 		}
 		if l := d.head(); l != nil && s.replaceable(l) {
-			sooner(s.disbelieveAt(l), "a newcomer is late")
+			sooner(s.disbelieveAt(l), "a new device is late")
 		}
 		if idle {
 			if l := d.head(); l != nil && len(l.job.leases) == 1 {

@@ -54,9 +54,9 @@ func (b *Batch) charge(keyBytes, valueBytes int) bool {
 	case keyBytes == 0:
 		b.err = fmt.Errorf("%w: empty key", errOptions)
 	case keyBytes > MaxKeyBytes:
-		b.err = fmt.Errorf("%w: key of %d bytes, at most %d", ErrTooLarge, keyBytes, MaxKeyBytes)
+		b.err = fmt.Errorf("%w: key of %d bytes, but the limit is %d", ErrTooLarge, keyBytes, MaxKeyBytes)
 	case valueBytes > MaxValueBytes:
-		b.err = fmt.Errorf("%w: value of %d bytes, at most %d", ErrTooLarge, valueBytes, MaxValueBytes)
+		b.err = fmt.Errorf("%w: value of %d bytes, but the limit is %d", ErrTooLarge, valueBytes, MaxValueBytes)
 	case b.bytes > MaxBatchBytes:
 		b.err = fmt.Errorf("%w: batch of more than %d bytes", ErrTooLarge, MaxBatchBytes)
 	}

@@ -43,7 +43,7 @@ func Open(o Options) (*DB, error) {
 		return nil, fmt.Errorf("store %s: %w", o.Dir, typed(err))
 	}
 	if err := g.ballast.restore(db.Admit); err != nil {
-		o.Log.Warn("store: no ballast", "dir", o.Dir, "err", err)
+		o.Log.Warn("store: cannot create the ballast file", "dir", o.Dir, "err", err)
 	}
 	return db, nil
 }
@@ -84,7 +84,7 @@ func (db *DB) open(o Options) (err error) {
 		}
 		err = errors.Join(err, db.pdb.Close())
 	} else if errors.Is(err, pebble.ErrDBDoesNotExist) {
-		err = fmt.Errorf("%w: the database is gone: %w", ErrCorrupt, err)
+		err = fmt.Errorf("%w: the database is missing: %w", ErrCorrupt, err)
 	} else if exists && refused(err) {
 		err = fmt.Errorf("%w: %w", ErrCorrupt, err)
 	}

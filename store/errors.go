@@ -16,11 +16,11 @@ var (
 	// ErrCorrupt: what is on the disk is not what was written.
 	ErrCorrupt = errors.New("store: damaged data")
 	// ErrFailed: an earlier fault has stopped the store for good; open it again.
-	ErrFailed = errors.New("store: stopped by a fault")
+	ErrFailed = errors.New("store: stopped after a fault")
 	// ErrDiskFull: the write would take the disk's head-room, or there is none left.
 	ErrDiskFull = errors.New("store: disk full")
 	// ErrVersion: the folder belongs to another release, or to another program.
-	ErrVersion = errors.New("store: another format version")
+	ErrVersion = errors.New("store: unsupported format version")
 	// ErrTooLarge: a key, value or batch is above its limit.
 	ErrTooLarge = errors.New("store: too large")
 	// ErrClosed: the store has been closed.

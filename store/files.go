@@ -113,7 +113,7 @@ func (db *DB) ReadFile(name string, p []byte, off int64) error {
 	case n == len(p):
 		return nil
 	case err == nil, errors.Is(err, io.EOF), errors.Is(err, syscall.EIO):
-		return fmt.Errorf("%w: %s: %d of %d bytes at %d: %v", ErrCorrupt, name, n, len(p), off, err)
+		return fmt.Errorf("%w: %s: read %d of %d bytes at offset %d: %v", ErrCorrupt, name, n, len(p), off, err)
 	}
 	return typed(err)
 }

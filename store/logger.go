@@ -42,9 +42,9 @@ func listener(g *gate) *pebble.EventListener {
 			log.Warn("store: slow disk", "path", i.Path, "op", i.OpType.String(), "for", i.Duration)
 		},
 		WriteStallBegin: func(i pebble.WriteStallBeginInfo) {
-			log.Warn("store: writes wait", "reason", i.Reason)
+			log.Warn("store: writes are stalled", "reason", i.Reason)
 		},
-		WriteStallEnd: func() { log.Info("store: writes go on") },
+		WriteStallEnd: func() { log.Info("store: writes have resumed") },
 	}
 }
 

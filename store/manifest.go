@@ -162,7 +162,7 @@ func currentManifest(fsys vfs.FS, dir string) (string, error) {
 func checkManifest(fsys vfs.FS, path string, slots []manifestSlot) error {
 	num, ok := manifestNumber(fsys.PathBase(path))
 	if !ok {
-		return fmt.Errorf("%w: MANIFEST named %q", ErrCorrupt, path)
+		return fmt.Errorf("%w: invalid MANIFEST name %q", ErrCorrupt, path)
 	}
 	for _, s := range slots {
 		if s.num != num || s.length == 0 {
@@ -189,7 +189,7 @@ func checkPrefix(fsys vfs.FS, path string, s manifestSlot) error {
 	var digest [32]byte
 	h.Sum(digest[:0])
 	if uint64(n) != s.length || digest != s.digest {
-		return fmt.Errorf("%w: the first %d bytes of %s are not those that were synced", ErrCorrupt, s.length, path)
+		return fmt.Errorf("%w: the first %d bytes of %s differ from the bytes that were synced", ErrCorrupt, s.length, path)
 	}
 	return nil
 }

@@ -44,11 +44,11 @@ var errOptions = errors.New("store: invalid options")
 func (o Options) withDefaults() (Options, error) {
 	switch {
 	case o.Dir == "":
-		return o, fmt.Errorf("%w: no folder", errOptions)
+		return o, fmt.Errorf("%w: no directory is set", errOptions)
 	case o.CacheBytes < 0 || o.MemTableBytes < 0:
 		return o, fmt.Errorf("%w: negative size", errOptions)
 	case o.BallastBytes < 0 || o.BallastBytes > MaxBallastBytes:
-		return o, fmt.Errorf("%w: ballast of %d bytes; between 0 and %d are possible", errOptions, o.BallastBytes, int64(MaxBallastBytes))
+		return o, fmt.Errorf("%w: the ballast has %d bytes, want 0 to %d", errOptions, o.BallastBytes, int64(MaxBallastBytes))
 	case !(o.Headroom.MinFreeFraction >= 0 && o.Headroom.MinFreeFraction < 1):
 		return o, fmt.Errorf("%w: free fraction %v is not in [0, 1)", errOptions, o.Headroom.MinFreeFraction)
 	}

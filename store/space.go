@@ -44,7 +44,7 @@ func (db *DB) admit(bytes int64, divisor uint64) error {
 	}
 	keep := s.KeptBytes / divisor
 	if want := uint64(max(bytes, 0)); s.FreeBytes < keep || s.FreeBytes-keep < want {
-		return fmt.Errorf("%w: %d bytes are free, %d of them are kept free, %d are asked for", ErrDiskFull, s.FreeBytes, keep, want)
+		return fmt.Errorf("%w: %d bytes are free, %d bytes must stay free, and %d bytes are requested", ErrDiskFull, s.FreeBytes, keep, want)
 	}
 	return nil
 }

@@ -41,9 +41,9 @@ func checkFormat(b []byte) error {
 	}
 	f := strings.Fields(string(b))
 	if len(f) == 3 && f[1] == f[2] && string(b) == fmt.Sprintf("rpp-store %s %s\n", f[1], f[2]) {
-		return fmt.Errorf("%w: %.16q; this release reads %q", ErrVersion, f[1], "1")
+		return fmt.Errorf("%w: %.16q, but this software version reads %q", ErrVersion, f[1], "1")
 	}
-	return fmt.Errorf("%w: format version reads %.64q", ErrCorrupt, b)
+	return fmt.Errorf("%w: invalid format version %.64q", ErrCorrupt, b)
 }
 
 // settleVersion checks the version of the database, or writes it into an empty one.
@@ -65,7 +65,7 @@ func settleVersion(pdb *pebble.DB) error {
 		return typed(err)
 	}
 	if used {
-		return fmt.Errorf("%w: a database of another program", ErrVersion)
+		return fmt.Errorf("%w: the database belongs to another program", ErrVersion)
 	}
 	return typed(pdb.Set(versionKey(), []byte(formatV1), pebble.Sync))
 }

@@ -71,7 +71,7 @@ func checkWAL(fsys vfs.FS, dir string) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if at >= 0 {
-		return fmt.Errorf("%w: %s is damaged at byte %d, before what had been synced", ErrCorrupt, name, at)
+		return fmt.Errorf("%w: %s is damaged at byte %d, in data that had been synced", ErrCorrupt, name, at)
 	}
 	return nil
 }

@@ -117,7 +117,7 @@ func (s *Store) ClearIncomplete() (count int, err error) {
 		err = s.clear(list[i].Digest, list[i].Instance)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("artifact: clearing what is incomplete: %w", err)
+		return 0, fmt.Errorf("artifact: removing incomplete artifacts: %w", err)
 	}
 	return len(list), nil
 }

@@ -1,20 +1,21 @@
-// Package artifact keeps immutable bytes under the name of their BLAKE3-256 digest:
-// witnesses, proof files, keys. Voters and workers put what they made or were sent, serve
-// it chunk-wise to their peers, and pull from them what they lack.
+// Package artifact is a content-addressed store for immutable data: witnesses, proof files and
+// keys. Each artifact is named by its BLAKE3-256 digest. Voters and workers store the artifacts
+// that they make or receive, serve them to their peers in chunks, and fetch missing artifacts from
+// their peers.
 //
-// What always holds:
+// Invariants:
 //
-//   - What Put and Commit acknowledged survives a crash. What they did not is never
-//     served: an artifact exists by its record, which is written last.
-//   - Every read checks every byte that it answers with. Damage is ErrCorrupt, and the
-//     artifact is set aside: it is not found from then on, so that it can be put again.
-//   - Equal bytes are stored once.
-//   - A witness is on disk only under its own random key, which is wrapped under the
-//     node's store key and goes first when the witness goes.
-//   - Nothing that is served is deleted but by a plan that was written down before, or by
-//     DropWitness. What is pinned or referenced is in no plan.
+//   - An artifact survives a crash once Put or Commit has acknowledged it. An incomplete artifact
+//     is never served, because an artifact exists only through its record, which is written last.
+//   - Every read verifies every byte that it returns. Damage is reported as ErrCorrupt, and the
+//     artifact is quarantined. It is then reported as not found, so that it can be stored again.
+//   - Equal data is stored once.
+//   - Each witness is encrypted on disk with its own random data key, which is wrapped with the
+//     node's store key. When a witness is deleted, its data key is deleted first.
+//   - A served artifact is deleted only by DropWitness, or by a garbage collection plan that was
+//     saved beforehand. A plan never contains a pinned or referenced artifact.
 //
-// docs/formats/artifact.md has the bytes. Shred has one goroutine, which ends with it, or
-// stays if the disk has failed under it. Waiting for another caller's work on the same
-// artifact is waiting on a channel; no lock is held while the disk works.
+// docs/formats/artifact.md specifies the format. Shred starts one goroutine, which ends when Shred
+// returns, or stays blocked if the disk has failed. A caller that waits for another caller's work
+// on the same artifact waits on a channel. No lock is held during disk I/O.
 package artifact

@@ -58,7 +58,7 @@ func (s *Store) Plans(now time.Time, due func(Info) bool) ([]Plan, error) {
 		})
 	}
 	if err != nil {
-		return nil, fmt.Errorf("artifact: planning a collection: %w", err)
+		return nil, fmt.Errorf("artifact: planning garbage collection: %w", err)
 	}
 	var plans []Plan
 	for items := range slices.Chunk(p.Items, MaxPlanItems) {
@@ -92,7 +92,7 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 		return done, ctx.Err()
 	}
 	if len(p.Items) > MaxPlanItems {
-		return done, fmt.Errorf("artifact: %w: %d items, at most %d", ErrPlan, len(p.Items), MaxPlanItems)
+		return done, fmt.Errorf("artifact: %w: %d items, but the limit is %d", ErrPlan, len(p.Items), MaxPlanItems)
 	}
 	if err := s.writePlan(p); err != nil {
 		return done, err
@@ -105,7 +105,7 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 		}
 		deleted, err := s.collect(item, referenced, &files)
 		if err != nil {
-			return done, fmt.Errorf("artifact: collecting %v: %w", item.Digest, err)
+			return done, fmt.Errorf("artifact: deleting %v: %w", item.Digest, err)
 		}
 		if !deleted {
 			done.SkippedCount++
@@ -126,7 +126,7 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 	batch := s.db.NewBatch()
 	batch.Delete([]byte(tablePlan))
 	if err := batch.Commit(true); err != nil {
-		return done, fmt.Errorf("artifact: ending a plan: %w", err)
+		return done, fmt.Errorf("artifact: completing the garbage collection plan: %w", err)
 	}
 	return done, nil
 }
@@ -135,7 +135,7 @@ func (s *Store) writePlan(p Plan) error {
 	batch := s.db.NewBatch()
 	batch.Set([]byte(tablePlan), p.Encode())
 	if err := batch.Commit(true); err != nil {
-		return fmt.Errorf("artifact: writing a plan down: %w", err)
+		return fmt.Errorf("artifact: saving the garbage collection plan: %w", err)
 	}
 	return nil
 }
@@ -242,10 +242,10 @@ func (s *Store) Shred(ctx context.Context) error {
 	select {
 	case err := <-done:
 		if err != nil {
-			return fmt.Errorf("artifact: shredding keys: %w", err)
+			return fmt.Errorf("artifact: erasing data keys: %w", err)
 		}
 		return nil
 	case <-s.db.Stopped(): // the call may never return
-		return fmt.Errorf("artifact: shredding keys: %w", s.db.Err())
+		return fmt.Errorf("artifact: erasing data keys: %w", s.db.Err())
 	}
 }

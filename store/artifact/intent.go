@@ -35,7 +35,7 @@ func decodeIntent(d Digest, b []byte) (intent, error) {
 		return intent{}, fmt.Errorf("intent: %w", err)
 	}
 	if len(b) != intentBytes {
-		return intent{}, errors.New("intent: bytes follow")
+		return intent{}, errors.New("intent: unexpected bytes follow the record")
 	}
 	i := intent{
 		kind:      Kind(b[1]),
@@ -72,7 +72,7 @@ func (e evidence) encode(d Digest) []byte {
 
 func decodeEvidence(d Digest, b []byte) (evidence, error) {
 	if len(b) > asideHeader+maxEvidenceRecord+32 {
-		return evidence{}, fmt.Errorf("evidence: %d bytes", len(b))
+		return evidence{}, fmt.Errorf("evidence: invalid length of %d bytes", len(b))
 	}
 	b, err := unseal(b, d, asideVersion, asideHeader)
 	if err != nil {

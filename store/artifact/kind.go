@@ -62,7 +62,7 @@ func (k Kind) admit(sizeBytes int64) error {
 	case sizeBytes <= 0:
 		return fmt.Errorf("artifact: %w", ErrEmpty)
 	case sizeBytes > limit:
-		return fmt.Errorf("artifact: %w: %d bytes, a %v has at most %d", ErrTooLarge, sizeBytes, k, limit)
+		return fmt.Errorf("artifact: %w: %d bytes, but the limit for a %v is %d", ErrTooLarge, sizeBytes, k, limit)
 	}
 	return nil
 }

@@ -78,21 +78,21 @@ func (p Plan) Encode() []byte {
 // DecodePlan accepts exactly what Encode writes. Its error wraps ErrPlan.
 func DecodePlan(b []byte) (Plan, error) {
 	if len(b) < planHeader+32 || string(b[:len(planMagic)]) != planMagic {
-		return Plan{}, fmt.Errorf("artifact: %w: not a plan", ErrPlan)
+		return Plan{}, fmt.Errorf("artifact: %w: the data is not a plan", ErrPlan)
 	}
 	body := b[:len(b)-32]
 	if blake3.Sum256(body) != [32]byte(b[len(body):]) {
-		return Plan{}, fmt.Errorf("artifact: %w: checksum", ErrPlan)
+		return Plan{}, fmt.Errorf("artifact: %w: checksum mismatch", ErrPlan)
 	}
 	if v := body[len(planMagic)]; v != planVersion {
-		return Plan{}, fmt.Errorf("artifact: %w: version %d, this release reads %d", ErrPlan, v, planVersion)
+		return Plan{}, fmt.Errorf("artifact: %w: version %d, but this software version reads version %d", ErrPlan, v, planVersion)
 	}
 	rest := body[len(planMagic)+1:]
 	p := Plan{CreatedMS: int64(binary.LittleEndian.Uint64(rest))}
 	count := binary.LittleEndian.Uint32(rest[8:])
 	rest = rest[12:]
 	if count > MaxPlanItems || len(rest) != int(count)*itemBytes {
-		return Plan{}, fmt.Errorf("artifact: %w: %d items in %d bytes, at most %d items", ErrPlan, count, len(rest), MaxPlanItems)
+		return Plan{}, fmt.Errorf("artifact: %w: %d items in %d bytes; the limit is %d items", ErrPlan, count, len(rest), MaxPlanItems)
 	}
 	for ; len(rest) > 0; rest = rest[itemBytes:] {
 		it := Item{
@@ -104,7 +104,7 @@ func DecodePlan(b []byte) (Plan, error) {
 		}
 		if it.Kind.MaxBytes() == 0 || it.Reason < Unreferenced || it.Reason > Incomplete ||
 			it.SizeBytes < 0 || it.SizeBytes > it.Kind.MaxBytes() {
-			return Plan{}, fmt.Errorf("artifact: %w: %v, %v, %d bytes", ErrPlan, it.Kind, it.Reason, it.SizeBytes)
+			return Plan{}, fmt.Errorf("artifact: %w: invalid item (%v, %v, %d bytes)", ErrPlan, it.Kind, it.Reason, it.SizeBytes)
 		}
 		p.Items = append(p.Items, it)
 	}

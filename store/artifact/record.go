@@ -66,7 +66,7 @@ func decodeRecord(d Digest, b []byte) (*record, error) {
 		return nil, fmt.Errorf("record: %w", err)
 	}
 	if r.kind != Witness && r.storeKey != [8]byte{} {
-		return nil, errors.New("record: a store key on a plain artifact")
+		return nil, errors.New("record: an unencrypted artifact names a store key")
 	}
 	digests := b[recordHeader:]
 	if len(digests) != 32*chunkCount(r.sizeBytes) {
@@ -109,7 +109,7 @@ func unseal(b []byte, d Digest, newest byte, header int) ([]byte, error) {
 		return nil, errors.New("checksum")
 	}
 	if body[0] == 0 || body[0] > newest {
-		return nil, fmt.Errorf("%w: %d, this one reads up to %d", ErrVersion, body[0], newest)
+		return nil, fmt.Errorf("%w: %d, but this software version reads up to version %d", ErrVersion, body[0], newest)
 	}
 	return body, nil
 }

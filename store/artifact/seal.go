@@ -58,7 +58,7 @@ const (
 func (s *Sealer) newDataKey(random io.Reader, d Digest, instance uint64) (*dataKey, error) {
 	var secret [nonceBytes + dataKeyBytes]byte
 	if _, err := io.ReadFull(random, secret[:]); err != nil {
-		return nil, fmt.Errorf("artifact: drawing a data key: %w", err)
+		return nil, fmt.Errorf("artifact: generating a data key: %w", err)
 	}
 	nonce, key := secret[:nonceBytes], secret[nonceBytes:]
 	defer clear(key)

@@ -170,7 +170,7 @@ func (s *Store) reserve(kind Kind, sizeBytes int64) error {
 		taken += n
 	}
 	if sizeBytes > s.opt.QuotaBytes-taken {
-		return fmt.Errorf("artifact: %w: %d bytes wanted, %d of %d taken", ErrQuota, sizeBytes, taken, s.opt.QuotaBytes)
+		return fmt.Errorf("artifact: %w: %d bytes are requested, and %d of %d are in use", ErrQuota, sizeBytes, taken, s.opt.QuotaBytes)
 	}
 	s.reserved += sizeBytes
 	return nil

@@ -206,7 +206,7 @@ func (w *Writer) end(complete bool) error {
 	}
 	for i, state := range w.state {
 		if state == chunkBusy || complete && state != chunkWritten {
-			return fmt.Errorf("artifact: %w: chunk %d is not written", ErrChunk, i)
+			return fmt.Errorf("artifact: %w: chunk %d has not been written", ErrChunk, i)
 		}
 	}
 	w.ended = true

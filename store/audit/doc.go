@@ -1,19 +1,20 @@
-// Package audit is a node's record of who did what: an append-only log in which every
-// record holds the digest of the one before. The edges of the cluster append to it what
-// changes members, roles, keys and releases; auditors verify and export it.
+// Package audit implements a node's audit log, which records who did what. The log is append-only
+// and hash-chained: each record contains the digest of the previous record. The cluster's entry
+// points append the actions that change members, roles, keys and releases. Auditors verify and
+// export the log.
 //
-// What always holds:
+// Invariants:
 //
-//   - A record whose Append returned survives a crash. Concurrent appends share one sync,
-//     and so do the events of AppendAll.
-//   - Records are numbered from 1 without gaps, and dated never earlier than the one
-//     before.
-//   - Verify finds every record that was altered, deleted, added or moved without
-//     computing the chain anew. Whoever can write to the disk can compute it anew, or cut
-//     the end off and put the head back: that is found against an anchor, a head that is
-//     kept elsewhere, signed (VerifyAgainst).
-//   - Nothing is ever deleted.
+//   - A record survives a crash once its Append has returned. Concurrent appends share one disk
+//     sync, and so do the events of one AppendAll.
+//   - Records are numbered from 1 without gaps, and their timestamps never decrease.
+//   - Verify detects every record that was altered, deleted, added or moved, unless the hash chain
+//     was recomputed. An attacker with write access to the disk can recompute the chain, or
+//     truncate the log and restore an earlier head. VerifyAgainst detects this with an anchor,
+//     which is a signed head that is stored elsewhere.
+//   - No record is ever deleted.
 //
-// docs/formats/audit.md has the bytes. No goroutines: of the callers that append at the
-// same time, one writes for all. A log has one writer, the process that opened it.
+// docs/formats/audit.md specifies the format. The package starts no goroutines: when several
+// callers append at the same time, one of them writes all their records. Only the process that
+// opened a log writes to it.
 package audit

@@ -10,5 +10,5 @@ var (
 	ErrNotFound = errors.New("no such record")
 	// ErrBroken: the log found damage at its end when it was opened, or a write failed, so
 	// that nobody knows what its last record is. Nothing is appended any more.
-	ErrBroken = errors.New("log cannot be continued")
+	ErrBroken = errors.New("cannot append to the log")
 )

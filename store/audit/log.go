@@ -66,14 +66,14 @@ func (l *Log) recover() error {
 			return fmt.Errorf("%w: last record: %w", ErrRecord, err)
 		}
 		if last.Digest != head.Digest {
-			return fmt.Errorf("%w: the head names another record %d", ErrRecord, head.Sequence)
+			return fmt.Errorf("%w: the digest in the head does not match record %d", ErrRecord, head.Sequence)
 		}
 		l.lastMS = last.AtMS
 	}
 	l.head = head
 	lower, upper := recordKey(head.Sequence+1), tableEnd()
 	return l.db.Scan(lower, upper, func(key, _ []byte) error {
-		return fmt.Errorf("%w: records behind the head, which is %d", ErrRecord, head.Sequence)
+		return fmt.Errorf("%w: there are records after the head, which is record %d", ErrRecord, head.Sequence)
 	})
 }
 
@@ -140,7 +140,7 @@ func (l *Log) read(sequence uint64) (Record, error) {
 	}
 	r, err := decodeRecord(b)
 	if err == nil && r.Sequence != sequence {
-		err = fmt.Errorf("%w: %d stands in the place of %d", ErrRecord, r.Sequence, sequence)
+		err = fmt.Errorf("%w: record %d is stored at position %d", ErrRecord, r.Sequence, sequence)
 	}
 	return r, err
 }

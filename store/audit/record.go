@@ -63,10 +63,10 @@ func (e *Event) check() error {
 		}
 	}
 	if e.Action == "" {
-		return fmt.Errorf("audit: %w: no action", ErrEvent)
+		return fmt.Errorf("audit: %w: the event has no action", ErrEvent)
 	}
 	if len(e.Detail) > MaxDetailCount {
-		return fmt.Errorf("audit: %w: %d details, at most %d", ErrEvent, len(e.Detail), MaxDetailCount)
+		return fmt.Errorf("audit: %w: %d details, but the limit is %d", ErrEvent, len(e.Detail), MaxDetailCount)
 	}
 	for i, p := range e.Detail {
 		if err := checkText("key of a detail", p.Key, MaxDetailKeyBytes); err != nil {
@@ -76,7 +76,7 @@ func (e *Event) check() error {
 			return err
 		}
 		if p.Key == "" || i > 0 && p.Key <= e.Detail[i-1].Key {
-			return fmt.Errorf("audit: %w: keys of details are not sorted: %q", ErrEvent, p.Key)
+			return fmt.Errorf("audit: %w: the detail keys are not sorted: %q", ErrEvent, p.Key)
 		}
 	}
 	return nil
@@ -84,7 +84,7 @@ func (e *Event) check() error {
 
 func checkText(name, text string, limit int) error {
 	if len(text) > limit {
-		return fmt.Errorf("audit: %w: %s: %d bytes, at most %d", ErrEvent, name, len(text), limit)
+		return fmt.Errorf("audit: %w: %s: %d bytes, but the limit is %d", ErrEvent, name, len(text), limit)
 	}
 	if !utf8.ValidString(text) {
 		return fmt.Errorf("audit: %w: %s: not UTF-8", ErrEvent, name)
@@ -125,7 +125,7 @@ func (r *Record) seal() []byte {
 // decodeRecord accepts exactly what seal writes.
 func decodeRecord(b []byte) (Record, error) {
 	if len(b) < recordHeader+32 || len(b) > MaxRecordBytes {
-		return Record{}, fmt.Errorf("%w: %d bytes, between %d and %d are possible", ErrRecord, len(b), recordHeader+32, MaxRecordBytes)
+		return Record{}, fmt.Errorf("%w: %d bytes, want %d to %d", ErrRecord, len(b), recordHeader+32, MaxRecordBytes)
 	}
 	body := b[:len(b)-32]
 	r := Record{Digest: Digest(b[len(body):])}
@@ -133,7 +133,7 @@ func decodeRecord(b []byte) (Record, error) {
 		return Record{}, fmt.Errorf("%w: digest", ErrRecord)
 	}
 	if body[0] != recordVersion {
-		return Record{}, fmt.Errorf("%w: version %d, this release reads %d", ErrRecord, body[0], recordVersion)
+		return Record{}, fmt.Errorf("%w: version %d, but this software version reads version %d", ErrRecord, body[0], recordVersion)
 	}
 	r.Sequence = binary.LittleEndian.Uint64(body[1:])
 	r.AtMS = int64(binary.LittleEndian.Uint64(body[9:]))
@@ -146,7 +146,7 @@ func decodeRecord(b []byte) (Record, error) {
 		r.Detail = append(r.Detail, Pair{rest.next(), rest.next()})
 	}
 	if rest.short || len(rest.b) > 0 {
-		return Record{}, fmt.Errorf("%w: its texts do not fill it", ErrRecord)
+		return Record{}, fmt.Errorf("%w: the lengths of the text fields do not match the length of the record", ErrRecord)
 	}
 	if err := r.check(); err != nil {
 		return Record{}, fmt.Errorf("%w: %w", ErrRecord, err)

@@ -155,7 +155,7 @@ func (l *Log) verifyEnd(v *verifier, end uint64) error {
 	case err != nil:
 		return err
 	case stored.Sequence < head.Sequence:
-		v.fault(end, HeadLost, fmt.Errorf("it names record %d", stored.Sequence))
+		v.fault(end, HeadLost, fmt.Errorf("the head names record %d", stored.Sequence))
 	case stored.Sequence == end && v.known && v.last.Digest != stored.Digest:
 		v.fault(end, HeadLost, nil)
 	}

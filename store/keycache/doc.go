@@ -1,19 +1,20 @@
-// Package keycache is a node's index of the proving and verifying keys that it holds: from
-// family, variant, profile, hash and kind, or from a fingerprint, to an artifact. Keys are
-// derived once in a cluster and pulled from peers; whoever proves, verifies or serves a
-// peer looks here first. Package lru below it keeps expanded keys in memory.
+// Package keycache is a node's index of its proving and verifying keys. It maps a name (family,
+// variant, profile, hash and kind) or a fingerprint to an artifact. A key is derived once in a
+// cluster, and other nodes fetch it from their peers. A node looks here first when it proves,
+// verifies or serves a key to a peer. The subpackage lru keeps expanded keys in memory.
 //
-// What always holds:
+// Invariants:
 //
-//   - An entry is written after its artifact is complete and synced, and is found only
-//     while the artifact is there.
-//   - A key is read as an artifact is: every byte is checked. A damaged one is ErrCorrupt
-//     once; from then on it is not found, so that it is pulled or derived again.
-//   - What Put and Add acknowledged survives a crash.
-//   - Nothing here deletes an artifact: Blobs names those that collection must keep.
+//   - An entry is written after its artifact is complete and synced, and is found only while the
+//     artifact exists.
+//   - Reading a key verifies every byte, as for any artifact. A damaged key is reported once as
+//     ErrCorrupt. After that it is reported as not found, so that it is fetched or derived again.
+//   - An entry survives a crash once Put or Add has acknowledged it.
+//   - This package never deletes an artifact. Blobs lists the artifacts that garbage collection
+//     must keep.
 //
-// Keys are bytes to it; whether a key has the fingerprint that its entry says is for the
-// caller to check, who knows the format.
+// Keys are opaque bytes to this package. The caller, which knows their format, must check that a
+// key has the fingerprint that its entry states.
 //
-// docs/formats/keycache.md has the bytes. No goroutines.
+// docs/formats/keycache.md specifies the format. The package starts no goroutines.
 package keycache

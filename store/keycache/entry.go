@@ -48,7 +48,7 @@ func (n Name) parts() [4]string { return [4]string{n.Family, n.Variant, n.Profil
 func (n Name) check() error {
 	for _, p := range n.parts() {
 		if !validPart(p) {
-			return fmt.Errorf("keycache: %w: %.80q: want 1 to %d of a-z, 0-9 and hyphen in each part", ErrName, p, MaxPartBytes)
+			return fmt.Errorf("keycache: %w: %.80q: each part must have 1 to %d characters from a-z, 0-9 and hyphen", ErrName, p, MaxPartBytes)
 		}
 	}
 	if n.Kind != Verifying && n.Kind != Proving {
@@ -139,17 +139,17 @@ func decodeEntry(n Name, b []byte) (Entry, error) {
 	}
 	body := b[:entryBytes-32]
 	if blake3.Sum256(append(n.key(), body...)) != [32]byte(b[len(body):]) {
-		return Entry{}, errors.New("entry: checksum")
+		return Entry{}, errors.New("entry: checksum mismatch")
 	}
 	if body[0] != entryVersion {
-		return Entry{}, fmt.Errorf("%w: %d, this one reads %d", ErrVersion, body[0], entryVersion)
+		return Entry{}, fmt.Errorf("%w: %d, but this software version reads version %d", ErrVersion, body[0], entryVersion)
 	}
 	e := Entry{
 		Name: n, Fingerprint: Fingerprint(body[1:]), Blob: artifact.Digest(body[33:]),
 		SizeBytes: int64(binary.LittleEndian.Uint64(body[65:])),
 	}
 	if e.SizeBytes <= 0 || e.SizeBytes > artifact.MaxKeyBytes {
-		return Entry{}, fmt.Errorf("entry: a key of %d bytes", e.SizeBytes)
+		return Entry{}, fmt.Errorf("entry: invalid key size of %d bytes", e.SizeBytes)
 	}
 	return e, nil
 }

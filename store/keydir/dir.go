@@ -43,7 +43,7 @@ func (d *Dir) Put(n Name, fingerprint [32]byte, blob []byte) error {
 		return fmt.Errorf("keydir: %w: %s", ErrEmpty, n)
 	}
 	if int64(len(blob)) > d.limits.BlobBytes {
-		return fmt.Errorf("keydir: %w: %s: %d bytes of key, at most %d", ErrTooLarge, n, len(blob), d.limits.BlobBytes)
+		return fmt.Errorf("keydir: %w: %s: the key has %d bytes, but the limit is %d", ErrTooLarge, n, len(blob), d.limits.BlobBytes)
 	}
 	h := newHeader(n, fingerprint, blob)
 	d.changing.Lock()
@@ -86,7 +86,7 @@ func (d *Dir) Quarantine(n Name) (bool, error) {
 		return false, err
 	}
 	if err := d.fs.Rename(n.File(), n.File()+corruptSuffix); err != nil {
-		return false, fmt.Errorf("keydir: setting %s aside: %w", n, err)
+		return false, fmt.Errorf("keydir: quarantining %s: %w", n, err)
 	}
 	return true, nil
 }
@@ -96,7 +96,7 @@ func (d *Dir) read(n Name, rest func(*header, io.Reader) error) error {
 	file := n.File()
 	r, size, err := d.fs.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("keydir: %w: %s; derive it", ErrNotFound, file)
+		return fmt.Errorf("keydir: %w: %s; derive the key", ErrNotFound, file)
 	}
 	if err != nil {
 		return fmt.Errorf("keydir: opening %s: %w", file, err)
@@ -104,7 +104,7 @@ func (d *Dir) read(n Name, rest func(*header, io.Reader) error) error {
 	defer r.Close() // read only: nothing can be lost
 	h, err := readHeader(r, size, d.limits.BlobBytes)
 	if err == nil && h.name != n {
-		err = damage("holds the key %s", h.name)
+		err = damage("the file contains the key %s", h.name)
 	}
 	if err == nil {
 		err = rest(h, r)

@@ -1,19 +1,19 @@
-// Package keydir keeps keys as files in one folder: a cache of what can be derived again.
-// Keys are bytes to it; their meaning, and whether a fingerprint is the wanted one, is
-// the caller's business. The command line calls it, and every process that proves or
-// verifies may share one folder with the others.
+// Package keydir caches proving and verifying keys as files in one directory. Any key in it can be
+// derived again. Keys are opaque bytes to this package, so the caller must interpret them and check
+// their fingerprints. The command line uses this package, and several processes that prove or
+// verify may share one directory.
 //
-// What always holds:
+// Invariants:
 //
-//   - A file under a key's name is complete: it is written beside, synced and renamed.
-//   - Every read checks every byte against the file's digest (docs/formats/keydir.md). A
-//     damaged file is a typed error, never a key.
-//   - Nothing is deleted but by a plan of GC that has been executed. A damaged file is set
-//     aside under another name; a file that this package did not name is never touched.
-//   - Lengths are checked against limits, and against the file's size, before anything is
-//     allocated.
+//   - A file that has a key's name is complete. It is written under a temporary name, synced and
+//     then renamed.
+//   - Every read verifies every byte against the file's digest (docs/formats/keydir.md). A damaged
+//     file gives a typed error, and is never returned as a key.
+//   - Files are deleted only by executing a garbage collection (GC) plan. A damaged file is
+//     quarantined under another name. Files that this package did not name are never modified.
+//   - Lengths are checked against limits and against the file size before any memory is allocated.
 //
-// The folder comes in as an FS: OS for a real one, Mem for tests. A Dir is safe for
-// concurrent use and owns no goroutines; callers that want one key at the same time wait
-// for the first of them to derive it.
+// The caller supplies the directory as an FS: OS for a real directory, or Mem for tests. A Dir is
+// safe for concurrent use and starts no goroutines. If several callers request the same key at the
+// same time, the first caller derives it and the others wait.
 package keydir

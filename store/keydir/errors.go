@@ -9,7 +9,7 @@ var (
 	ErrNotFound = errors.New("no such key")
 	ErrCorrupt  = errors.New("damaged key file")
 	ErrTooLarge = errors.New("too large")
-	ErrVersion  = errors.New("key file of another format version")
+	ErrVersion  = errors.New("unsupported format version of the key file")
 	ErrEmpty    = errors.New("empty key")
 	ErrTooMany  = errors.New("too many files")
 )

@@ -77,7 +77,7 @@ func damage(format string, a ...any) error {
 // digest is not compared with anything yet.
 func readHeader(r io.Reader, size, maxBlobBytes int64) (*header, error) {
 	if size < headBytes {
-		return nil, damage("%d bytes are no header", size)
+		return nil, damage("%d bytes are too few for a header", size)
 	}
 	raw := make([]byte, headBytes, headBytes+maxStemBytes)
 	if err := readFull(r, raw); err != nil {
@@ -86,24 +86,24 @@ func readHeader(r io.Reader, size, maxBlobBytes int64) (*header, error) {
 	version := raw[offsetVersion]
 	switch {
 	case string(raw[:len(magic)]) != magic:
-		return nil, damage("does not begin with %q", magic)
+		return nil, damage("the file does not begin with %q", magic)
 	case version^raw[offsetVersion+1] != 0xff:
 		// The complement tells a damaged version from one that is not ours.
-		return nil, damage("version and its complement disagree")
+		return nil, damage("the version field does not match its complement")
 	case version != formatVersion:
-		return nil, fmt.Errorf("%w: %d, this build reads %d; use the release that wrote it, or remove the file", ErrVersion, version, formatVersion)
+		return nil, fmt.Errorf("%w: %d, but this software version reads version %d; use the software version that wrote the file, or remove the file", ErrVersion, version, formatVersion)
 	case raw[offsetStemBytes] > maxStemBytes:
-		return nil, damage("a name of %d bytes", raw[offsetStemBytes])
+		return nil, damage("invalid name length of %d bytes", raw[offsetStemBytes])
 	case !bytes.Equal(raw[offsetReserved:offsetBlobBytes], make([]byte, offsetBlobBytes-offsetReserved)):
 		return nil, damage("reserved bytes are not zero")
 	}
 	stemBytes := int64(raw[offsetStemBytes])
 	blobBytes := binary.LittleEndian.Uint64(raw[offsetBlobBytes:])
 	if rest := size - headBytes - stemBytes; rest < 1 || blobBytes != uint64(rest) {
-		return nil, damage("header says %d bytes of key, the file has %d", blobBytes, rest)
+		return nil, damage("the header declares a key of %d bytes, but the file has %d", blobBytes, rest)
 	}
 	if blobBytes > uint64(maxBlobBytes) {
-		return nil, fmt.Errorf("%w: %d bytes of key, at most %d; remove the file, or raise the limit", ErrTooLarge, blobBytes, maxBlobBytes)
+		return nil, fmt.Errorf("%w: the key has %d bytes, but the limit is %d; remove the file, or raise the limit", ErrTooLarge, blobBytes, maxBlobBytes)
 	}
 	h := &header{blobBytes: int64(blobBytes), raw: raw[:headBytes+stemBytes]}
 	if err := readFull(r, h.raw[headBytes:]); err != nil {
@@ -113,7 +113,7 @@ func readHeader(r io.Reader, size, maxBlobBytes int64) (*header, error) {
 	copy(h.digest[:], raw[offsetDigest:])
 	name, err := ParseName(string(h.raw[headBytes:]) + "." + Kind(raw[offsetKind]).extension())
 	if err != nil {
-		return nil, damage("kind %d, name %q", raw[offsetKind], h.raw[headBytes:])
+		return nil, damage("invalid kind %d or name %q", raw[offsetKind], h.raw[headBytes:])
 	}
 	h.name = name
 	return h, nil
@@ -138,14 +138,14 @@ func (h *header) checkBlob(r io.Reader) error {
 		return err
 	}
 	if n != h.blobBytes {
-		return damage("ends early")
+		return damage("the file is truncated")
 	}
 	return h.match(d)
 }
 
 func (h *header) match(d *blake3.Hasher) error {
 	if sum(d) != h.digest {
-		return damage("content does not match its digest")
+		return damage("checksum mismatch")
 	}
 	return nil
 }
@@ -154,7 +154,7 @@ func (h *header) match(d *blake3.Hasher) error {
 func readFull(r io.Reader, b []byte) error {
 	_, err := io.ReadFull(r, b)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return damage("ends early")
+		return damage("the file is truncated")
 	}
 	return err
 }

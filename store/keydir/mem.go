@@ -93,7 +93,7 @@ func (m *Mem) createTemp(name string) (string, error) {
 			return temp, nil
 		}
 	}
-	return "", fmt.Errorf("%s: %d incomplete writes left over; collect garbage first", name, maxTemps)
+	return "", fmt.Errorf("%s: %d incomplete writes are left over; run garbage collection first", name, maxTemps)
 }
 
 // Names implements FS.
@@ -104,7 +104,7 @@ func (m *Mem) Names(limit int) ([]string, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if len(m.files) > limit {
-		return nil, fmt.Errorf("%w: more than %d in memory; is it a folder of keys?", ErrTooMany, limit)
+		return nil, fmt.Errorf("%w: more than %d in memory; check that this is a key directory", ErrTooMany, limit)
 	}
 	return slices.Sorted(maps.Keys(m.files)), nil
 }

@@ -74,7 +74,7 @@ func (n Name) check() error {
 		{"family", n.Family}, {"variant", n.Variant}, {"profile", n.Profile}, {"hash", n.Hash},
 	} {
 		if !validPart(p.text) {
-			return fmt.Errorf("keydir: %w: %s: %.80q: want 1 to %d of a-z, 0-9 and hyphen, not beginning with a hyphen", ErrName, p.field, p.text, MaxPartBytes)
+			return fmt.Errorf("keydir: %w: %s: %.80q: want 1 to %d characters from a-z, 0-9 and hyphen, not beginning with a hyphen", ErrName, p.field, p.text, MaxPartBytes)
 		}
 	}
 	if n.Kind.extension() == "" {

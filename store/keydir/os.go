@@ -72,7 +72,7 @@ func createTemp(root *os.Root, name string) (*os.File, string, error) {
 			return f, temp, err
 		}
 	}
-	return nil, "", fmt.Errorf("%s: %d incomplete writes left over; collect garbage first", name, maxTemps)
+	return nil, "", fmt.Errorf("%s: %d incomplete writes are left over; run garbage collection first", name, maxTemps)
 }
 
 func writeSynced(f *os.File, parts [][]byte) error {
@@ -109,7 +109,7 @@ func (d osFolder) Names(limit int) ([]string, error) {
 		return nil, err
 	}
 	if len(names) > limit {
-		return nil, fmt.Errorf("%w: more than %d in %s; is it a folder of keys?", ErrTooMany, limit, string(d))
+		return nil, fmt.Errorf("%w: more than %d in %s; check that this is a key directory", ErrTooMany, limit, string(d))
 	}
 	slices.Sort(names)
 	return names, nil

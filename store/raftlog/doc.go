@@ -1,30 +1,32 @@
-// Package raftlog keeps what hashicorp/raft must not forget on a store.DB: its log, its
-// term and vote, its snapshots. cluster/raft opens one Log per node and passes it to
-// raft.NewRaft as LogStore, StableStore and SnapshotStore at once.
+// Package raftlog stores the durable state of hashicorp/raft in a store.DB: the log, the term and
+// vote, and the snapshots. Package cluster/raft opens one Log for each node, and passes it to
+// raft.NewRaft as the LogStore, the StableStore and the SnapshotStore.
 //
-// What always holds:
+// Invariants:
 //
-//   - What a method has acknowledged survives a power cut: every write that Raft waits for
-//     is one synced batch.
-//   - Each entry, stable value and snapshot has a checksum that is compared on every read
-//     (docs/formats/raftlog.md). Damage is store.ErrCorrupt. Open reads the whole log, since
-//     Raft panics when it cannot read an entry later on.
-//   - The entries are contiguous. The one gap that Raft can leave is the one after a
-//     snapshot that replaces the log; then the old entries go in the same batch as the first
-//     new one comes. A Log is no MonotonicLogStore: for such a store hashicorp/raft deletes
-//     the whole log after it has installed a snapshot, also what lies beyond the snapshot,
-//     and still says, and believes, that it has that.
-//   - A vote is written together with its term. hashicorp/raft writes the term first, then
-//     the candidate (its issue 661): a crash between the two would leave the new term with
-//     the candidate of an older one, and raft grants that candidate its vote again without
-//     looking at its log. So the term waits for the candidate. No reply has left by then.
-//   - A snapshot exists once its record does, which is written last. Parts of an
-//     incomplete one are removed by Open.
+//   - An acknowledged write survives a power failure. Every write that Raft waits for is one synced
+//     batch.
+//   - Each entry, stable value and snapshot has a checksum, which is verified on every read
+//     (docs/formats/raftlog.md). Damage is reported as store.ErrCorrupt. Open reads the whole log,
+//     because Raft would panic later if it could not read an entry.
+//   - The entries are contiguous. Raft can leave a gap only after a snapshot that replaces the log.
+//     In that case, the old entries are deleted in the batch that writes the first new entry. Log
+//     deliberately does not implement MonotonicLogStore. With such a store, hashicorp/raft deletes
+//     the whole log after it installs a snapshot, including the entries after the snapshot, but
+//     continues to act as if it had those entries.
+//   - A vote is written atomically with its term. hashicorp/raft writes the term first and then the
+//     candidate (hashicorp/raft issue 661). A crash between the two writes would pair the new term
+//     with the candidate of an older term, and Raft would vote for that candidate again without
+//     checking its log. This package therefore delays writing the term until it has the candidate.
+//     Raft sends no reply in between.
+//   - A snapshot exists only when its record exists, and the record is written last. Open removes
+//     the parts of an incomplete snapshot.
 //
-// When the store has stopped (store.ErrFailed), SetUint64 accepts a current term without
-// writing it, because raft panics otherwise. No harm comes of it: a term protects votes and
-// entries, and this log accepts neither any more. What it acknowledged before is on disk
-// with the term that it was acknowledged in.
+// After the store has stopped (store.ErrFailed), SetUint64 accepts a current term without writing
+// it, because Raft would otherwise panic. This is safe: a term protects votes and entries, and a
+// stopped log accepts neither. Everything that was acknowledged earlier is on disk with the term in
+// which it was acknowledged.
 //
-// A Log is safe for concurrent use and owns no goroutines. Close the store after Raft.
+// A Log is safe for concurrent use and starts no goroutines. Shut down Raft before closing the
+// store.
 package raftlog

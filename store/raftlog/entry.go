@@ -37,9 +37,9 @@ func appendEntry(b []byte, l *raft.Log) ([]byte, error) {
 	case l.Type > raft.LogConfiguration:
 		return b, fmt.Errorf("%w: type %d", ErrEntry, l.Type)
 	case len(l.Data) > MaxDataBytes:
-		return b, fmt.Errorf("%w: entry with %d bytes of data, at most %d", store.ErrTooLarge, len(l.Data), MaxDataBytes)
+		return b, fmt.Errorf("%w: entry with %d bytes of data, but the limit is %d", store.ErrTooLarge, len(l.Data), MaxDataBytes)
 	case len(l.Extensions) > MaxExtensionsBytes:
-		return b, fmt.Errorf("%w: entry with %d bytes of extensions, at most %d", store.ErrTooLarge, len(l.Extensions), MaxExtensionsBytes)
+		return b, fmt.Errorf("%w: entry with %d bytes of extensions, but the limit is %d", store.ErrTooLarge, len(l.Extensions), MaxExtensionsBytes)
 	}
 	start := len(b)
 	b = append(b, entryVersion, byte(l.Type), 0, 0)
@@ -61,29 +61,29 @@ func decodeEntry(b []byte, index uint64, l *raft.Log) error {
 		return fmt.Errorf("%w: entry %d: %s", store.ErrCorrupt, index, what)
 	}
 	if len(b) < entryHeaderBytes+checksumBytes || len(b) > MaxEntryBytes {
-		return bad("length")
+		return bad("invalid length")
 	}
 	body := b[:len(b)-checksumBytes]
 	if binary.LittleEndian.Uint32(b[len(body):]) != checksum(body) {
-		return bad("checksum")
+		return bad("checksum mismatch")
 	}
 	if b[0] != entryVersion {
-		return fmt.Errorf("%w: entry %d has version %d; this release reads %d", store.ErrVersion, index, b[0], entryVersion)
+		return fmt.Errorf("%w: entry %d has version %d, but this software version reads version %d", store.ErrVersion, index, b[0], entryVersion)
 	}
 	nanos := binary.LittleEndian.Uint32(b[4:])
 	dataBytes := uint64(binary.LittleEndian.Uint32(b[32:]))
 	extBytes := uint64(binary.LittleEndian.Uint32(b[36:]))
 	switch {
 	case raft.LogType(b[1]) > raft.LogConfiguration:
-		return bad("type")
+		return bad("invalid type")
 	case b[2] != 0 || b[3] != 0:
-		return bad("reserved bytes")
+		return bad("the reserved bytes are not zero")
 	case nanos >= 1e9:
-		return bad("time")
+		return bad("invalid time")
 	case dataBytes > MaxDataBytes || extBytes > MaxExtensionsBytes || dataBytes+extBytes != uint64(len(body)-entryHeaderBytes):
-		return bad("lengths")
+		return bad("invalid lengths")
 	case binary.LittleEndian.Uint64(b[16:]) != index:
-		return bad("index")
+		return bad("invalid index")
 	}
 	*l = raft.Log{
 		Index:      index,

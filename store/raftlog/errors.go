@@ -9,7 +9,7 @@ var (
 	// or a deletion would leave a hole.
 	ErrGap = errors.New("raftlog: gap in the log")
 	// ErrVote: a vote's candidate without its term.
-	ErrVote = errors.New("raftlog: candidate of a vote without its term")
+	ErrVote = errors.New("raftlog: the candidate of a vote was written without its term")
 	// ErrEntry: an entry that this version cannot write.
 	ErrEntry = errors.New("raftlog: invalid entry")
 	// ErrSnapshot: no such snapshot, or one that this version cannot write.

@@ -45,7 +45,7 @@ func Open(db *store.DB) (*Log, error) {
 		return nil, err
 	}
 	if l.first != 0 && !l.snapshots.covers(l.first-1) {
-		return nil, fmt.Errorf("%w: the log begins at entry %d, which no snapshot reaches", store.ErrCorrupt, l.first)
+		return nil, fmt.Errorf("%w: the log begins at entry %d, but no snapshot covers the earlier entries", store.ErrCorrupt, l.first)
 	}
 	return l, nil
 }
@@ -60,7 +60,7 @@ func (l *Log) load() error {
 	var entry raft.Log
 	return l.db.Scan(lower, upper, func(key, value []byte) error {
 		if len(key) != 9 {
-			return fmt.Errorf("%w: key of the log with %d bytes", store.ErrCorrupt, len(key))
+			return fmt.Errorf("%w: a log key has an invalid length of %d bytes", store.ErrCorrupt, len(key))
 		}
 		index := binary.BigEndian.Uint64(key[1:])
 		if l.last != 0 && index != l.last+1 {
@@ -111,7 +111,7 @@ func (l *Log) GetLog(index uint64, entry *raft.Log) error {
 		if first, last := l.edges(); index < first || index > last {
 			return raft.ErrLogNotFound // deleted meanwhile
 		}
-		return fmt.Errorf("%w: entry %d is gone", store.ErrCorrupt, index)
+		return fmt.Errorf("%w: entry %d is missing", store.ErrCorrupt, index)
 	}
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	var buf []byte
 	for i, e := range entries {
 		if e.Index != entries[0].Index+uint64(i) {
-			return fmt.Errorf("%w: entry %d after %d", ErrGap, e.Index, entries[i-1].Index)
+			return fmt.Errorf("%w: entry %d follows entry %d", ErrGap, e.Index, entries[i-1].Index)
 		}
 		var err error
 		if buf, err = appendEntry(buf[:0], e); err != nil {
@@ -166,7 +166,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 // which is 0 if the other one has just emptied the log.
 func (l *Log) DeleteRange(min, max uint64) error {
 	if min > max || max == math.MaxUint64 {
-		return fmt.Errorf("%w: delete %d to %d", ErrGap, min, max)
+		return fmt.Errorf("%w: cannot delete entries %d to %d", ErrGap, min, max)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -179,13 +179,13 @@ func (l *Log) DeleteRange(min, max uint64) error {
 		first, last = 0, 0
 	case min <= first:
 		if !l.snapshots.covers(max) {
-			return fmt.Errorf("%w: no snapshot reaches entry %d", ErrGap, max)
+			return fmt.Errorf("%w: no snapshot covers entry %d", ErrGap, max)
 		}
 		first = max + 1
 	case max >= last:
 		last = min - 1
 	default:
-		return fmt.Errorf("%w: delete %d to %d of %d to %d", ErrGap, min, max, first, last)
+		return fmt.Errorf("%w: cannot delete entries %d to %d from the middle of entries %d to %d", ErrGap, min, max, first, last)
 	}
 	b := l.db.NewBatch()
 	b.DeleteRange(logKey(min), logKey(max+1))

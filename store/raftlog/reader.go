@@ -34,7 +34,7 @@ func newReader(db *store.DB, r record) (*reader, error) {
 	var digest [32]byte
 	hash.Sum(digest[:0])
 	if digest != r.digest {
-		return nil, fmt.Errorf("%w: digest of snapshot %s", store.ErrCorrupt, r.meta.ID)
+		return nil, fmt.Errorf("%w: checksum mismatch in snapshot %s", store.ErrCorrupt, r.meta.ID)
 	}
 	return rd, nil
 }
@@ -60,7 +60,7 @@ func (r *reader) missing(i uint32) error {
 	if _, err := r.db.Get(recordKey(r.record.seq)); errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%w: snapshot %s has been replaced by newer ones", ErrSnapshot, r.record.meta.ID)
 	}
-	return fmt.Errorf("%w: chunk %d of snapshot %s is gone", store.ErrCorrupt, i, r.record.meta.ID)
+	return fmt.Errorf("%w: chunk %d of snapshot %s is missing", store.ErrCorrupt, i, r.record.meta.ID)
 }
 
 func (r *reader) Read(p []byte) (int, error) {

@@ -42,15 +42,15 @@ func (r record) check() error {
 	m := r.meta
 	switch {
 	case m.Version != raft.SnapshotVersionMax:
-		return fmt.Errorf("%w: version %d of raft's metadata", ErrSnapshot, m.Version)
+		return fmt.Errorf("%w: unsupported version %d of the Raft metadata", ErrSnapshot, m.Version)
 	case m.Index == 0 || m.Index == math.MaxUint64 || m.Term == 0:
 		return fmt.Errorf("%w: index %d, term %d", ErrSnapshot, m.Index, m.Term)
 	case len(m.Configuration.Servers) > MaxServerCount:
-		return fmt.Errorf("%w: configuration of %d servers, at most %d", store.ErrTooLarge, len(m.Configuration.Servers), MaxServerCount)
+		return fmt.Errorf("%w: configuration of %d servers, but the limit is %d", store.ErrTooLarge, len(m.Configuration.Servers), MaxServerCount)
 	}
 	for _, s := range m.Configuration.Servers {
 		if len(s.ID) > MaxServerBytes || len(s.Address) > MaxServerBytes {
-			return fmt.Errorf("%w: server %.64q at %.64q; a name has at most %d bytes", store.ErrTooLarge, s.ID, s.Address, MaxServerBytes)
+			return fmt.Errorf("%w: server %.64q at %.64q; the limit for an ID or an address is %d bytes", store.ErrTooLarge, s.ID, s.Address, MaxServerBytes)
 		}
 		if s.Suffrage > raft.Staging {
 			return fmt.Errorf("%w: suffrage %d", ErrSnapshot, s.Suffrage)
@@ -83,26 +83,26 @@ func decodeRecord(b []byte, seq uint64) (record, error) {
 		return record{}, fmt.Errorf("%w: record of snapshot %d: %s", store.ErrCorrupt, seq, what)
 	}
 	if len(b) < recordHeaderBytes+checksumBytes || len(b) > recordBytesMax {
-		return bad("length")
+		return bad("invalid length")
 	}
 	body := b[:len(b)-checksumBytes]
 	if binary.LittleEndian.Uint32(b[len(body):]) != checksum(body) {
-		return bad("checksum")
+		return bad("checksum mismatch")
 	}
 	if b[0] != recordVersion {
-		return record{}, fmt.Errorf("%w: snapshot %d has version %d; this release reads %d", store.ErrVersion, seq, b[0], recordVersion)
+		return record{}, fmt.Errorf("%w: snapshot %d has version %d, but this software version reads version %d", store.ErrVersion, seq, b[0], recordVersion)
 	}
 	serverCount := int(binary.LittleEndian.Uint16(b[2:]))
 	size := binary.LittleEndian.Uint64(b[40:])
 	switch {
 	case binary.LittleEndian.Uint32(b[4:]) != chunkBytes:
-		return bad("size of chunks")
+		return bad("invalid chunk size")
 	case binary.LittleEndian.Uint64(b[8:]) != seq || seq == math.MaxUint64:
-		return bad("sequence")
+		return bad("invalid sequence")
 	case serverCount > MaxServerCount:
-		return bad("count of servers")
+		return bad("invalid server count")
 	case size > MaxSnapshotBytes:
-		return bad("size")
+		return bad("invalid size")
 	}
 	r := record{seq: seq, meta: raft.SnapshotMeta{
 		Version:            raft.SnapshotVersion(b[1]),
@@ -116,7 +116,7 @@ func decodeRecord(b []byte, seq uint64) (record, error) {
 	rest := body[recordHeaderBytes:]
 	for range serverCount {
 		if len(rest) < serverHeaderBytes || len(rest) < serverHeaderBytes+int(rest[1])+int(rest[2]) {
-			return bad("servers")
+			return bad("invalid server list")
 		}
 		id, end := serverHeaderBytes+int(rest[1]), serverHeaderBytes+int(rest[1])+int(rest[2])
 		r.meta.Configuration.Servers = append(r.meta.Configuration.Servers, raft.Server{
@@ -127,7 +127,7 @@ func decodeRecord(b []byte, seq uint64) (record, error) {
 		rest = rest[end:]
 	}
 	if len(rest) != 0 {
-		return bad("trailing bytes")
+		return bad("unexpected trailing bytes")
 	}
 	if err := r.check(); err != nil {
 		return bad(err.Error())

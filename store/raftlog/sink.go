@@ -30,7 +30,7 @@ func (s *sink) ID() string { return s.record.meta.ID }
 // Write takes more of the data.
 func (s *sink) Write(p []byte) (n int, err error) {
 	if s.done {
-		return 0, fmt.Errorf("%w: write after the end", ErrSnapshot)
+		return 0, fmt.Errorf("%w: write after close", ErrSnapshot)
 	}
 	for len(p) > 0 && s.err == nil {
 		if s.record.meta.Size == MaxSnapshotBytes {

@@ -43,17 +43,17 @@ func encodeStable(name, value []byte) []byte {
 
 func decodeStable(name, b []byte) ([]byte, error) {
 	if len(b) < stableHeaderBytes+checksumBytes || len(b) > stableHeaderBytes+MaxStableValueBytes+checksumBytes {
-		return nil, fmt.Errorf("%w: stable value %q: length", store.ErrCorrupt, name)
+		return nil, fmt.Errorf("%w: stable value %q: invalid length", store.ErrCorrupt, name)
 	}
 	body := b[:len(b)-checksumBytes]
 	if binary.LittleEndian.Uint32(b[len(body):]) != checksum(name, body) {
-		return nil, fmt.Errorf("%w: stable value %q: checksum", store.ErrCorrupt, name)
+		return nil, fmt.Errorf("%w: stable value %q: checksum mismatch", store.ErrCorrupt, name)
 	}
 	if b[0] != stableVersion {
-		return nil, fmt.Errorf("%w: stable value %q has version %d; this release reads %d", store.ErrVersion, name, b[0], stableVersion)
+		return nil, fmt.Errorf("%w: stable value %q has version %d, but this software version reads version %d", store.ErrVersion, name, b[0], stableVersion)
 	}
 	if b[1] != 0 || b[2] != 0 || b[3] != 0 {
-		return nil, fmt.Errorf("%w: stable value %q: reserved bytes", store.ErrCorrupt, name)
+		return nil, fmt.Errorf("%w: stable value %q: the reserved bytes are not zero", store.ErrCorrupt, name)
 	}
 	return body[stableHeaderBytes:], nil
 }

@@ -11,5 +11,5 @@ import (
 // birthOf refuses. Without a creation time that no call can set, a copy of the count could pass
 // for the original, and a leaf could sign twice.
 func birthOf(vfs.File) (birth, error) {
-	return birth{}, fmt.Errorf("signing needs Linux: %w", ErrBirth)
+	return birth{}, fmt.Errorf("signing requires Linux: %w", ErrBirth)
 }

@@ -1,22 +1,23 @@
-// Package signer keeps count of the leaves that a signing key has spent. A leaf of a
-// hash-based key signs one message, ever: a second one gives the key away. So whoever signs
-// calls Spend, and lets the signature out of the process only after it has returned nil.
+// Package signer keeps a durable counter of the leaves (one-time keys) that a hash-based signing
+// key has used. A leaf must never sign more than one message, because a second signature
+// compromises the key. A signer must therefore call Spend, and may let the signature leave the
+// process only after Spend has returned nil.
 //
-// What always holds:
+// Invariants:
 //
-//   - What Spend has allowed is spent for good: it survives a crash and a power cut. What it
-//     refused, or what was under way at a crash, may be spent as well; gaps are harmless.
-//   - One process at a time holds a key's count.
-//   - A count that was copied, or brought back from a backup, may be too low. It is told
-//     from the one that was written in its place by the moment at which the file was made,
-//     which no tool can set; Open refuses it, and only Begin, with a first leaf that is known
-//     to be safe, goes on.
+//   - A leaf that Spend has allowed stays used, even after a crash or a power failure. A leaf that
+//     Spend refused, or whose Spend was interrupted by a crash, may also count as used. Skipped
+//     leaves are harmless.
+//   - Only one process at a time holds the counter of a key.
+//   - A counter that was copied or restored from a backup may be too low. The package detects this
+//     from the creation time of the file, which no tool can set. Open rejects such a counter. To
+//     continue, call Begin with a first leaf that is known to be unused.
 //
-// What is not seen from inside the file system: that all of it, or the whole machine, was
-// set back to an earlier state. Nor is a count that was moved away, replaced by Begin, and
-// moved back. Whoever knows more, such as the next leaf of an account on the chain, spends
-// the leaves below it first.
+// The package cannot detect that the whole file system or machine was rolled back to an earlier
+// state. It also cannot detect a counter that was moved away, replaced with Begin, and then moved
+// back. A caller that has better information, such as the account's next leaf on the chain, should
+// first spend all lower leaves.
 //
-// Called by wallets and validators. A Leaves is safe for concurrent use and owns no
-// goroutine.
+// Wallets and validators use this package. A Leaves is safe for concurrent use and starts no
+// goroutines.
 package signer

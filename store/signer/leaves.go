@@ -93,7 +93,7 @@ func begin(d disk, dir string, key [32]byte, first uint32) (*Leaves, error) {
 	case err == nil:
 		err = ErrExists
 	case errors.Is(err, ErrMoved) && old.next > uint64(first):
-		err = fmt.Errorf("%w: even this count knows of leaves up to %d", ErrSpent, old.next-1)
+		err = fmt.Errorf("%w: the existing counter already records leaves up to %d", ErrSpent, old.next-1)
 	case errors.Is(err, ErrMissing), errors.Is(err, ErrMoved), errors.Is(err, ErrDamaged):
 		l.now.key = key
 		if err = l.write(uint64(first)); err == nil {
@@ -140,7 +140,7 @@ func (l *Leaves) Spend(leaf uint32) error {
 		return l.error(fmt.Errorf("%w: %w", ErrFailed, l.failed))
 	}
 	if uint64(leaf) < l.now.next {
-		return l.error(fmt.Errorf("%w: %d; the next one is %d", ErrSpent, leaf, l.now.next))
+		return l.error(fmt.Errorf("%w: leaf %d; the next unused leaf is %d", ErrSpent, leaf, l.now.next))
 	}
 	if err := l.write(uint64(leaf) + 1); err != nil {
 		l.failed = err
@@ -168,7 +168,7 @@ func (l *Leaves) read(key [32]byte) (record, error) {
 		return record{}, err
 	}
 	if r.key != key {
-		return record{}, fmt.Errorf("%w: it is another key's", ErrDamaged)
+		return record{}, fmt.Errorf("%w: the counter belongs to another key", ErrDamaged)
 	}
 	is, err := l.disk.birthOf(f)
 	if err == nil && is != r.birth {
@@ -231,7 +231,7 @@ func (l *Leaves) create(name string, b *birth) (vfs.File, error) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	return nil, fmt.Errorf("%w: its clock stands still", ErrBirth)
+	return nil, fmt.Errorf("%w: the clock of the file system does not advance", ErrBirth)
 }
 
 func (l *Leaves) syncFolder(dir string) error {

@@ -38,7 +38,7 @@ func (s *watch) renewed(d scheduler.Directive, r scheduler.Resident) {
 	now := tenure{place: place{r.Job, r.Device}, fence: d.Renewed, holder: s.t.joined[d.Worker]}
 	for _, l := range s.tenures {
 		if l.fence == d.Fence && l.place == now.place && l.holder == now.holder {
-			now.granted = l.granted && d.Reason == "its lease runs on"
+			now.granted = l.granted && d.Reason == "the lease is still valid"
 		}
 	}
 	if !s.had[holding{now.place, now.holder}] && (r.Fence.Term >= s.t.number || !s.veterans[now.holder.nodeID]) {

@@ -1,14 +1,15 @@
-// Package lru keeps values in memory up to a number of bytes, for values that hold memory
-// which no collector gives back: expanded proving keys. Whoever proves or verifies
-// acquires a value by its key, and hands it back when done.
+// Package lru is a reference-counted, least-recently-used cache with a capacity in bytes. It is
+// meant for values whose memory the garbage collector does not free, such as expanded proving keys.
+// A caller acquires a value by its key, and releases the value after use.
 //
-// What always holds:
+// Invariants:
 //
-//   - A value is loaded once, however many callers ask for it at the same time.
-//   - A value is freed once, and only when nobody uses it: callers in possession of it are
-//     counted, and one that is in use is never the one to make room.
-//   - What is kept is at most the capacity, but for values in use. A value larger than the
-//     capacity is served, and freed as soon as its users are done.
+//   - A value is loaded once, even if several callers request it at the same time.
+//   - A value is freed once, and only when no caller is using it. A value that is in use is never
+//     evicted.
+//   - The cached values do not exceed the capacity, except for values that are in use. A value that
+//     is larger than the capacity is still returned, and is freed when its last user releases it.
 //
-// No goroutines. Load, Free and the observers run on their caller's, with no lock held.
+// The package starts no goroutines. Load, Free and the observers run on the caller's goroutine,
+// with no lock held.
 package lru

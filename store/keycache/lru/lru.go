@@ -8,7 +8,7 @@ import (
 )
 
 // ErrClosed is what Acquire answers after Close.
-var ErrClosed = errors.New("key cache in memory: closed")
+var ErrClosed = errors.New("in-memory key cache: closed")
 
 // Options say how much is kept and who is told. Every function may be nil, and may be
 // called by several goroutines at once.
@@ -116,7 +116,7 @@ func (c *Cache[K, V]) observe(hit bool, key K) {
 // load fulfils an entry's promise. A load that panics has failed: those who wait must not
 // wait for ever.
 func (c *Cache[K, V]) load(ctx context.Context, e *entry[K, V], load Load[V]) (V, func(), error) {
-	err := errors.New("key cache in memory: the load panicked")
+	err := errors.New("in-memory key cache: loading a key panicked")
 	var value V
 	var size int64
 	defer func() {
