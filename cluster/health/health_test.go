@@ -164,7 +164,7 @@ func TestEmptyPages(t *testing.T) {
 	golden(t, "status_cluster_empty.json", cluster)
 }
 
-// The names of requirements.md.
+// The status page has every promised field.
 func TestPromisedFields(t *testing.T) {
 	f := newFixture(Loopback)
 	full(f)

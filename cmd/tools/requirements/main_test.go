@@ -2,12 +2,11 @@ package main
 
 import (
 	"path/filepath"
-	"slices"
 	"testing"
 )
 
-// Every promise from 1 to 86 is there once, shown by a test that exists; only what needs
-// proofs of proofs, a proof over several workers or two people's consent may say "not yet".
+// Every promise from 1 to 86 is there once, shown by a test that exists; only the promise
+// of proofs of proofs may say "not kept".
 func TestEveryRowIsShown(t *testing.T) {
 	if _, err := page(filepath.Join("..", "..", "..")); err != nil {
 		t.Error(err)
@@ -19,7 +18,7 @@ func TestEveryRowIsShown(t *testing.T) {
 				t.Errorf("row %d stands where %d should", r.number, next)
 			}
 			next++
-			if r.notYet != "" && !slices.Contains([]int{28, 46, 81}, r.number) {
+			if r.notYet != "" && r.number != 28 {
 				t.Errorf("row %d: not yet", r.number)
 			}
 		}

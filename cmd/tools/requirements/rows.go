@@ -67,7 +67,7 @@ var parts = []part{
 		{43, "Work that was done twice counts once", []string{"cluster/worker.TestDuplicateGrants", "make gate-sim"}, ""},
 		{44, "Urgent jobs go first; a full queue says when to come again", []string{"cluster/local.TestOverload", "scheduler.TestNoStarvation"}, ""},
 		{45, "One process can be the whole cluster", []string{"cluster/local.TestClusterProves"}, ""},
-		{46, "Several workers share one large proof", nil, "a proof is made by one worker"},
+		{46, "Several workers share one large proof", []string{"cluster/local.TestProofIsShared", "make gate-shards"}, ""},
 		{47, "The state comes back from a snapshot or a backup, whole", []string{"cluster/local.TestBackupAndRestore", "cluster/raft.TestCut"}, ""},
 	}},
 	{"Tests and the stress harness", []row{
