@@ -108,11 +108,11 @@ func (a *admission) enter(c class, who identity.Identity) (*ticket, error) {
 	room, l, party := a.rooms[c], a.lane(c, who.Role), partyOf(who)
 	switch {
 	case room.perCaller > 0 && l.perCaller[who.ID] >= room.perCaller:
-		return nil, overload("this caller has %d calls of this class already", room.perCaller)
+		return nil, overload("this caller already has %d calls of this class in progress", room.perCaller)
 	case party != share.Privileged && l.slots.Held(party) >= l.slots.Size/2:
-		return nil, overload("this tenant has %d calls of this class already", l.slots.Held(party))
+		return nil, overload("this tenant already has %d calls of this class in progress", l.slots.Held(party))
 	case !l.slots.Take(party, 1):
-		return nil, overload("%d calls of this class go on", l.slots.Used())
+		return nil, overload("%d calls of this class are already in progress", l.slots.Used())
 	}
 	l.perCaller[who.ID]++
 	return &ticket{admission: a, lane: l, caller: who.ID, party: party}, nil
@@ -161,7 +161,7 @@ func (t *ticket) arrive(bytes int64) error {
 func (t *ticket) claim(bytes int64) error {
 	held, half := t.lane.announced.Held(t.party), t.lane.bytes.Size/2
 	if t.party != share.Privileged && held > t.announced && held+bytes > half {
-		return overload("the request bodies of this tenant fill its share of %d MiB", half>>20)
+		return overload("this tenant's request bodies fill its share of %d MiB", half>>20)
 	}
 	t.lane.announced.Take(t.party, bytes)
 	t.announced += bytes
@@ -169,7 +169,7 @@ func (t *ticket) claim(bytes int64) error {
 }
 
 func (t *ticket) full() error {
-	return overload("request bodies fill the %d MiB that are for them", t.lane.bytes.Size>>20)
+	return overload("request bodies fill the %d MiB that are reserved for them", t.lane.bytes.Size>>20)
 }
 
 // held is how many bytes of bodies are in memory.

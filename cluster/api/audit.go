@@ -22,7 +22,7 @@ func (a audits) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAu
 		return a.s.toWire(ctx, err)
 	}
 	if r.To > 0 && r.To < r.From {
-		return a.s.toWire(ctx, badField("from, to", "%d to %d", r.From, r.To))
+		return a.s.toWire(ctx, badField("from, to", "%d to %d is not a valid range", r.From, r.To))
 	}
 	return a.s.ended(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))
 }

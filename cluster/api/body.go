@@ -101,7 +101,7 @@ func (p *pace) read(n int, err error) error {
 		p.control.SetReadDeadline(time.Time{})
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf(
-			"the request body arrived too slowly: send at least %d KiB every %s, and all of it within the time of the call", uploadStepBytes>>10, readTimeout))
+			"the request body arrived too slowly: send at least %d KiB every %s, and finish before the call's deadline", uploadStepBytes>>10, readTimeout))
 	case p.pending >= uploadStepBytes:
 		p.extend()
 	}

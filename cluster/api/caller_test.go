@@ -120,13 +120,13 @@ func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 		{name: "a valid chain", chain: []string{good}, role: identity.Operator},
 		{name: "a join without a chain", action: identity.Join, role: identity.Anonymous},
 		{name: "a join with a chain", action: identity.Join, chain: []string{good}, role: identity.Operator},
-		{name: "no chain", refusal: "0 headers"},
+		{name: "no chain", refusal: "0 Rpp-Caller-Chain headers"},
 		{name: "a chain that does not verify", chain: []string{good}, verdict: io.EOF, refusal: "EOF"},
 		{name: "a long header", chain: []string{encode(make([]byte, forwardedBytesMax+3))}, refusal: headerChain + " is longer"},
 		{name: "invalid base64 after a chain", chain: []string{good + "!"}, refusal: "base64"},
 		{name: "no certificate", chain: []string{encode([]byte("text"))}, refusal: "x509"},
-		{name: "an empty chain", chain: []string{""}, refusal: "holds 0"},
-		{name: "a long chain", chain: []string{encode(bytes.Repeat(certificate(0), forwardedCountMax+1))}, refusal: "certificates, want"},
+		{name: "an empty chain", chain: []string{""}, refusal: "has 0 certificates"},
+		{name: "a long chain", chain: []string{encode(bytes.Repeat(certificate(0), forwardedCountMax+1))}, refusal: "certificates, but must have"},
 		{name: "a long certificate", chain: []string{encode(certificate(certificateBytesMax))}, refusal: "a certificate is longer"},
 	} {
 		s := new(Server)

@@ -30,7 +30,7 @@ func first(errs ...error) error {
 
 func checkDigest(field string, d []byte) error {
 	if len(d) != digestBytes {
-		return badField(field, "%d bytes, want %d", len(d), digestBytes)
+		return badField(field, "has %d bytes, but must have %d", len(d), digestBytes)
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ func checkBytes(field string, b []byte, max int) error {
 		return badField(field, "is empty")
 	}
 	if len(b) > max {
-		return fault.New(fault.CodeTooBig, "%s: %d bytes, at most %d", field, len(b), max)
+		return fault.New(fault.CodeTooBig, "%s: has %d bytes, but the limit is %d", field, len(b), max)
 	}
 	return nil
 }
@@ -49,10 +49,10 @@ func checkBytes(field string, b []byte, max int) error {
 // checkText allows what can be printed on one line.
 func checkText(field, s string, max int) error {
 	if len(s) > max {
-		return badField(field, "%d bytes, at most %d", len(s), max)
+		return badField(field, "has %d bytes, but the limit is %d", len(s), max)
 	}
 	if strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return badField(field, "has characters that cannot be printed")
+		return badField(field, "contains unprintable characters")
 	}
 	return nil
 }
@@ -63,11 +63,11 @@ func checkName(field, s string) error {
 		return badField(field, "is empty")
 	}
 	if len(s) > nameBytesMax {
-		return badField(field, "%d bytes, at most %d", len(s), nameBytesMax)
+		return badField(field, "has %d bytes, but the limit is %d", len(s), nameBytesMax)
 	}
 	for _, r := range s {
 		if !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./+:", r) {
-			return badField(field, "%q is not a name", s)
+			return badField(field, "%q is not a valid name", s)
 		}
 	}
 	return nil
@@ -98,7 +98,7 @@ func checkTenant(field, s string) error {
 // checkOneOf holds a field to a closed set.
 func checkOneOf(field, s string, allowed ...string) error {
 	if !slices.Contains(allowed, s) {
-		return badField(field, "%.32q, want one of %s", s, strings.Join(allowed, ", "))
+		return badField(field, "%.32q must be one of %s", s, strings.Join(allowed, ", "))
 	}
 	return nil
 }
@@ -106,24 +106,24 @@ func checkOneOf(field, s string, allowed ...string) error {
 // checkAddress allows host:port; whether anybody is there is not asked.
 func checkAddress(field, s string) error {
 	if len(s) > addressBytesMax {
-		return badField(field, "%d bytes, at most %d", len(s), addressBytesMax)
+		return badField(field, "has %d bytes, but the limit is %d", len(s), addressBytesMax)
 	}
 	host, port, err := net.SplitHostPort(s)
 	if err != nil {
 		return badField(field, "%w", err)
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-		return badField(field, "%q is no port", port)
+		return badField(field, "%q is not a valid port", port)
 	}
 	if _, err := netip.ParseAddr(host); err != nil && strings.Trim(strings.ToLower(host), "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" || host == "" {
-		return badField(field, "%q is no host", host)
+		return badField(field, "%q is not a valid host", host)
 	}
 	return nil
 }
 
 func checkCount(field string, n, max int) error {
 	if n > max {
-		return badField(field, "%d of them, at most %d", n, max)
+		return badField(field, "has %d items, but the limit is %d", n, max)
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func checkReason(field, s string) error { return checkText(field, s, textBytesMa
 // checkFamily holds a family to those that this release proves.
 func (s *Server) checkFamily(field, family string) error {
 	if !s.families[family] {
-		return fault.New(fault.CodeFamily, "%s: no family %.64q", field, family)
+		return fault.New(fault.CodeFamily, "%s: unknown family %.64q", field, family)
 	}
 	return nil
 }
@@ -154,7 +154,7 @@ func (s *Server) checkFamily(field, family string) error {
 // checkPeriod takes 0 for an end that does not bound.
 func checkPeriod(sinceMS, untilMS int64) error {
 	if sinceMS < 0 || untilMS < 0 || untilMS > 0 && untilMS < sinceMS {
-		return badField("since_ms, until_ms", "%d to %d", sinceMS, untilMS)
+		return badField("since_ms, until_ms", "%d to %d is not a valid period", sinceMS, untilMS)
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 		return badField("role", "%w", err)
 	}
 	if (role == identity.Validator) != (r.Tenant != "") {
-		return badField("tenant", "validators need one, nobody else has one")
+		return badField("tenant", "required for a validator, and not allowed for other roles")
 	}
 	lifetimeMax := TokenLifetimeMax
 	if r.Pool != "" || r.Limit != 0 {
@@ -29,7 +29,7 @@ func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 		lifetimeMax = PoolTokenLifetimeMax
 	}
 	if r.TtlMs < 0 || r.TtlMs > lifetimeMax.Milliseconds() {
-		return badField("ttl_ms", "%d, want 0 (ten minutes) to %d", r.TtlMs, lifetimeMax.Milliseconds())
+		return badField("ttl_ms", "%d must be between 0 (the default of ten minutes) and %d", r.TtlMs, lifetimeMax.Milliseconds())
 	}
 	return checkTenant("tenant", r.Tenant)
 }
@@ -40,11 +40,11 @@ const PoolTokenLifetimeMax = 366 * 24 * time.Hour
 func checkPool(r *rppv1.CreateTokenRequest, role identity.Role) error {
 	switch {
 	case role != identity.Worker:
-		return badField("pool", "only a token for workers has a pool and a limit")
+		return badField("pool", "only a worker token can have a pool and a limit")
 	case identity.CheckTenant(r.Pool) != nil:
-		return badField("pool", "%.64q, want 1 to %d of a-z, 0-9, '-', '_' and '.'", r.Pool, identity.MaxTenantBytes)
+		return badField("pool", "%.64q must have 1 to %d characters from a-z, 0-9, '-', '_' and '.'", r.Pool, identity.MaxTenantBytes)
 	case r.Limit == 0:
-		return badField("limit", "a pool token needs the number of workers that the pool may have")
+		return badField("limit", "a pool token requires the maximum number of workers in the pool")
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func checkTransfer(r *rppv1.TransferLeadershipRequest) error {
 
 func checkTakeIssuer(r *rppv1.TakeIssuerRequest) error {
 	if len(r.Chain) == 0 || len(r.Chain) > identity.MaxIssuers {
-		return badField("chain", "%d certificates, want 1 to %d", len(r.Chain), identity.MaxIssuers)
+		return badField("chain", "has %d certificates, but must have 1 to %d", len(r.Chain), identity.MaxIssuers)
 	}
 	for _, c := range slices.Concat(r.Chain, [][]byte{r.Root}) {
 		if err := checkBytes("chain, root", c, csrBytesMax); err != nil {
@@ -85,7 +85,7 @@ func (s *Server) checkPreload(r *rppv1.PreloadRequest) error {
 
 func (s *Server) checkRotate(r *rppv1.RotateRequest) error {
 	if ms := r.GetGraceMs(); ms < 0 || ms > KeyGraceMax.Milliseconds() {
-		return fault.New(fault.CodeField, "grace_ms: %d, want 0 to %d", ms, KeyGraceMax.Milliseconds())
+		return fault.New(fault.CodeField, "grace_ms: %d is outside the range 0 to %d", ms, KeyGraceMax.Milliseconds())
 	}
 	return s.checkFamily("family", r.Family)
 }
@@ -100,22 +100,22 @@ func (c *restore) check(r *rppv1.RestoreRequest) error {
 	if !c.begun {
 		c.begun = true
 		if r.Size == 0 || r.Size > restoreBytesMax {
-			return badField("size", "%d, want 1 to %d", r.Size, restoreBytesMax)
+			return badField("size", "%d is outside the range 1 to %d", r.Size, restoreBytesMax)
 		}
 		if err := checkDigest("digest", r.Digest); err != nil {
 			return err
 		}
 		c.left = r.Size
 	} else if r.Size != 0 || len(r.Digest) != 0 {
-		return badField("digest", "digest and size belong in the first message only")
+		return badField("digest", "digest and size are allowed only in the first message")
 	} else if len(r.Data) == 0 {
 		return badField("data", "is empty")
 	}
 	if len(r.Data) > restoreChunkMax {
-		return fault.New(fault.CodeTooBig, "data: %d bytes, at most %d", len(r.Data), restoreChunkMax)
+		return fault.New(fault.CodeTooBig, "data: has %d bytes, but the limit is %d", len(r.Data), restoreChunkMax)
 	}
 	if uint64(len(r.Data)) > c.left {
-		return badField("data", "more than size promises")
+		return badField("data", "is longer than the declared size")
 	}
 	c.left -= uint64(len(r.Data))
 	return nil

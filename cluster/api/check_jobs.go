@@ -44,10 +44,10 @@ func checkFetchProof(r *rppv1.FetchProofRequest) error { return checkDigest("id"
 
 func (s *Server) checkList(r *rppv1.ListRequest) error {
 	if r.Limit > ListCountMax {
-		return badField("limit", "%d, at most %d", r.Limit, ListCountMax)
+		return badField("limit", "%d is more than the maximum of %d", r.Limit, ListCountMax)
 	}
 	if _, ok := rppv1.JobState_name[int32(r.State)]; !ok {
-		return badField("state", "no state %d", r.State)
+		return badField("state", "unknown state %d", r.State)
 	}
 	if r.Family != "" {
 		if err := s.checkFamily("family", r.Family); err != nil {

@@ -52,10 +52,10 @@ func checkReceipt(r *internalv1.ReceiptRequest) error {
 
 func checkChunk(r *internalv1.ChunkRequest) error {
 	if r.Index > chunkIndexMax {
-		return badField("index", "%d, at most %d", r.Index, chunkIndexMax)
+		return badField("index", "%d is more than the maximum of %d", r.Index, chunkIndexMax)
 	}
 	if (len(r.Job) != 0) != (r.Fence != nil) {
-		return badField("fence", "job and fence go together")
+		return badField("fence", "job and fence must be given together")
 	}
 	if len(r.Job) != 0 {
 		if err := first(checkDigest("job", r.Job), checkFence("fence", r.Fence)); err != nil {
@@ -70,7 +70,7 @@ func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 		return badField("version", "is 0")
 	}
 	if len(r.Key) != gossipKeyBytes {
-		return badField("key", "%d bytes, want %d", len(r.Key), gossipKeyBytes)
+		return badField("key", "has %d bytes, but must have %d", len(r.Key), gossipKeyBytes)
 	}
 	return checkOneOf("step", r.Step, "install", "use", "remove")
 }
@@ -107,7 +107,7 @@ const statusBytesMax = 16 << 10
 // checkInstance takes none as well: older releases have none.
 func checkInstance(b []byte) error {
 	if len(b) != 0 && len(b) != instanceBytes {
-		return badField("instance", "%d bytes, want %d", len(b), instanceBytes)
+		return badField("instance", "has %d bytes, but must have %d", len(b), instanceBytes)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ type session struct{ begun bool }
 func (c *session) check(m *internalv1.WorkerMessage) error {
 	hello := m.GetHello()
 	if (hello != nil) == c.begun {
-		return badField("of", "a session begins with one hello")
+		return badField("of", "a session must have exactly one hello, as its first message")
 	}
 	c.begun = true
 	switch of := m.Of.(type) {
@@ -26,7 +26,7 @@ func (c *session) check(m *internalv1.WorkerMessage) error {
 	case *internalv1.WorkerMessage_Dropped:
 		return checkFence("fence", of.Dropped.GetFence())
 	}
-	return badField("of", "is none of the messages that a worker sends")
+	return badField("of", "is not a message that a worker may send")
 }
 
 func checkHello(h *internalv1.Hello) error {
@@ -87,14 +87,14 @@ func checkDeviceState(field string, d *internalv1.DeviceState) error {
 
 func checkPartReport(r *internalv1.PartReport) error {
 	if _, ok := internalv1.Outcome_name[int32(r.GetOutcome())]; !ok || r.GetOutcome() == 0 {
-		return badField("outcome", "no outcome %d", r.GetOutcome())
+		return badField("outcome", "unknown outcome %d", r.GetOutcome())
 	}
 	if proved := r.GetOutcome() == internalv1.Outcome_OUTCOME_PROVED; proved {
 		if err := first(checkBytes("proof_file", r.ProofFile, ProofBytesMax), checkDigest("proof_digest", r.ProofDigest)); err != nil {
 			return err
 		}
 	} else if len(r.GetProofFile()) != 0 || len(r.GetProofDigest()) != 0 {
-		return badField("proof_file", "belongs to a part that was proved")
+		return badField("proof_file", "is allowed only if the part was proved")
 	}
 	return first(
 		checkDigest("job", r.GetJob()),
@@ -122,7 +122,7 @@ func checkEntry(field string, e *internalv1.JournalEntry) error {
 // checkAmount wants a figure that can be added up.
 func checkAmount(field string, v float64) error {
 	if math.IsNaN(v) || math.IsInf(v, 0) || v < 0 {
-		return badField(field, "%v is no amount", v)
+		return badField(field, "%v is not a finite, non-negative number", v)
 	}
 	return nil
 }

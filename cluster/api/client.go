@@ -147,7 +147,7 @@ type addressKey struct{}
 // addressed sends a request to the address that was chosen for it.
 type addressed struct{ c *Client }
 
-var errNoAddress = errors.New("no address of a node is known")
+var errNoAddress = errors.New("no node address is known")
 
 func (a addressed) Do(r *http.Request) (*http.Response, error) {
 	address, ok := r.Context().Value(addressKey{}).(string)

@@ -1,27 +1,30 @@
-// Package api is the cluster's edge: the contracts in proto, the services that check a
-// request before anybody acts on it, and the client.
+// Package api implements the cluster's RPC API: the protobuf definitions, the server that
+// authenticates, authorises and validates each request, and the client.
 //
-// A node makes one Server over its backends (cluster/node implements them) and serves
-// Handler on its TLS port. gRPC, gRPC-web and JSON arrive at the same routes. What happens
-// to a request, in order, and each step before the next one's cost:
+// A node creates one Server over its backends, which cluster/node implements, and serves its
+// Handler on the TLS port. gRPC, gRPC-web and JSON use the same routes. The server handles a
+// request in the following steps. A request that fails a step does not incur the cost of the
+// later steps.
 //
-//  1. its path is a row of the table of routes, or it is refused;
-//  2. who called: the certificate of the connection, or, from a voter that passes a call
-//     on, the certificate that the voter saw, which is verified again here;
-//  3. the table of rights (cluster/identity) grants the action to the role;
-//  4. there is room for it: slots and body bytes, per class, role, tenant and caller;
-//  5. if only the leader can decide and this node does not lead, a person's call is passed
-//     on, once, and a node is told whom to ask;
-//  6. the message is decoded, within the route's bounds, and checked field by field;
-//  7. the tenant is the caller's own, or the table grants all; another tenant's job does
-//     not exist;
-//  8. the backend acts.
+//  1. The path must be in the route table.
+//  2. The server identifies the caller by the connection's certificate. If a voter forwarded
+//     the call, the server verifies the certificate that the voter saw, and uses that instead.
+//  3. The permission table (cluster/identity) must grant the action to the caller's role.
+//  4. There must be capacity for the call. Request slots and body bytes are limited per class,
+//     role, tenant and caller.
+//  5. If only the leader can handle the call and this node is not the leader, a user's call is
+//     forwarded once. A node that calls is given the leader's address instead.
+//  6. The message is decoded within the route's size limits, and each field is validated.
+//  7. The tenant must be the caller's own, unless the role may act for all tenants. Another
+//     tenant's job is reported as not found.
+//  8. The backend runs the call.
 //
-// The leader does all of this again for a call that was passed on. Errors are *fault.Error
-// on both sides of the wire.
+// The leader repeats all of these steps for a forwarded call. Errors are *fault.Error in both the
+// server and the client.
 //
-// Calls run on the server's goroutines, a Client's on its caller's. One that is passed on
-// has a goroutine more, which ends with it and ends it when another node leads.
+// Calls run on the server's goroutines, and a Client's calls run on the caller's goroutine. A
+// forwarded call has one extra goroutine, which cancels the call if the leader changes and
+// exits when the call ends.
 package api
 
 //go:generate go run ./internal/gen

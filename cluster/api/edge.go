@@ -45,10 +45,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	}
 	c.caller = caller
 	if caller.Premature && rt.action != identity.PeerRenew {
-		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the clock that issued it was ahead or this node's clock is behind: it can be renewed ('rpp-node renew'), and nothing else")
+		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
+			" can only be used for renewal ('rpp-node renew')")
 	}
 	if caller.Ended(s.Now()) && rt.action != identity.PeerRenew {
-		return fault.New(fault.CodeUnauthenticated, "the certificate ended at %s: it can be renewed ('rpp-node renew'), and nothing else", caller.NotAfter.Format(time.RFC3339))
+		return fault.New(fault.CodeUnauthenticated, "the certificate expired at %s: it can only be used for renewal ('rpp-node renew')", caller.NotAfter.Format(time.RFC3339))
 	}
 	if identity.ScopeOf(caller.Role, rt.action) == identity.None {
 		return identity.Allow(caller.Identity, rt.action, "")
@@ -124,15 +125,15 @@ func (s *Server) destination(rt *route, c Caller) (address string, away bool, er
 	case local:
 		return "", false, nil
 	case c.Forwarded:
-		return "", false, fault.New(fault.CodeNoLeader, "this node does not lead any more").After(electionRetry)
+		return "", false, fault.New(fault.CodeNoLeader, "this node is no longer the leader").After(electionRetry)
 	case address == "" && s.Role != identity.Voter:
-		e := fault.New(fault.CodeNoLeader, "this node is a worker, and no leader is known to it").After(electionRetry)
+		e := fault.New(fault.CodeNoLeader, "this node is a worker and does not know the leader").After(electionRetry)
 		e.Remedy = "send the call to a voter"
 		return "", false, e
 	case address == "":
 		return "", false, fault.New(fault.CodeNoLeader, "no leader is known").After(electionRetry)
 	case rt.where == direct || c.Role.Node(): // no voter speaks for another node: see forwarded
-		return "", false, askLeader("only the leader takes this", address)
+		return "", false, askLeader("only the leader handles this call", address)
 	}
 	return address, true, nil
 }

@@ -68,9 +68,9 @@ func toWire(err error, leader string) *connect.Error {
 		case errors.Is(err, context.Canceled):
 			return connect.NewError(connect.CodeCanceled, errors.New("cancelled"))
 		case errors.Is(err, context.DeadlineExceeded):
-			return connect.NewError(connect.CodeDeadlineExceeded, errors.New("the call's time is over"))
+			return connect.NewError(connect.CodeDeadlineExceeded, errors.New("the call's deadline has passed"))
 		}
-		e = fault.New(fault.CodeInternal, "the node failed to answer")
+		e = fault.New(fault.CodeInternal, "the node had an internal error")
 	}
 	out := connect.NewError(wires[e.Kind].code, errors.New(plaintext.Screen(e.Message, messageBytesMax)))
 	detail := &rppv1.ErrorDetail{Code: string(e.Code), Remedy: e.Remedy, RetryAfterMs: e.RetryAfter.Milliseconds()}

@@ -50,7 +50,7 @@ func decodeChain(header string) ([]*x509.Certificate, error) {
 		return nil, fault.New(fault.CodeUnauthenticated, "%s: %w", headerChain, err)
 	}
 	if len(chain) == 0 || len(chain) > forwardedCountMax {
-		return nil, fault.New(fault.CodeUnauthenticated, "%s holds %d certificates, want 1 to %d", headerChain, len(chain), forwardedCountMax)
+		return nil, fault.New(fault.CodeUnauthenticated, "%s has %d certificates, but must have 1 to %d", headerChain, len(chain), forwardedCountMax)
 	}
 	for _, c := range chain {
 		if len(c.Raw) > certificateBytesMax {
@@ -69,7 +69,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 		return Caller{}, err
 	}
 	if v := r.Header.Values(headerForwarded); len(v) != 1 || v[0] != forwardedOnce {
-		return Caller{}, fault.New(fault.CodeUnauthenticated, "%s: want %s", headerForwarded, forwardedOnce)
+		return Caller{}, fault.New(fault.CodeUnauthenticated, "%s: must be %s", headerForwarded, forwardedOnce)
 	}
 	caller := Caller{Forwarded: true, Via: via.ID, Origin: originIn(r.Header.Get(headerOrigin))}
 	chains := r.Header.Values(headerChain)
@@ -77,7 +77,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 	case len(chains) == 0 && rt.action == identity.Join:
 		return caller, nil // the joining node has no certificate yet
 	case len(chains) != 1:
-		return Caller{}, fault.New(fault.CodeUnauthenticated, "%d headers %s, want one", len(chains), headerChain)
+		return Caller{}, fault.New(fault.CodeUnauthenticated, "got %d %s headers, but expected one", len(chains), headerChain)
 	}
 	chain, err := decodeChain(chains[0])
 	if err != nil {
@@ -87,7 +87,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 		return Caller{}, err
 	}
 	if caller.Role.Node() {
-		return Caller{}, fault.New(fault.CodeNoLeader, "a %s calls the leader itself: nobody speaks for it", caller.Role)
+		return Caller{}, fault.New(fault.CodeNoLeader, "a %s must call the leader directly: its calls cannot be forwarded", caller.Role)
 	}
 	return caller, nil
 }
@@ -112,14 +112,14 @@ func isForwarded(h http.Header) bool {
 // forward passes a call on to the leader, streams and trailers as they come.
 func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, address string) error {
 	if s.Role != identity.Voter { // nobody would believe it
-		return askLeader("this node may not pass calls on", address)
+		return askLeader("this node cannot forward calls", address)
 	}
 	var chain []*x509.Certificate
 	if r.TLS != nil {
 		chain = r.TLS.PeerCertificates
 	}
 	if len(chain) == 0 && rt.action != identity.Join {
-		return fault.New(fault.CodeUnauthenticated, "the connection shows no certificate to pass on")
+		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
 	ctx, cancel := s.whileLeads(r.Context(), address)
 	defer cancel()
@@ -156,7 +156,7 @@ func askLeader(why, address string) error {
 }
 
 // errDeposed ends the calls that were passed on to a leader when there is another one.
-var errDeposed = errors.New("another node leads now")
+var errDeposed = errors.New("another node is now the leader")
 
 // whileLeads ends when another leader is known than the one at an address. A leader that
 // stands still keeps its connections open: who waits for it would wait until the deadline.
@@ -189,5 +189,5 @@ func forwardingFailed(err error, address string) error {
 	if neverSent(err) {
 		return fault.New(fault.CodeNoLeader, "the leader at %s cannot be reached: %w", address, err)
 	}
-	return fault.New(fault.CodeUnreachable, "the connection to the leader at %s broke: %w", address, err)
+	return fault.New(fault.CodeUnreachable, "the connection to the leader at %s was lost: %w", address, err)
 }

@@ -284,7 +284,7 @@ func TestLeaderThatStandsStill(t *testing.T) {
 		io.Copy(io.Discard, c)
 	}()
 	_, code, body := post(t, w.http(identity.Operator, ""), a, string(identity.ClusterListTokens), "{}")
-	if code != string(fault.CodeUnreachable) || !strings.Contains(body, "another node leads now") {
+	if code != string(fault.CodeUnreachable) || !strings.Contains(body, "another node is now the leader") {
 		t.Errorf("code %q, want %s: %s", code, fault.CodeUnreachable, body)
 	}
 }

@@ -56,14 +56,14 @@ func checkQuarantine(r *rppv1.QuarantineRequest) error {
 		return err
 	}
 	if (r.Kind == "spec") != (r.Tenant != "") {
-		return badField("tenant", "a spec needs one, nothing else has one")
+		return badField("tenant", "required for a spec, and not allowed for other kinds")
 	}
 	if r.Kind == "device" || r.Kind == "node" {
 		return checkName("subject", r.Subject)
 	}
 	d, err := hex.DecodeString(r.Subject)
 	if err != nil || len(d) != digestBytes {
-		return badField("subject", "%.70q, want %d hexadecimal digits", r.Subject, 2*digestBytes)
+		return badField("subject", "%.70q must have %d hexadecimal digits", r.Subject, 2*digestBytes)
 	}
 	return nil
 }

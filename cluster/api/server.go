@@ -154,7 +154,7 @@ func (s *Server) BodyBytesHeld() int64 { return s.admission.held() }
 // recovered turns a panic of a backend into an error: one call fails, not the node.
 func (s *Server) recovered(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
 	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", panicked, "stack", string(debug.Stack()))
-	return toWire(fault.New(fault.CodeInternal, "the node failed to answer"), "")
+	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
 }
 
 // toWire is the error that a call ends with. It logs what the caller is not told.

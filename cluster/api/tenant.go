@@ -16,7 +16,7 @@ func ownTenant(ctx context.Context, tenant *string, needed bool) error {
 		*tenant = c.caller.Tenant
 	}
 	if *tenant == "" && needed {
-		return badField("tenant", "a caller without a tenant of its own must name one")
+		return badField("tenant", "required, because the caller does not belong to a tenant")
 	}
 	return identity.Allow(c.caller.Identity, c.route.action, *tenant)
 }
@@ -32,7 +32,7 @@ func (s *Server) visible(ctx context.Context, job []byte) error {
 	if known && s.mayShow(c.caller, c.route.action, tenants) {
 		return nil
 	}
-	return fault.New(fault.CodeNoJob, "no job %x", job)
+	return fault.New(fault.CodeNoJob, "job %x does not exist", job)
 }
 
 func (s *Server) mayShow(c Caller, action identity.Action, tenants []string) bool {

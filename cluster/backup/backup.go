@@ -40,7 +40,7 @@ func NewWriter(w io.Writer) (*Writer, error) {
 // Add writes a proof.
 func (p *Writer) Add(proof []byte) error {
 	if len(proof) == 0 || len(proof) > MaxProofBytes {
-		return fault.New(fault.CodeBackup, "a proof of %d bytes", len(proof))
+		return fault.New(fault.CodeBackup, "a proof has an invalid size of %d bytes", len(proof))
 	}
 	d := blake3.Sum256(proof)
 	head := append(binary.LittleEndian.AppendUint32(nil, uint32(len(proof))), d[:]...)
@@ -91,10 +91,10 @@ func Open(r io.Reader) (*File, error) {
 	f.r, f.HasProofs = io.TeeReader(b, f.sum), true
 	head := make([]byte, len(proofsMagic)+4)
 	if _, err := io.ReadFull(f.r, head); err != nil || string(head[:len(proofsMagic)]) != proofsMagic {
-		return nil, damaged("there is more than a state, and no proofs")
+		return nil, damaged("unexpected data follows the state")
 	}
 	if v := binary.LittleEndian.Uint32(head[len(proofsMagic):]); v != proofsVersion {
-		return nil, damaged("version %d of the proofs, this release reads %d", v, proofsVersion)
+		return nil, damaged("the proofs have format version %d, but this program reads version %d", v, proofsVersion)
 	}
 	return f, nil
 }
@@ -117,7 +117,7 @@ func (f *File) next() (digest [32]byte, proof []byte, err error) {
 	case n == 0:
 		return digest, nil, f.finish()
 	case n > MaxProofBytes:
-		return digest, nil, damaged("a proof of %d bytes", n)
+		return digest, nil, damaged("a proof has an invalid size of %d bytes", n)
 	}
 	if _, err := io.ReadFull(f.r, digest[:]); err != nil {
 		return digest, nil, cut(err)
@@ -130,7 +130,7 @@ func (f *File) next() (digest [32]byte, proof []byte, err error) {
 	case len(proof) != int(n):
 		return digest, nil, cut(io.ErrUnexpectedEOF)
 	case blake3.Sum256(proof) != digest:
-		return digest, nil, damaged("proof %d is not what its digest says", f.count)
+		return digest, nil, damaged("checksum mismatch in proof %d", f.count)
 	}
 	f.count++
 	return digest, proof, nil
@@ -148,17 +148,17 @@ func (f *File) finish() error {
 		return cut(err)
 	}
 	if n := binary.LittleEndian.Uint64(count[:]); n != f.count || !bytes.Equal(got, want) {
-		return damaged("%d proofs are announced, %d found", n, f.count)
+		return damaged("the file declares %d proofs, but contains %d", n, f.count)
 	}
 	if n, _ := io.ReadFull(f.r, count[:1]); n != 0 {
-		return damaged("something follows its end")
+		return damaged("unexpected data after the end of the backup")
 	}
 	return io.EOF
 }
 
 func cut(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return damaged("the file ends early")
+		return damaged("the file is truncated")
 	}
 	return err
 }

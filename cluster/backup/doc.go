@@ -1,7 +1,7 @@
-// Package backup reads and writes the file of 'rpp-node cluster backup': the replicated
-// state as cluster/raft writes it, and behind it, if they were asked for, the released
-// proofs. docs/formats/raft-backup.md has the bytes.
+// Package backup reads and writes the file that 'rpp-node cluster backup' creates. The file
+// contains the replicated state, as cluster/raft encodes it, optionally followed by the released
+// proofs. docs/formats/raft-backup.md describes the format.
 //
-// Called by the command line, which writes the file proof by proof, and by the recovery of a
-// cluster in cluster/node. A proof is given only if its bytes have its digest. No goroutines.
+// The command line writes the file one proof at a time, and cluster recovery reads it. The reader
+// returns a proof only if the proof matches its digest. The package starts no goroutines.
 package backup

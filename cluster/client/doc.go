@@ -1,13 +1,15 @@
-// Package client has a cluster make proofs: submit, watch, fetch. It is for programs outside
-// this module that validators write.
+// Package client submits proving jobs to a cluster, watches them and fetches their proofs. It is
+// meant for validators' own Go programs.
 //
-//	c, err := client.Open("me") // the directory that 'rpp-node join TOKEN --data me' made
+//	c, err := client.Open("me") // the directory that 'rpp-node join TOKEN --data me' created
 //	proof, err := c.Prove(ctx, client.Request{Family: "pruning", Witness: witness})
 //
-// Calls are made again while nobody leads or answers, at the other nodes, and when the cluster
-// has too much to do, as long as the context allows; what is submitted twice is one job. A
-// proof that is fetched has been verified here, as the proof of what was submitted. Errors of the cluster are *fault.Error, with a
-// stable code.
+// The client retries a call while the cluster has no leader or is overloaded, and tries other
+// nodes if a node does not respond. It stops when the context ends. Retries are safe, because
+// submitting the same request twice creates only one job.
 //
-// A Client is safe for concurrent use. Its goroutines end with the calls.
+// The client verifies every proof that it fetches, and checks that it is the proof of the
+// submitted request. Errors from the cluster are *fault.Error and have a stable code.
+//
+// A Client is safe for concurrent use. The goroutines of a call exit when the call ends.
 package client

@@ -32,9 +32,9 @@ func wrong(key, format string, args ...any) error {
 func (c *Config) checkNode() error {
 	switch {
 	case c.Node.Name != "" && !Name.MatchString(c.Node.Name):
-		return wrong("node.name", "%q: want lower-case letters, digits and dashes, at most 32", c.Node.Name)
+		return wrong("node.name", "%q is invalid: use at most 32 lower-case letters, digits and dashes", c.Node.Name)
 	case c.Node.Data == "":
-		return wrong("node.data", "empty: name a directory")
+		return wrong("node.data", "must not be empty: name a directory")
 	}
 	return nil
 }
@@ -61,19 +61,19 @@ func (c *Config) checkListen() error {
 		case err != nil:
 			return wrong(a.key, "%v", err)
 		case !a.anyone && hosts.Unspecified(hostOf(clean)):
-			return wrong(a.key, "%q names no host that others can dial", clean)
+			return wrong(a.key, "%q does not name a host that other nodes can connect to", clean)
 		}
 		*a.value = clean
 	}
 	if hosts.Unspecified(hostOf(c.Listen.API)) && c.Listen.AdvertiseAPI == "" {
-		return wrong("listen.advertise_api", "needed because listen.api names no host: write the host:port that others dial")
+		return wrong("listen.advertise_api", "required because listen.api does not name a host: set the host:port that other nodes connect to")
 	}
 	if hosts.Unspecified(hostOf(c.Listen.Gossip)) && c.Listen.AdvertiseGossip == "" {
-		return wrong("listen.advertise_gossip", "needed because listen.gossip names no host: write the host:port that others dial")
+		return wrong("listen.advertise_gossip", "required because listen.gossip does not name a host: set the host:port that other nodes connect to")
 	}
 	if h := hostOf(c.Listen.HTTP); c.Listen.HTTP != "" && h != "localhost" {
 		if ip, err := netip.ParseAddr(h); err != nil || !ip.IsLoopback() {
-			return wrong("listen.http", "%q is not loopback: plain HTTP has no certificates; use the same paths on listen.api", c.Listen.HTTP)
+			return wrong("listen.http", "%q is not a loopback address: plain HTTP has no authentication; use the same paths on listen.api", c.Listen.HTTP)
 		}
 	}
 	return nil
@@ -86,11 +86,11 @@ func hostOf(address string) string {
 
 func (c *Config) checkCluster() error {
 	if f := c.Cluster.SecurityFloor; !(f >= 0 && f <= 123) {
-		return wrong("cluster.security_floor", "%v: want 0 to 123 proven bits; no key of ours attains more", f)
+		return wrong("cluster.security_floor", "%v: must be 0 to 123 proven bits; no built-in key reaches more", f)
 	}
 	for _, cidr := range c.Cluster.GossipCIDRs {
 		if _, err := netip.ParsePrefix(cidr); err != nil {
-			return wrong("cluster.gossip_cidrs", "%q: want a network such as 10.0.0.0/8", cidr)
+			return wrong("cluster.gossip_cidrs", "%q: must be a network such as 10.0.0.0/8", cidr)
 		}
 	}
 	return nil
@@ -104,7 +104,7 @@ func (c *Config) checkDevices() error {
 	case d.Threads < 0 || d.Threads > 1024:
 		return wrong("devices.threads", "%d: want 0 to 1024", d.Threads)
 	case d.Memory != 0 && d.Memory < 64<<20:
-		return wrong("devices.memory", "%s: a device needs 64MiB at least", d.Memory)
+		return wrong("devices.memory", "%s: a device needs at least 64MiB", d.Memory)
 	case d.TimeLimit < Duration(time.Second) || d.TimeLimit > Duration(24*time.Hour):
 		return wrong("devices.time_limit", "%s: want 1s to 24h", d.TimeLimit)
 	}
@@ -117,13 +117,13 @@ func (c *Config) checkLimits() error {
 	case l.QueueJobs < 1 || l.QueueJobs > 100_000:
 		return wrong("limits.queue_jobs", "%d: want 1 to 100000", l.QueueJobs)
 	case l.TenantJobs < 1 || l.TenantJobs > l.QueueJobs:
-		return wrong("limits.tenant_jobs", "%d: want 1 to limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
+		return wrong("limits.tenant_jobs", "%d: must be between 1 and limits.queue_jobs (%d)", l.TenantJobs, l.QueueJobs)
 	case l.GPURepeat < 0 || l.GPURepeat > 1_000_000:
 		return wrong("limits.gpu_repeat_every", "%d: want 0 to 1000000", l.GPURepeat)
 	case l.SplitMax < 1 || l.SplitMax > 4:
 		return wrong("limits.split_max", "%d: want 1 to 4", l.SplitMax)
 	case l.SplitCells < 0:
-		return wrong("limits.split_cells", "%d: want 0 or more", l.SplitCells)
+		return wrong("limits.split_cells", "%d: must not be negative", l.SplitCells)
 	case l.SplitMbit < 1 || l.SplitMbit > 10_000_000:
 		return wrong("limits.split_network_mbit", "%d: want 1 to 10000000", l.SplitMbit)
 	case l.QueueWait < Duration(time.Second) || l.QueueWait > Duration(time.Hour):
@@ -133,7 +133,7 @@ func (c *Config) checkLimits() error {
 	case l.WaitForWorker != 0 && (l.WaitForWorker < Duration(time.Second) || l.WaitForWorker > Duration(7*24*time.Hour)):
 		return wrong("limits.wait_for_worker", "%s: want 0s, or 1s to 168h", l.WaitForWorker)
 	case l.Bodies < 80<<20:
-		return wrong("limits.request_bytes", "%s: one request may have 64MiB; want 80MiB at least", l.Bodies)
+		return wrong("limits.request_bytes", "%s: must be at least 80MiB, because one request can have 64MiB", l.Bodies)
 	case l.KeyGrace < 0 || l.KeyGrace > Duration(7*24*time.Hour):
 		return wrong("limits.key_grace", "%s: want 0s to 168h", l.KeyGrace)
 	}
@@ -146,19 +146,19 @@ func (c *Config) checkStore() error {
 	case !(s.MinFreeShare >= 0 && s.MinFreeShare <= 0.9):
 		return wrong("store.min_free_share", "%v: want 0 to 0.9", s.MinFreeShare)
 	case s.Quota != 0 && s.Quota < 64<<20:
-		return wrong("store.quota", "%s: want 64MiB at least, or 0", s.Quota)
+		return wrong("store.quota", "%s: must be 0 or at least 64MiB", s.Quota)
 	case s.MinFree < 0:
-		return wrong("store.min_free", "%s: want 0 or more", s.MinFree)
+		return wrong("store.min_free", "%s: must not be negative", s.MinFree)
 	case s.Ballast < 0:
-		return wrong("store.ballast", "%s: want 0 or more", s.Ballast)
+		return wrong("store.ballast", "%s: must not be negative", s.Ballast)
 	case s.Cache < 1<<20:
-		return wrong("store.cache", "%s: want 1MiB at least", s.Cache)
+		return wrong("store.cache", "%s: must be at least 1MiB", s.Cache)
 	case s.KeyCache < 16<<20:
-		return wrong("store.key_cache", "%s: want 16MiB at least", s.KeyCache)
+		return wrong("store.key_cache", "%s: must be at least 16MiB", s.KeyCache)
 	case s.KeepWitnesses < 0:
-		return wrong("store.keep_witnesses", "%s: want 0s or more", s.KeepWitnesses)
+		return wrong("store.keep_witnesses", "%s: must not be negative", s.KeepWitnesses)
 	case s.KeepProofs < Duration(time.Minute):
-		return wrong("store.keep_proofs", "%s: want 1m at least, or nobody can fetch them", s.KeepProofs)
+		return wrong("store.keep_proofs", "%s: must be at least 1m, so that clients have time to fetch their proofs", s.KeepProofs)
 	}
 	return nil
 }
@@ -167,11 +167,11 @@ func (c *Config) checkHealth() error {
 	h := c.Health
 	switch {
 	case !(h.ProverErrors >= 0 && h.ProverErrors <= 1):
-		return wrong("health.prover_error_budget", "%v: want a share, 0 to 1", h.ProverErrors)
+		return wrong("health.prover_error_budget", "%v: must be a fraction from 0 to 1", h.ProverErrors)
 	case !(h.VerifierErrors >= 0 && h.VerifierErrors <= 1):
-		return wrong("health.verifier_error_budget", "%v: want a share, 0 to 1", h.VerifierErrors)
+		return wrong("health.verifier_error_budget", "%v: must be a fraction from 0 to 1", h.VerifierErrors)
 	case h.VerifierLatency <= 0:
-		return wrong("health.verifier_latency_budget", "%s: want more than 0s", h.VerifierLatency)
+		return wrong("health.verifier_latency_budget", "%s: must be more than 0s", h.VerifierLatency)
 	}
 	return nil
 }
@@ -180,17 +180,17 @@ func (c *Config) checkLog() error {
 	switch c.Log.Level {
 	case "error", "warn", "info", "debug":
 	default:
-		return wrong("log.level", "%q: want error, warn, info or debug", c.Log.Level)
+		return wrong("log.level", "%q: must be error, warn, info or debug", c.Log.Level)
 	}
 	if c.Log.Format != "text" && c.Log.Format != "json" {
-		return wrong("log.format", "%q: want text or json", c.Log.Format)
+		return wrong("log.format", "%q: must be text or json", c.Log.Format)
 	}
 	c.Log.Traces = strings.TrimSpace(c.Log.Traces)
 	if c.Log.Traces == "" {
 		return nil
 	}
 	if u, err := url.Parse(c.Log.Traces); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.RawQuery != "" || u.Fragment != "" {
-		return wrong("log.otlp_endpoint", "%q: want a URL such as http://127.0.0.1:4318", c.Log.Traces)
+		return wrong("log.otlp_endpoint", "%q: must be a URL such as http://127.0.0.1:4318", c.Log.Traces)
 	}
 	return nil
 }
@@ -199,11 +199,11 @@ func (c *Config) checkAdvanced() error {
 	a := c.Advanced
 	switch {
 	case a.Election < Duration(50*time.Millisecond) || a.Election > Duration(10*time.Second):
-		return wrong("advanced.raft_election_timeout", "%s: want 50ms to 10s", a.Election)
+		return wrong("advanced.raft_election_timeout", "%s: must be between 50ms and 10s", a.Election)
 	case a.Heartbeat < Duration(50*time.Millisecond):
-		return wrong("advanced.heartbeat", "%s: want 50ms at least", a.Heartbeat)
+		return wrong("advanced.heartbeat", "%s: must be at least 50ms", a.Heartbeat)
 	case a.Lease < 3*a.Heartbeat:
-		return wrong("advanced.lease", "%s: want three times advanced.heartbeat (%s) at least, so that one lost report costs nothing", a.Lease, a.Heartbeat)
+		return wrong("advanced.lease", "%s: must be at least three times advanced.heartbeat (%s), so that a lease survives one lost heartbeat", a.Lease, a.Heartbeat)
 	}
 	return nil
 }

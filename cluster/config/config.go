@@ -4,96 +4,96 @@ import "time"
 
 // Config is a node's configuration.
 type Config struct {
-	Node     Node     `toml:"node" comment:"Who this node is and where it keeps what it knows."`
-	Listen   Listen   `toml:"listen" comment:"Where it listens, and how others reach it."`
-	Cluster  Cluster  `toml:"cluster" comment:"What all nodes of a cluster agree on. The first node's values count; the others get them on joining."`
-	Devices  Devices  `toml:"devices" comment:"What proves on this node."`
-	Limits   Limits   `toml:"limits" comment:"What the leader admits."`
-	Store    Store    `toml:"store" comment:"Disk and memory of the store."`
-	Health   Health   `toml:"health" comment:"When /health says degraded."`
-	Log      Log      `toml:"log"`
+	Node     Node     `toml:"node" comment:"The node's name and data directory."`
+	Listen   Listen   `toml:"listen" comment:"The addresses that this node listens on, and the addresses at which other nodes reach it."`
+	Cluster  Cluster  `toml:"cluster" comment:"Settings that are the same on all nodes. The first node sets them; other nodes receive them when they join."`
+	Devices  Devices  `toml:"devices" comment:"The processes that make proofs on this node."`
+	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs."`
+	Store    Store    `toml:"store" comment:"Disk and memory use of the node's store."`
+	Health   Health   `toml:"health" comment:"Thresholds above which /health reports the node as degraded."`
+	Log      Log      `toml:"log" comment:"Logging and tracing."`
 	Advanced Advanced `toml:"advanced" comment:"Timings. The defaults suit a local network."`
 }
 
-// Node is who the node is.
+// Node holds the node's name and data directory.
 type Node struct {
-	Name string `toml:"name" comment:"Unique in the cluster: lower-case letters, digits and dashes, at most 32. Empty: the host's name."`
-	Data string `toml:"data" comment:"Data directory; made if it is not there."`
+	Name string `toml:"name" comment:"Name of the node, unique in the cluster: at most 32 lower-case letters, digits and dashes. Empty means the host name."`
+	Data string `toml:"data" comment:"Data directory. It is created if it does not exist."`
 }
 
-// Listen is where the node listens.
+// Listen holds the node's listen and advertised addresses.
 type Listen struct {
-	API             string `toml:"api" comment:"host:port of the TLS port: API, workers, Raft."`
-	AdvertiseAPI    string `toml:"advertise_api" comment:"host:port that others dial; empty: the address listened on, which must then name a host."`
-	Gossip          string `toml:"gossip" comment:"host:port of gossip, UDP and TCP."`
-	AdvertiseGossip string `toml:"advertise_gossip" comment:"host:port that others dial; empty: the address listened on."`
-	HTTP            string `toml:"http" comment:"host:port of plain HTTP for status, health and metrics; loopback only. Empty: none. The same paths are on the TLS port for certificates that may read them."`
+	API             string `toml:"api" comment:"host:port for TLS connections: the API, worker sessions and Raft."`
+	AdvertiseAPI    string `toml:"advertise_api" comment:"host:port at which other nodes reach the API. Empty means the value of api, which must then name a host."`
+	Gossip          string `toml:"gossip" comment:"host:port for gossip, over both UDP and TCP."`
+	AdvertiseGossip string `toml:"advertise_gossip" comment:"host:port at which other nodes reach gossip. Empty means the value of gossip."`
+	HTTP            string `toml:"http" comment:"host:port for status, health and metrics over plain HTTP. It must be a loopback address; empty disables it. The TLS port serves the same paths to authorised certificates."`
 }
 
-// Cluster is what all nodes agree on.
+// Cluster holds the settings that are the same on all nodes.
 type Cluster struct {
-	ChainID       uint64   `toml:"chain_id" comment:"Chain that proofs are bound to; 0 is for development."`
-	SecurityFloor float64  `toml:"security_floor" comment:"Proven bits below which a job is refused; 0 admits development profiles."`
-	GossipCIDRs   []string `toml:"gossip_cidrs" comment:"Networks that gossip is taken from; empty: all."`
+	ChainID       uint64   `toml:"chain_id" comment:"ID of the chain that proofs are bound to. Use 0 for development."`
+	SecurityFloor float64  `toml:"security_floor" comment:"Minimum proven bits of security. Jobs with fewer bits are refused. 0 allows development profiles."`
+	GossipCIDRs   []string `toml:"gossip_cidrs" comment:"Networks from which gossip is accepted. Empty means all networks."`
 }
 
-// Devices is what proves on the node.
+// Devices configures the processes that make proofs on the node.
 type Devices struct {
-	Count     int      `toml:"count" comment:"Device processes; -1: one on a worker, none on a voter."`
-	Threads   int      `toml:"threads" comment:"Worker threads of each device; 0: all cores, divided by count."`
-	Memory    Bytes    `toml:"memory" comment:"Most memory of one device, such as 4GiB; 0: three quarters of the machine's, divided by count."`
-	TimeLimit Duration `toml:"time_limit" comment:"Longest time of one proof, such as 10m. The shorter of the worker's and the leader's value applies."`
-	UseGPU    bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs, each a device of its own; count = -1 then adds none. PLONKY3_GPU_DISABLE=1 overrides it."`
-	GPUs      []string `toml:"gpus" comment:"Which, such as cuda:0 or opencl:1; empty: all cards that 'rpp-node gpu list' shows."`
+	Count     int      `toml:"count" comment:"Number of device processes. -1 means one on a worker and none on a voter."`
+	Threads   int      `toml:"threads" comment:"Number of threads for each device. 0 means all cores divided by count."`
+	Memory    Bytes    `toml:"memory" comment:"Memory limit for each device, such as 4GiB. 0 means three quarters of the machine's memory divided by count."`
+	TimeLimit Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m. The shorter of the worker's and the leader's value applies."`
+	UseGPU    bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU is a separate device, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
+	GPUs      []string `toml:"gpus" comment:"GPUs to use, such as cuda:0 or opencl:1. Empty means all GPUs that 'rpp-node gpu list' shows."`
 }
 
-// Limits is what the leader admits.
+// Limits holds the limits on accepting and scheduling jobs.
 type Limits struct {
-	QueueJobs  int      `toml:"queue_jobs" comment:"Jobs waiting or running in the whole cluster."`
-	TenantJobs int      `toml:"tenant_jobs" comment:"The same for one tenant."`
-	QueueWait  Duration `toml:"queue_wait" comment:"Predicted wait above which a job is told to come back later, such as 30s."`
-	Bodies     Bytes    `toml:"request_bytes" comment:"Bytes of requests that may be in memory at once."`
-	KeyGrace   Duration `toml:"key_grace" comment:"How long after 'keys rotate' jobs and leases of the former epoch still count, such as 1h; 0s: not at all."`
-	SplitMax   int      `toml:"split_max" comment:"Idle devices that may share one proof, 1 to 4; 1: none is split."`
-	SplitCells int      `toml:"split_cells" comment:"Cells of the smallest proof that is split."`
-	SplitMbit  int      `toml:"split_network_mbit" comment:"Megabits a second between two workers: no proof is split whose gain the network would eat."`
-	GPURepeat  int      `toml:"gpu_repeat_every" comment:"Of so many proofs of GPUs one is made by a second worker too, and compared; 0: none."`
+	QueueJobs  int      `toml:"queue_jobs" comment:"Maximum number of waiting or running jobs in the whole cluster."`
+	TenantJobs int      `toml:"tenant_jobs" comment:"Maximum number of waiting or running jobs of one tenant."`
+	QueueWait  Duration `toml:"queue_wait" comment:"If a new job's predicted wait is longer than this, such as 30s, the client is told to retry later."`
+	Bodies     Bytes    `toml:"request_bytes" comment:"Maximum total size of the request bodies in memory at one time."`
+	KeyGrace   Duration `toml:"key_grace" comment:"How long jobs and leases of the previous key epoch remain valid after 'keys rotate', such as 1h. 0s ends them immediately."`
+	SplitMax   int      `toml:"split_max" comment:"Maximum number of idle devices that may share one proof, from 1 to 4. 1 disables splitting."`
+	SplitCells int      `toml:"split_cells" comment:"Minimum number of trace cells that a proof must have to be split."`
+	SplitMbit  int      `toml:"split_network_mbit" comment:"Bandwidth between two workers, in megabits per second. A proof is not split if the transfer would take more time than splitting saves."`
+	GPURepeat  int      `toml:"gpu_repeat_every" comment:"One in this many GPU proofs is repeated by a second worker, and the results are compared. 0 disables the check."`
 
-	WaitForWorker Duration `toml:"wait_for_worker" comment:"How long a job may wait while no worker can take it, such as 15m, so that a fleet can scale from zero; 0s: jobs are refused while there is no worker."`
+	WaitForWorker Duration `toml:"wait_for_worker" comment:"How long a job may wait while no worker can prove it, such as 15m. This lets a fleet scale from zero. With 0s, jobs are refused while there is no worker."`
 	PoolTimeout   Duration `toml:"pool_worker_timeout" comment:"How long a pool worker may be unreachable before the leader removes it from the cluster."`
 }
 
-// Store is about disk and memory of the store.
+// Store configures the store's disk and memory use.
 type Store struct {
-	Quota         Bytes    `toml:"quota" comment:"Most bytes of artifacts; 0: what the disk has."`
-	MinFree       Bytes    `toml:"min_free" comment:"Free disk space below which no job is admitted."`
-	MinFreeShare  float64  `toml:"min_free_share" comment:"The same as a share of the disk, 0 to 0.9."`
-	Ballast       Bytes    `toml:"ballast" comment:"A file that is given up when the disk is full, so that the node can finish and compact."`
-	Cache         Bytes    `toml:"cache" comment:"Memory of the store's block cache."`
-	KeyCache      Bytes    `toml:"key_cache" comment:"Memory for expanded keys in each device process."`
-	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness stays after its job has ended."`
-	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof stays."`
+	Quota         Bytes    `toml:"quota" comment:"Maximum total size of the stored artifacts. 0 means that only the disk limits it."`
+	MinFree       Bytes    `toml:"min_free" comment:"New jobs are refused when the free disk space is below this size."`
+	MinFreeShare  float64  `toml:"min_free_share" comment:"New jobs are refused when the free fraction of the disk is below this value, from 0 to 0.9."`
+	Ballast       Bytes    `toml:"ballast" comment:"Size of a reserve file. The node deletes it when the disk is full, so that it can finish writes and compact the store."`
+	Cache         Bytes    `toml:"cache" comment:"Size of the store's block cache in memory."`
+	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
+	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness is kept after its job has ended."`
+	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept."`
 }
 
-// Health is when the node calls itself degraded.
+// Health holds the thresholds above which the node reports itself as degraded.
 type Health struct {
-	ProverErrors    float64  `toml:"prover_error_budget" comment:"Share of proofs that may fail."`
-	VerifierErrors  float64  `toml:"verifier_error_budget" comment:"Share of verifications that may fail."`
-	VerifierLatency Duration `toml:"verifier_latency_budget"`
+	ProverErrors    float64  `toml:"prover_error_budget" comment:"Fraction of proofs that may fail."`
+	VerifierErrors  float64  `toml:"verifier_error_budget" comment:"Fraction of verifications that may fail."`
+	VerifierLatency Duration `toml:"verifier_latency_budget" comment:"Limit on the 95th percentile of the verification time."`
 }
 
-// Log is about the structured log on standard error, and traces.
+// Log configures tracing and the structured log on standard error.
 type Log struct {
-	Level  string `toml:"level" comment:"error, warn, info or debug."`
-	Format string `toml:"format" comment:"text or json."`
-	Traces string `toml:"otlp_endpoint" comment:"URL of an OpenTelemetry collector that gets a trace of every job by OTLP over HTTP, such as http://127.0.0.1:4318. Empty: none."`
+	Level  string `toml:"level" comment:"Log level: error, warn, info or debug."`
+	Format string `toml:"format" comment:"Log format: text or json."`
+	Traces string `toml:"otlp_endpoint" comment:"URL of an OpenTelemetry collector, such as http://127.0.0.1:4318. It receives a trace of every job through OTLP over HTTP. Empty disables tracing."`
 }
 
-// Advanced are timings.
+// Advanced holds timeouts and intervals.
 type Advanced struct {
-	Election  Duration `toml:"raft_election_timeout" comment:"Also Raft's heartbeat timeout: how soon a dead leader is replaced."`
-	Lease     Duration `toml:"lease" comment:"How long a device may compute without hearing from the leader."`
-	Heartbeat Duration `toml:"heartbeat" comment:"How often a worker reports."`
+	Election  Duration `toml:"raft_election_timeout" comment:"Raft's election and heartbeat timeout. It determines how quickly a failed leader is replaced."`
+	Lease     Duration `toml:"lease" comment:"How long a device may continue to compute without contact with the leader."`
+	Heartbeat Duration `toml:"heartbeat" comment:"Interval between a worker's heartbeats."`
 }
 
 // Default is the configuration of an empty file.

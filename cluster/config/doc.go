@@ -1,8 +1,9 @@
-// Package config reads a node's configuration: strict TOML, where an unknown key, a value
-// out of range and a setting that contradicts another are errors that name the key and
-// say what to write instead. Every setting has a default, so an empty file is a
-// configuration; docs/configuration.md lists them, and a test compares it with Default.
+// Package config reads and validates a node's TOML configuration file.
 //
-// Commands of cmd/rpp-node read it, flags override it, cluster/node is built from it. No
-// goroutines.
+// Parsing is strict. An unknown key, a value out of range and contradictory settings are errors
+// that name the key and say what to write instead. Every setting has a default, so an empty file
+// is valid. docs/configuration.md lists the settings, and a test compares that page with Default.
+//
+// The commands of cmd/rpp-node read the file, apply their flags on top of it, and build the node
+// from the result. The package starts no goroutines.
 package config

@@ -43,9 +43,9 @@ func Read(r io.Reader) (Config, error) {
 		return c, err
 	}
 	if len(b) > MaxBytes {
-		return c, &Error{Why: fmt.Sprintf("more than %d bytes: not a configuration file", MaxBytes)}
+		return c, &Error{Why: fmt.Sprintf("the file has more than %d bytes, which is too large for a configuration file", MaxBytes)}
 	}
-	if err := Decode(b, &c, "'rpp-node init --help' names the keys, docs/configuration.md describes them"); err != nil {
+	if err := Decode(b, &c, "'rpp-node init --help' lists the keys, and docs/configuration.md describes them"); err != nil {
 		return c, err
 	}
 	return c, c.Check()
@@ -78,7 +78,7 @@ func foreign(err error, text []byte) error {
 	line, _, _ := strings.Cut(lines[e.Line-1], "#")
 	if i := strings.IndexAny(line, "\u00a0\u202f\u200b\u201c\u201d\u201e\u2018\u2019"); i >= 0 {
 		r, _ := utf8.DecodeRuneInString(line[i:])
-		e.Why += fmt.Sprintf("; the line has %s, which came with the text from elsewhere: type plain spaces and quotation marks", character(r))
+		e.Why += fmt.Sprintf("; the line contains %s, probably from pasted text: type plain spaces and quotation marks", character(r))
 	}
 	return err
 }
@@ -96,7 +96,7 @@ func characterAt(text []byte, line, column int) string {
 			return character(r)
 		}
 	}
-	return "a character outside ASCII"
+	return "a non-ASCII character"
 }
 
 func character(r rune) string {

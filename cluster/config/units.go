@@ -37,7 +37,7 @@ func ParseDuration(text string) (time.Duration, error) {
 	v, err := time.ParseDuration(s)
 	switch {
 	case err == nil && v < 0:
-		return 0, fmt.Errorf("%s is negative: want 0s or more", plaintext.Quote(text))
+		return 0, fmt.Errorf("%s is negative: it must be 0s or more", plaintext.Quote(text))
 	case err == nil:
 		return v, nil
 	case s != "" && strings.Trim(s, "+-0123456789._") == "":
@@ -88,7 +88,7 @@ func ParseBytes(text string) (Bytes, error) {
 	}
 	switch digits, fraction, point := strings.Cut(s, "."); {
 	case strings.HasPrefix(s, "-"):
-		return 0, fmt.Errorf("%s is negative: want a size of 0 or more", plaintext.Quote(text))
+		return 0, fmt.Errorf("%s is negative: a size must be 0 or more", plaintext.Quote(text))
 	case s == "" || strings.Trim(digits+fraction, "0123456789") != "" || point && (unit == 1 || digits == "" || fraction == ""):
 	case point:
 		if v, err := strconv.ParseFloat(s, 64); err == nil && v*float64(unit) < math.MaxInt64/2 {

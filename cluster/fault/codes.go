@@ -1,164 +1,241 @@
 package fault
 
-// Code is the stable name of an error.
+// Code is the stable name of an error. Its first digit gives the topic.
 type Code string
 
-// The codes: C1xx identity and rights, C2xx requests, C3xx admission, C4xx jobs and
-// proofs, C5xx cluster and nodes, C6xx store and keys, C9xx ourselves.
+// Codes C1xx are about identity and permissions.
 const (
+	// CodeUnauthenticated means that the caller has no client certificate, or its certificate is invalid or expired.
 	CodeUnauthenticated Code = "C101-unauthenticated"
-	CodeDenied          Code = "C102-denied"
-	CodeToken           Code = "C103-token"
-	CodeTokenSpent      Code = "C104-token-spent"
-	CodeTokenExpired    Code = "C105-token-expired"
-	CodeRevoked         Code = "C106-revoked"
-	CodeWrongCluster    Code = "C107-wrong-cluster"
-	CodeNoLease         Code = "C108-no-lease"
-	CodePassphrase      Code = "C109-passphrase"
-	CodeIdentityFile    Code = "C110-identity-file"
-	CodeIssuer          Code = "C111-issuer"
-	CodeApproval        Code = "C112-approval-needed"
-	CodeNoApprover      Code = "C113-no-approver"
-	CodeRetired         Code = "C114-retired"
+	// CodeDenied means that the caller's role or tenant does not permit the call.
+	CodeDenied Code = "C102-denied"
+	// CodeToken means that the join token is malformed, unknown or no longer valid.
+	CodeToken Code = "C103-token"
+	// CodeTokenSpent means that the join token has already been used.
+	CodeTokenSpent Code = "C104-token-spent"
+	// CodeTokenExpired means that the join token has expired.
+	CodeTokenExpired Code = "C105-token-expired"
+	// CodeRevoked means that the node or user was removed from the cluster.
+	CodeRevoked Code = "C106-revoked"
+	// CodeWrongCluster means that a certificate, node or snapshot belongs to a different cluster.
+	CodeWrongCluster Code = "C107-wrong-cluster"
+	// CodeNoLease means that a worker asked for something that requires a lease that it does not hold.
+	CodeNoLease Code = "C108-no-lease"
+	// CodePassphrase means that the root key could not be decrypted with the passphrase.
+	CodePassphrase Code = "C109-passphrase"
+	// CodeIdentityFile means that a certificate or private key file is missing, damaged or readable by other users.
+	CodeIdentityFile Code = "C110-identity-file"
+	// CodeIssuer means that a voter's intermediate CA cannot issue the certificate.
+	CodeIssuer Code = "C111-issuer"
+	// CodeApproval means that the command is under dual control and has not been approved yet.
+	CodeApproval Code = "C112-approval-needed"
+	// CodeNoApprover means that the caller may not approve or reject this dual-control request.
+	CodeNoApprover Code = "C113-no-approver"
+	// CodeRetired means that the worker is no longer a member, for example because the leader removed it from its
+	// pool.
+	CodeRetired Code = "C114-retired"
+)
 
-	CodeField      Code = "C201-field"
-	CodeTooBig     Code = "C202-too-big"
-	CodeFamily     Code = "C203-family"
-	CodeWitness    Code = "C204-witness"
-	CodeChain      Code = "C205-chain-id"
-	CodeFloor      Code = "C206-below-floor"
-	CodeIdemKey    Code = "C207-idempotency-key"
-	CodeLink       Code = "C208-bundle-link"
+// Codes C2xx are about invalid requests.
+const (
+	// CodeField means that a field of the request is missing or invalid.
+	CodeField Code = "C201-field"
+	// CodeTooBig means that a size or a count exceeds its limit.
+	CodeTooBig Code = "C202-too-big"
+	// CodeFamily means that the circuit family is unknown.
+	CodeFamily Code = "C203-family"
+	// CodeWitness means that the witness cannot be read.
+	CodeWitness Code = "C204-witness"
+	// CodeChain means that the request is for a different chain than the cluster serves.
+	CodeChain Code = "C205-chain-id"
+	// CodeFloor means that the proof parameters give fewer proven bits of security than the cluster requires.
+	CodeFloor Code = "C206-below-floor"
+	// CodeIdemKey means that the idempotency key is already used for a different job.
+	CodeIdemKey Code = "C207-idempotency-key"
+	// CodeLink means that the proofs of a bundle do not form a chain.
+	CodeLink Code = "C208-bundle-link"
+	// CodeMinVersion means that the witness is for a circuit version below the cluster's minimum.
 	CodeMinVersion Code = "C209-min-version"
+)
 
-	CodeQueueFull    Code = "C301-queue-full"
-	CodeTenantQuota  Code = "C302-tenant-quota"
-	CodeDiskFull     Code = "C303-disk-full"
+// Codes C3xx are about admission of jobs.
+const (
+	// CodeQueueFull means that the cluster has reached its limit of unfinished jobs.
+	CodeQueueFull Code = "C301-queue-full"
+	// CodeTenantQuota means that the tenant has reached its limit of unfinished jobs or of subscriptions to one job.
+	CodeTenantQuota Code = "C302-tenant-quota"
+	// CodeDiskFull means that a node has too little free disk space.
+	CodeDiskFull Code = "C303-disk-full"
+	// CodeIntakeClosed means that the cluster temporarily refuses all jobs of the tenant.
 	CodeIntakeClosed Code = "C304-intake-closed"
-	CodeOverload     Code = "C305-overload"
-	CodeNoDevice     Code = "C306-no-device"
+	// CodeOverload means that a node is handling too many requests.
+	CodeOverload Code = "C305-overload"
+	// CodeNoDevice means that no device is available that can prove the job.
+	CodeNoDevice Code = "C306-no-device"
+)
 
-	CodeNoJob          Code = "C401-no-such-job"
-	CodeNotReleased    Code = "C402-not-released"
-	CodeFinal          Code = "C403-job-is-final"
+// Codes C4xx are about jobs and proofs.
+const (
+	// CodeNoJob means that the job does not exist, or belongs to another tenant.
+	CodeNoJob Code = "C401-no-such-job"
+	// CodeNotReleased means that the job has no released proof yet.
+	CodeNotReleased Code = "C402-not-released"
+	// CodeFinal means that the job's state no longer permits the change, usually because the job has finished.
+	CodeFinal Code = "C403-job-is-final"
+	// CodeInvalidWitness means that the witness does not satisfy the circuit.
 	CodeInvalidWitness Code = "C404-invalid-witness"
-	CodeProofRejected  Code = "C405-proof-rejected"
-	CodeQuarantined    Code = "C406-quarantined"
-	CodeReceipts       Code = "C407-receipts"
-	CodeAttempts       Code = "C408-attempts"
-	CodeFrozen         Code = "C409-family-frozen"
-	CodeLost           Code = "C410-lost"
-	CodeWrongResult    Code = "C411-wrong-result"
+	// CodeProofRejected means that a proof failed verification.
+	CodeProofRejected Code = "C405-proof-rejected"
+	// CodeQuarantined means that the spec or the witness is quarantined.
+	CodeQuarantined Code = "C406-quarantined"
+	// CodeReceipts means that a proof lacks valid receipts from a quorum of voters.
+	CodeReceipts Code = "C407-receipts"
+	// CodeAttempts means that the attempts to prove the job failed.
+	CodeAttempts Code = "C408-attempts"
+	// CodeFrozen means that an operator has frozen the circuit family.
+	CodeFrozen Code = "C409-family-frozen"
+	// CodeLost means that the job's witness or proof was lost.
+	CodeLost Code = "C410-lost"
+	// CodeWrongResult means that a device computed a wrong result.
+	CodeWrongResult Code = "C411-wrong-result"
+)
 
-	CodeNoLeader    Code = "C501-no-leader"
-	CodeNoQuorum    Code = "C502-no-quorum"
-	CodeStarting    Code = "C503-starting"
-	CodeNoMember    Code = "C504-no-such-member"
-	CodeLastVoter   Code = "C505-last-voter"
-	CodeVersion     Code = "C506-version"
-	CodeKeyring     Code = "C507-keyring"
-	CodeStaleFence  Code = "C508-stale-fence"
+// Codes C5xx are about the cluster and its nodes.
+const (
+	// CodeNoLeader means that the call did not reach a leader and had no effect.
+	CodeNoLeader Code = "C501-no-leader"
+	// CodeNoQuorum means that a majority of the voters did not respond; the call may have taken effect.
+	CodeNoQuorum Code = "C502-no-quorum"
+	// CodeStarting means that the node is not ready, and the call had no effect.
+	CodeStarting Code = "C503-starting"
+	// CodeNoMember means that the node or user is not a member of the cluster.
+	CodeNoMember Code = "C504-no-such-member"
+	// CodeLastVoter means that the voter cannot be removed, because the cluster would lose its leader or its
+	// majority.
+	CodeLastVoter Code = "C505-last-voter"
+	// CodeVersion means that the node does not support the call or the format.
+	CodeVersion Code = "C506-version"
+	// CodeKeyring means that a gossip key is invalid, or a step of its rotation failed.
+	CodeKeyring Code = "C507-keyring"
+	// CodeStaleFence means that the lease was replaced by a newer lease.
+	CodeStaleFence Code = "C508-stale-fence"
+	// CodeUnreachable means that a node could not be reached; the call may have taken effect.
 	CodeUnreachable Code = "C509-unreachable"
-	CodeNameTaken   Code = "C510-name-taken"
-	CodeNoEntry     Code = "C511-no-such-entry"
-
+	// CodeNameTaken means that the name or public key is already in use.
+	CodeNameTaken Code = "C510-name-taken"
+	// CodeNoEntry means that the named record, such as a token, an incident or a quarantine entry, does not exist.
+	CodeNoEntry Code = "C511-no-such-entry"
+	// CodeLogLost means that a voter's Raft log is missing from its data directory.
 	CodeLogLost Code = "C512-log-lost"
-
+	// CodeNotFinalised means that the feature requires a log version that the cluster has not enabled yet.
 	CodeNotFinalised Code = "C513-not-finalised"
-
+	// CodeTwin means that two processes run with copies of the same node's identity.
 	CodeTwin Code = "C514-twin"
+)
 
-	CodeNotFound   Code = "C601-no-such-artifact"
-	CodeCorrupt    Code = "C602-corrupt"
+// Codes C6xx are about storage and keys.
+const (
+	// CodeNotFound means that the requested witness, proof or other stored item was not found.
+	CodeNotFound Code = "C601-no-such-artifact"
+	// CodeCorrupt means that stored or received data does not match its checksum.
+	CodeCorrupt Code = "C602-corrupt"
+	// CodeKeyMissing means that a proving or verifying key is not available.
 	CodeKeyMissing Code = "C603-key-missing"
-	CodeBackup     Code = "C604-backup"
+	// CodeBackup means that the backup file is damaged or cannot be used for this cluster.
+	CodeBackup Code = "C604-backup"
+	// CodeKeyChanged means that this software version derives a different circuit key than the cluster has recorded.
 	CodeKeyChanged Code = "C605-key-differs"
-	CodeKeyEpoch   Code = "C606-key-epoch"
-	CodeStore      Code = "C607-store-damaged"
-	CodeLeafSpent  Code = "C608-leaf-spent"
+	// CodeKeyEpoch means that the request refers to a key epoch that is not current.
+	CodeKeyEpoch Code = "C606-key-epoch"
+	// CodeStore means that a node's database is damaged.
+	CodeStore Code = "C607-store-damaged"
+	// CodeLeafSpent means that the one-time leaf of a voting key has already been used.
+	CodeLeafSpent Code = "C608-leaf-spent"
+)
 
+// Codes C9xx are about internal errors.
+const (
+	// CodeInternal means that an unexpected error occurred in a node.
 	CodeInternal Code = "C901-internal"
 )
 
-// codes gives each code its kind and its remedy.
+// codes gives each code its kind and its default remedy.
 var codes = map[Code]struct {
 	kind   Kind
 	remedy string
 }{
-	CodeUnauthenticated: {Unauthenticated, "join with a token of an operator ('rpp-node cluster token create')"},
-	CodeDenied:          {Denied, "ask an operator for a certificate with a role that may"},
-	CodeToken:           {Unauthenticated, "copy the whole token, or ask an operator for a new one"},
-	CodeTokenSpent:      {Unauthenticated, "a token joins once: ask an operator for another"},
+	CodeUnauthenticated: {Unauthenticated, "join the cluster with a token from an operator ('rpp-node cluster token create')"},
+	CodeDenied:          {Denied, "ask an operator for a certificate with a role that permits this"},
+	CodeToken:           {Unauthenticated, "copy the whole token, or ask an operator for a new token"},
+	CodeTokenSpent:      {Unauthenticated, "a token can be used only once: ask an operator for a new token"},
 	CodeTokenExpired:    {Unauthenticated, "ask an operator for a new token"},
-	CodeRetired:         {Denied, "start the worker with --join and the token of its pool"},
-	CodeRevoked:         {Denied, "this node was removed: join again with a fresh data directory"},
+	CodeRevoked:         {Denied, "a removed identity cannot be used again: join with a new token and a new data directory"},
 	CodeWrongCluster:    {Denied, "check the addresses: they belong to another cluster"},
-	CodeNoLease:         {Denied, "only the device that holds the job's lease may read its witness"},
-	CodePassphrase:      {Denied, "type the passphrase that the root was sealed with"},
+	CodeNoLease:         {Denied, "only the device that holds the job's lease may read its witness; if this repeats, read the leader's log"},
+	CodePassphrase:      {Denied, "enter the passphrase that the root key was encrypted with"},
 	CodeIdentityFile:    {Corrupt, "restore the file, or join again with a new data directory"},
-	CodeIssuer:          {Conflict, "let another voter sign, or sign anew with 'rpp-node root sign'"},
-	CodeApproval:        {Denied, "have it approved ('rpp-node cluster dual-control approve'), then do it again"},
-	CodeNoApprover:      {Denied, "ask somebody else whom 'rpp-node cluster dual-control show' names"},
+	CodeIssuer:          {Conflict, "use another voter, or renew the intermediate CA with 'rpp-node root sign'"},
+	CodeApproval:        {Denied, "get the request approved ('rpp-node cluster dual-control approve'), then run the command again"},
+	CodeNoApprover:      {Denied, "ask another approver; 'rpp-node cluster dual-control show' lists the approvers"},
+	CodeRetired:         {Denied, "start the worker with --join and the token of its pool"},
 
-	CodeField:      {Invalid, ""},
-	CodeTooBig:     {Invalid, ""},
-	CodeFamily:     {Invalid, "see 'rpp-node circuits list'"},
+	CodeField:      {Invalid, "correct the invalid value and try again"},
+	CodeTooBig:     {Invalid, "reduce the size or the count to stay within the limit"},
+	CodeFamily:     {Invalid, "list the available families with 'rpp-node circuits list'"},
 	CodeWitness:    {Invalid, "check the file with 'rpp-node witness check'"},
-	CodeChain:      {Invalid, "submit with the cluster's chain id ('rpp-node cluster status')"},
-	CodeFloor:      {Invalid, "choose profile production, or ask the operator to lower security_floor"},
-	CodeIdemKey:    {Conflict, "use a new idempotency key for another job"},
-	CodeLink:       {Rejected, "put the children in order, each made from the state that the one before leaves"},
-	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' says what it lacks"},
+	CodeChain:      {Invalid, "submit with the cluster's chain ID, which 'rpp-node cluster status' shows"},
+	CodeFloor:      {Invalid, "choose the profile 'production', or ask the operator to lower security_floor"},
+	CodeIdemKey:    {Conflict, "use a new idempotency key for each different job"},
+	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},
+	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
-	CodeTenantQuota:  {Exhausted, "wait for jobs of this tenant to finish, or ask for a larger quota"},
+	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},
 	CodeDiskFull:     {NoSpace, "free disk space on the named node"},
-	CodeIntakeClosed: {Exhausted, "several specs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
+	CodeIntakeClosed: {Exhausted, "several jobs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
 	CodeOverload:     {Exhausted, "wait and submit again"},
-	CodeNoDevice:     {Unavailable, "see what the workers lack with 'rpp-node cluster status'"},
+	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
 
-	CodeNoJob:          {NotFound, "list jobs with 'rpp-node validator proofs list'"},
-	CodeNotReleased:    {Conflict, "wait with 'rpp-node validator proofs watch'"},
-	CodeFinal:          {Conflict, ""},
+	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
+	CodeNotReleased:    {Conflict, "wait for the proof with 'rpp-node validator proofs watch'"},
+	CodeFinal:          {Conflict, "check the job's state with 'rpp-node validator proofs list'"},
 	CodeInvalidWitness: {Rejected, "check the witness with 'rpp-node witness check'"},
-	CodeProofRejected:  {Rejected, ""},
-	CodeQuarantined:    {Denied, "see 'rpp-node cluster quarantine list'"},
-	CodeReceipts:       {Conflict, ""},
-	CodeAttempts:       {Internal, "see the device's log; then submit again"},
-	CodeFrozen:         {Conflict, "an operator stopped this family: wait until it is taken up again"},
-	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine; mend card or driver before the quarantine is lifted"},
-	CodeLost:           {Conflict, "submit it again, with the same witness and idempotency key"},
+	CodeProofRejected:  {Rejected, "do not use this proof; report the error to the cluster's operator"},
+	CodeQuarantined:    {Denied, "see the reason with 'rpp-node cluster quarantine list'"},
+	CodeReceipts:       {Conflict, "check the voters with 'rpp-node cluster status', and read the leader's log"},
+	CodeAttempts:       {Internal, "read the worker's log, then submit the job again"},
+	CodeFrozen:         {Conflict, "an operator has frozen this family: wait until the freeze is lifted"},
+	CodeLost:           {Conflict, "submit the job again with the same witness and idempotency key"},
+	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine, and repair the GPU or its driver before you lift the quarantine"},
 
-	CodeNoLeader:    {Unavailable, "wait for an election; check that a majority of voters runs"},
-	CodeNoQuorum:    {Unavailable, "check that a majority of voters runs and is reachable"},
-	CodeStarting:    {Unavailable, "wait until /health/ready answers 200"},
-	CodeNoMember:    {NotFound, "list nodes with 'rpp-node cluster members'"},
-	CodeLastVoter:   {Conflict, "a majority of voters must remain: add a voter first"},
-	CodeVersion:     {Conflict, "upgrade this node"},
-	CodeKeyring:     {Conflict, "wait until every node has reported, or remove dead ones"},
-	CodeStaleFence:  {Conflict, ""},
-	CodeUnreachable: {Unavailable, "check address, network and firewall"},
-	CodeNameTaken:   {Conflict, "choose another name, or remove the one that has it"},
-	CodeNoEntry:     {NotFound, ""},
-
-	CodeLogLost: {Conflict, "do not start it like this: remove the node ('rpp-node cluster remove NAME') and join again with a fresh data directory"},
-
-	CodeTwin:         {Conflict, "stop one of the two; to have another node on the copied disk, join with a token and a new data directory"},
+	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
+	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},
+	CodeStarting:     {Unavailable, "wait until /health/ready returns 200"},
+	CodeNoMember:     {NotFound, "list the members with 'rpp-node cluster members'"},
+	CodeLastVoter:    {Conflict, "a majority of the voters must remain: add a voter first"},
+	CodeVersion:      {Conflict, "upgrade this node"},
+	CodeKeyring:      {Conflict, "wait until every node has reported, or remove the dead nodes"},
+	CodeStaleFence:   {Conflict, "no action is needed: the job continues under the newer lease"},
+	CodeUnreachable:  {Unavailable, "check the address, the network and the firewall"},
+	CodeNameTaken:    {Conflict, "choose another name, or remove the member that has this name"},
+	CodeNoEntry:      {NotFound, "check the name or ID for mistakes"},
+	CodeLogLost:      {Conflict, "do not start this node again: remove it ('rpp-node cluster remove NAME') and join again with a new data directory"},
 	CodeNotFinalised: {Conflict, "upgrade every voter, then run 'rpp-node cluster finalise'"},
+	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
 
-	CodeNotFound:   {NotFound, ""},
-	CodeCorrupt:    {Corrupt, "the node set the bytes aside and fetches them again"},
+	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},
+	CodeCorrupt:    {Corrupt, "try again: a node quarantines a damaged copy and fetches the data again"},
 	CodeKeyMissing: {Unavailable, "run 'rpp-node validator proofs preload --backend plonky3 --wait'"},
 	CodeBackup:     {Invalid, "use a file that 'rpp-node cluster backup' wrote"},
-	CodeKeyChanged: {Conflict, "this release derives another key: rotate the family, or use the release that made it"},
+	CodeKeyChanged: {Conflict, "this version derives a different key: rotate the family's keys, or use the version that created the key"},
 	CodeKeyEpoch:   {Conflict, "the family's keys were rotated: see 'rpp-node keys list', then try again"},
-	CodeLeafSpent:  {Conflict, "a leaf signs once: sign what comes later, and see whether another process signs with a copy of the key"},
 	CodeStore:      {Corrupt, "remove this node ('rpp-node cluster remove'), and join again with a new data directory and a new token"},
+	CodeLeafSpent:  {Conflict, "a leaf can sign only once: sign with a later leaf, and check whether another process signs with a copy of the key"},
 
-	CodeInternal: {Internal, "see the node's log"},
+	CodeInternal: {Internal, "read the node's log"},
 }
 
-// Codes lists every code.
+// Codes returns every code, in no particular order.
 func Codes() []Code {
 	var list []Code
 	for c := range codes {
@@ -167,5 +244,5 @@ func Codes() []Code {
 	return list
 }
 
-// KindOf is the kind of a code, zero for one that is unknown.
+// KindOf returns the kind of a code, or zero if the code is unknown.
 func KindOf(c Code) Kind { return codes[c].kind }

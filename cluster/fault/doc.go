@@ -1,7 +1,9 @@
-// Package fault holds the errors that users of a cluster see: each has a stable code, a
-// kind that decides what a client should do, and a remedy. Every package of the cluster
-// makes its user-visible errors here; the API carries them over the wire and the command
-// line turns them into exit codes.
+// Package fault defines the errors that users of a cluster see. Each error has a stable code, a
+// kind that tells a client how to react, and a remedy that tells a user what to do.
 //
-// Codes are never reused, and the list of codes only grows. No goroutines.
+// Every package of the cluster creates its user-visible errors with [New]. The API sends them to
+// the caller, and the command line maps them to exit codes. Programs should compare codes with
+// [Is], because messages and remedies can change between versions.
+//
+// A code is never removed or reused. The package starts no goroutines.
 package fault

@@ -6,22 +6,22 @@ import (
 	"time"
 )
 
-// Kind is what an error means for whoever called.
+// Kind is the class of an error. It tells the caller how to react.
 type Kind uint8
 
-// The kinds. The list only grows; zero is no kind.
+// The kinds of error. New kinds are only appended. Zero is not a valid kind.
 const (
-	Invalid         Kind = iota + 1 // the request is wrong and will stay so
-	Unauthenticated                 // no certificate, or one that does not count
-	Denied                          // the caller may not do this
-	NotFound
-	Conflict    // the state of things forbids it
-	Exhausted   // too much at once: wait RetryAfter
-	NoSpace     // the disk is nearly full
-	Unavailable // no leader, no quorum, not ready: try again
-	Rejected    // a proof or a witness was judged and found wrong
-	Corrupt     // stored bytes are not what their digest says
-	Internal
+	Invalid         Kind = iota + 1 // The request is invalid; repeating it will not help.
+	Unauthenticated                 // The caller has no valid certificate or token.
+	Denied                          // The caller is not permitted to do this.
+	NotFound                        // The requested item does not exist.
+	Conflict                        // The current state does not permit the request.
+	Exhausted                       // A capacity limit was reached; retry after RetryAfter.
+	NoSpace                         // A disk is nearly full.
+	Unavailable                     // There is no leader or quorum, or a node is not ready; try again.
+	Rejected                        // A proof or a witness was checked and is invalid.
+	Corrupt                         // Data is damaged, for example it does not match its digest.
+	Internal                        // An unexpected error occurred.
 )
 
 // Error is an error that a user sees.
@@ -30,10 +30,11 @@ type Error struct {
 	Code       Code
 	Message    string
 	Remedy     string
-	RetryAfter time.Duration // with Exhausted, NoSpace and Unavailable
-	Err        error         // what it wraps, if anything
+	RetryAfter time.Duration // how long to wait; used with Exhausted, NoSpace and Unavailable
+	Err        error         // the wrapped error, or nil
 }
 
+// Error returns the code, the message and the remedy in one line.
 func (e *Error) Error() string {
 	s := string(e.Code) + ": " + e.Message
 	if e.Remedy != "" {
@@ -42,22 +43,24 @@ func (e *Error) Error() string {
 	return s
 }
 
+// Unwrap returns the wrapped error, or nil.
 func (e *Error) Unwrap() error { return e.Err }
 
-// New makes an error of a code, whose kind and remedy are the code's.
+// New returns an error with the given code and that code's kind and default remedy. The message
+// is formatted as by [fmt.Errorf], so %w wraps an error.
 func New(code Code, format string, args ...any) *Error {
 	err := fmt.Errorf(format, args...)
 	c := codes[code]
 	return &Error{Kind: c.kind, Code: code, Message: err.Error(), Remedy: c.remedy, Err: errors.Unwrap(err)}
 }
 
-// After says when to try again.
+// After sets how long the caller should wait before it retries, and returns e.
 func (e *Error) After(d time.Duration) *Error {
 	e.RetryAfter = d
 	return e
 }
 
-// Of finds the user's error in a chain, or makes an internal one of it.
+// Of returns the first [Error] in err's chain. If there is none, it wraps err with [CodeInternal].
 func Of(err error) *Error {
 	var e *Error
 	if errors.As(err, &e) {
@@ -66,7 +69,7 @@ func Of(err error) *Error {
 	return New(CodeInternal, "%w", err)
 }
 
-// Is says whether an error has that code.
+// Is reports whether the first [Error] in err's chain has the given code.
 func Is(err error, code Code) bool {
 	var e *Error
 	return errors.As(err, &e) && e.Code == code

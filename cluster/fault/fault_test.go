@@ -26,6 +26,14 @@ func TestCodesAreUniqueAndWellFormed(t *testing.T) {
 	}
 }
 
+func TestEveryCodeHasARemedy(t *testing.T) {
+	for _, c := range fault.Codes() {
+		if fault.New(c, "message").Remedy == "" {
+			t.Errorf("%s has no remedy", c)
+		}
+	}
+}
+
 func TestOfFindsTheUsersError(t *testing.T) {
 	cause := errors.New("cause")
 	inner := fault.New(fault.CodeDiskFull, "node a: %w", cause)

@@ -17,7 +17,7 @@ func CheckTime(command []byte, now time.Time) error {
 	}
 	ahead := int64(binary.LittleEndian.Uint64(command[2:])) - now.UnixMilli()
 	if ahead > maxLeapMS {
-		return fmt.Errorf("it dates a command %s ahead of this node's clock: set the clocks of both", time.Duration(min(ahead, 1<<43))*time.Millisecond)
+		return fmt.Errorf("the leader's command has a timestamp %s ahead of this node's clock: check the clocks of both nodes", time.Duration(min(ahead, 1<<43))*time.Millisecond)
 	}
 	return nil
 }
@@ -33,7 +33,7 @@ func CheckRewind(command []byte, now time.Time) error {
 		return nil
 	}
 	if behind := now.UnixMilli() - int64(binary.LittleEndian.Uint64(command[2:])); behind > maxBehindMS {
-		return fmt.Errorf("it sets the cluster's clock to %s behind this node's clock: set the clocks of both", time.Duration(min(behind, 1<<43))*time.Millisecond)
+		return fmt.Errorf("the leader sets the cluster's clock to %s behind this node's clock: check the clocks of both nodes", time.Duration(min(behind, 1<<43))*time.Millisecond)
 	}
 	return nil
 }

@@ -196,13 +196,13 @@ func Decode(b []byte) (Command, error) {
 // decode is Decode, and reads a Finalise of any version.
 func decode(b []byte) (Command, error) {
 	if len(b) > MaxEntryBytes {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrMalformed, len(b), MaxEntryBytes)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrMalformed, len(b), MaxEntryBytes)
 	}
 	if len(b) < 2 {
 		return nil, fmt.Errorf("%w: %d bytes", ErrMalformed, len(b))
 	}
 	if b[0] > CommandVersion {
-		return nil, fmt.Errorf("%w: version %d, this release reads %d", ErrUnknownCommand, b[0], CommandVersion)
+		return nil, fmt.Errorf("%w: log version %d, but this program reads up to version %d", ErrUnknownCommand, b[0], CommandVersion)
 	}
 	k := kind(b[1])
 	empty, known := commands[k]

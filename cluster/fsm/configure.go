@@ -27,13 +27,13 @@ func (c *Configuration) check() *fault.Error {
 	within := func(v, limit uint32) bool { return v >= 1 && v <= limit }
 	switch {
 	case !within(c.JobsPerTenantMax, maxLiveJobs):
-		return fault.New(fault.CodeField, "jobs per tenant: from 1 to %d", maxLiveJobs)
+		return fault.New(fault.CodeField, "jobs per tenant: must be between 1 and %d", maxLiveJobs)
 	case !within(c.LiveJobsMax, maxLiveJobs):
-		return fault.New(fault.CodeField, "live jobs: from 1 to %d", maxLiveJobs)
+		return fault.New(fault.CodeField, "live jobs: must be between 1 and %d", maxLiveJobs)
 	case !within(c.FinishedJobsMax, maxFinishedJobs):
-		return fault.New(fault.CodeField, "finished jobs: from 1 to %d", maxFinishedJobs)
+		return fault.New(fault.CodeField, "finished jobs: must be between 1 and %d", maxFinishedJobs)
 	case c.RetentionMS < 1 || c.RetentionMS > maxRetention.Milliseconds():
-		return fault.New(fault.CodeField, "retention: from 1 ms to %s", maxRetention)
+		return fault.New(fault.CodeField, "retention: must be between 1 ms and %s", maxRetention)
 	}
 	return nil
 }

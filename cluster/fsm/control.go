@@ -64,14 +64,14 @@ func (c *DualControl) names(id NodeID) bool { return slices.Contains(c.Approvers
 // CheckApprovers refuses a sorted list that could never agree to anything.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 	if len(list) > 0 && (len(list) < ConsentsNeeded || !ascending(list, compareNodes)) {
-		return fault.New(fault.CodeField, "approvers: name at least %d people, each once", ConsentsNeeded)
+		return fault.New(fault.CodeField, "approvers: name at least %d different users", ConsentsNeeded)
 	}
 	for _, id := range list {
 		switch m := s.members[id]; {
 		case m == nil:
-			return fault.New(fault.CodeNoMember, "approver %s", id)
+			return fault.New(fault.CodeNoMember, "approver %s is not a member", id)
 		case m.Role != RoleOperator && m.Role != RoleAuditor:
-			return fault.New(fault.CodeField, "approvers: %s is a %s, want operators and auditors", m.Name, m.Role)
+			return fault.New(fault.CodeField, "approvers: %s has the role %s, but approvers must be operators or auditors", m.Name, m.Role)
 		}
 	}
 	return nil
@@ -80,11 +80,11 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 func (s *State) checkControl() error {
 	c := &s.control
 	if !ascending(c.Approvers, compareNodes) || !ascending(c.Requests, func(a, b Request) int { return cmp.Compare(a.ID, b.ID) }) {
-		return errors.New("dual control: out of order, or twice")
+		return errors.New("dual control: records are out of order or duplicated")
 	}
 	for _, r := range c.Requests {
 		if !ascending(r.Consents, compareNodes) || slices.ContainsFunc(r.Consents, func(id NodeID) bool { return !c.names(id) }) {
-			return fmt.Errorf("request %d: consents are no set of approvers", r.ID)
+			return fmt.Errorf("request %d: the approvals are not a valid set of approvers", r.ID)
 		}
 	}
 	return nil
@@ -151,7 +151,7 @@ func (t *change) findRequest(id uint64) ([]Request, int, *fault.Error) {
 
 // NoRequest is the answer to whoever names a request that is not open.
 func NoRequest(id uint64) *fault.Error {
-	return fault.New(fault.CodeNoEntry, "no request %d: it was used or rejected, or has lapsed; see 'rpp-node cluster dual-control show'", id)
+	return fault.New(fault.CodeNoEntry, "request %d does not exist: it was used or rejected, or it has expired; see 'rpp-node cluster dual-control show'", id)
 }
 
 func (t *change) answerRequest(r Request) {
@@ -191,7 +191,7 @@ func (c *AskApproval) apply(t *change) *fault.Error {
 		own++
 	}
 	if own >= maxOwnRequests || len(list) >= maxRequests {
-		return fault.New(fault.CodeTooBig, "%d open requests a person at most, %d in all: reject some", maxOwnRequests, maxRequests)
+		return fault.New(fault.CodeTooBig, "the limit is %d open requests per user and %d in total: reject some requests", maxOwnRequests, maxRequests)
 	}
 	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.saidMS)+requestLifetimeMS, wire.MaxMillis)}
 	if t.approves(c.By) {
@@ -231,9 +231,9 @@ func (c *Approve) apply(t *change) *fault.Error {
 		r.Root = true
 		t.setRequests(list)
 	case !t.approves(c.By):
-		return fault.New(fault.CodeNoApprover, "the policy does not name you")
+		return fault.New(fault.CodeNoApprover, "you are not an approver")
 	case c.By == r.By:
-		return fault.New(fault.CodeNoApprover, "request %d is your own", r.ID)
+		return fault.New(fault.CodeNoApprover, "you cannot approve request %d, because it is your own", r.ID)
 	case !slices.Contains(r.Consents, c.By):
 		r.Consents = append(slices.Clone(r.Consents), c.By)
 		slices.SortFunc(r.Consents, compareNodes)
@@ -266,9 +266,9 @@ func (c *CloseRequest) apply(t *change) *fault.Error {
 	switch r := list[at]; {
 	case c.By == r.By:
 	case !t.approves(c.By):
-		return fault.New(fault.CodeNoApprover, "the policy does not name you, and request %d is not yours", r.ID)
+		return fault.New(fault.CodeNoApprover, "you are not an approver, and request %d is not yours", r.ID)
 	case r.Root:
-		return fault.New(fault.CodeDenied, "the root has approved request %d", r.ID)
+		return fault.New(fault.CodeDenied, "request %d was approved with the root key and cannot be rejected", r.ID)
 	}
 	t.answerRequest(list[at])
 	t.setRequests(slices.Delete(list, at, at+1))

@@ -1,46 +1,48 @@
-// Package fsm is the replicated state machine: which jobs were accepted, which proof was
-// released, which keys are current, who belongs to the cluster and who is quarantined.
-// Bytes of witnesses, proofs and keys are never in it, only their digests.
+// Package fsm is the cluster's replicated state machine. It records the accepted jobs, the
+// released proofs, the current circuit keys, the members and the quarantine. It stores only the
+// digests of witnesses, proofs and keys, never their contents.
 //
-// # Who calls it
+// # Use
 //
-// The leader proposes a command: Encode checks it and gives its bytes, Raft orders them,
-// and every node's Machine applies them. Apply is the stateless function underneath, for
-// replay and simulators. Services read through Machine.View and follow Subscribe.
+// The leader proposes a command. Encode validates and encodes it, Raft orders it, and every
+// node's Machine applies it. Apply is the underlying stateless function, which replay and the
+// simulators use. Services read the state through Machine.View and follow changes with Subscribe.
 //
-// What a command must answer to a user is an error of package fault in its Result. It
-// changes nothing but the applied index and the clock. What a node cannot even read changes
-// only the index: all that may be in the log is of the version in force, which every voter
-// reads, so what one cannot read counts for none. If a version is put in force that a node
-// does not know, it must stop before its state differs: the machine calls OnFatal once and
-// refuses everything from then on.
+// If a command is refused, its Result contains an error of package fault, and only the applied
+// index and the clock change. An entry that cannot be decoded changes only the index. Skipping
+// it is safe: every valid entry has a log version that every voter supports, so all voters skip
+// the same entries. If the cluster enables a log version that a node does not support, the node
+// must stop before its state diverges. The Machine then calls OnFatal once and refuses all
+// further entries.
 //
-// # What always holds
+// # Invariants
 //
-//   - Same state, same index, same bytes: same state, on any machine and release. No
-//     clock, no randomness, no order of a map. Time is what leaders wrote into commands,
-//     held monotone, and no single one moves it far (clock.go). No decision may depend on a table that releases extend, such as
-//     fault's codes; the text of an error may.
-//   - Every command may be proposed twice: the second time changes nothing.
-//   - A released job never changes its proof, and has receipts of a quorum of voters.
-//   - A job is accepted if and only if somebody's subscription to it is active.
-//   - Everything is bounded (limits.go).
+//   - The state machine is deterministic. The same state, index and entry give the same new
+//     state on every machine and in every software version. It uses no system clock, no
+//     randomness and no map order. Its time comes from the timestamps that leaders write into
+//     commands. That time is kept monotonic, and no single command can advance it far (clock.go).
+//   - No decision may depend on a table that later versions extend, such as the codes of package
+//     fault. The text of an error may.
+//   - Every command is idempotent: applying it a second time changes nothing.
+//   - A released job never changes its proof, and has receipts from a quorum of voters.
+//   - A job is in the state Accepted if and only if it has an active subscription.
+//   - Every size and count is bounded (limits.go).
 //
-// CheckInvariants says this of a given state.
+// CheckInvariants checks a given state.
 //
 // # Records
 //
-// Jobs, keys, members and the rest are records that are replaced when they change, never
-// written to. So a snapshot is a copy of pointers, and is encoded while commands go on.
-// Reads give copies.
+// Jobs, keys, members and the other records are immutable: a change replaces the record. A
+// snapshot therefore only copies pointers, and can be encoded while more commands are applied.
+// Reads return copies.
 //
-// # Releases side by side
+// # Mixed versions
 //
-// A new kind of command, a new rule of an old one, or a new field of the state belongs to a
-// new version. State.Allows says whether a command may be proposed; a rule asks
-// change.inForce; a field is written from its version on. What every voter has announced is
-// put in force by an operator, with Finalise.
+// A new kind of command, a new rule for an existing command, or a new field of the state requires
+// a new log version. State.Allows reports whether a command may be proposed. A rule checks
+// change.inForce, and a field is encoded only from its version on. Once every voter has announced
+// support for a version, an operator enables it with Finalise.
 //
-// docs/formats/command.md and docs/formats/snapshot.md have the bytes. No goroutines but those that verify
-// a snapshot's receipts, which end with Restore.
+// docs/formats/command.md and docs/formats/snapshot.md describe the formats. The only goroutines
+// verify the receipts of a snapshot, and they exit before Restore returns.
 package fsm

@@ -68,7 +68,7 @@ func (s *State) OverdueJobs(limit int) (jobs []*Job) {
 // notOver refuses to go on with a job of an epoch that is over.
 func (s *State) notOver(j *Job) *fault.Error {
 	if s.EpochOver(j.VariantID, j.Epoch) {
-		return fault.New(fault.CodeKeyEpoch, "job %s is of epoch %d of %s's keys, which is over", j.ID, j.Epoch, j.Family)
+		return fault.New(fault.CodeKeyEpoch, "job %s uses key epoch %d of family %s, which has ended", j.ID, j.Epoch, j.Family)
 	}
 	return nil
 }

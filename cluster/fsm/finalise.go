@@ -52,7 +52,7 @@ func (s *State) Behind(version uint32) []string {
 func (s *State) Allows(c Command) *fault.Error {
 	k := c.kind()
 	if need := uint32(k.version()); need > s.CommandVersion() && k != kindFinalise {
-		return fault.New(fault.CodeNotFinalised, "version %d of the log is in force, this needs %d", s.CommandVersion(), need)
+		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but this requires version %d", s.CommandVersion(), need)
 	}
 	if f, ok := c.(*Finalise); ok && f.Version > s.CommandVersion() {
 		return s.mayFinalise(f.Version)
@@ -66,7 +66,7 @@ func (s *State) mayFinalise(version uint32) *fault.Error {
 		return nil
 	}
 	if a := s.Announced(); version > a {
-		return fault.New(fault.CodeNotFinalised, "every voter reads version %d of the log, not all of them %d", a, version)
+		return fault.New(fault.CodeNotFinalised, "every voter supports log version %d, but not every voter supports version %d", a, version)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (c *Finalise) walk(w *wire.Coder) { w.U32(&c.Version, "version") }
 // beyond says that a version is put in force which this release does not read. It must stop
 // the node: from there on the others go by rules that it does not know.
 func (c *Finalise) beyond() error {
-	return fmt.Errorf("%w: version %d is put in force, this release reads %d", ErrUnknownCommand, c.Version, CommandVersion)
+	return fmt.Errorf("%w: the cluster enables log version %d, but this program reads up to version %d", ErrUnknownCommand, c.Version, CommandVersion)
 }
 
 func (c *Finalise) apply(t *change) *fault.Error {

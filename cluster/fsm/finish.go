@@ -34,7 +34,7 @@ func (c *CancelJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeNoJob, "tenant %s has no such job", c.Tenant)
 	}
 	if j.State == Released {
-		return fault.New(fault.CodeFinal, "job %s is released", id)
+		return fault.New(fault.CodeFinal, "job %s is already released", id)
 	}
 	t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool {
 		return s.Tenant == c.Tenant && (c.IdempotencyKey == "" || s.Key == c.IdempotencyKey)
@@ -66,9 +66,9 @@ func (c *FailJob) apply(t *change) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
 	case j == nil:
-		return fault.New(fault.CodeNoJob, "job %s", c.Job)
+		return fault.New(fault.CodeNoJob, "job %s does not exist", c.Job)
 	case c.AcceptIndex != 0 && c.AcceptIndex != j.AcceptIndex:
-		return fault.New(fault.CodeFinal, "job %s was revived since", c.Job)
+		return fault.New(fault.CodeFinal, "job %s has been resubmitted in the meantime", c.Job)
 	case j.State == Failed: // the first verdict stands
 		t.result.Job = j.clone()
 		return nil
@@ -77,7 +77,7 @@ func (c *FailJob) apply(t *change) *fault.Error {
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
 	case c.Code == fault.CodeKeyEpoch && t.inForce() >= 2 && t.notOver(j) == nil:
-		return fault.New(fault.CodeFinal, "job %s goes on in epoch %d", c.Job, j.Epoch)
+		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j
 	next.Code, next.Reason = c.Code, c.Reason

@@ -87,11 +87,11 @@ func (c *Contain) apply(t *change) *fault.Error {
 	case c.ID == "":
 		return fault.New(fault.CodeField, "incident: must not be empty")
 	case old != nil && old.Family != c.Family:
-		return fault.New(fault.CodeField, "incident %s is about family %s: choose another name", c.ID, old.Family)
+		return fault.New(fault.CodeField, "incident %s already exists for family %s: choose another name", c.ID, old.Family)
 	case old != nil && old.LiftedMS != 0:
-		return fault.New(fault.CodeField, "incident %s is over: choose another name", c.ID)
+		return fault.New(fault.CodeField, "incident %s has already been lifted: choose another name", c.ID)
 	case old == nil && !t.roomForIncident():
-		return fault.New(fault.CodeTooBig, "%d incidents at most: lift one", maxIncidents)
+		return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
 	}
 	freeze := FreezeFamily{Family: c.Family, Reason: frozenBy + c.ID}
 	if err := freeze.apply(t); err != nil {
@@ -148,7 +148,7 @@ func (c *RecordCheck) walk(w *wire.Coder) {
 func (c *RecordCheck) apply(t *change) *fault.Error {
 	old := t.incidents[c.ID]
 	if old == nil {
-		return fault.New(fault.CodeNoEntry, "no incident %q", c.ID)
+		return fault.New(fault.CodeNoEntry, "incident %q does not exist", c.ID)
 	}
 	if old.CheckedMS != 0 && old.Proofs == c.Proofs && old.Unchecked == c.Unchecked && slices.Equal(old.Suspects, c.Suspects) {
 		return nil
@@ -177,7 +177,7 @@ func (c *LiftIncident) walk(w *wire.Coder) { w.Text(&c.ID, maxNameBytes, "incide
 func (c *LiftIncident) apply(t *change) *fault.Error {
 	old := t.incidents[c.ID]
 	if old == nil {
-		return fault.New(fault.CodeNoEntry, "no incident %q", c.ID)
+		return fault.New(fault.CodeNoEntry, "incident %q does not exist", c.ID)
 	}
 	if old.LiftedMS != 0 {
 		return nil

@@ -63,7 +63,7 @@ func (s *State) checkStructure() error {
 		return fmt.Errorf("voters: not a sorted set of at most %d", MaxVoters)
 	}
 	if l := s.leap; l != (leap{}) && (l.toMS <= s.nowMS || l.atMS > s.nowMS) {
-		return fmt.Errorf("clock: %d ms, a leap from %d to %d", s.nowMS, l.atMS, l.toMS)
+		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, l.atMS, l.toMS)
 	}
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
@@ -87,7 +87,7 @@ func (s *State) checkJobs() error {
 		subscriptions += len(j.Subscriptions)
 	}
 	if hasTwice(accepts) {
-		return fmt.Errorf("jobs: two were accepted by the same entry")
+		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
 	if subscriptions != len(s.byKey) {
 		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.byKey))
@@ -113,21 +113,21 @@ func (s *State) checkJob(id JobID, j *Job) error {
 	verdict := j.Code != "" || j.Reason != ""
 	switch {
 	case id != JobIDOf(j.Spec) || id != j.ID:
-		return fmt.Errorf("is not the digest of its spec")
+		return fmt.Errorf("the ID is not the digest of the spec")
 	case j.State != Accepted && j.State != Released && j.State != Failed && j.State != Cancelled && j.State != Quarantined:
 		return fmt.Errorf("state %d", j.State)
 	case len(j.Subscriptions) == 0:
-		return fmt.Errorf("nobody subscribed")
+		return fmt.Errorf("the job has no subscriptions")
 	case j.Live() && !wanted:
-		return fmt.Errorf("live, and nobody wants it")
+		return fmt.Errorf("the job is live, but has no active subscription")
 	case (j.State == Cancelled || j.State == Quarantined) && wanted:
-		return fmt.Errorf("%s, and somebody wants it", j.State)
+		return fmt.Errorf("the job is %s, but has an active subscription", j.State)
 	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.latestMS():
-		return fmt.Errorf("accepted at %d, applied is %d", j.AcceptIndex, s.applied)
+		return fmt.Errorf("accepted at index %d, but the applied index is %d", j.AcceptIndex, s.applied)
 	case j.Live() == final || j.Live() && j.FinishedMS != 0:
 		return fmt.Errorf("%s, finished at %d", j.State, j.FinishIndex)
 	case final && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
-		return fmt.Errorf("accepted at %d, finished at %d, applied is %d", j.AcceptIndex, j.FinishIndex, s.applied)
+		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", j.AcceptIndex, j.FinishIndex, s.applied)
 	case (j.State == Released) != (j.Release != nil):
 		return fmt.Errorf("%s, release %v", j.State, j.Release)
 	case verdict && j.State != Failed && j.State != Quarantined || j.State == Failed && j.Code == "":

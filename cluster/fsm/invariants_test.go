@@ -27,14 +27,14 @@ func TestInvariantsBite(t *testing.T) {
 		{"keyring", func(s *State) { s.keyring.KeyDigests = nil }},
 		{"subscription \"\"", edit(live, func(j *Job) { j.Subscriptions[0].Key = "" })},
 		{"under 6 idempotency keys", edit(live, func(j *Job) { j.Subscriptions = append(j.Subscriptions, j.Subscriptions[0]) })},
-		{"digest of its spec", edit(live, func(j *Job) { j.Spec = []byte("another") })},
+		{"digest of the spec", edit(live, func(j *Job) { j.Spec = []byte("another") })},
 		{"state 2", edit(live, func(j *Job) { j.State = 2 })},
-		{"nobody subscribed", edit(cancelled, func(j *Job) { j.Subscriptions = nil })},
-		{"nobody wants it", edit(live, func(j *Job) { j.Subscriptions[0].Interest = WithdrawnByCancel })},
-		{"somebody wants it", edit(cancelled, func(j *Job) { j.Subscriptions[0].Interest = Active })},
-		{"somebody wants it", edit(quarantined, func(j *Job) { j.Subscriptions[0].Interest = Active })},
-		{"accepted at 0", edit(live, func(j *Job) { j.AcceptIndex = 0 })},
-		{"accepted at 9999", edit(live, func(j *Job) { j.AcceptIndex = 9999 })},
+		{"has no subscriptions", edit(cancelled, func(j *Job) { j.Subscriptions = nil })},
+		{"has no active subscription", edit(live, func(j *Job) { j.Subscriptions[0].Interest = WithdrawnByCancel })},
+		{"has an active subscription", edit(cancelled, func(j *Job) { j.Subscriptions[0].Interest = Active })},
+		{"has an active subscription", edit(quarantined, func(j *Job) { j.Subscriptions[0].Interest = Active })},
+		{"accepted at index 0", edit(live, func(j *Job) { j.AcceptIndex = 0 })},
+		{"accepted at index 9999", edit(live, func(j *Job) { j.AcceptIndex = 9999 })},
 		{"accepted at", edit(live, func(j *Job) { j.AcceptedMS = 1 << 40 })},
 		{"finished at 3", edit(live, func(j *Job) { j.FinishIndex = 3 })},
 		{"accepted, finished", edit(live, func(j *Job) { j.FinishedMS = 3 })},
@@ -49,7 +49,7 @@ func TestInvariantsBite(t *testing.T) {
 		{"with code", edit(cancelled, func(j *Job) { j.Reason = "r" })},
 		{"endings", edit(live, func(j *Job) { j.Revived = 1 })},
 		{"revived from", edit(failedThenLive, func(j *Job) { j.Endings[0].State = Released })},
-		{"by the same entry", func(s *State) {
+		{"by the same log entry", func(s *State) {
 			edit(live, func(j *Job) { j.AcceptIndex = s.jobs[cancelled].AcceptIndex })(s)
 		}},
 		{"under 5 idempotency keys", func(s *State) { delete(s.byKey, subscriptionKey{"zeta", "z"}) }},
@@ -93,14 +93,14 @@ func TestInvariantsBite(t *testing.T) {
 		{"token", func(s *State) { s.tokens["tk3"].Tenant = "a" }},
 		{"quarantine", func(s *State) { s.quarantine[specKey("acme", quarantined)].Tenant = "" }},
 		{"quarantine", func(s *State) { s.quarantine[tenantKey("acme")].UntilMS = 0 }},
-		{"two receipts", func(s *State) {
+		{"duplicate receipt", func(s *State) {
 			r := s.jobs[released].Release
 			r.Receipts = append(r.Receipts, r.Receipts[1])
 		}},
 		{"not valid", func(s *State) { s.jobs[released].Release.Receipts[0].Signature[3] ^= 1 }},
 		{"not valid", func(s *State) { s.jobs[released].Release.ProofDigest[3] ^= 1 }},
-		{"needed", func(s *State) { s.jobs[released].Release.VoterCount = 5 }},
-		{"needed", func(s *State) { s.jobs[released].Release.Receipts = nil }},
+		{"are required", func(s *State) { s.jobs[released].Release.VoterCount = 5 }},
+		{"are required", func(s *State) { s.jobs[released].Release.Receipts = nil }},
 	} {
 		s := sampleLab(t).s
 		c.change(s)

@@ -85,11 +85,11 @@ func (c *PutKey) apply(t *change) *fault.Error {
 	}
 	f := t.families[c.Family]
 	if f == nil && len(t.families) >= maxFamilies {
-		return fault.New(fault.CodeTooBig, "%d families at most", maxFamilies)
+		return fault.New(fault.CodeTooBig, "the limit of %d families is reached", maxFamilies)
 	}
 	list := t.keys[c.VariantID]
 	if len(list) == 0 && len(t.keys) >= maxVariants {
-		return fault.New(fault.CodeTooBig, "%d variants at most", maxVariants)
+		return fault.New(fault.CodeTooBig, "the limit of %d variants is reached", maxVariants)
 	}
 	epoch := uint64(1)
 	if f != nil {
@@ -147,7 +147,7 @@ func (c *RotateKeys) apply(t *change) *fault.Error {
 	case f.Epoch == c.Epoch && f.RotatedMS > 0:
 		return nil
 	case f.Epoch+1 != c.Epoch:
-		return fault.New(fault.CodeKeyEpoch, "family %s is in epoch %d: %d does not follow", c.Family, f.Epoch, c.Epoch)
+		return fault.New(fault.CodeKeyEpoch, "family %s is in epoch %d, so the next epoch cannot be %d", c.Family, f.Epoch, c.Epoch)
 	}
 	next := *f
 	next.Epoch, next.RotatedMS = c.Epoch, max(1, t.nowMS)
@@ -193,7 +193,7 @@ func (c *FreezeFamily) apply(t *change) *fault.Error {
 	} else if c.Family == "" {
 		return fault.New(fault.CodeField, "family: must not be empty")
 	} else if len(t.families) >= maxFamilies {
-		return fault.New(fault.CodeTooBig, "%d families at most", maxFamilies)
+		return fault.New(fault.CodeTooBig, "the limit of %d families is reached", maxFamilies)
 	}
 	if next.Frozen {
 		return nil
@@ -217,7 +217,7 @@ func (c *UnfreezeFamily) walk(w *wire.Coder) { w.Text(&c.Family, maxNameBytes, "
 func (c *UnfreezeFamily) apply(t *change) *fault.Error {
 	f := t.families[c.Family]
 	if f == nil {
-		return fault.New(fault.CodeNoEntry, "family %q", c.Family)
+		return fault.New(fault.CodeNoEntry, "family %q is not known to the cluster", c.Family)
 	}
 	if !f.Frozen {
 		return nil

@@ -45,7 +45,7 @@ func (c *SpendLeaf) walk(w *wire.Coder) {
 func (c *SpendLeaf) apply(t *change) *fault.Error {
 	v := t.validators[c.ID]
 	if v == nil {
-		return fault.New(fault.CodeNoEntry, "validator %s", c.ID)
+		return fault.New(fault.CodeNoEntry, "validator %s is not registered", c.ID)
 	}
 	next := &Validator{ID: v.ID, Registrations: slices.Clone(v.Registrations)}
 	found := false
@@ -57,16 +57,16 @@ func (c *SpendLeaf) apply(t *change) *fault.Error {
 		case r.Revoked:
 			return fault.New(fault.CodeNoEntry, "the key of validator %s is revoked: %s", c.ID, r.Reason)
 		case Exhausted(r.NextLeaf):
-			return fault.New(fault.CodeLeafSpent, "this key came from a backup, so all its leaves count as spent: run 'rpp-node validator vrf rotate'")
+			return fault.New(fault.CodeLeafSpent, "this key was restored from a backup, so all its leaves count as used: run 'rpp-node validator vrf rotate'")
 		case c.Leaf < r.NextLeaf:
-			return fault.New(fault.CodeLeafSpent, "leaf %d: the next one of this key is %d", c.Leaf, r.NextLeaf)
+			return fault.New(fault.CodeLeafSpent, "leaf %d is used; the next unused leaf of this key is %d", c.Leaf, r.NextLeaf)
 		case c.Leaf >= maxLeaf:
-			return fault.New(fault.CodeField, "leaf %d: below %d", c.Leaf, maxLeaf)
+			return fault.New(fault.CodeField, "leaf %d: must be below %d", c.Leaf, maxLeaf)
 		}
 		found, r.NextLeaf = true, c.Leaf+1
 	}
 	if !found {
-		return fault.New(fault.CodeNoEntry, "validator %s registered no such key", c.ID)
+		return fault.New(fault.CodeNoEntry, "validator %s has not registered this key", c.ID)
 	}
 	t.validators[c.ID] = next
 	t.event(Event{Kind: ValidatorsChanged})

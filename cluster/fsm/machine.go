@@ -59,7 +59,7 @@ type Unreadable struct {
 }
 
 func (u *Unreadable) Error() string {
-	return fmt.Sprintf("entry %d was passed over: %v", u.Index, u.Err)
+	return fmt.Sprintf("log entry %d was skipped: %v", u.Index, u.Err)
 }
 func (u *Unreadable) Unwrap() error { return u.Err }
 
@@ -150,7 +150,7 @@ func (m *Machine) Restore(r io.Reader) error {
 	case m.fatal != nil:
 		return m.fatal
 	case state.cluster != m.state.cluster:
-		return fault.New(fault.CodeWrongCluster, "the snapshot is of cluster %s, this is %s", state.cluster, m.state.cluster)
+		return fault.New(fault.CodeWrongCluster, "the snapshot belongs to cluster %s, but this is cluster %s", state.cluster, m.state.cluster)
 	}
 	m.state = state
 	m.publish([]Event{{Index: state.applied, Kind: Reread}})

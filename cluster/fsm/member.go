@@ -121,7 +121,7 @@ func (c *PutMember) apply(t *change) *fault.Error { return t.putMember(c, "") }
 // putMember applies a PutMember. A newcomer enters the given pool; a member stays in its own.
 func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	if t.revoked[c.NodeID] != nil {
-		return fault.New(fault.CodeRevoked, "node %s", c.NodeID)
+		return fault.New(fault.CodeRevoked, "node %s is not a member", c.NodeID)
 	}
 	old := t.members[c.NodeID]
 	_, isEd25519 := ed25519Key(c.PublicKey)
@@ -129,19 +129,19 @@ func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	case c.Name == "":
 		return fault.New(fault.CodeField, "name: must not be empty")
 	case (c.Role == RoleValidator) != (c.Tenant != ""):
-		return fault.New(fault.CodeField, "tenant: a validator needs one, nobody else has one")
+		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
 	case c.Role == RoleVoter && !isEd25519:
 		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
 	case (old == nil || t.inForce() >= 2) && NodeIDOf(c.PublicKey) != c.NodeID:
-		return fault.New(fault.CodeField, "public key: node %s is named after another", c.NodeID)
+		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
 	case old != nil && old.Role != c.Role && t.inForce() >= 4:
 		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
 	case old == nil && !t.HasRoom(c.Role):
-		return fault.New(fault.CodeTooBig, "%d members at most: remove some", maxMembers)
+		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
 	}
 	for id, m := range t.members { // any order: names are unique
 		if m.Name == c.Name && id != c.NodeID {
-			return fault.New(fault.CodeNameTaken, "name %q is node %s", c.Name, id)
+			return fault.New(fault.CodeNameTaken, "the name %q is already used by node %s", c.Name, id)
 		}
 	}
 	next := &Member{JoinedMS: t.nowMS, Pool: pool}
@@ -218,11 +218,11 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 	case t.revoked[c.NodeID] != nil:
 		return nil
 	case m == nil:
-		return fault.New(fault.CodeNoMember, "node %s", c.NodeID)
+		return fault.New(fault.CodeNoMember, "node %s is not a member", c.NodeID)
 	case len(t.voters) == 1 && slices.Contains(t.voters, c.NodeID):
 		return fault.New(fault.CodeLastVoter, "node %s is the only voter", m.Name)
 	case len(t.revoked) >= maxRevoked:
-		return fault.New(fault.CodeTooBig, "%d removed nodes at most", maxRevoked)
+		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
 	delete(t.members, c.NodeID)
 	t.dropConsents(c.NodeID)
@@ -302,7 +302,7 @@ func (c *AuditAnchor) apply(t *change) *fault.Error {
 		case c.Sequence == m.AuditSequence && c.Head == m.AuditHead:
 			return nil
 		case c.Sequence <= m.AuditSequence:
-			return fault.New(fault.CodeCorrupt, "audit chain of %s: %d was anchored, with another head", m.Name, m.AuditSequence)
+			return fault.New(fault.CodeCorrupt, "audit log of %s: record %d is already anchored, with a different hash", m.Name, m.AuditSequence)
 		}
 		m.AuditSequence, m.AuditHead, m.AuditMS = c.Sequence, c.Head, t.nowMS
 		return nil
@@ -313,7 +313,7 @@ func (c *AuditAnchor) apply(t *change) *fault.Error {
 func (t *change) editMember(id NodeID, edit func(*Member) *fault.Error) *fault.Error {
 	old := t.members[id]
 	if old == nil {
-		return fault.New(fault.CodeNoMember, "node %s", id)
+		return fault.New(fault.CodeNoMember, "node %s is not a member", id)
 	}
 	next := *old
 	if err := edit(&next); err != nil {

@@ -69,9 +69,9 @@ func (c *RevokeStranger) apply(t *change) *fault.Error {
 	case t.revoked[c.NodeID] != nil:
 		return nil
 	case t.members[c.NodeID] != nil || slices.Contains(t.voters, c.NodeID):
-		return fault.New(fault.CodeField, "node %s has just become a member: remove it again", c.NodeID)
+		return fault.New(fault.CodeField, "node %s has just become a member: run the removal again", c.NodeID)
 	case len(t.revoked) >= maxRevoked:
-		return fault.New(fault.CodeTooBig, "%d removed nodes at most", maxRevoked)
+		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: "unknown-" + c.NodeID.String()[:16], By: t.actor, AtMS: t.nowMS}
 	t.dropOrphanedTokens()

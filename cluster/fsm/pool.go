@@ -38,7 +38,7 @@ func (c *CreatePoolToken) apply(t *change) *fault.Error {
 	case c.Pool == "":
 		return fault.New(fault.CodeField, "pool: must not be empty")
 	case c.Limit == 0 || c.Limit > MaxWorkers:
-		return fault.New(fault.CodeField, "limit: %d, want 1 to %d", c.Limit, MaxWorkers)
+		return fault.New(fault.CodeField, "limit: %d is outside the range 1 to %d", c.Limit, MaxWorkers)
 	}
 	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: RoleWorker, ExpiresMS: c.ExpiresMS, Pool: c.Pool, Limit: c.Limit})
 }

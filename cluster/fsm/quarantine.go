@@ -104,7 +104,7 @@ func (c *QuarantineSpec) apply(t *change) *fault.Error {
 	id := JobID(c.Spec)
 	j := t.jobs[id]
 	if j != nil && j.State == Released {
-		return fault.New(fault.CodeFinal, "job %s is released", id)
+		return fault.New(fault.CodeFinal, "job %s is already released", id)
 	}
 	key := specKey(c.Tenant, id)
 	if t.quarantine[key] == nil {
@@ -182,7 +182,7 @@ func (c *CloseIntake) apply(t *change) *fault.Error {
 	case c.Tenant == "":
 		return fault.New(fault.CodeField, "tenant: must not be empty")
 	case c.UntilMS <= t.nowMS:
-		return fault.New(fault.CodeField, "until: is over already")
+		return fault.New(fault.CodeField, "until: must be in the future")
 	}
 	if q := t.quarantine[tenantKey(c.Tenant)]; q != nil && q.UntilMS < c.UntilMS {
 		delete(t.quarantine, q.key()) // the longer one replaces it
@@ -209,7 +209,7 @@ func (c *LiftQuarantine) walk(w *wire.Coder) {
 func (c *LiftQuarantine) apply(t *change) *fault.Error {
 	k := quarantineKey{c.Kind, c.Subject, c.Tenant}
 	if t.quarantine[k] == nil {
-		return fault.New(fault.CodeNoEntry, "no %s %q is quarantined", c.Kind, c.Subject)
+		return fault.New(fault.CodeNoEntry, "%s %q is not quarantined", c.Kind, c.Subject)
 	}
 	delete(t.quarantine, k)
 	t.event(Event{Kind: QuarantineChanged})
@@ -247,7 +247,7 @@ func (t *change) quarantined(q *Quarantine) *fault.Error {
 		return nil
 	}
 	if len(t.quarantine) >= maxQuarantine {
-		return fault.New(fault.CodeTooBig, "%d entries in quarantine at most", maxQuarantine)
+		return fault.New(fault.CodeTooBig, "the limit of %d quarantine entries is reached", maxQuarantine)
 	}
 	q.By, q.AtMS, q.Index = t.actor, t.nowMS, t.applied
 	t.quarantine[q.key()] = q

@@ -60,7 +60,7 @@ func (c *ReleaseJob) apply(t *change) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
 	case j == nil:
-		return fault.New(fault.CodeNoJob, "job %s", c.Job)
+		return fault.New(fault.CodeNoJob, "job %s does not exist", c.Job)
 	case j.State == Released && j.Release.ProofDigest == c.ProofDigest:
 		t.result.Job, t.result.Existing = j.clone(), true
 		return nil
@@ -78,11 +78,11 @@ func (c *ReleaseJob) apply(t *change) *fault.Error {
 	for _, r := range c.Receipts {
 		m := t.members[r.Voter]
 		if m == nil || !slices.Contains(t.voters, r.Voter) {
-			return fault.New(fault.CodeReceipts, "node %s is no voter", r.Voter)
+			return fault.New(fault.CodeReceipts, "node %s is not a voter", r.Voter)
 		}
 		key, ok := ed25519Key(m.PublicKey)
 		if !ok || t.inForce() >= 2 && NodeIDOf(m.PublicKey) != m.ID {
-			return fault.New(fault.CodeReceipts, "voter %s has no Ed25519 key of its own", m.Name)
+			return fault.New(fault.CodeReceipts, "voter %s has no Ed25519 key that matches its ID", m.Name)
 		}
 		release.Receipts = append(release.Receipts, SignedReceipt{Receipt: r, PublicKey: key})
 	}
@@ -102,7 +102,7 @@ func (c *ReleaseJob) apply(t *change) *fault.Error {
 func (r *Release) check(cluster string, j *Job) *fault.Error {
 	for i, s := range r.Receipts {
 		if i > 0 && compareNodes(r.Receipts[i-1].Voter, s.Voter) >= 0 {
-			return fault.New(fault.CodeReceipts, "two receipts of voter %s", s.Voter)
+			return fault.New(fault.CodeReceipts, "duplicate receipt from voter %s", s.Voter)
 		}
 		claim := ReceiptClaim{Cluster: cluster, Job: j.ID, Spec: Digest(j.ID), Proof: r.ProofDigest, Fingerprint: j.Fingerprint, Build: s.Build}
 		if !VerifyReceipt(s.PublicKey[:], claim, s.Signature) {
@@ -110,7 +110,7 @@ func (r *Release) check(cluster string, j *Job) *fault.Error {
 		}
 	}
 	if need := quorum(int(r.VoterCount)); len(r.Receipts) < need {
-		return fault.New(fault.CodeReceipts, "%d receipts, %d needed", len(r.Receipts), need)
+		return fault.New(fault.CodeReceipts, "got %d receipts, but %d are required", len(r.Receipts), need)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (r *Rotation) Begin(s *State) *fault.Error {
 		// The leader checks this too, to protect a cluster in which version 4 is not yet in force.
 		return r.Keys.checkUnused(v.Registrations)
 	case v.Registrations[at].Revoked:
-		return fault.New(fault.CodeField, "public key: it is revoked, and cannot be registered again: rotate with a later epoch")
+		return fault.New(fault.CodeField, "public key: the key is revoked and cannot be registered again: rotate with a later epoch")
 	case r.RevokeReason != "" && !r.Fresh:
 		return fault.New(fault.CodeField, "public key: it is already registered, so it is one of the keys to revoke, and nothing was revoked: rotate with epoch %d",
 			v.Registrations[len(v.Registrations)-1].Epoch+1)

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrSnapshot is wrapped by every error of ReadSnapshot that is not of the reader.
-var ErrSnapshot = errors.New("snapshot: invalid")
+var ErrSnapshot = errors.New("invalid snapshot")
 
 const snapshotMagic = "RPPSTATE"
 
@@ -163,7 +163,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	c.Fixed(magic, "magic")
 	c.U32(&f.version, "version")
 	if string(magic) != snapshotMagic || f.version < 1 || f.version > CommandVersion {
-		c.Fail("magic, version", fmt.Sprintf("%q version %d, this release reads versions 1 to %d", magic, f.version, CommandVersion))
+		c.Fail("magic, version", fmt.Sprintf("%q version %d, but this program reads versions 1 to %d", magic, f.version, CommandVersion))
 	}
 	c.Text(&f.cluster, maxNameBytes, "cluster")
 	c.U64(&f.applied, "applied index")

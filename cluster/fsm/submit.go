@@ -37,11 +37,11 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 	}
 	id := JobIDOf(c.Spec)
 	if known, ok := t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
-		return fault.New(fault.CodeIdemKey, "key %q of tenant %s names job %s", c.IdempotencyKey, c.Tenant, known)
+		return fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
 	}
 	old := t.jobs[id]
 	if old != nil && !old.Statement.equal(&c.Statement) {
-		return fault.New(fault.CodeField, "spec: the fields repeated beside it are not those of job %s", id)
+		return fault.New(fault.CodeField, "spec: the fields that accompany the spec do not match those of job %s", id)
 	}
 	// A repeated submit finds its job whatever has been closed since.
 	if old != nil && (old.Live() || old.State == Released) && old.wantedUnder(c.Tenant, c.IdempotencyKey) {
@@ -102,11 +102,11 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	}
 	becomesLive := old == nil || !old.Live() && old.State != Released
 	if becomesLive && t.count[Accepted] >= int(t.config.LiveJobsMax) {
-		return fault.New(fault.CodeQueueFull, "%d jobs wait or run", t.count[Accepted])
+		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.count[Accepted])
 	}
 	counts := becomesLive || old.Live() && !old.Wanted(c.Tenant)
 	if counts && t.tenants[c.Tenant] >= int(t.config.JobsPerTenantMax) {
-		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s wait or run", t.tenants[c.Tenant], c.Tenant)
+		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
 	}
 	if old == nil || old.subscription(c.Tenant, c.IdempotencyKey) >= 0 {
 		return nil
@@ -118,7 +118,7 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 		}
 	}
 	if ofTenant >= maxTenantSubscriptions || len(old.Subscriptions) >= maxSubscriptions {
-		return fault.New(fault.CodeTenantQuota, "job %s has %d subscriptions, %d of tenant %s", id, len(old.Subscriptions), ofTenant, c.Tenant)
+		return fault.New(fault.CodeTenantQuota, "job %s already has %d subscriptions, %d of them from tenant %s", id, len(old.Subscriptions), ofTenant, c.Tenant)
 	}
 	return nil
 }

@@ -16,10 +16,10 @@ import (
 // run, and are the present ones; those that only the backup knows are members again.
 func (s *State) Succeed(present *State) *fault.Error {
 	if v := s.CommandVersion(); v > present.CommandVersion() {
-		return fault.New(fault.CodeNotFinalised, "the backup is of version %d of the log, this cluster has version %d in force", v, present.CommandVersion())
+		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.CommandVersion())
 	}
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxLeapMS {
-		return fault.New(fault.CodeBackup, "the backup is dated %d hours ahead of this cluster", (s.nowMS-present.nowMS)/maxLeapMS)
+		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxLeapMS)
 	}
 	s.version, s.origin = present.version, present.origin
 	s.minVersion = max(s.minVersion, present.minVersion)
@@ -80,7 +80,7 @@ func (s *State) succeedMembers(present *State) *fault.Error {
 		}
 	}
 	if len(s.members) > membersMax(s.CommandVersion()) || len(s.revoked) > maxRevoked {
-		return fault.New(fault.CodeTooBig, "with the backup's there would be %d members and %d removed ones", len(s.members), len(s.revoked))
+		return fault.New(fault.CodeTooBig, "after the restore, the cluster would have %d members and %d removed nodes", len(s.members), len(s.revoked))
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 // longer to find: see Machine.Restore.
 func (f *Frozen) thaw() (*State, error) {
 	if !f.sorted() {
-		return nil, errors.New("records out of order, or twice")
+		return nil, errors.New("records are out of order or duplicated")
 	}
 	s := New(f.cluster)
 	s.applied, s.nowMS, s.leap, s.config = f.applied, f.nowMS, f.leap, f.config
@@ -33,7 +33,7 @@ func (f *Frozen) thaw() (*State, error) {
 	collect(s.incidents, f.incidents, func(v *Incident) string { return v.ID })
 	for _, j := range f.jobs {
 		if s.jobs[j.ID] != nil {
-			return nil, fmt.Errorf("job %s stands twice", j.ID)
+			return nil, fmt.Errorf("job %s is listed twice", j.ID)
 		}
 		s.replace(nil, j)
 	}

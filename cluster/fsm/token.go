@@ -68,18 +68,18 @@ func (t *change) addToken(k *Token) *fault.Error {
 		if old.SecretHash == k.SecretHash && old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit {
 			return nil
 		}
-		return fault.New(fault.CodeNameTaken, "token %s exists", k.ID)
+		return fault.New(fault.CodeNameTaken, "token %s already exists", k.ID)
 	}
 	k.CreatedBy, k.CreatedMS = t.actor, t.nowMS
 	switch {
 	case k.ID == "":
 		return fault.New(fault.CodeField, "token: must not be empty")
 	case (k.Role == RoleValidator) != (k.Tenant != ""):
-		return fault.New(fault.CodeField, "tenant: a validator needs one, nobody else has one")
+		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
 	case k.ExpiresMS <= t.nowMS:
-		return fault.New(fault.CodeField, "expires: is over already")
+		return fault.New(fault.CodeField, "expires: must be in the future")
 	case len(t.tokens) >= maxTokens:
-		return fault.New(fault.CodeTooBig, "%d tokens at most: revoke some", maxTokens)
+		return fault.New(fault.CodeTooBig, "the limit of %d tokens is reached: revoke some tokens", maxTokens)
 	case t.inForce() >= 4 && t.Orphaned(*k):
 		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
@@ -124,11 +124,11 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	case s.CommandVersion() >= 4 && s.Orphaned(*k):
 		return Token{}, OrphanedToken(id)
 	case s.revoked[newcomer] != nil:
-		return Token{}, fault.New(fault.CodeRevoked, "node %s", newcomer)
+		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)
 	case k.Spent && k.SpentBy != newcomer:
-		return Token{}, fault.New(fault.CodeTokenSpent, "token %s", id)
+		return Token{}, fault.New(fault.CodeTokenSpent, "token %s does not exist", id)
 	case !k.Spent && max(s.nowMS, atMS) >= k.ExpiresMS:
-		return Token{}, fault.New(fault.CodeTokenExpired, "token %s", id)
+		return Token{}, fault.New(fault.CodeTokenExpired, "token %s does not exist", id)
 	}
 	return *k, nil
 }
@@ -161,7 +161,7 @@ func (c *SpendToken) apply(t *change) *fault.Error {
 		return err
 	}
 	if k.Pool != "" {
-		return fault.New(fault.CodeToken, "token %s is a pool token, which is never spent", c.ID)
+		return fault.New(fault.CodeToken, "token %s is a pool token, which cannot be used as a single-use token", c.ID)
 	}
 	if !k.Spent {
 		k.Spent, k.SpentBy, k.SpentMS = true, c.Node, t.nowMS
@@ -185,7 +185,7 @@ func (c *RevokeToken) walk(w *wire.Coder) { w.Text(&c.ID, maxKeyBytes, "token") 
 
 func (c *RevokeToken) apply(t *change) *fault.Error {
 	if t.tokens[c.ID] == nil {
-		return fault.New(fault.CodeNoEntry, "token %s", c.ID)
+		return fault.New(fault.CodeNoEntry, "token %s does not exist", c.ID)
 	}
 	delete(t.tokens, c.ID)
 	t.event(Event{Kind: TokensChanged})

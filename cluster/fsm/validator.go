@@ -87,10 +87,10 @@ func (c *RegisterValidator) apply(t *change) *fault.Error {
 		case c.matches(last):
 			return nil
 		case c.Epoch <= last.Epoch:
-			return fault.New(fault.CodeField, "epoch %d: validator %s registered a root in epoch %d", c.Epoch, c.ID, last.Epoch)
+			return fault.New(fault.CodeField, "epoch %d: validator %s already registered a VRF root in epoch %d", c.Epoch, c.ID, last.Epoch)
 		}
 	} else if len(t.validators) >= maxValidators {
-		return fault.New(fault.CodeTooBig, "%d validators at most", maxValidators)
+		return fault.New(fault.CodeTooBig, "the limit of %d validators is reached", maxValidators)
 	}
 	if len(c.PublicKey) == 0 {
 		return fault.New(fault.CodeField, "public key: must not be empty")
@@ -103,7 +103,7 @@ func (c *RegisterValidator) apply(t *change) *fault.Error {
 	r := Registration{Epoch: c.Epoch, PublicKey: bytes.Clone(c.PublicKey), VRFRoot: c.VRFRoot}
 	if t.inForce() >= 2 {
 		if other := t.holderOf(c.PublicKey); other != nil && other.ID != c.ID {
-			return fault.New(fault.CodeField, "public key: it is registered by validator %s, whose leaves it may have spent: move the folder 'validator' away and rotate again", other.ID)
+			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
 		r.AtMS = t.nowMS
 		for _, old := range next.Registrations {
@@ -152,7 +152,7 @@ func (c *RevokeVRFRoot) walk(w *wire.Coder) {
 func (c *RevokeVRFRoot) apply(t *change) *fault.Error {
 	v := t.validators[c.ID]
 	if v == nil {
-		return fault.New(fault.CodeNoEntry, "validator %s", c.ID)
+		return fault.New(fault.CodeNoEntry, "validator %s is not registered", c.ID)
 	}
 	next := &Validator{ID: v.ID, Registrations: slices.Clone(v.Registrations)}
 	found, changed := false, false
@@ -165,7 +165,7 @@ func (c *RevokeVRFRoot) apply(t *change) *fault.Error {
 		}
 	}
 	if !found {
-		return fault.New(fault.CodeNoEntry, "validator %s registered no such root", c.ID)
+		return fault.New(fault.CodeNoEntry, "validator %s has not registered this VRF root", c.ID)
 	}
 	if changed {
 		t.validators[c.ID] = next

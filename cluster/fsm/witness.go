@@ -28,7 +28,7 @@ func (c *QuarantineWitness) apply(t *change) *fault.Error {
 	key := witnessKey(c.Witness)
 	if c.Lift {
 		if t.quarantine[key] == nil {
-			return fault.New(fault.CodeNoEntry, "no witness %s is quarantined", c.Witness)
+			return fault.New(fault.CodeNoEntry, "witness %s is not quarantined", c.Witness)
 		}
 		delete(t.quarantine, key)
 		t.event(Event{Kind: QuarantineChanged})

@@ -166,7 +166,7 @@ func (g *Gossip) replaceList(to netip.AddrPort) (replaced bool, err error) {
 	}
 	old := g.list.Load()
 	if err := old.Leave(g.conf.ProbeInterval); err != nil {
-		g.conf.Log.Debug("the others will find out by themselves that the former address is dead", "error", err)
+		g.conf.Log.Debug("could not announce leaving the previous address; the other nodes will detect it", "error", err)
 	}
 	next, err := g.create(to)
 	if err != nil {

@@ -69,11 +69,11 @@ func (c *Config) fill() error {
 	c.Meta.ID = c.ID
 	switch {
 	case c.Cluster == "" || !printable(c.Cluster, NameBytesMax):
-		return fmt.Errorf("gossip: cluster: 1 to %d printable bytes", NameBytesMax)
+		return fmt.Errorf("gossip: the cluster name must have 1 to %d printable bytes", NameBytesMax)
 	case !printable(c.Name, NameBytesMax):
-		return fmt.Errorf("gossip: name: at most %d printable bytes", NameBytesMax)
+		return fmt.Errorf("gossip: the node name must have at most %d printable bytes", NameBytesMax)
 	case c.Transport == nil && c.Bind == "":
-		return errors.New("gossip: neither a transport nor an address to bind to")
+		return errors.New("gossip: a transport or a bind address is required")
 	case c.ProbeTimeout > c.ProbeInterval:
 		return errors.New("gossip: the probe timeout exceeds the probe interval")
 	}
@@ -119,7 +119,7 @@ func splitAddress(s string) (host string, port int, err error) {
 	}
 	port, err = strconv.Atoi(p)
 	if err != nil || port < 0 || port > 65535 {
-		return "", 0, fmt.Errorf("gossip: address %q: bad port", s)
+		return "", 0, fmt.Errorf("gossip: address %q has an invalid port", s)
 	}
 	return host, port, nil
 }

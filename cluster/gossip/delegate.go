@@ -60,7 +60,7 @@ func (d *delegate) NotifyAlive(n *memberlist.Node) error {
 	d.stats.alive.Add(1)
 	if !printable(n.Name, NameBytesMax) || len(n.Meta) > MetaBytesMax {
 		d.stats.rejected.Add(1)
-		return fmt.Errorf("%w: %d bytes, a name of %d", ErrMeta, len(n.Meta), len(n.Name))
+		return fmt.Errorf("%w: the metadata has %d bytes and the name has %d", ErrMeta, len(n.Meta), len(n.Name))
 	}
 	if !d.table.room(n.Name) {
 		d.stats.rejected.Add(1)

@@ -1,28 +1,30 @@
-// Package gossip tells the nodes of a cluster about one another: who is there, on what
-// devices, how busy, how healthy. It is memberlist, encrypted with the cluster's keyring and
-// labelled with the cluster's id, with a fixed set of facts (Meta) in what memberlist spreads
-// itself and an opaque payload per node (NodeStatus) in what it exchanges by push and pull.
-// The node opens it; status, scheduling hints, address lookup and the Raft pilot read it.
+// Package gossip provides node discovery and failure detection. It tells each node which other
+// nodes exist, which devices they have, and how busy and healthy they are.
 //
-// Everything here is a hint. Whoever holds the key can claim anything, so nothing in this
-// package authorises anything: leases, quarantine, membership and releases rest on the
+// It wraps hashicorp/memberlist. Traffic is encrypted with the cluster's keyring and labelled with
+// the cluster's ID. A fixed set of facts (Meta) is spread as memberlist's node metadata, and an
+// opaque payload per node (NodeStatus) is exchanged by push/pull. Status reports, scheduling
+// hints, address lookup and the Raft autopilot use this data.
+//
+// All gossip data is only a hint. Any holder of the gossip key can claim anything, so gossip never
+// authorises an action. Leases, quarantine, membership and the release of proofs rely on the
 // authenticated streams and on Raft.
 //
-// What always holds:
+// Invariants:
 //
-//   - Without the key and the label, no byte of a packet or stream reaches this package.
-//   - What peers send is decoded strictly and within limits, and can at most replace what
-//     they said before: the number of members, the size of each and the total are bounded.
-//   - What memberlist calls us with, under its own locks, only copies and enqueues.
-//   - A keyring has at most two keys, the one in use and the one that a rotation brings or
-//     takes away: memberlist removes a key from the middle of a longer ring in place, under
-//     the eyes of whoever is decrypting. The rotation's steps come from the leader over
-//     mutual TLS, not from here.
+//   - A packet or stream without the right key and label never reaches this package.
+//   - Data from peers is decoded strictly and within limits, and can at most replace their
+//     earlier data. The number of members, the size of each and the total size are bounded.
+//   - The callbacks that memberlist runs under its own locks only copy and enqueue.
+//   - A keyring has at most two keys: the key in use, and the key that a rotation adds or removes.
+//     The reason is that memberlist removes a key from the middle of a longer ring in place, which
+//     races with decryption. The leader sends the steps of a rotation over mutual TLS, not through
+//     gossip.
 //
-// docs/formats/gossip-meta.md has the bytes.
+// docs/formats/gossip-meta.md describes the format.
 //
-// Goroutines: one that merges what peers push, one that announces a changed Meta, one that
-// delivers events, one that looks for lost members, one that resolves an advertised name
-// again, one that takes in streams, one for each join or leave in flight, and memberlist's
-// own. Close waits for all of them.
+// Besides memberlist's own goroutines, there is one for each of these tasks: merging the state
+// that peers push, announcing a changed Meta, delivering events, reconnecting to lost members,
+// resolving an advertised name again, and accepting streams. Each join or leave in progress also
+// has one. Close waits for all of them.
 package gossip

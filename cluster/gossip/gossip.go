@@ -118,7 +118,7 @@ func (g *Gossip) merge(ctx context.Context) {
 			list, err := decodeState(b)
 			if err != nil {
 				g.del.stats.rejected.Add(1)
-				g.conf.Log.Warn("a peer pushed what cannot be read", "error", err)
+				g.conf.Log.Warn("cannot decode the gossip state that a peer sent", "error", err)
 				continue
 			}
 			g.del.stats.merged.Add(1)
@@ -139,7 +139,7 @@ func (g *Gossip) announce(ctx context.Context) {
 		select {
 		case <-g.kick:
 			if err := g.updateNode(announceTimeout); err != nil {
-				g.conf.Log.Debug("announcing what changed takes long", "error", err)
+				g.conf.Log.Debug("announcing a change of this node is slow", "error", err)
 			}
 		case <-ctx.Done():
 			return
@@ -177,7 +177,7 @@ func (g *Gossip) SetMeta(m Meta) error {
 // SetStatus changes this node's status. The next push or pull takes it along.
 func (g *Gossip) SetStatus(payload []byte) error {
 	if len(payload) > StatusBytesMax {
-		return fault.New(fault.CodeTooBig, "%w: %d bytes, at most %d", ErrStatus, len(payload), StatusBytesMax)
+		return fault.New(fault.CodeTooBig, "%w: %d bytes, but the limit is %d", ErrStatus, len(payload), StatusBytesMax)
 	}
 	g.table.setOwn(payload)
 	return nil
@@ -268,7 +268,7 @@ func (g *Gossip) Leave(ctx context.Context) error {
 	}
 	return g.call(ctx, func() error {
 		if err := g.updateNode(timeout); err != nil {
-			g.conf.Log.Warn("leaving: not everyone may know why", "error", err)
+			g.conf.Log.Warn("could not tell every node why this node is leaving", "error", err)
 		}
 		// Gossip may miss somebody, who would take us for dead: tell each of them.
 		for _, m := range g.table.list() {

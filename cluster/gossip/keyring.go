@@ -13,10 +13,10 @@ import (
 
 // What can be wrong with a step of a rotation.
 var (
-	ErrKey        = errors.New("gossip: a key has 32 bytes")
-	ErrNoKey      = errors.New("gossip: no such key in the ring")
+	ErrKey        = errors.New("gossip: a key must have 32 bytes")
+	ErrNoKey      = errors.New("gossip: the key is not in the keyring")
 	ErrPrimary    = errors.New("gossip: the key is in use")
-	ErrKeyringMax = errors.New("gossip: the ring already holds two keys: remove the old one first")
+	ErrKeyringMax = errors.New("gossip: the keyring already holds two keys: remove the old key first")
 )
 
 // Keyring is the node's gossip keys. The first encrypts; all decrypt. A rotation installs
@@ -29,7 +29,7 @@ type Keyring struct {
 
 func newKeyring(keys [][]byte) (*Keyring, error) {
 	if len(keys) == 0 || len(keys) > KeyCountMax {
-		return nil, fault.New(fault.CodeKeyring, "gossip: %d keys, 1 or %d are needed", len(keys), KeyCountMax)
+		return nil, fault.New(fault.CodeKeyring, "gossip: got %d keys, but 1 or %d are required", len(keys), KeyCountMax)
 	}
 	var own [][]byte
 	for _, k := range keys {

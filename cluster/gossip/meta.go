@@ -69,7 +69,7 @@ const (
 )
 
 // ErrMeta is wrapped by every error about a Meta.
-var ErrMeta = errors.New("gossip: bad meta")
+var ErrMeta = errors.New("gossip: invalid node metadata")
 
 func (m *Meta) check() error {
 	switch {
@@ -80,7 +80,7 @@ func (m *Meta) check() error {
 	case m.BestDevice > CUDA:
 		return fmt.Errorf("%w: device kind %d", ErrMeta, m.BestDevice)
 	case (m.Devices == 0) != (m.BestDevice == NoDevice):
-		return fmt.Errorf("%w: %d devices, the best of kind %d", ErrMeta, m.Devices, m.BestDevice)
+		return fmt.Errorf("%w: %d devices, with best device kind %d", ErrMeta, m.Devices, m.BestDevice)
 	case !printable(m.APIAddress, addressBytesMax):
 		return fmt.Errorf("%w: API address", ErrMeta)
 	case !printable(m.Build, buildBytesMax):
@@ -134,17 +134,17 @@ func DecodeMeta(b []byte) (Meta, error) {
 	var m Meta
 	switch {
 	case len(b) > MetaBytesMax:
-		return Meta{}, fmt.Errorf("%w: %d bytes, at most %d", ErrMeta, len(b), MetaBytesMax)
+		return Meta{}, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrMeta, len(b), MetaBytesMax)
 	case len(b) == 0 || b[0] != metaVersion:
 		return Meta{}, fmt.Errorf("%w: unknown version", ErrMeta)
 	case len(b) < metaFixedBytes+2:
-		return Meta{}, fmt.Errorf("%w: ends early", ErrMeta)
+		return Meta{}, fmt.Errorf("%w: truncated", ErrMeta)
 	}
 	le := binary.LittleEndian
 	copy(m.ID[:], b[1:])
 	f := b[33:]
 	if f[2]&^(flagDraining|flagLeaving) != 0 || f[4] != 0 {
-		return Meta{}, fmt.Errorf("%w: reserved bits", ErrMeta)
+		return Meta{}, fmt.Errorf("%w: reserved bits are set", ErrMeta)
 	}
 	m.Role, m.Health, m.BestDevice = Role(f[0]), Health(f[1]), DeviceKind(f[3])
 	m.Draining, m.Leaving = f[2]&flagDraining != 0, f[2]&flagLeaving != 0
@@ -155,13 +155,13 @@ func DecodeMeta(b []byte) (Meta, error) {
 	rest := b[metaFixedBytes:]
 	for _, s := range []*string{&m.APIAddress, &m.Build} {
 		if len(rest) == 0 || len(rest) < 1+int(rest[0]) {
-			return Meta{}, fmt.Errorf("%w: ends early", ErrMeta)
+			return Meta{}, fmt.Errorf("%w: truncated", ErrMeta)
 		}
 		n := 1 + int(rest[0])
 		*s, rest = string(rest[1:n]), rest[n:]
 	}
 	if len(rest) > 0 {
-		return Meta{}, fmt.Errorf("%w: %d bytes too many", ErrMeta, len(rest))
+		return Meta{}, fmt.Errorf("%w: %d trailing bytes", ErrMeta, len(rest))
 	}
 	return m, m.check()
 }

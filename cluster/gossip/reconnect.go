@@ -19,7 +19,7 @@ func (g *Gossip) reconnect(ctx context.Context) {
 		if lost := g.lost(); len(lost) > 0 {
 			address := lost[turn%len(lost)]
 			if _, err := g.list.Load().Join([]string{address}); err != nil {
-				g.conf.Log.Debug("a lost member is still away", "address", address, "error", err)
+				g.conf.Log.Debug("a lost member is still unreachable", "address", address, "error", err)
 			}
 		}
 	}

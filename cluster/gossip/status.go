@@ -24,7 +24,7 @@ const (
 )
 
 // ErrState is wrapped by every error about what a peer pushed.
-var ErrState = errors.New("gossip: bad state")
+var ErrState = errors.New("gossip: invalid state")
 
 // encodeState writes statuses in the order of their ids.
 func encodeState(list []NodeStatus) []byte {
@@ -51,25 +51,25 @@ func encodeState(list []NodeStatus) []byte {
 func decodeState(b []byte) ([]NodeStatus, error) {
 	switch {
 	case len(b) > StateBytesMax:
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrState, len(b), StateBytesMax)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrState, len(b), StateBytesMax)
 	case len(b) < stateHeaderBytes:
-		return nil, fmt.Errorf("%w: ends early", ErrState)
+		return nil, fmt.Errorf("%w: truncated", ErrState)
 	case b[0] != stateVersion:
-		return nil, fmt.Errorf("%w: version %d, this release reads %d", ErrState, b[0], stateVersion)
+		return nil, fmt.Errorf("%w: format version %d, but this program reads version %d", ErrState, b[0], stateVersion)
 	}
 	le := binary.LittleEndian
 	count := le.Uint32(b[1:])
 	b = b[stateHeaderBytes:]
 	if count > MemberCountMax {
-		return nil, fmt.Errorf("%w: %d nodes, at most %d", ErrState, count, MemberCountMax)
+		return nil, fmt.Errorf("%w: %d nodes, but the limit is %d", ErrState, count, MemberCountMax)
 	}
 	if uint64(len(b)) < uint64(count)*statusFixedBytes {
-		return nil, fmt.Errorf("%w: ends early", ErrState)
+		return nil, fmt.Errorf("%w: truncated", ErrState)
 	}
 	list := make([]NodeStatus, 0, count)
 	for i := range int(count) {
 		if len(b) < statusFixedBytes {
-			return nil, fmt.Errorf("%w: ends early", ErrState)
+			return nil, fmt.Errorf("%w: truncated", ErrState)
 		}
 		var s NodeStatus
 		copy(s.ID[:], b)
@@ -78,19 +78,19 @@ func decodeState(b []byte) ([]NodeStatus, error) {
 		b = b[statusFixedBytes:]
 		switch {
 		case i > 0 && bytes.Compare(list[i-1].ID[:], s.ID[:]) >= 0:
-			return nil, fmt.Errorf("%w: ids do not ascend", ErrState)
+			return nil, fmt.Errorf("%w: node IDs are not in ascending order", ErrState)
 		case s.Sequence > sequenceMax:
 			return nil, fmt.Errorf("%w: sequence %d", ErrState, s.Sequence)
 		case n > StatusBytesMax:
-			return nil, fmt.Errorf("%w: a payload of %d bytes, at most %d", ErrState, n, StatusBytesMax)
+			return nil, fmt.Errorf("%w: a payload has %d bytes, but the limit is %d", ErrState, n, StatusBytesMax)
 		case uint64(len(b)) < uint64(n):
-			return nil, fmt.Errorf("%w: ends early", ErrState)
+			return nil, fmt.Errorf("%w: truncated", ErrState)
 		}
 		s.Payload, b = bytes.Clone(b[:n]), b[n:]
 		list = append(list, s)
 	}
 	if len(b) > 0 {
-		return nil, fmt.Errorf("%w: %d bytes too many", ErrState, len(b))
+		return nil, fmt.Errorf("%w: %d trailing bytes", ErrState, len(b))
 	}
 	return list, nil
 }

@@ -81,7 +81,7 @@ func (a *assessment) fullVoters() {
 	reported := slices.ContainsFunc(a.findings, func(f Finding) bool { return f.Cause == DiskFull })
 	if len(full) > 0 && able <= voters/2 && !reported {
 		names := strings.Join(full, ", ")
-		a.add(Unhealthy, DiskFull, "", "all jobs are refused: no majority of the voters can store a witness, because the disk is full on %s", names).
+		a.add(Unhealthy, DiskFull, "", "all jobs are refused: a witness cannot be stored on a majority of the voters, because the disk is full on %s", names).
 			Remedy = DiskFull.remedy(names)
 	}
 }

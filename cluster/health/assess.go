@@ -81,7 +81,7 @@ func (a *assessment) member(m *rppv1.Member) {
 		if m.Liveness == livenessDead {
 			f.Since = m.SeenMs
 			if a.status.Leader != "" {
-				f.Remedy = NodeDown.remedy(m.Name) + "; only if it is gone for good: 'rpp-node cluster remove " + m.Name + "'"
+				f.Remedy = NodeDown.remedy(m.Name) + "; only if the node is permanently lost, run 'rpp-node cluster remove " + m.Name + "'"
 			}
 		}
 		return

@@ -42,23 +42,26 @@ const (
 // remedies says what to do about each cause. NAME stands for the subject of the finding. A node
 // sends only the cause of its problems, so it cannot suggest commands to an operator.
 var remedies = map[Cause]string{
-	NoLeader:         "an election takes a second or two; if this lasts, bring a majority of the voters back, or let them reach each other",
-	NoMajority:       "start the voters that are down: nothing accepted is lost meanwhile. If all their disks are lost: 'rpp-node recover --help'",
+	NoLeader: "an election takes a second or two; if this lasts, bring a majority of the voters back, or let them reach each other",
+	NoMajority: "start the voters that are down; accepted jobs are not lost in the meantime. If all their disks are lost, " +
+		"see 'rpp-node recover --help'",
 	NoDevice:         "start a worker, undo a drain with 'rpp-node cluster drain NODE --undo', or lift a quarantine with 'rpp-node cluster quarantine lift'",
-	FamilyFrozen:     "see why with 'rpp-node incident list'; when the incident is resolved, run 'rpp-node incident lift ID'",
+	FamilyFrozen:     "see the reason with 'rpp-node incident list'; when the incident is resolved, run 'rpp-node incident lift ID'",
 	Overloaded:       "add workers, or have tenants submit fewer jobs; 'rpp-node capacity report' shows the load",
 	RecentRefusals:   "read the leader's log",
 	NodeDown:         "start NAME again, or repair its network",
 	NodeDrained:      "to give it work again, run 'rpp-node cluster drain NAME --undo'",
-	NodeQuarantine:   "see why with 'rpp-node cluster quarantine list', fix that, then run 'rpp-node cluster quarantine lift node NAME'",
-	DeviceQuarantine: "see why with 'rpp-node cluster quarantine list', fix that, then run 'rpp-node cluster quarantine lift device NAME'",
+	NodeQuarantine:   "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift node NAME'",
+	DeviceQuarantine: "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift device NAME'",
 
-	NotReady:    "this is normal while a node starts and during an election; if it lasts, check that NAME can reach the voters and that a majority of them runs",
+	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
+		"voters and that a majority of them is running",
 	DiskFull:    "free disk space on NAME, or shorten the retention (see \"A disk fills\" in the runbook)",
 	DiskStalled: "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
 	DiskSlow:    "move the data directory of NAME to a faster disk, or stop other programs that write to it",
-	ClockAhead:  "if the clock of NAME is wrong, set it; otherwise run 'rpp-node cluster finalise', after which the leader sets the cluster's clock back",
-	KeysMissing: "the node fetches its keys by itself; if this lasts, run 'rpp-node validator proofs preload --wait'",
+	ClockAhead: "if the clock of NAME is wrong, correct it; otherwise run 'rpp-node cluster finalise', after which the " +
+		"leader sets the cluster's clock back",
+	KeysMissing: "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
 	GPUMissing:  "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",
 	Certificate: "see \"A certificate ends\" in the runbook",

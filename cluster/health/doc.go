@@ -1,15 +1,15 @@
-// Package health says how a node and its cluster are, over plain HTTP: /status/node,
-// /status/cluster, /health, /health/live, /health/ready and /metrics.
+// Package health assesses the health of a node and its cluster, and serves the HTTP endpoints
+// /status/node, /status/cluster, /health, /health/live, /health/ready and /metrics.
 //
-// Voters and workers tell a Tracker what the prover and the verifier did; it judges the
-// last ten minutes against their budgets. What else there is to know comes in through the
-// small interfaces of Sources. A broken budget makes a node degraded, never unready: it
-// still answers, and taking it out of service would only add load elsewhere.
+// Voters and workers report the results of proving and verification to a Tracker, which compares
+// the last ten minutes with the error and latency budgets. All other inputs come through the
+// interfaces in Sources. A node that exceeds a budget is degraded but stays ready, because it can
+// still serve, and taking it out of service would only add load to other nodes.
 //
-// There is one assessment of the cluster: the leader's, made by Assess from the facts in its
-// status. The status commands, /health, the console and the metrics all show its findings. Each
-// finding has a Cause, which decides the remedy, and the time when it began, which a Monitor keeps.
+// The cluster has one assessment, which the leader computes from its status with Assess. The
+// status commands, /health, the console and the metrics all show these findings. Each finding has
+// a Cause, which determines the remedy, and a start time, which a Monitor keeps.
 //
-// The field names are fixed by golden files: dashboards and scripts read them.
-// No goroutines; handlers run on those of the server.
+// Golden files fix the JSON field names, because dashboards and scripts read them. The package
+// starts no goroutines; the handlers run on the server's goroutines.
 package health

@@ -24,7 +24,7 @@ func (l Level) String() string {
 // MarshalText writes a level as its name.
 func (l Level) MarshalText() ([]byte, error) {
 	if int(l) >= len(levels) {
-		return nil, fmt.Errorf("health: no level %d", uint8(l))
+		return nil, fmt.Errorf("health: unknown level %d", uint8(l))
 	}
 	return []byte(levels[l]), nil
 }
@@ -37,7 +37,7 @@ func (l *Level) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("health: no level %q", text)
+	return fmt.Errorf("health: unknown level %q", text)
 }
 
 // ExitCode is what 'rpp-node validator health' exits with.

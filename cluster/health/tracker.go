@@ -156,10 +156,10 @@ func (t *Tracker) findings() []Finding {
 func judge(who string, s summary, rate float64, latency time.Duration) []Finding {
 	var list []Finding
 	if s.count >= windowCountMin && s.errorRate() > rate {
-		list = append(list, Finding{Level: Degraded, Cause: OverBudget, Reason: fmt.Sprintf("%s: %d of %d failed, budget %.3g %%", who, s.failed, s.count, 100*rate)})
+		list = append(list, Finding{Level: Degraded, Cause: OverBudget, Reason: fmt.Sprintf("%s: %d of %d failed, but the error budget is %.3g %%", who, s.failed, s.count, 100*rate)})
 	}
 	if latency > 0 && s.p95 > latency {
-		list = append(list, Finding{Level: Degraded, Cause: OverBudget, Reason: fmt.Sprintf("%s: p95 %d ms, budget %d ms", who, s.p95.Milliseconds(), latency.Milliseconds())})
+		list = append(list, Finding{Level: Degraded, Cause: OverBudget, Reason: fmt.Sprintf("%s: the p95 latency is %d ms, but the budget is %d ms", who, s.p95.Milliseconds(), latency.Milliseconds())})
 	}
 	return list
 }

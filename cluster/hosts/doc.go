@@ -1,10 +1,10 @@
-// Package hosts reads addresses as people write them, and finds the IP addresses behind a
-// host's name: those to dial, and those of this machine to listen on. The configuration
-// checks addresses by it, nodes listen by it, gossip resolves by it.
+// Package hosts parses the network addresses that users enter, and resolves host names to the IP
+// addresses to dial or to listen on. The configuration uses it to validate addresses, nodes use
+// it to listen, and gossip uses it to resolve names.
 //
-// What always holds: a name that stands for loopback is never listened on elsewhere, and a
-// name that the machine cannot resolve is an error, not every interface.
+// A name that means loopback is never bound to another interface. A name that cannot be resolved
+// is an error, and never falls back to listening on all interfaces.
 //
-// Goroutines: one for each address that a Listen of several listens on; they have ended when
-// its Close returns.
+// If Listen binds several addresses, it starts one goroutine for each. They have exited when
+// Close returns.
 package hosts

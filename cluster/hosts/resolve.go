@@ -47,7 +47,7 @@ func Own(ctx context.Context, host string) ([]netip.Addr, error) {
 		}
 	}
 	if len(own) == 0 {
-		return nil, fmt.Errorf("host %q: none of its addresses is this machine's: %w", host, err)
+		return nil, fmt.Errorf("host %q: none of its addresses belongs to this machine: %w", host, err)
 	}
 	return own, nil
 }

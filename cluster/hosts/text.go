@@ -11,8 +11,8 @@ import (
 
 // What is wrong with the text of an address.
 var (
-	ErrPort    = errors.New("want a host without a port")
-	ErrAddress = errors.New("want host:port")
+	ErrPort    = errors.New("expected a host without a port")
+	ErrAddress = errors.New("expected host:port")
 )
 
 // hostBytesMax and labelBytesMax are DNS's.
@@ -47,15 +47,15 @@ func checkName(s string) error {
 	last := labels[len(labels)-1]
 	switch {
 	case s == "":
-		return errors.New("empty: want the name or IP address of a host")
+		return errors.New("the host is empty: expected a name or an IP address")
 	case len(s) > hostBytesMax:
-		return fmt.Errorf("a host of %d bytes, at most %d", len(s), hostBytesMax)
+		return fmt.Errorf("the host has %d bytes, but the limit is %d", len(s), hostBytesMax)
 	case strings.Trim(last, "0123456789") == "":
-		return fmt.Errorf("%q is no host: neither an IP address nor a name", s)
+		return fmt.Errorf("%q is not a valid host: it is neither an IP address nor a name", s)
 	}
 	for _, l := range labels {
 		if l == "" || len(l) > labelBytesMax || l[0] == '-' || l[len(l)-1] == '-' || strings.ContainsFunc(l, foreign) {
-			return fmt.Errorf("%q is no host: want an IP address, or a DNS name of letters, digits, dashes and dots", s)
+			return fmt.Errorf("%q is not a valid host: expected an IP address, or a DNS name of letters, digits, dashes and dots", s)
 		}
 	}
 	return nil
@@ -75,7 +75,7 @@ func Address(text string, anywhere bool) (string, error) {
 	}
 	n, err := strconv.ParseUint(port, 10, 16)
 	if err != nil || n == 0 && !anywhere {
-		return "", fmt.Errorf("%q: port %q: want 1 to 65535", text, port)
+		return "", fmt.Errorf("%q: port %q must be a number from 1 to 65535", text, port)
 	}
 	if host == "" && anywhere {
 		return s, nil

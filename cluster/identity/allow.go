@@ -17,9 +17,9 @@ func Allow(id Identity, action Action, tenant string) error {
 		if tenant == id.Tenant && tenant != "" {
 			return nil
 		}
-		return fault.New(fault.CodeDenied, "%s of tenant %s may not do %s for tenant %q", id.Role, id.Tenant, action, tenant)
+		return fault.New(fault.CodeDenied, "the %s of tenant %s may not call %s for tenant %q", id.Role, id.Tenant, action, tenant)
 	case OwnLease:
-		return fault.New(fault.CodeNoLease, "%s may do %s only under a lease", id.Role, action)
+		return fault.New(fault.CodeNoLease, "the role %s may call %s only while it holds a lease", id.Role, action)
 	}
 	return denied(id, action)
 }
@@ -41,7 +41,7 @@ func AllowHolder(id Identity, action Action, holds bool) error {
 
 func denied(id Identity, action Action) error {
 	if id.Role == Anonymous {
-		return fault.New(fault.CodeUnauthenticated, "%s needs a certificate", action)
+		return fault.New(fault.CodeUnauthenticated, "%s requires a client certificate", action)
 	}
-	return fault.New(fault.CodeDenied, "%s may not do %s", id.Role, action)
+	return fault.New(fault.CodeDenied, "the role %s may not call %s", id.Role, action)
 }

@@ -57,10 +57,10 @@ func NewRoot(cluster string, now func() time.Time, rand io.Reader) (*CA, error) 
 func NewCA(cluster string, key ed25519.PrivateKey, chain []*x509.Certificate, now func() time.Time, rand io.Reader) (*CA, error) {
 	ca := &CA{cluster: cluster, key: key, chain: chain, now: now, rand: rand}
 	if len(chain) == 0 || len(chain) > MaxIssuers+1 {
-		return nil, fault.New(fault.CodeIdentityFile, "issuer: a chain of %d certificates, want 1 to %d", len(chain), MaxIssuers+1)
+		return nil, fault.New(fault.CodeIdentityFile, "issuer: the chain has %d certificates, but must have 1 to %d", len(chain), MaxIssuers+1)
 	}
 	if !key.Public().(ed25519.PublicKey).Equal(chain[0].PublicKey) {
-		return nil, fault.New(fault.CodeIdentityFile, "issuer: the certificate is not that of the key")
+		return nil, fault.New(fault.CodeIdentityFile, "issuer: the certificate does not match the private key")
 	}
 	root := ca.Root()
 	for i, c := range chain {
@@ -126,7 +126,7 @@ func (ca *CA) template(n name, lifetime time.Duration) (*x509.Certificate, error
 	_, err := io.ReadFull(ca.rand, serial[:])
 	ca.mu.Unlock()
 	if err != nil {
-		return nil, fmt.Errorf("random numbers: %w", err)
+		return nil, fmt.Errorf("generating random bytes: %w", err)
 	}
 	serial[0] = serial[0]&0x7f | 0x40 // positive, always 16 bytes
 	now := ca.now().UTC()
@@ -136,7 +136,7 @@ func (ca *CA) template(n name, lifetime time.Duration) (*x509.Certificate, error
 			end = ca.NotAfter()
 		}
 		if !end.After(now) {
-			return nil, fault.New(fault.CodeIssuer, "the issuer's own certificate ended at %s", ca.NotAfter().Format(time.RFC3339))
+			return nil, fault.New(fault.CodeIssuer, "the issuer's own certificate expired at %s", ca.NotAfter().Format(time.RFC3339))
 		}
 	}
 	return &x509.Certificate{
@@ -161,7 +161,7 @@ func signsOthers(template *x509.Certificate, below int) {
 func sign(template, parent *x509.Certificate, key any, signer ed25519.PrivateKey) (*x509.Certificate, error) {
 	der, err := x509.CreateCertificate(nil, template, parent, key, signer)
 	if err != nil {
-		return nil, fmt.Errorf("sign a certificate: %w", err)
+		return nil, fmt.Errorf("signing a certificate: %w", err)
 	}
 	return x509.ParseCertificate(der)
 }

@@ -24,7 +24,7 @@ func NewCredential(cluster string, key ed25519.PrivateKey, chain, roots []*x509.
 		return nil, unauthenticated("no certificate")
 	}
 	if len(roots) == 0 || len(roots) > maxRootCount {
-		return nil, unauthenticated("%d roots, want 1 to %d", len(roots), maxRootCount)
+		return nil, unauthenticated("got %d root certificates, but expected 1 to %d", len(roots), maxRootCount)
 	}
 	// At its last second, a certificate is as valid as it ever was: no issuer ends earlier.
 	lastSecond := func() time.Time { return chain[0].NotAfter }
@@ -33,7 +33,7 @@ func NewCredential(cluster string, key ed25519.PrivateKey, chain, roots []*x509.
 		return nil, err
 	}
 	if NodeIDOf(key.Public().(ed25519.PublicKey)) != id.ID {
-		return nil, unauthenticated("the certificate is not that of the key")
+		return nil, unauthenticated("the certificate does not match the private key")
 	}
 	c := &Credential{key: key, chain: chain, roots: roots, identity: id}
 	c.tls = &tls.Certificate{Certificate: EncodeChain(chain), PrivateKey: key, Leaf: chain[0]}

@@ -109,7 +109,7 @@ func (d *Dir) Cluster() (string, error) {
 		return "", err
 	}
 	if len(chain[0].URIs) != 1 {
-		return "", d.damaged(fileChain, errors.New("not a node's certificate"))
+		return "", d.damaged(fileChain, errors.New("not a node certificate"))
 	}
 	n, err := parseName(chain[0].URIs[0].String())
 	if err != nil {
@@ -172,7 +172,7 @@ func (d *Dir) key(file string) (ed25519.PrivateKey, error) {
 		return nil, d.wrap(file, err)
 	}
 	if perm&0o077 != 0 {
-		return nil, fault.New(fault.CodeIdentityFile, "%[1]s: permissions %#[2]o let others at a private key; 'chmod 600 %[1]s'",
+		return nil, fault.New(fault.CodeIdentityFile, "%[1]s: permissions %#[2]o let other users access a private key; run 'chmod 600 %[1]s'",
 			filepath.Join(d.path, file), perm)
 	}
 	key, err := decodeKey(data)
@@ -212,7 +212,7 @@ func (d *Dir) damaged(file string, err error) error {
 // missing is about a file that must be there since a certificate is.
 func (d *Dir) missing(file string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return fault.New(fault.CodeIdentityFile, "%s is missing beside its certificate: %w", filepath.Join(d.path, file), err)
+		return fault.New(fault.CodeIdentityFile, "%s is missing, although its certificate exists: %w", filepath.Join(d.path, file), err)
 	}
 	return err
 }

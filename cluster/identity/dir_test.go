@@ -148,7 +148,7 @@ func TestDirRefusesWhatIsWrong(t *testing.T) {
 			other := identity.OpenDir(m, "other")
 			must(other.Key(seeded(9)))(t)
 			m.files["id/node.key"] = m.files["other/node.key"]
-		}, "not that of the key"},
+		}, "does not match the private key"},
 		{"another root", func(m *memFS) {
 			m.files["id/ca.crt"] = bytes.Replace(m.files["id/ca.crt"], m.files["id/ca.crt"], pemOf(newRoot(t, "alpha", 9)), 1)
 		}, "signed by unknown authority"},

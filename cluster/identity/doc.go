@@ -1,21 +1,22 @@
-// Package identity says who is who in a cluster and what each may do: the cluster's own
-// CA, node certificates, one-time join tokens, the renewal of certificates, and the one
-// table of rights. The command line makes the root, voters issue certificates, transport
-// verifies them on every handshake, and the API asks Allow before it acts.
+// Package identity implements authentication and authorisation in a cluster: the cluster's
+// certificate authority (CA), certificates and their renewal, join tokens, and the permission table.
 //
-// What always holds:
+// The command line creates the root CA, and voters issue certificates. Package transport verifies
+// them in every handshake, and the API calls Allow before it runs a call.
 //
-//   - A name is a URI, rpp://<cluster>/<role>/<id>, made by the CA. DNS names, addresses
-//     and common names count for nothing, and a CSR contributes a public key only.
-//   - An ID is the BLAKE3-256 of the public key's SPKI. A key is kept over renewals, so
-//     the ID that a certificate claims is checked against the key that it holds.
-//   - Every key is Ed25519: small, one algorithm to support, and its signatures need no
-//     randomness that could be repeated and leak the key. (P-256 would buy hardware
-//     tokens and browsers; a browser comes in through a gateway of its own.)
-//   - What has no row in the table of rights is denied.
-//   - Secrets print as [redacted], whatever the verb, and private files are 0600.
-//   - Everything read is bounded before it is parsed (limits.go).
+// Invariants:
 //
-// Clock, randomness and disk come in by constructor. The only goroutine is the Keeper's,
+//   - An identity is a URI, rpp://<cluster>/<role>/<id>, that the CA assigns. DNS names, addresses
+//     and common names are ignored. A certificate request contributes only its public key.
+//   - An ID is the BLAKE3-256 digest of the public key's SPKI. Renewal keeps the key, and the ID
+//     in a certificate is always checked against the certificate's key.
+//   - Every key is an Ed25519 key. These keys are small, there is only one algorithm to support,
+//     and signing needs no random nonce whose reuse could leak the key. P-256 would allow hardware
+//     tokens and browsers, but a browser connects through a separate gateway.
+//   - An action that is not in the permission table is denied.
+//   - Secrets print as [redacted] with every formatting verb, and private files have mode 0600.
+//   - The size of every input is checked before it is parsed (limits.go).
+//
+// The clock, randomness and disk are injected. The only goroutine belongs to the Keeper, and runs
 // from Start to Close.
 package identity

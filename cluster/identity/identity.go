@@ -46,14 +46,14 @@ func FromCertificate(c *x509.Certificate, cluster string) (Identity, error) {
 	}
 	role, err := ParseRole(n.kind)
 	if err != nil {
-		return Identity{}, unauthenticated("a certificate that signs others (%s) names nobody", n.kind)
+		return Identity{}, unauthenticated("a CA certificate (%s) cannot be used as an identity", n.kind)
 	}
 	key, ok := c.PublicKey.(ed25519.PublicKey)
 	if !ok {
-		return Identity{}, unauthenticated("the key is %s, want Ed25519", c.PublicKeyAlgorithm)
+		return Identity{}, unauthenticated("the key type is %s, but must be Ed25519", c.PublicKeyAlgorithm)
 	}
 	if NodeIDOf(key) != n.id {
-		return Identity{}, unauthenticated("the name %s is not that of the key", n.id.Short())
+		return Identity{}, unauthenticated("the ID %s in the certificate does not match its public key", n.id.Short())
 	}
 	return Identity{cluster, n.id, role, n.tenant, c.SerialNumber.Text(16), c.NotAfter, false}, nil
 }
@@ -65,14 +65,14 @@ func nameIn(c *x509.Certificate, cluster string) (name, error) {
 		return name{}, unauthenticated("certificate longer than %d bytes", maxCertificateBytes)
 	}
 	if len(c.URIs) != 1 {
-		return name{}, unauthenticated("the certificate has %d URI names, want one", len(c.URIs))
+		return name{}, unauthenticated("the certificate has %d URI names, but must have one", len(c.URIs))
 	}
 	n, err := parseName(c.URIs[0].String())
 	if err != nil {
 		return name{}, unauthenticated("%w", err)
 	}
 	if n.cluster != cluster {
-		return name{}, fault.New(fault.CodeWrongCluster, "a certificate of cluster %s, this is %s", n.cluster, cluster)
+		return name{}, fault.New(fault.CodeWrongCluster, "the certificate belongs to cluster %s, but this is cluster %s", n.cluster, cluster)
 	}
 	return n, nil
 }

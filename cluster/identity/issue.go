@@ -24,7 +24,7 @@ func (g Grant) lifetime() (time.Duration, error) {
 		lifetime = g.Lifetime
 	}
 	if lifetime <= 0 || lifetime > limit {
-		return 0, fault.New(fault.CodeField, "lifetime %s: a %s's certificate lasts more than 0 and at most %s", lifetime, g.Role, limit)
+		return 0, fault.New(fault.CodeField, "lifetime %s: for the role %s it must be more than 0 and at most %s", lifetime, g.Role, limit)
 	}
 	return lifetime, nil
 }
@@ -37,7 +37,7 @@ func (ca *CA) Issue(csr []byte, g Grant) ([]*x509.Certificate, error) {
 		return nil, err
 	}
 	if !g.Role.known() {
-		return nil, fault.New(fault.CodeField, "%s has no certificate", g.Role)
+		return nil, fault.New(fault.CodeField, "the role %s cannot have a certificate", g.Role)
 	}
 	if err := checkTenantOf(g.Role, g.Tenant); err != nil {
 		return nil, fault.New(fault.CodeField, "%w", err)
@@ -68,7 +68,7 @@ func (ca *CA) IssueIssuer(csr []byte, owner NodeID) ([]*x509.Certificate, error)
 	}
 	below := ca.chain[0].MaxPathLen - 1 - len(ca.bridges)
 	if below < 0 {
-		return nil, fault.New(fault.CodeIssuer, "this voter's issuer may not make another: it is %d below the root", MaxIssuers)
+		return nil, fault.New(fault.CodeIssuer, "this voter's issuer cannot sign another issuer: it is already %d levels below the root", MaxIssuers)
 	}
 	template, err := ca.template(name{cluster: ca.cluster, kind: kindIssuer, id: owner}, issuerLifetime)
 	if err != nil {

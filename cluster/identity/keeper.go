@@ -95,7 +95,7 @@ func (k *Keeper) GetClientCertificate(*tls.CertificateRequestInfo) (*tls.Certifi
 func (k *Keeper) Replace(c *Credential) error {
 	old, id := k.Identity(), c.identity
 	if id.Cluster != old.Cluster || id.ID != old.ID || id.Role != old.Role || id.Tenant != old.Tenant {
-		return unauthenticated("a certificate of %s does not replace that of %s", id, old)
+		return unauthenticated("a certificate of %s cannot replace the certificate of %s", id, old)
 	}
 	k.current.Store(c)
 	return nil
@@ -143,7 +143,7 @@ func (k *Keeper) run(ctx context.Context, r Renewer) {
 			}
 			// Half of it is drawn, so that nodes which failed together come back apart.
 			pause := backoff/2 + time.Duration(jitter.Int64N(int64(backoff/2)))
-			k.cfg.Log.Warn("certificate not renewed", "error", err, "expires", k.NotAfter(), "again_in", pause)
+			k.cfg.Log.Warn("could not renew the certificate", "error", err, "expires", k.NotAfter(), "again_in", pause)
 			if !sleep(ctx, pause) {
 				return
 			}
@@ -186,7 +186,7 @@ func (k *Keeper) renew(ctx context.Context, r Renewer) error {
 	}
 	if k.cfg.Save != nil {
 		if err := k.cfg.Save(c); err != nil {
-			return errors.Join(errors.New("the new certificate is not stored"), err)
+			return errors.Join(errors.New("could not store the new certificate"), err)
 		}
 	}
 	if err := k.Replace(c); err != nil {
@@ -206,12 +206,12 @@ func (k *Keeper) Answered(chain, roots []*x509.Certificate) (*Credential, error)
 	}
 	if now := k.cfg.Now(); old.Premature(now) {
 		if c.Premature(now) {
-			return nil, fault.New(fault.CodeIssuer, "the new certificate is not valid before %s either: this node's clock is behind, or that of the voter is ahead", c.ValidFrom().Format(time.RFC3339))
+			return nil, fault.New(fault.CodeIssuer, "the new certificate is also not valid before %s: this node's clock is behind, or the voter's clock is ahead", c.ValidFrom().Format(time.RFC3339))
 		}
 		return c, nil
 	}
 	if !c.identity.NotAfter.After(old.identity.NotAfter) {
-		return nil, fault.New(fault.CodeIssuer, "the new certificate ends at %s, no later than the old one", c.identity.NotAfter.Format(time.RFC3339))
+		return nil, fault.New(fault.CodeIssuer, "the new certificate expires at %s, which is no later than the old certificate", c.identity.NotAfter.Format(time.RFC3339))
 	}
 	return c, nil
 }

@@ -13,7 +13,7 @@ import (
 func NewKey(rand io.Reader) (ed25519.PrivateKey, error) {
 	seed := make([]byte, ed25519.SeedSize)
 	if _, err := io.ReadFull(rand, seed); err != nil {
-		return nil, fmt.Errorf("random numbers: %w", err)
+		return nil, fmt.Errorf("generating random bytes: %w", err)
 	}
 	return ed25519.NewKeyFromSeed(seed), nil
 }
@@ -27,7 +27,7 @@ func NewCSR(key ed25519.PrivateKey) ([]byte, error) {
 // parseCSR takes the key out of a request that was signed with it.
 func parseCSR(der []byte) (ed25519.PublicKey, error) {
 	if len(der) > maxCSRBytes {
-		return nil, fault.New(fault.CodeTooBig, "certificate request: %d bytes, at most %d", len(der), maxCSRBytes)
+		return nil, fault.New(fault.CodeTooBig, "certificate request: has %d bytes, but the limit is %d", len(der), maxCSRBytes)
 	}
 	csr, err := x509.ParseCertificateRequest(der)
 	if err != nil {
@@ -35,10 +35,10 @@ func parseCSR(der []byte) (ed25519.PublicKey, error) {
 	}
 	key, ok := csr.PublicKey.(ed25519.PublicKey)
 	if !ok {
-		return nil, fault.New(fault.CodeField, "certificate request: the key is %s, want Ed25519", csr.PublicKeyAlgorithm)
+		return nil, fault.New(fault.CodeField, "certificate request: the key type is %s, but must be Ed25519", csr.PublicKeyAlgorithm)
 	}
 	if err := csr.CheckSignature(); err != nil {
-		return nil, fault.New(fault.CodeField, "certificate request: not signed by its key: %w", err)
+		return nil, fault.New(fault.CodeField, "certificate request: invalid signature: %w", err)
 	}
 	return key, nil
 }

@@ -55,7 +55,7 @@ func parseName(s string) (name, error) {
 	path, query, hasQuery := strings.Cut(rest, "?")
 	parts := strings.Split(path, "/")
 	if len(parts) != 3 {
-		return name{}, errors.New("URI name: want rpp://<cluster>/<role>/<id>")
+		return name{}, errors.New("URI name: expected rpp://<cluster>/<role>/<id>")
 	}
 	n := name{cluster: parts[0], kind: parts[1]}
 	if err := CheckCluster(n.cluster); err != nil {
@@ -71,7 +71,7 @@ func parseName(s string) (name, error) {
 	if hasQuery {
 		tenant, ok := strings.CutPrefix(query, "tenant=")
 		if !ok || tenant == "" {
-			return name{}, errors.New("URI name: the only query is tenant=<tenant>")
+			return name{}, errors.New("URI name: the only allowed query is tenant=<tenant>")
 		}
 		n.tenant = tenant
 	}
@@ -85,7 +85,7 @@ func parseName(s string) (name, error) {
 func checkTenantOf(role Role, tenant string) error {
 	switch {
 	case role != Validator && tenant != "":
-		return fmt.Errorf("only a validator has a tenant, not a %s", role)
+		return fmt.Errorf("only a validator can have a tenant, but the role is %s", role)
 	case role == Validator && tenant == "":
 		return errors.New("a validator needs a tenant")
 	case role == Validator:
@@ -98,7 +98,7 @@ func checkTenantOf(role Role, tenant string) error {
 func CheckCluster(s string) error {
 	if s == "" || len(s) > MaxClusterBytes || strings.Trim(s, lowerDigits+"-") != "" ||
 		s[0] == '-' || s[len(s)-1] == '-' {
-		return fmt.Errorf("cluster ID %.64q: want 1 to %d of a-z, 0-9 and inner hyphens", s, MaxClusterBytes)
+		return fmt.Errorf("cluster ID %.64q: must have 1 to %d characters from a-z, 0-9 and inner hyphens", s, MaxClusterBytes)
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func ServerName(cluster string) string { return cluster + ".rpp.internal" }
 // CheckTenant holds a tenant's name to characters that need no escape anywhere.
 func CheckTenant(s string) error {
 	if s == "" || len(s) > MaxTenantBytes || strings.Trim(s, lowerDigits+"-_.") != "" {
-		return fmt.Errorf("tenant %.64q: want 1 to %d of a-z, 0-9, '-', '_' and '.'", s, MaxTenantBytes)
+		return fmt.Errorf("tenant %.64q: must have 1 to %d characters from a-z, 0-9, '-', '_' and '.'", s, MaxTenantBytes)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (id NodeID) Short() string { return hex.EncodeToString(id[:4]) }
 // ParseNodeID reads 64 lower-case hexadecimal digits.
 func ParseNodeID(s string) (id NodeID, err error) {
 	if !parseHex(id[:], s) {
-		return NodeID{}, errors.New("node ID: want 64 lower-case hexadecimal digits")
+		return NodeID{}, errors.New("node ID: must have 64 lower-case hexadecimal digits")
 	}
 	return id, nil
 }

@@ -28,7 +28,7 @@ func decodeCertificates(data []byte, limit int) ([]*x509.Certificate, error) {
 	for len(bytes.TrimSpace(data)) > 0 {
 		block, rest := pem.Decode(data)
 		if block == nil || block.Type != pemCertificate {
-			return nil, errors.New("want PEM blocks of type CERTIFICATE only")
+			return nil, errors.New("expected only PEM blocks of type CERTIFICATE")
 		}
 		if len(list) == limit {
 			return nil, fmt.Errorf("more than %d certificates", limit)
@@ -56,7 +56,7 @@ func encodeKey(key ed25519.PrivateKey) []byte {
 func decodeKey(data []byte) (ed25519.PrivateKey, error) {
 	block, rest := pem.Decode(data)
 	if block == nil || block.Type != pemKey || len(bytes.TrimSpace(rest)) > 0 {
-		return nil, errors.New("want one PEM block of type PRIVATE KEY")
+		return nil, errors.New("expected one PEM block of type PRIVATE KEY")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
@@ -72,7 +72,7 @@ func decodeKey(data []byte) (ed25519.PrivateKey, error) {
 // ParseChain reads certificates in DER, as they come over the wire.
 func ParseChain(ders [][]byte) ([]*x509.Certificate, error) {
 	if len(ders) == 0 || len(ders) > maxChainCount {
-		return nil, unauthenticated("a chain of %d certificates, want 1 to %d", len(ders), maxChainCount)
+		return nil, unauthenticated("the chain has %d certificates, but must have 1 to %d", len(ders), maxChainCount)
 	}
 	var list []*x509.Certificate
 	for _, der := range ders {

@@ -47,5 +47,5 @@ func ParseRole(s string) (Role, error) {
 			return r, nil
 		}
 	}
-	return Anonymous, fmt.Errorf("role %.32q: want voter, worker, validator, operator or auditor", s)
+	return Anonymous, fmt.Errorf("role %.32q: must be voter, worker, validator, operator or auditor", s)
 }

@@ -42,10 +42,10 @@ var sealCostDefault = sealCost{passes: 3, memoryKiB: 64 << 10, lanes: 4}
 // the issuers of voters.
 func (ca *CA) Seal(passphrase []byte) ([]byte, error) {
 	if len(ca.chain) != 1 {
-		return nil, fault.New(fault.CodeIssuer, "only the root is sealed, and this is a voter's issuer")
+		return nil, fault.New(fault.CodeIssuer, "only the root CA can be sealed, but this is a voter's issuer")
 	}
 	if len(passphrase) < minPassphraseBytes || len(passphrase) > maxPassphraseBytes {
-		return nil, fault.New(fault.CodeField, "passphrase: %d bytes, want %d to %d", len(passphrase), minPassphraseBytes, maxPassphraseBytes)
+		return nil, fault.New(fault.CodeField, "passphrase: has %d bytes, but must have %d to %d", len(passphrase), minPassphraseBytes, maxPassphraseBytes)
 	}
 	return ca.seal(passphrase, sealCostDefault)
 }
@@ -56,7 +56,7 @@ func (ca *CA) seal(passphrase []byte, cost sealCost) ([]byte, error) {
 	_, err := io.ReadFull(ca.rand, random[:])
 	ca.mu.Unlock()
 	if err != nil {
-		return nil, fmt.Errorf("random numbers: %w", err)
+		return nil, fmt.Errorf("generating random bytes: %w", err)
 	}
 	version, der := uint32(sealVersion), bytes.Clone(ca.Root().Raw)
 	for _, c := range ca.bridges {
@@ -100,11 +100,11 @@ func ParseSealedRoot(b []byte) (*SealedRoot, error) {
 		return bad("longer than %d bytes", maxSealedBytes)
 	}
 	if len(b) < sealHeadBytes+sealedKeyBytes || string(b[:len(sealMagic)]) != sealMagic {
-		return bad("not a sealed root")
+		return bad("not a sealed root file")
 	}
 	word := func(at int) uint32 { return binary.LittleEndian.Uint32(b[at:]) }
 	if v := word(8); v != sealVersion && v != sealVersionBridged {
-		return bad("version %d, this release reads %d and %d", v, sealVersion, sealVersionBridged)
+		return bad("format version %d, but this program reads versions %d and %d", v, sealVersion, sealVersionBridged)
 	}
 	s := &SealedRoot{
 		cost:  sealCost{word(12), word(16), word(20)},
@@ -115,29 +115,29 @@ func ParseSealedRoot(b []byte) (*SealedRoot, error) {
 	}
 	if s.cost.passes < 1 || s.cost.passes > sealPassesMax || s.cost.lanes < 1 || s.cost.lanes > sealLanesMax ||
 		s.cost.memoryKiB < 8*s.cost.lanes || s.cost.memoryKiB > sealMemoryKiBMax {
-		return bad("cost %d passes, %d KiB, %d lanes is out of range", s.cost.passes, s.cost.memoryKiB, s.cost.lanes)
+		return bad("the key derivation cost (%d passes, %d KiB, %d lanes) is out of range", s.cost.passes, s.cost.memoryKiB, s.cost.lanes)
 	}
 	der := s.head[sealHeadBytes:]
 	if uint64(word(64)) != uint64(len(der)) {
-		return bad("its certificate's length is wrong")
+		return bad("invalid certificate length")
 	}
 	list, err := x509.ParseCertificates(der)
 	if err != nil {
-		return bad("its certificate: %w", err)
+		return bad("invalid certificate: %w", err)
 	}
 	if len(list) == 0 || (len(list) > 1) != (word(8) == sealVersionBridged) {
-		return bad("%d certificates are not what version %d has", len(list), word(8))
+		return bad("%d certificates are not valid for format version %d", len(list), word(8))
 	}
 	s.root, s.bridges = list[0], list[1:]
 	if len(s.root.Raw) > maxCertificateBytes {
-		return bad("its certificate is longer than %d bytes", maxCertificateBytes)
+		return bad("the certificate is longer than %d bytes", maxCertificateBytes)
 	}
 	if len(s.root.URIs) != 1 {
-		return bad("its certificate has %d URI names, want one", len(s.root.URIs))
+		return bad("the certificate has %d URI names, but must have one", len(s.root.URIs))
 	}
 	n, err := parseName(s.root.URIs[0].String())
 	if err != nil || n.kind != kindRoot {
-		return bad("its certificate is not a root's")
+		return bad("the certificate is not a root certificate")
 	}
 	if err := checkBridges(n.cluster, s.root, s.bridges); err != nil {
 		return bad("%w", err)

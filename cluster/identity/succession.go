@@ -19,7 +19,7 @@ const maxBridges = 2
 // whoever pins the old root believes in it too. The new root has a key of its own.
 func (ca *CA) Succeed() (*CA, error) {
 	if len(ca.chain) != 1 {
-		return nil, fault.New(fault.CodeIssuer, "only a root is replaced by another, and this is a voter's issuer")
+		return nil, fault.New(fault.CodeIssuer, "only a root CA can be replaced, but this is a voter's issuer")
 	}
 	next, err := NewRoot(ca.cluster, ca.now, ca.rand)
 	if err != nil {
@@ -51,15 +51,15 @@ func (ca *CA) Succeed() (*CA, error) {
 // the first that of the root.
 func checkBridges(cluster string, root *x509.Certificate, bridges []*x509.Certificate) error {
 	if len(bridges) > maxBridges {
-		return fault.New(fault.CodeIdentityFile, "%d bridges to former roots, at most %d", len(bridges), maxBridges)
+		return fault.New(fault.CodeIdentityFile, "there are %d bridge certificates to former roots, but the limit is %d", len(bridges), maxBridges)
 	}
 	below := root
 	for i, b := range bridges {
 		if n, err := nameIn(b, cluster); err != nil || n.kind != kindIssuer || !b.IsCA {
-			return fault.New(fault.CodeIdentityFile, "bridge %d to a former root is none", i)
+			return fault.New(fault.CodeIdentityFile, "bridge certificate %d is not an issuer certificate of this cluster", i)
 		}
 		if i == 0 && !sameHolder(b, root) || i > 0 && below.CheckSignatureFrom(b) != nil {
-			return fault.New(fault.CodeIdentityFile, "bridge %d does not lead to the root", i)
+			return fault.New(fault.CodeIdentityFile, "bridge certificate %d does not lead to the root", i)
 		}
 		below = b
 	}

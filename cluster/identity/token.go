@@ -23,7 +23,7 @@ func (id TokenID) String() string { return hex.EncodeToString(id[:]) }
 // ParseTokenID reads what String prints.
 func ParseTokenID(s string) (id TokenID, err error) {
 	if !parseHex(id[:], s) {
-		return TokenID{}, fault.New(fault.CodeField, "token ID: want 32 lower-case hexadecimal digits")
+		return TokenID{}, fault.New(fault.CodeField, "token ID: must have 32 lower-case hexadecimal digits")
 	}
 	return id, nil
 }
@@ -45,7 +45,7 @@ func NewToken(cluster string, role Role, root [32]byte, expires time.Time, seeds
 	t := Token{Cluster: cluster, Role: role, Root: root, Expires: expires.UTC().Truncate(time.Millisecond), Seeds: seeds}
 	for _, b := range [][]byte{t.ID[:], t.Secret[:]} {
 		if _, err := io.ReadFull(rand, b); err != nil {
-			return Token{}, fmt.Errorf("random numbers: %w", err)
+			return Token{}, fmt.Errorf("generating random bytes: %w", err)
 		}
 	}
 	if err := t.check(); err != nil {
@@ -65,7 +65,7 @@ func (t Token) check() error {
 		return badToken("expiry: out of range")
 	}
 	if len(t.Seeds) == 0 || len(t.Seeds) > maxSeedCount {
-		return badToken("seeds: %d addresses, want 1 to %d", len(t.Seeds), maxSeedCount)
+		return badToken("seeds: has %d addresses, but must have 1 to %d", len(t.Seeds), maxSeedCount)
 	}
 	for _, s := range t.Seeds {
 		if err := checkSeed(s); err != nil {
@@ -84,13 +84,13 @@ func checkSeed(s string) error {
 	}
 	host, port, err := net.SplitHostPort(s)
 	if err != nil {
-		return badToken("seed %q: want host:port", s)
+		return badToken("seed %q: expected host:port", s)
 	}
 	if host == "" || strings.ContainsFunc(host, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`/\@"'`, r) }) {
-		return badToken("seed %q: no host", s)
+		return badToken("seed %q: the host is missing", s)
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || strconv.FormatUint(n, 10) != port {
-		return badToken("seed %q: want a port from 1 to 65535", s)
+		return badToken("seed %q: the port must be between 1 and 65535", s)
 	}
 	return nil
 }

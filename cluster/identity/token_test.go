@@ -88,14 +88,14 @@ func TestTokenErrorsNameWhatIsWrong(t *testing.T) {
 		{"role 0", with(func(b []byte) []byte { b[role] = 0; return b }), "role"},
 		{"role 6", with(func(b []byte) []byte { b[role] = 6; return b }), "role"},
 		{"expiry", with(func(b []byte) []byte { b[role+1+32+7] = 0xff; return b }), "expiry"},
-		{"no seeds", resummed(append(slices.Clone(body[:seeds]), 0)), "seeds: 0"},
-		{"17 seeds", with(func(b []byte) []byte { b[seeds] = 17; return b }), "seeds: 17"},
+		{"no seeds", resummed(append(slices.Clone(body[:seeds]), 0)), "seeds: has 0"},
+		{"17 seeds", with(func(b []byte) []byte { b[seeds] = 17; return b }), "seeds: has 17"},
 		{"seed without port", resummed(append(slices.Clone(body[:seeds]), 1, 4, 'h', 'o', 's', 't')), "host:port"},
-		{"seed with port 0", resummed(append(slices.Clone(body[:seeds]), 1, 3, 'h', ':', '0')), "port from 1"},
-		{"seed with port 080", resummed(append(slices.Clone(body[:seeds]), 1, 5, 'h', ':', '0', '8', '0')), "port from 1"},
-		{"seed without host", resummed(append(slices.Clone(body[:seeds]), 1, 2, ':', '1')), "no host"},
+		{"seed with port 0", resummed(append(slices.Clone(body[:seeds]), 1, 3, 'h', ':', '0')), "port must be between 1"},
+		{"seed with port 080", resummed(append(slices.Clone(body[:seeds]), 1, 5, 'h', ':', '0', '8', '0')), "port must be between 1"},
+		{"seed without host", resummed(append(slices.Clone(body[:seeds]), 1, 2, ':', '1')), "host is missing"},
 		{"cut in a seed", resummed(body[:len(body)-1]), "seed: incomplete"},
-		{"trailing byte", resummed(append(slices.Clone(body), 7)), "1 bytes follow"},
+		{"trailing byte", resummed(append(slices.Clone(body), 7)), "1 trailing bytes"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			tok, err := identity.ParseToken(c.text)

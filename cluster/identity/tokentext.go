@@ -51,15 +51,15 @@ func ParseToken(s string) (Token, error) {
 		return Token{}, badToken("does not begin with %q", tokenPrefix)
 	}
 	if i := strings.IndexFunc(payload, func(r rune) bool { return !isBase64URL(r) }); i >= 0 {
-		return Token{}, badToken("character %d is not one of A-Z, a-z, 0-9, '-' and '_': copy it as one line", len(tokenPrefix)+i+1)
+		return Token{}, badToken("character %d is not one of A-Z, a-z, 0-9, '-' and '_': copy the token as one line", len(tokenPrefix)+i+1)
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(payload)
 	if err != nil || len(b) < tokenSumBytes {
-		return Token{}, badToken("incomplete: copy it whole")
+		return Token{}, badToken("incomplete: copy the whole token")
 	}
 	body, sum := b[:len(b)-tokenSumBytes], b[len(b)-tokenSumBytes:]
 	if !slices.Equal(sum, tokenSum(body)) {
-		return Token{}, badToken("its checksum is wrong: a character was lost or changed")
+		return Token{}, badToken("checksum mismatch: a character was lost or changed")
 	}
 	r := tokenReader{rest: body}
 	var t Token
@@ -74,7 +74,7 @@ func ParseToken(s string) (Token, error) {
 	copy(t.Secret[:], r.bytes("secret", len(t.Secret)))
 	seeds := r.count("seeds")
 	if r.err == nil && seeds > maxSeedCount {
-		return Token{}, badToken("seeds: %d addresses, want 1 to %d", seeds, maxSeedCount)
+		return Token{}, badToken("seeds: has %d addresses, but must have 1 to %d", seeds, maxSeedCount)
 	}
 	for range seeds {
 		t.Seeds = append(t.Seeds, r.text("seed"))
@@ -83,7 +83,7 @@ func ParseToken(s string) (Token, error) {
 		return Token{}, r.err
 	}
 	if len(r.rest) > 0 {
-		return Token{}, badToken("%d bytes follow its end", len(r.rest))
+		return Token{}, badToken("%d trailing bytes", len(r.rest))
 	}
 	if err := t.check(); err != nil {
 		return Token{}, err

@@ -91,7 +91,7 @@ func (v *Verifier) Returning(chain []*x509.Certificate) (Identity, error) {
 	end := chain[0].NotAfter
 	id, err := v.verify(chain, x509.ExtKeyUsageClientAuth, end)
 	if err == nil && !id.Role.Node() && now.Sub(end) > ReturnMax {
-		return Identity{}, unauthenticated("certificate of %s %s ended at %s, and could be renewed for %d days after that",
+		return Identity{}, unauthenticated("the certificate of %s %s expired at %s, and the renewal period of %d days has passed",
 			id.Role, id.ID.Short(), end.Format(time.RFC3339), ReturnMax/(24*time.Hour))
 	}
 	return id, err
@@ -102,7 +102,7 @@ func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at 
 		return Identity{}, unauthenticated("no certificate")
 	}
 	if len(chain) > maxChainCount {
-		return Identity{}, unauthenticated("a chain of %d certificates, at most %d", len(chain), maxChainCount)
+		return Identity{}, unauthenticated("the chain has %d certificates, but the limit is %d", len(chain), maxChainCount)
 	}
 	id, err := FromCertificate(chain[0], v.trust.Cluster)
 	if err != nil {
@@ -111,7 +111,7 @@ func (v *Verifier) verify(chain []*x509.Certificate, usage x509.ExtKeyUsage, at 
 	roots := v.roots.Load()
 	if roots == nil {
 		if roots = v.pinned(chain); roots == nil {
-			return Identity{}, unauthenticated("the root that the token names is not in the chain")
+			return Identity{}, unauthenticated("the certificate chain does not contain the root that the token names")
 		}
 	}
 	between := x509.NewCertPool()
@@ -157,10 +157,10 @@ func (v *Verifier) issuers(id Identity, path []*x509.Certificate) error {
 			want = kindRoot
 		}
 		if n.kind != want {
-			return unauthenticated("signed by %s, want %s", n.kind, want)
+			return unauthenticated("the certificate is signed by a CA of kind %s, but must be signed by kind %s", n.kind, want)
 		}
 		if want == kindIssuer && v.removed(n.id, c, path[i+1]) && (v.trust.Member == nil || !v.trust.Member(id)) {
-			return fault.New(fault.CodeRevoked, "%s %s is no member, and voter %s, which was removed, stands above its certificate", id.Role, id.ID.Short(), n.id.Short())
+			return fault.New(fault.CodeRevoked, "%s %s is not a member, and its certificate was issued under removed voter %s", id.Role, id.ID.Short(), n.id.Short())
 		}
 	}
 	return nil

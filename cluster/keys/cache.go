@@ -76,7 +76,7 @@ func (c *Cache) Verifying(ctx context.Context, fingerprint fsm.Digest) (*key.Ver
 		}
 		vk, err := key.Decode(b)
 		if err == nil && fsm.Digest(vk.Fingerprint()) != fingerprint {
-			err = errors.New("it has another fingerprint")
+			err = errors.New("fingerprint mismatch")
 		}
 		if err != nil {
 			return nil, 0, fault.New(fault.CodeCorrupt, "verifying key %s: %w", fingerprint, err)
@@ -107,7 +107,7 @@ func (c *Cache) blob(ctx context.Context, fingerprint fsm.Digest, kind keycache.
 	}
 	k, ok := c.registered(fingerprint)
 	if !ok {
-		return nil, fault.New(fault.CodeKeyMissing, "key %s is not one of the cluster's", fingerprint)
+		return nil, fault.New(fault.CodeKeyMissing, "key %s is not registered in the cluster", fingerprint)
 	}
 	if err := c.pull(ctx, k); err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (c *Cache) Follow(ctx context.Context) {
 				continue
 			}
 			if err := c.pull(ctx, k); err != nil {
-				c.cfg.Log.Warn("key not pulled", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "error", err)
+				c.cfg.Log.Warn("could not download key", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "error", err)
 				pause = retryPause
 			}
 		}

@@ -90,7 +90,7 @@ func Find(id fsm.VariantID) (*circuit.Variant, soundness.Profile, merkle.Kind, e
 	}
 	hash, ok := merkle.KindByName(id.Hash)
 	if !ok {
-		return nil, profile, 0, fault.New(fault.CodeField, "hash: %q, want poseidon2 or keccak", id.Hash)
+		return nil, profile, 0, fault.New(fault.CodeField, "hash: %q must be poseidon2 or keccak", id.Hash)
 	}
 	f, err := circuit.ByName(id.Family)
 	if err == nil {

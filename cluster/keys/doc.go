@@ -1,17 +1,18 @@
-// Package keys is a node's side of the replicated key cache: which keys the cluster has
-// agreed on, whether this node holds them, and how it comes by those that it lacks.
+// Package keys is a node's cache of the cluster's proving and verifying keys. It tracks which keys
+// are registered in the replicated state and which of them this node holds, and downloads the
+// missing keys.
 //
-// A key is derived once in a cluster, on the leader, and registered through Raft by the
-// digests of its two blobs. Every other node pulls the blobs chunk by chunk from its peers
-// and checks them: the chunks against the blob's digest, the verifying key against its
-// fingerprint and, part by part, against the one that the node derives itself, which takes
-// milliseconds. So no leader can have others accept proofs under a key of his own. A proving
-// key is checked where it is used.
+// The leader derives each key once, and registers the digests of its two blobs through Raft. Every
+// other node downloads the blobs in chunks from its peers. It checks the chunks against the blob's
+// digest and the verifying key against its fingerprint. It also derives the verifying key itself,
+// which takes milliseconds, and compares the two part by part. A malicious leader therefore cannot
+// make other nodes accept proofs under a key of its choice. A proving key is checked where it is
+// used.
 //
-// The node runs Follow; voters ask for verifying keys, workers for proving keys, the API
-// for coverage and for preloading. Follow runs on its caller's goroutine; each pull and each
-// derivation has one of its own, which ends with it.
+// The node runs Follow. Voters request verifying keys, workers request proving keys, and the API
+// requests coverage and preloading. Follow runs on its caller's goroutine. Each download and each
+// derivation has its own goroutine, which exits when it is done.
 //
-// What always holds: nothing incomplete or damaged is served; a key is pulled, or derived,
-// once at a time however many want it.
+// An incomplete or damaged key is never served. Concurrent requests for a key share one download
+// or derivation.
 package keys

@@ -100,17 +100,17 @@ func (c *Cache) checkVerifying(k fsm.Key, b blob) error {
 	}
 	vk, err := key.Decode(data)
 	if err != nil {
-		return fault.New(fault.CodeKeyChanged, "the cluster's verifying key of %s cannot be read by this release: %w", k.VariantID, err)
+		return fault.New(fault.CodeKeyChanged, "this version cannot read the cluster's verifying key of %s: %w", k.VariantID, err)
 	}
 	if got := fsm.Digest(vk.Fingerprint()); got != k.Fingerprint {
-		return fault.New(fault.CodeCorrupt, "the verifying key of %s has fingerprint %s, the cluster agreed on %s", k.VariantID, got, k.Fingerprint)
+		return fault.New(fault.CodeCorrupt, "the verifying key of %s has fingerprint %s, but the cluster has recorded %s", k.VariantID, got, k.Fingerprint)
 	}
 	v, err := own(vk)
 	if err != nil {
 		return err
 	}
 	if is := (fsm.VariantID{Family: v.Family, Variant: v.KeyName(), Profile: vk.Profile.Name, Hash: vk.Hash.String()}); is != k.VariantID {
-		return fault.New(fault.CodeKeyChanged, "the cluster's verifying key of %s is one of %s", k.VariantID, is)
+		return fault.New(fault.CodeKeyChanged, "the cluster's verifying key of %s is actually a key of %s", k.VariantID, is)
 	}
 	return nil
 }

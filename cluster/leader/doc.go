@@ -1,15 +1,14 @@
-// Package leader runs a term's decisions (cluster/internal/leaderstate) on a node: it gives them
-// streams, the log, the voters and a clock. Every voter has a Leader; it acts only while its node
-// leads, and starts each term from nothing but the replicated state and what the workers announce.
+// Package leader runs the leader's state machine (cluster/internal/leaderstate) on a real node. It
+// connects the state machine to worker streams, the Raft log, the voters and a clock, and makes no
+// decisions itself.
 //
-// The node (cluster/node) makes one, runs it, and calls it from the API: Submit for a
-// job, Session for each worker's stream, View for status.
+// Every voter has a Leader, which is active only while its node is the Raft leader. Each term
+// starts from only the replicated state and the workers' announcements. The node creates and runs
+// the Leader. The API calls Submit for a job, Session for each worker's stream, and View for status.
 //
-// Goroutines: Run's caller is the loop, which alone touches a term's state; everybody else
-// hands it functions. A term starts one goroutine for each question to a voter and each
-// proposal; they end with the term. A session runs on its caller's goroutine, with one that
-// reads the stream and one that writes it: it returns when the term ends, and the reader ends
-// when the stream does, after that at the latest.
-//
-// What always holds: nothing is decided here.
+// The goroutine that calls Run is the event loop. Only that goroutine accesses a term's state;
+// other goroutines send it functions to run. A term starts one goroutine for each request to a
+// voter and for each proposal, and they exit with the term. A session runs on its caller's
+// goroutine, with one reader and one writer goroutine. It returns when the term ends, and the
+// reader exits at the latest when the stream is closed after that.
 package leader

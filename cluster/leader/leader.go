@@ -64,7 +64,7 @@ func (l *Leader) lead(parent context.Context, changes *fsm.Subscriber) bool {
 			return false
 		case leads := <-l.cfg.Raft.Leadership():
 			if !leads || l.cfg.Raft.Term() != number {
-				l.cfg.Log.Info("leading no more", "term", number)
+				l.cfg.Log.Info("no longer the leader", "term", number)
 				return leads
 			}
 		case f := <-t.calls:
@@ -91,7 +91,7 @@ func (l *Leader) catchUp(ctx context.Context) (again, ok bool) {
 			if err == nil {
 				return true, true
 			}
-			l.cfg.Log.Warn("catching up as leader", "error", err)
+			l.cfg.Log.Warn("the new leader could not catch up with the log", "error", err)
 		case leads := <-l.cfg.Raft.Leadership():
 			cancel()
 			<-done
@@ -117,7 +117,7 @@ func (l *Leader) do(ctx context.Context, f func(*term)) error {
 }
 
 func errNotLeading() error {
-	return fault.New(fault.CodeNoLeader, "this node does not lead")
+	return fault.New(fault.CodeNoLeader, "this node is not the leader")
 }
 
 // While is a context that ends with ctx, and when this node leads no more: then its cause is

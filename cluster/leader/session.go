@@ -20,7 +20,7 @@ type session struct {
 }
 
 // errSlow ends a session whose worker does not read.
-var errSlow = errors.New("the worker does not read its messages")
+var errSlow = errors.New("the worker is not reading its messages")
 
 // Session serves a worker whose certificate names it, until the stream, ctx or the term
 // ends. Its error is nil if the worker went by itself.
@@ -34,7 +34,7 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 	stop := context.AfterFunc(t.ctx, func() { cancel(errNotLeading()) })
 	defer stop()
 	in := receiving(ctx, stream)
-	late := time.AfterFunc(helloTimeout, func() { cancel(fault.New(fault.CodeField, "session: no hello within %s", helloTimeout)) })
+	late := time.AfterFunc(helloTimeout, func() { cancel(fault.New(fault.CodeField, "session: no hello message within %s", helloTimeout)) })
 	first, err := next(ctx, in)
 	late.Stop()
 	if err != nil {

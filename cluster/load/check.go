@@ -33,7 +33,7 @@ func (l Line) check() error {
 	case l.Fleet != nil && l.Job == nil && l.Shed == nil:
 		err = l.Fleet.check()
 	case l.Shed == nil || l.Job != nil || l.Fleet != nil:
-		return errors.New("want one of job, fleet and shed")
+		return errors.New("expected exactly one of job, fleet and shed")
 	}
 	return errors.Join(err, within("at_ms", l.AtMS(), 0, atMax-1))
 }
@@ -41,7 +41,7 @@ func (l Line) check() error {
 func (j *Job) check() error {
 	fold(&j.Key, &j.Class, &j.Outcome)
 	if _, ok := scheduler.ClassNamed(j.Class); !ok {
-		return fmt.Errorf("class: %s, want consensus, state, pruning or transaction", plaintext.Quote(j.Class))
+		return fmt.Errorf("class: %s must be consensus, state, pruning or transaction", plaintext.Quote(j.Class))
 	}
 	if err := within("number of attempts", len(j.Attempts), 0, MaxAttempts); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (f *Fleet) check() error {
 	for i := 0; i < len(f.Devices) && err == nil; i++ {
 		d := f.Devices[i]
 		if seen[d.Name] {
-			return fmt.Errorf("device %s twice", plaintext.Quote(d.Name))
+			return fmt.Errorf("device %s is listed twice", plaintext.Quote(d.Name))
 		}
 		seen[d.Name] = true
 		err = errors.Join(named("name", d.Name), within("bytes of kernels", len(d.Kernels), 0, nameBytesMax))
@@ -86,7 +86,7 @@ func named(field, name string) error { return within("bytes of "+field, len(name
 
 func outcome(word string, known ...string) error {
 	if !slices.Contains(known, word) {
-		return fmt.Errorf("outcome: %s, want one of %s", plaintext.Quote(word), strings.Join(known, ", "))
+		return fmt.Errorf("outcome: %s must be one of %s", plaintext.Quote(word), strings.Join(known, ", "))
 	}
 	return nil
 }
@@ -100,7 +100,7 @@ func times(list ...MS) (err error) {
 
 func within[N int | int64 | uint64 | ~float64](field string, n, least, most N) error {
 	if n < least || n > most {
-		return fmt.Errorf("%s: %v, want %v to %v", field, n, least, most)
+		return fmt.Errorf("%s: %v is outside the range %v to %v", field, n, least, most)
 	}
 	return nil
 }

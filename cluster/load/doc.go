@@ -1,8 +1,7 @@
-// Package load is the format rpp-load-1: what a cluster was asked for, which devices it had, and
-// what they took (docs/formats/load.md).
+// Package load reads and writes load recordings in the format rpp-load-1 (docs/formats/load.md). A
+// recording lists the jobs that a cluster received, the devices that it had, and how long they
+// took. Leaders write the lines (cluster/internal/usage), and 'rpp-node capacity' reads them.
 //
-// Leaders write its lines (cluster/internal/usage); 'rpp-node capacity' reads them.
-//
-// Pure functions, no goroutines. What always holds: a recording has no witness, no job's name and no
-// tenant's; every number that was read is within its bounds.
+// A recording contains no witnesses, job IDs or tenant names. Every number is checked against its
+// bounds when it is read. The package has only pure functions and starts no goroutines.
 package load

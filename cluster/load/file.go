@@ -39,7 +39,7 @@ func Decode(b []byte) (*Recording, error) {
 	case h.Format == "" && err != nil && len(first) > 0 && !json.Valid(first) && plaintext.IsJSON(first):
 		// The syntax error says more than the missing format would.
 	case h.Format == "":
-		err = fmt.Errorf(`want {"format":%q}, then one JSON object a line; 'rpp-node capacity record' writes such a file`, Format)
+		err = fmt.Errorf(`expected {"format":%q}, then one JSON object per line; 'rpp-node capacity record' writes such a file`, Format)
 	case !strings.EqualFold(strings.TrimSpace(h.Format), Format):
 		err = fmt.Errorf("its format is %s", plaintext.Quote(h.Format))
 	case err == nil:
@@ -58,7 +58,7 @@ func Decode(b []byte) (*Recording, error) {
 // Append reads whole lines, in any order of time. Settle follows the last.
 func (r *Recording) Append(lines []byte) error {
 	if r.bytes += len(lines); r.bytes > MaxBytes || r.lines+bytes.Count(lines, []byte("\n")) > MaxLines {
-		return fmt.Errorf("%w: more than %d lines or %d MiB: record a shorter time, with --since and --until", ErrFormat, MaxLines, MaxBytes>>20)
+		return fmt.Errorf("%w: more than %d lines or %d MiB: record a shorter period with --since and --until", ErrFormat, MaxLines, MaxBytes>>20)
 	}
 	for text := range bytes.Lines(lines) {
 		if r.lines++; len(bytes.TrimSpace(text)) == 0 {
@@ -109,7 +109,7 @@ func strictly(line []byte, to any) error {
 		return errors.New(plaintext.ExplainJSON(err, line))
 	}
 	if len(bytes.TrimSpace(line[d.InputOffset():])) > 0 {
-		return errors.New("text follows the object: want one a line, each ended by LF or CRLF")
+		return errors.New("unexpected text after the object: expected one object per line, each ended by LF or CRLF")
 	}
 	return nil
 }

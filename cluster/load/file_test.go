@@ -41,7 +41,7 @@ func TestGolden(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	for _, c := range [][3]string{
-		{golden, "", "line 1: want"},
+		{golden, "", "line 1: expected"},
 		{"rpp-load-1", "rpp-load-2", `its format is "rpp-load-2"`},
 		{`"cells":65536`, `"cells":0`, "line 4: cells: 0"},
 		{`"cells":65536`, `"cels":1`, `unknown field "cels"`},
@@ -49,10 +49,10 @@ func TestRefusals(t *testing.T) {
 		{`"wall_ms":500`, `"wall_ms":-1`, "line 3: a time"},
 		{`"split_max":4`, `"split_max":0`, "SplitMax"},
 		{`"at_ms":6000`, `"at_ms":1800000000000`, "more than a year"},
-		{`{"shed":{"at_ms":6000,"count":3}}`, `{}`, "want one of"},
+		{`{"shed":{"at_ms":6000,"count":3}}`, `{}`, "expected exactly one of"},
 		{`3}}`, `3}`, "line 5: unexpected EOF"},
-		{"\n", "\r", "one a line"},
-		{`3}}`, `3}}` + strings.Repeat("\n", MaxLines), "record a shorter time"},
+		{"\n", "\r", "one object per line"},
+		{`3}}`, `3}}` + strings.Repeat("\n", MaxLines), "record a shorter period"},
 	} {
 		if _, err := rewritten(strings.ReplaceAll(golden, c[0], c[1])); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), c[2]) {
 			t.Errorf("%v, want %q", err, c[2])

@@ -33,7 +33,7 @@ func (r *Recording) Settle() error {
 	}
 	r.FromMS = slices.Min(append(ends, r.ToMS, cmp.Or(r.FromMS, r.ToMS)))
 	if r.ToMS-r.FromMS > MaxSpan.Milliseconds() {
-		return fmt.Errorf("%w: it lasts from %d to %d ms, more than a year", ErrFormat, r.FromMS, r.ToMS)
+		return fmt.Errorf("%w: it spans %d to %d ms, which is more than a year", ErrFormat, r.FromMS, r.ToMS)
 	}
 	return nil
 }

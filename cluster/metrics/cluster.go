@@ -12,9 +12,9 @@ type raft struct{ term, leader, commit, applied prometheus.Gauge }
 func (m *Metrics) newRaft() raft {
 	return raft{
 		term:    m.gauge("rpp_cluster_raft_term", "Raft term of this node."),
-		leader:  m.gauge("rpp_cluster_raft_leader", "1 if this node leads."),
+		leader:  m.gauge("rpp_cluster_raft_leader", "1 if this node is the leader."),
 		commit:  m.gauge("rpp_cluster_raft_commit_index", "Last log index known to be committed."),
-		applied: m.gauge("rpp_cluster_raft_applied_index", "Last log index applied here."),
+		applied: m.gauge("rpp_cluster_raft_applied_index", "Last log index that this node has applied."),
 	}
 }
 
@@ -45,16 +45,16 @@ var waitSeconds = []float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300}
 
 func (m *Metrics) newQueue() queue {
 	q := queue{
-		waiting:  m.gauges("rpp_cluster_queue_jobs", "Accepted jobs that no device has yet.", "class"),
-		running:  m.gauge("rpp_cluster_running_jobs", "Jobs on a device."),
-		leases:   m.gauge("rpp_cluster_leases", "Leases that run."),
+		waiting:  m.gauges("rpp_cluster_queue_jobs", "Number of accepted jobs that are not yet assigned to a device.", "class"),
+		running:  m.gauge("rpp_cluster_running_jobs", "Number of jobs that are assigned to a device."),
+		leases:   m.gauge("rpp_cluster_leases", "Number of active leases."),
 		oldest:   m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
-		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for the jobs that no device has yet. Divide it by the number of workers to autoscale."),
-		wait:     m.histograms("rpp_cluster_queue_wait_seconds", "From acceptance to the first grant.", waitSeconds, "class"),
-		jobs:     m.counters("rpp_cluster_jobs_total", "Jobs by what became of them.", "state"),
-		events:   m.counters("rpp_cluster_lease_events_total", "Decisions of the scheduler.", "event"),
-		receipts: m.counters("rpp_cluster_receipts_total", "Answers of voters that were asked to accept a proof.", "outcome"),
-		sessions: m.gauge("rpp_cluster_worker_sessions", "Workers whose stream is open."),
+		work:     m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs. To autoscale, divide it by the number of workers."),
+		wait:     m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
+		jobs:     m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome.", "state"),
+		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
+		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
+		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
 	}
 	for _, c := range classes {
 		q.waiting.WithLabelValues(c)
@@ -120,10 +120,10 @@ type members struct {
 
 func (m *Metrics) newMembers() members {
 	g := members{
-		gossip:   m.gauges("rpp_cluster_gossip_members", "Nodes that gossip knows, this one included. On a voter, a worker with a live session counts as alive.", "liveness"),
-		coverage: m.gauges("rpp_cluster_key_coverage_ratio", "Share of nodes that hold every current key of a family; only the leader knows, and only families that have keys are there.", "proof"),
-		voters:   m.gauge("rpp_cluster_voters", "Voters of the Raft group, by this voter."),
-		alive:    m.gauge("rpp_cluster_voters_alive", "Those of them that gossip says are alive, this one included."),
+		gossip:   m.gauges("rpp_cluster_gossip_members", "Number of nodes known through gossip, including this node. On a voter, a worker with a live session counts as alive.", "liveness"),
+		coverage: m.gauges("rpp_cluster_key_coverage_ratio", "Fraction of nodes that hold every current key of a family. Only the leader exports it, and only for families that have keys.", "proof"),
+		voters:   m.gauge("rpp_cluster_voters", "Number of voters in the Raft configuration, as this voter sees it."),
+		alive:    m.gauge("rpp_cluster_voters_alive", "Number of voters that gossip reports as alive, including this voter."),
 	}
 	for _, l := range liveness {
 		g.gossip.WithLabelValues(l)
@@ -163,10 +163,10 @@ type disk struct{ free, total, reserve, artifacts prometheus.Gauge }
 
 func (m *Metrics) newDisk() disk {
 	return disk{
-		free:      m.gauge("rpp_cluster_disk_free_bytes", "Free space of the data directory."),
+		free:      m.gauge("rpp_cluster_disk_free_bytes", "Free space on the disk of the data directory."),
 		total:     m.gauge("rpp_cluster_disk_total_bytes", "Size of the disk that the data directory is on."),
-		reserve:   m.gauge("rpp_cluster_disk_reserve_bytes", "Free space below which no job is admitted."),
-		artifacts: m.gauge("rpp_cluster_artifact_bytes", "Bytes of stored artifacts."),
+		reserve:   m.gauge("rpp_cluster_disk_reserve_bytes", "Free disk space below which new jobs are refused."),
+		artifacts: m.gauge("rpp_cluster_artifact_bytes", "Total size of the stored artifacts."),
 	}
 }
 
@@ -197,8 +197,8 @@ type request struct {
 
 func (m *Metrics) newRequest() request {
 	return request{
-		total:   m.counters("rpp_api_requests_total", "Requests by route and how they ended: ok or an error's code.", "route", "code"),
-		latency: m.histograms("rpp_api_request_latency_ms", "How long a request took, in milliseconds; streams until they end.", latencyMillis, "route"),
+		total:   m.counters("rpp_api_requests_total", "Number of requests, by route and result: ok or an error code.", "route", "code"),
+		latency: m.histograms("rpp_api_request_latency_ms", "Request duration in milliseconds. A stream is measured until it ends.", latencyMillis, "route"),
 		bodies:  m.gauge("rpp_api_body_bytes", "Bytes of request bodies held in memory."),
 	}
 }

@@ -1,9 +1,9 @@
-// Package metrics is what a node exports to Prometheus: one struct, registered by whoever
-// makes it, with a method for each thing that happens.
+// Package metrics defines the Prometheus metrics that a node exports. They are held in one struct,
+// which its creator registers, and which has a method for each event.
 //
-// Label sets are closed. A value outside its set is counted as "other"; tenants, jobs and
-// nodes are never labels. What alerts look at is exported as zero from the start. Every
-// metric is listed in docs/metrics.md, which a test compares with a live scrape.
+// Each label has a fixed set of values, and any other value is counted as "other". Tenants, jobs
+// and nodes are never labels. The series that alerts use are exported as zero from the start.
+// docs/metrics.md lists every metric, and a test compares that page with a live scrape.
 //
-// All methods may be called from any goroutine. No goroutines of its own.
+// All methods are safe for concurrent use. The package starts no goroutines.
 package metrics

@@ -55,8 +55,8 @@ func New(o Options) *Metrics {
 	m.request = m.newRequest()
 	m.assessment = m.newAssessment(o.Causes)
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
-		"When a certificate ends that this node needs, seconds since 1970; issuer is the one below the root.", "certificate")
-	m.gauges("rpp_build_info", "Always 1; the labels say what runs.", "version", "revision", "kernels").
+		"Expiry time of a certificate that this node needs, in Unix seconds. The label value issuer means the intermediate CA.", "certificate")
+	m.gauges("rpp_build_info", "Always 1. The labels identify the running build.", "version", "revision", "kernels").
 		WithLabelValues(o.Version, o.Revision, o.Kernels).Set(1)
 	return m
 }

@@ -333,16 +333,17 @@ func TestDocsAreTheScrape(t *testing.T) {
 	}
 }
 
-const preface = `# Metrics
-
-What ` + "`/metrics`" + ` shows; made from a live scrape by a test of ` + "`cluster/metrics`" + `.
-
-Label sets are closed: a value outside its set is counted as ` + "`other`" + `. Tenants, jobs and
-nodes are never labels. ` + "`proof`" + ` is a circuit family, ` + "`backend`" + ` always ` + "`plonky3`" + `, ` + "`reason`" + ` of
-a verification the verifier's code, ` + "`code`" + ` of a request ` + "`ok`" + ` or an error's code
-([api.md](api.md)).
-
-`
+const preface = "# Metrics\n" +
+	"\n" +
+	"This page lists the Prometheus metrics that a node serves at `/metrics`. A test in `cluster/metrics` generates it from a live scrape.\n" +
+	"\n" +
+	"Each label has a fixed set of values, and any other value is counted as `other`. Tenants, jobs and nodes are never labels.\n" +
+	"\n" +
+	"- `proof` is a circuit family.\n" +
+	"- `backend` is always `plonky3`.\n" +
+	"- `reason` is the verifier's error code in the metrics of verification.\n" +
+	"- `code` is `ok` or an [error code](api.md#errors) in the metrics of requests.\n" +
+	"\n"
 
 // page is docs/metrics.md.
 func page(all map[string]*dto.MetricFamily) string {
@@ -352,12 +353,12 @@ func page(all map[string]*dto.MetricFamily) string {
 	}
 	slices.Sort(names)
 	var b strings.Builder
-	b.WriteString(preface + "| metric | type | labels | what |\n|---|---|---|---|\n")
+	b.WriteString(preface + "| metric | type | labels | description |\n|---|---|---|---|\n")
 	for _, name := range names {
 		f := all[name]
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", name, strings.ToLower(f.GetType().String()), strings.Join(labelsOf(f), ", "), f.GetHelp())
 	}
-	b.WriteString("\nEdges of histograms:\n\n")
+	b.WriteString("\nThe histogram buckets have these upper bounds:\n\n")
 	for _, name := range names {
 		if h := all[name].Metric[0].Histogram; h != nil {
 			var edges []string

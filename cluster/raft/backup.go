@@ -87,7 +87,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) (index uint64, err error
 	case err != nil:
 		return 0, err
 	case size != meta.Size:
-		return 0, fault.New(fault.CodeCorrupt, "raft: a snapshot of %d bytes instead of %d", size, meta.Size)
+		return 0, fault.New(fault.CodeCorrupt, "raft: the snapshot has %d bytes, but should have %d", size, meta.Size)
 	}
 	_, err = w.Write(h.Sum(nil))
 	return meta.Index, err
@@ -146,7 +146,7 @@ func readBackup(r io.Reader) (*hraft.SnapshotMeta, []byte, error) {
 		return nil, nil, err
 	}
 	if n, _ := io.ReadFull(r, make([]byte, 1)); n > 0 {
-		return nil, nil, fmt.Errorf("%w: state: more than its %d bytes and a digest", ErrBackup, len(b.State))
+		return nil, nil, fmt.Errorf("%w: state: unexpected data after the %d bytes of state and their digest", ErrBackup, len(b.State))
 	}
 	return &hraft.SnapshotMeta{Version: hraft.SnapshotVersionMax, Index: b.Index, Term: b.Term, Size: int64(len(b.State))}, b.State, nil
 }
@@ -157,15 +157,15 @@ func readState(r io.Reader) (*Backup, error) {
 		return nil, fmt.Errorf("%w: header: %w", ErrBackup, err)
 	}
 	if string(head[:len(backupMagic)]) != backupMagic {
-		return nil, fmt.Errorf("%w: magic: not a backup", ErrBackup)
+		return nil, fmt.Errorf("%w: magic: not a backup file", ErrBackup)
 	}
 	b := head[len(backupMagic):]
 	if v := binary.LittleEndian.Uint32(b); v != backupVersion {
-		return nil, fmt.Errorf("%w: version: %d, this release reads %d", ErrBackup, v, backupVersion)
+		return nil, fmt.Errorf("%w: version: %d, but this program reads version %d", ErrBackup, v, backupVersion)
 	}
 	index, term, size := binary.LittleEndian.Uint64(b[4:]), binary.LittleEndian.Uint64(b[12:]), binary.LittleEndian.Uint64(b[20:])
 	if size > SnapshotBytesMax {
-		return nil, fmt.Errorf("%w: size: %d bytes, at most %d", ErrBackup, size, SnapshotBytesMax)
+		return nil, fmt.Errorf("%w: size: %d bytes, but the limit is %d", ErrBackup, size, SnapshotBytesMax)
 	}
 	// From a pipe, the buffer grows with the bytes that arrive, not with the size in the header.
 	whole := bytes.NewBuffer(bytes.Clone(head))
@@ -199,7 +199,7 @@ func copyState(w io.Writer, r io.Reader, head []byte, size int64) error {
 	case err != nil:
 		return fmt.Errorf("%w: state: %w", ErrBackup, err)
 	case found != size+blake3Bytes:
-		return fmt.Errorf("%w: state: %d bytes and a digest expected, %d bytes found", ErrBackup, size, found)
+		return fmt.Errorf("%w: state: expected %d bytes and a digest, but found %d bytes", ErrBackup, size, found)
 	case !bytes.Equal(h.Sum(nil), digest.Bytes()):
 		return fmt.Errorf("%w: digest: the file is damaged", ErrBackup)
 	}

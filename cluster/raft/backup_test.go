@@ -112,10 +112,10 @@ func TestBackupRefused(t *testing.T) {
 			r    io.Reader
 		}{
 			{"magic", bytes.NewReader(change(0, 'x'))},
-			{"version: 2, this release reads 1", bytes.NewReader(change(8, 2))},
+			{"version: 2, but this program reads version 1", bytes.NewReader(change(8, 2))},
 			{"digest", bytes.NewReader(change(12, 6))},
 			{"digest", bytes.NewReader(change(37, 'x'))},
-			{"size: 268435457 bytes, at most", bytes.NewReader(large)},
+			{"size: 268435457 bytes, but the limit is", bytes.NewReader(large)},
 			{"state", bytes.NewReader(append(bytes.Clone(good), 0))},
 			{"header", bytes.NewReader(nil)},
 			{"a later version", bytes.NewReader(file(5, 1, "v2\none"))},

@@ -40,7 +40,9 @@ func newBridge(c *contacts, conf *Config) *bridge {
 		}
 		return 0 // it has just begun
 	}
-	doubt := func(err error) { conf.Log.Error("the leader's entries are not acknowledged", "error", err) }
+	doubt := func(err error) {
+		conf.Log.Error("this voter refuses to acknowledge the leader's entries", "error", err)
+	}
 	return &bridge{
 		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
 		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},

@@ -138,9 +138,9 @@ func (c *Config) fill() error {
 	}
 	switch {
 	case c.Machine == nil || c.Logs == nil || c.Stable == nil || c.Snapshots == nil:
-		return errors.New("raft: a machine and all three stores are needed")
+		return errors.New("raft: a state machine and all three stores are required")
 	case (c.Transport == nil) == (c.Stream == nil):
-		return errors.New("raft: either a transport or a stream is needed")
+		return errors.New("raft: either a transport or a stream is required")
 	}
 	if c.Transport != nil {
 		if _, ok := c.Transport.(hraft.WithPreVote); !ok {
@@ -151,7 +151,7 @@ func (c *Config) fill() error {
 		return err
 	}
 	if len(c.Bootstrap) > ServerCountMax {
-		return fmt.Errorf("raft: %d servers, at most %d", len(c.Bootstrap), ServerCountMax)
+		return fmt.Errorf("raft: %d servers, but the limit is %d", len(c.Bootstrap), ServerCountMax)
 	}
 	for _, s := range c.Bootstrap {
 		if err := checkName(s.ID, s.Address); err != nil {
@@ -167,7 +167,7 @@ func (c *Config) fill() error {
 func checkName(id, address string) error {
 	for _, s := range []string{id, address} {
 		if s == "" || len(s) > NameBytesMax {
-			return fmt.Errorf("raft: id or address %q: 1 to %d bytes", s, NameBytesMax)
+			return fmt.Errorf("raft: ID or address %q must have 1 to %d bytes", s, NameBytesMax)
 		}
 	}
 	return nil

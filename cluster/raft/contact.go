@@ -58,14 +58,14 @@ func newContacts(t hraft.Transport, c *Config, failed func() bool) *contacts {
 
 func (c *contacts) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
 	if !isHeartbeat(req) && c.awaitLife(id, to, heartbeat(req.RPCHeader, req.Term)) && !c.serves(id, req.Term) {
-		return errors.New("this member does not lead the follower any more")
+		return errors.New("this member is no longer the follower's leader")
 	}
 	return c.send(id, to, req, resp)
 }
 
 func (c *contacts) InstallSnapshot(id hraft.ServerID, to hraft.ServerAddress, req *hraft.InstallSnapshotRequest, resp *hraft.InstallSnapshotResponse, data io.Reader) error {
 	if c.awaitLife(id, to, heartbeat(req.RPCHeader, req.Term)) {
-		return errors.New("the follower was silent; a newer snapshot may have replaced this one")
+		return errors.New("the follower was unreachable; a newer snapshot may have replaced this snapshot")
 	}
 	if c.stall.hasResigned(req.Term) {
 		return errResigned

@@ -1,44 +1,54 @@
-// Package raft runs one member of the cluster's log: hashicorp/raft with our rules about
-// errors, faults, membership and shutdown. The node (cmd/rpp-node and the packages that it is built from)
-// opens one; the state machine that it drives is a Machine, its stores come from
-// store/raftlog, its network is either a raft transport or a Stream of authenticated
-// connections. Nothing outside this package and store/raftlog imports the library.
+// Package raft runs one member of the cluster's replicated log. It wraps hashicorp/raft and adds
+// this project's rules for errors, faults, membership and shutdown.
 //
-// What always holds:
+// The node opens one member. The member drives a Machine and uses the stores of store/raftlog. Its
+// network is either a Raft transport or a Stream of authenticated connections. Only this package
+// and store/raftlog import the library.
 //
-//   - Every answer of Apply is one of three: applied here (nil), certainly not in the log
-//     (ErrNotLeader, ErrBusy, ErrTooBig, ErrClosed), or unknown (ErrUncertain: it may commit
-//     later). Whoever gets ErrUncertain repeats the command, which therefore has to be
+// # Invariants
+//
+//   - Apply has three possible outcomes. The command was applied on this node (nil), it is certainly
+//     not in the log (ErrNotLeader, ErrBusy, ErrTooBig, ErrClosed), or it may still commit later
+//     (ErrUncertain). After ErrUncertain the caller repeats the command, so commands must be
 //     idempotent.
-//   - A store that fails or lies stops this member. The library would panic, taking the
-//     process with it, or go on; instead the goroutine that met the fault ends, OnFault is
-//     told once, no further entry reaches the Machine, and every call answers ErrFaulted. The
-//     node then stops, and wipes and rejoins as a non-voter if the error is ErrCorrupt. The
-//     same for a store that is found damaged by Open: the member never campaigns.
-//   - A leader whose Disk is stalled steps down if the other voters can go on without it, and
-//     a stalled member does not campaign (stall.go). Slow votes lengthen the election timeout
+//   - If a store fails or returns wrong data, this member stops. The library would either panic,
+//     which ends the process, or continue. Instead, the goroutine that found the fault exits, OnFault
+//     is called once, no further entry reaches the Machine, and every call returns ErrFaulted. The
+//     node then stops. If the error is ErrCorrupt, it wipes its log and rejoins as a non-voter. The
+//     same applies if Open finds a damaged store: the member never starts an election.
+//   - A leader with a stalled Disk steps down if the other voters can continue without it, and a
+//     stalled member does not start elections (stall.go). Slow votes lengthen the election timeout
 //     (election.go).
-//   - A change of membership is refused if the voters that answer now would not be a majority
-//     of the voters afterwards.
-//   - The leader of a term reads only what it may: ReadBarrier proves leadership and waits for
-//     everything acknowledged before it.
+//   - A membership change is refused if the voters that are reachable now would not form a majority
+//     afterwards.
+//   - ReadBarrier makes a leader's reads current: it confirms leadership, and waits until all
+//     previously acknowledged entries are applied.
 //
-// Two habits of the library would leave a majority without a way to commit, and are mended by
-// the transports that it is given: it rests for long before it tries a follower again that
-// has come back (contact.go), and a follower refuses what follows its snapshot once an answer
-// was lost (bridge.go).
+// # Workarounds
 //
-// Dead members and new ones are the pilot's business: a small reconciler on the leader, a
-// pure function of what is known. raft-autopilot was tried for it and fits badly: it asks
-// every server for statistics by RPC although the leader's own heartbeats carry what is
-// needed (last contact, last index); it mixes injected and real time; it forgets members that
-// the application does not list, which a leader that has just started does not; and it may
-// remove several servers in one round, where we want to see each removal committed first.
+// Two behaviours of the library could leave a majority unable to commit, so this package wraps the
+// transport to correct them. The library backs off for a long time before it retries a follower
+// that has recovered (contact.go). And after a lost response, a follower refuses the entries that
+// follow its snapshot (bridge.go).
 //
-// Goroutines: the library's (one main loop, one for the Machine, one for snapshots, and on
-// the leader two for each peer), the network transport's listener and one for each accepted
-// connection, one that passes on what comes in, one for each call in flight, the pilot's, and
-// one that supervises the leadership.
-// All have ended when Close returns; after a fault, calls that the library will never answer
-// keep theirs.
+// # Autopilot
+//
+// The autopilot removes dead members and promotes new members. It is a small reconciler on the
+// leader, and its decisions are a pure function of the known state. The raft-autopilot library is
+// not used, for these reasons:
+//
+//   - It requests statistics from every server by RPC, although the leader's heartbeats already
+//     provide the last contact and the last index.
+//   - It mixes injected time with real time.
+//   - It forgets members that the application does not list, and a leader that has just started
+//     does not list all members.
+//   - It can remove several servers in one round, but each removal should be committed first.
+//
+// # Goroutines
+//
+// The library runs a main loop, one goroutine for the Machine, one for snapshots, and on the leader
+// two for each peer. The network transport has one for its listener and one for each accepted
+// connection. This package adds one that forwards incoming requests, one for each call in progress,
+// one for the autopilot and one that supervises leadership. All have exited when Close returns,
+// except that after a fault, a call that the library never answers keeps its goroutine.
 package raft

@@ -12,17 +12,17 @@ import (
 
 // What went wrong. Errors of calls are *fault.Error that wrap one of these.
 var (
-	ErrNotLeader   = errors.New("this node is not the leader")                 // see NotLeaderError
-	ErrUncertain   = errors.New("the command may or may not take effect")      // repeat it
-	ErrBusy        = errors.New("the leader did not take the command in time") // it takes no effect
+	ErrNotLeader   = errors.New("this node is not the leader")                   // see NotLeaderError
+	ErrUncertain   = errors.New("the command may or may not take effect")        // repeat it
+	ErrBusy        = errors.New("the leader did not accept the command in time") // it takes no effect
 	ErrTooBig      = errors.New("the command is too long")
-	ErrLastVoter   = errors.New("the voters that answer would be no majority")
+	ErrLastVoter   = errors.New("the reachable voters would not form a majority")
 	ErrNotCaughtUp = errors.New("the server has not caught up with the log")
 	ErrNoServer    = errors.New("no such server")
 	ErrBackup      = errors.New("not a usable backup")
 	ErrNothing     = errors.New("there is nothing to save yet")
 	ErrClosed      = errors.New("raft is closed")
-	ErrFaulted     = errors.New("raft has stopped: its store or its machine failed")
+	ErrFaulted     = errors.New("raft has stopped, because its store or its state machine failed")
 	ErrCorrupt     = errors.New("the raft store is damaged") // wipe, and rejoin as a non-voter
 )
 
@@ -32,9 +32,9 @@ type NotLeaderError struct{ ID, Address string }
 
 func (e *NotLeaderError) Error() string {
 	if e.ID == "" {
-		return ErrNotLeader.Error() + ", and none is known"
+		return ErrNotLeader.Error() + ", and no leader is known"
 	}
-	return fmt.Sprintf("%v: it is %s at %s", ErrNotLeader, e.ID, e.Address)
+	return fmt.Sprintf("%v: the leader is %s at %s", ErrNotLeader, e.ID, e.Address)
 }
 
 // Is makes errors.Is(err, ErrNotLeader) true.

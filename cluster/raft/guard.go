@@ -105,7 +105,7 @@ func (l guardedLogs) LastIndex() (uint64, error) {
 func (l guardedLogs) GetLog(index uint64, log *hraft.Log) error {
 	err := l.LogStore.GetLog(index, log)
 	if err == nil && log.Index != index {
-		err = &OpenError{Step: "reading the log", Corrupt: true, Err: errors.New("an entry carries another's index")}
+		err = &OpenError{Step: "reading the log", Corrupt: true, Err: errors.New("a log entry has the wrong index")}
 	}
 	if errors.Is(err, hraft.ErrLogNotFound) {
 		if !l.lost(index) {

@@ -96,7 +96,7 @@ func (n *Node) addNonvoter(ctx context.Context, id, address string) error {
 		return nil
 	}
 	if !member && len(n.Servers()) >= ServerCountMax {
-		return fault.New(fault.CodeTooBig, "raft: %d members, at most %d", ServerCountMax, ServerCountMax)
+		return fault.New(fault.CodeTooBig, "raft: the cluster has %d members, and the limit is %d", ServerCountMax, ServerCountMax)
 	}
 	return n.change(ctx, func(d time.Duration) hraft.IndexFuture {
 		return n.raft.AddNonvoter(hraft.ServerID(id), hraft.ServerAddress(address), 0, d)
@@ -197,7 +197,7 @@ func (n *Node) mayLose(ctx context.Context, id string) error {
 // successor finds the voter that answers and whose log goes furthest, or the one that is
 // named if it answers. The library would wait for a silent one.
 func (n *Node) successor(ctx context.Context, id string) (s Server, err error) {
-	refusal := fault.New(fault.CodeUnreachable, "transfer of leadership: %s does not answer", cmp.Or(id, "another voter"))
+	refusal := fault.New(fault.CodeUnreachable, "leadership transfer: %s does not respond", cmp.Or(id, "another voter"))
 	err = n.soon(ctx, refusal, func(members []Member, up map[string]bool) bool {
 		last := uint64(0)
 		for _, m := range members {
@@ -268,7 +268,7 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 		return nil
 	}
 	if s, ok := n.server(id); id != "" && !(ok && s.Voter) {
-		return fault.New(fault.CodeNoMember, "%w with a vote: %s", ErrNoServer, id)
+		return fault.New(fault.CodeNoMember, "%w among the voters: %s", ErrNoServer, id)
 	}
 	n.contacts.end.hurry(1) // the library has one election's time to bring the successor up to date
 	defer n.contacts.end.hurry(-1)
@@ -280,7 +280,7 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 		return answer{err: n.raft.LeadershipTransferToServer(hraft.ServerID(s.ID), hraft.ServerAddress(s.Address)).Error()}
 	})
 	if err != nil && a.err != nil && !errors.Is(err, ErrNotLeader) {
-		return fault.New(fault.CodeUnreachable, "%w", fmt.Errorf("transfer of leadership: %w", a.err))
+		return fault.New(fault.CodeUnreachable, "%w", fmt.Errorf("leadership transfer: %w", a.err))
 	}
 	return err
 }

@@ -78,7 +78,7 @@ func (n *Node) start() error {
 	if len(c.Bootstrap) > 0 {
 		err := hraft.BootstrapCluster(c.library(), logs, stable, snapshots, n.contacts, c.bootstrap())
 		if err != nil && !errors.Is(err, hraft.ErrCantBootstrap) {
-			return n.openError("writing the first configuration", err)
+			return n.openError("writing the initial configuration", err)
 		}
 	}
 	transport := newBridge(n.contacts, &c)

@@ -31,7 +31,7 @@ func (p *Pilot) fill() error {
 	orElse(&p.DeadAfter, 10*time.Minute)
 	orElse(&p.VotersMin, 3)
 	if p.Liveness == nil {
-		return errors.New("raft: a pilot needs to be told who is alive")
+		return errors.New("raft: autopilot requires a source of member liveness")
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (p *Pilot) decide(v view) action {
 		if m.Voter && (voters-1 < p.VotersMin || !keepsMajority(v.members, m.ID, up)) {
 			continue
 		}
-		return action{remove: m.ID, reason: fmt.Sprintf("silent for %v", v.now.Sub(since).Round(time.Second))}
+		return action{remove: m.ID, reason: fmt.Sprintf("unreachable for %v", v.now.Sub(since).Round(time.Second))}
 	}
 	for _, m := range v.members {
 		since, stable := v.stableSince[m.ID]
@@ -172,13 +172,13 @@ func (p *Pilot) act(ctx context.Context, n *Node, a action) {
 	defer cancel()
 	switch {
 	case a.remove != "":
-		n.conf.Log.Warn("pilot removes a member", "id", a.remove, "reason", a.reason)
+		n.conf.Log.Warn("autopilot removes a member", "id", a.remove, "reason", a.reason)
 		err = n.Remove(ctx, a.remove)
 	case a.promote != "":
-		n.conf.Log.Info("pilot gives a member its vote", "id", a.promote, "reason", a.reason)
+		n.conf.Log.Info("autopilot promotes a member to voter", "id", a.promote, "reason", a.reason)
 		err = n.exclusive(ctx, func() error { return n.promote(ctx, a.promote) })
 	}
 	if err != nil {
-		n.conf.Log.Warn("pilot: the change was not made", "error", err)
+		n.conf.Log.Warn("autopilot could not change the membership", "error", err)
 	}
 }

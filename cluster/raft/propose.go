@@ -15,7 +15,7 @@ import (
 // effect, now or later; after any other error it does not.
 func (n *Node) Apply(ctx context.Context, data []byte) (index uint64, result any, err error) {
 	if len(data) > EntryBytesMax {
-		return 0, nil, fault.New(fault.CodeTooBig, "%w: %d bytes, at most %d", ErrTooBig, len(data), EntryBytesMax)
+		return 0, nil, fault.New(fault.CodeTooBig, "%w: %d bytes, but the limit is %d", ErrTooBig, len(data), EntryBytesMax)
 	}
 	data = bytes.Clone(data)
 	a, err := n.ask(ctx, true, func() answer {

@@ -33,7 +33,7 @@ func Plant(s Seed) error {
 	case len(list) > 0:
 		return errors.New("raft: the stores are not empty")
 	case s.Index == 0:
-		return errors.New("raft: a state without an index")
+		return errors.New("raft: the state has no log index")
 	}
 	c := Config{Bootstrap: []Server{s.Server}}
 	sink, err := s.Snapshots.Create(hraft.SnapshotVersionMax, s.Index, max(s.Term, 1), c.bootstrap(), s.Index, nil)

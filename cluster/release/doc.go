@@ -1,11 +1,13 @@
-// Package release decides when a proof may become visible: not before a quorum of voters
-// has stored it, verified it against the job in its own state machine, and signed so.
+// Package release decides when a proof may be published to clients. First, a quorum of voters must
+// each store the proof, verify it against the job in their own state machine, and sign a receipt.
 //
-// Three state machines without I/O say so, for nodes, bubble tests and the simulator alike. Submit
-// orders what comes before a job is accepted; a Voter's Ballot signs for a proof; Gather is the
-// leader's side: whom to ask, and what the answers amount to.
+// The package has three state machines without I/O, which real nodes, virtual-time tests and the
+// simulator all use. Submit orders the steps before a job is accepted. A Voter's Ballot signs the
+// receipt for a proof. Gather runs on the leader: it chooses the voters to ask and evaluates their
+// answers.
 //
-// What always holds: a decision to release carries receipts of distinct voters, at least
-// a quorum of them, and at least one that was not given by the node that assembled the
-// proof if there is another. Voter.Receipt has the only goroutine, which ends before it returns.
+// A decision to release has receipts from at least a quorum of distinct voters. If there is a voter
+// other than the node that assembled the proof, at least one receipt comes from such a voter.
+//
+// Voter.Receipt starts the only goroutine, which exits before the method returns.
 package release

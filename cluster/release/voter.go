@@ -27,7 +27,7 @@ func (r *Rejection) Error() string { return r.Code + ": " + r.Reason }
 // Check refuses a question from another node whose file is not what its digest says.
 func (a Ask) Check() error {
 	if got := fsm.Digest(blake3.Sum256(a.File)); got != a.Digest {
-		return fault.New(fault.CodeCorrupt, "the proof file has digest %s, announced was %s", got, a.Digest)
+		return fault.New(fault.CodeCorrupt, "the proof file has digest %s, but %s was announced", got, a.Digest)
 	}
 	return nil
 }
@@ -56,7 +56,7 @@ var ErrPending = errors.New("release: the proof is not yet stored and verified")
 func (v Voter) Open(s *fsm.State, ask Ask) (*Ballot, error) {
 	j, ok := s.Job(ask.Job)
 	if !ok || !j.Live() && j.State != fsm.Released {
-		return nil, fault.New(fault.CodeNoJob, "this voter knows no job %s that wants a proof", ask.Job)
+		return nil, fault.New(fault.CodeNoJob, "this voter has no job %s that is waiting for a proof", ask.Job)
 	}
 	return &Ballot{Job: j, voter: v, claim: Claim(s.Cluster(), j, ask.Digest, v.Build), stored: ErrPending, verified: ErrPending}, nil
 }
@@ -89,5 +89,5 @@ func CheckReceipt(s *fsm.State, ask Ask, r fsm.Receipt) error {
 			return nil
 		}
 	}
-	return fault.New(fault.CodeReceipts, "voter %s: the signature of its receipt does not verify", r.Voter)
+	return fault.New(fault.CodeReceipts, "the receipt of voter %s has an invalid signature", r.Voter)
 }

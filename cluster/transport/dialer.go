@@ -20,14 +20,14 @@ type Want func(identity.Identity) error
 func WantNode(id identity.NodeID) Want {
 	return func(got identity.Identity) error {
 		if got.ID != id {
-			return fault.New(fault.CodeUnreachable, "node %s answered, not %s", got.ID.Short(), id.Short())
+			return fault.New(fault.CodeUnreachable, "connected to node %s, but expected node %s", got.ID.Short(), id.Short())
 		}
 		return nil
 	}
 }
 
 // ErrRole says that a node of another role answered.
-var ErrRole = errors.New("another kind of node is there")
+var ErrRole = errors.New("the node at this address has the wrong role")
 
 // WantRole wants a node of one of the roles.
 func WantRole(roles ...identity.Role) Want {
@@ -37,7 +37,7 @@ func WantRole(roles ...identity.Role) Want {
 	}
 	return func(got identity.Identity) error {
 		if !slices.Contains(roles, got.Role) {
-			return fault.New(fault.CodeUnreachable, "%w: a %s answered, want a %s", ErrRole, got.Role, strings.Join(names, " or a "))
+			return fault.New(fault.CodeUnreachable, "%w: it is a %s, but must be a %s", ErrRole, got.Role, strings.Join(names, " or a "))
 		}
 		return nil
 	}
@@ -128,7 +128,7 @@ func (d *Dialer) config(protocol string, want Want) *tls.Config {
 		InsecureSkipVerify: true,
 		VerifyConnection: func(s tls.ConnectionState) error {
 			if s.NegotiatedProtocol != protocol {
-				return fault.New(fault.CodeUnreachable, "it does not speak %s", protocol)
+				return fault.New(fault.CodeUnreachable, "the node does not support the protocol %s", protocol)
 			}
 			id, err := d.cfg.Verifier.Server(s.PeerCertificates)
 			if err != nil {

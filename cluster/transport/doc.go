@@ -1,23 +1,24 @@
-// Package transport is the one TLS 1.3 port of a node, and the way to those of others.
-// ALPN tells what a connection is for: Raft's streams, a Relay, or the API's HTTP, which is
-// also what a client without ALPN gets. cluster/raft
-// takes RaftLayer, the API takes HTTP, NewServer and PeerOf, and whoever calls another
-// node takes Dialer.
+// Package transport provides a node's single TLS 1.3 listener, and the dialer for connections to
+// other nodes.
 //
-// What always holds:
+// ALPN selects the protocol of a connection: Raft, a Relay, or HTTP for the API. A client without
+// ALPN gets HTTP. cluster/raft uses RaftLayer. The API uses HTTP, NewServer and PeerOf. Code that
+// calls another node uses Dialer.
 //
-//   - Both sides are verified against the cluster's roots by package identity: by URI
-//     names, never by DNS names or addresses. Sessions are not resumed, so that every
-//     connection asks whether its peer was revoked.
-//   - Without a certificate, or with one that has ended, a client gets through to HTTP only,
-//     as Anonymous, for a short time; without a voter's, nobody gets to Raft.
-//   - Connections are bounded (limits.go): those in their handshake, of which the one that
-//     has waited longest makes way for a new one; those of one peer; and all together.
-//   - A new certificate is used from the next handshake on, and calls go over new
-//     connections then. A connection ends with the certificates that it was opened with:
-//     PeerOf knows nobody any more, and CloseEnded closes it.
+// Invariants:
 //
-// Listener and dialer below TLS come in by constructor. The goroutines are the Listener's:
-// one accepts, one for each handshake, two for each relayed connection; all have ended when Close returns. Accepted
-// connections belong to whoever accepted them.
+//   - Package identity verifies both sides against the cluster's root certificates. It uses URI
+//     names, never DNS names or addresses. TLS sessions are not resumed, so every connection checks
+//     whether its peer was revoked.
+//   - A client with no certificate or an expired certificate can use only HTTP, as Anonymous and for
+//     a short time. Raft requires a voter's certificate.
+//   - Connections are limited (limits.go) per peer, in total, and during the handshake. If too many
+//     handshakes are in progress, the oldest is closed to make room for a new one.
+//   - A new certificate is used from the next handshake on, and later calls use new connections. A
+//     connection is valid only until the certificates that opened it expire. After that, PeerOf
+//     returns no identity and CloseEnded closes the connection.
+//
+// The underlying listener and dialer are injected. The Listener has one goroutine that accepts
+// connections, one for each handshake and two for each relayed connection. All have exited when
+// Close returns. The caller that accepts a connection owns it.
 package transport

@@ -56,13 +56,13 @@ func (p *peers) admit(c *conn) error {
 	}
 	switch {
 	case p.count >= limit:
-		return fmt.Errorf("%d connections are open, the limit", p.count)
+		return fmt.Errorf("the limit of %d open connections is reached", p.count)
 	case anonymous && p.anonymous >= p.limits.Anonymous:
-		return fmt.Errorf("%d connections without a certificate are open, the limit", p.anonymous)
+		return fmt.Errorf("the limit of %d open connections without a certificate is reached", p.anonymous)
 	case mine >= perPeer:
-		return fmt.Errorf("%d connections of this peer are open, the limit", mine)
+		return fmt.Errorf("this peer has reached its limit of %d open connections", mine)
 	case role == identity.Validator && (2*p.tenants.Held(tenant) >= p.tenants.Size || !p.tenants.Take(tenant, 1)):
-		return fmt.Errorf("%d connections of tenant %s are open, and %d of all tenants: the limit", p.tenants.Held(tenant), tenant, p.tenants.Used())
+		return fmt.Errorf("the connection limit is reached: %d are open for tenant %s, and %d for all tenants", p.tenants.Held(tenant), tenant, p.tenants.Used())
 	}
 	if p.open[key] == nil {
 		p.open[key] = map[*conn]struct{}{}

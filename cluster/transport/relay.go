@@ -110,7 +110,7 @@ func splice(ctx context.Context, a, b net.Conn) {
 // askRelay asks the voter on a connection for a tunnel to address.
 func askRelay(ctx context.Context, c *tls.Conn, address string) error {
 	if len(address) > math.MaxUint8 {
-		return fmt.Errorf("the address has %d bytes, at most %d can be relayed", len(address), math.MaxUint8)
+		return fmt.Errorf("the address has %d bytes, but the relay's limit is %d", len(address), math.MaxUint8)
 	}
 	stop := context.AfterFunc(ctx, func() { c.NetConn().Close() })
 	defer stop()

@@ -48,7 +48,7 @@ func (w *Worker) measure(d *workerstate.Device, sample string) float64 {
 	defer cancel()
 	rate, err := w.cfg.Devices[d.Index].Calibrate(ctx, sample)
 	if err != nil {
-		w.cfg.Log.Warn("device not calibrated", "target", "plonky3", "device", d.Name, "family", sample, "error", err)
+		w.cfg.Log.Warn("could not calibrate the device", "target", "plonky3", "device", d.Name, "family", sample, "error", err)
 		return 0
 	}
 	w.cfg.Log.Info("device calibrated", "target", "plonky3", "device", d.Name, "family", sample, "cells_per_second", rate)

@@ -34,7 +34,7 @@ func (w *Worker) call(p *part) func() (links []Link, unreached []uint32, err err
 			if len(p.conductor) > 0 { // while the inputs took their time
 				return []Link{<-p.conductor}, nil, nil
 			}
-			return nil, nil, &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the conductor has not called"}
+			return nil, nil, &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not connect"}
 		}
 	}
 	count := max(len(p.Crew.GetSeats())-1, 0)
@@ -147,7 +147,7 @@ func (w *Worker) seat(ctx context.Context, caller [32]byte, f workerstate.Fence)
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil, fault.New(fault.CodeNoLease, "this worker has no seat %s in a proof that the caller conducts", f)
+			return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates", f)
 		}
 	}
 }

@@ -1,27 +1,25 @@
-// Package worker proves parts for the cluster's leader on the devices of one process
-// (docs/worker.md).
+// Package worker runs a worker: it receives parts of jobs from the cluster's leader and proves them on its
+// devices (docs/worker.md).
 //
-// A Worker keeps one session with whoever leads, over which it is granted parts: each
-// waits in the queue of its device while its witness and key are fetched, is proved, and
-// is reported until the leader has taken the report. A part is worked on only under a
-// lease: one that has not been renewed by its deadline is given up, so a worker that is
-// cut off stops by itself. A session that breaks is opened again, and the leader then says
-// which of the parts go on, under which fences.
+// A Worker keeps one session with the current leader, which grants parts over that session. Each part waits
+// in its device's queue while its witness and key are fetched. The part is then proved, and the report is
+// repeated until the leader has accepted it.
 //
-// The node's command calls it. Run owns all goroutines, and all have ended when it
-// returns:
+// A worker works on a part only while it holds the lease. It abandons a part whose lease is not renewed in
+// time, so a worker that is cut off from the leader stops by itself. If the session breaks, the worker opens
+// a new session, and the leader says which parts continue and with which fences. A witness is overwritten
+// as soon as its part ends, regardless of the outcome.
 //
-//	session    one that opens sessions and receives; while one is open, one that sends
-//	           and one that beats
-//	leases     one that gives parts up whose deadline has passed
-//	devices    one for each task that runs, and one for each that tells it of the next
-//	fetches    one for each part that waits for its witness or key
+// Run owns all goroutines, and they have all exited when it returns:
 //
-// The books (cluster/internal/workerstate) decide. They are guarded by one mutex, which is held for a few
-// instructions and never across anything that waits. The goroutine that beats takes no
-// part in that: it sends a snapshot that every change of the books leaves behind, so
-// neither work nor locks delay a heartbeat. Devices run in processes of their own
-// (cluster/worker/child), with a lower priority than this one.
+//	session    one that opens sessions and receives; while a session is open, one that
+//	           sends messages and one that sends heartbeats
+//	leases     one that abandons parts whose lease has expired
+//	devices    one for each running task, and one for each that announces the next task to its device
+//	fetches    one for each part that is waiting for its witness or key
 //
-// What always holds: a witness is overwritten as soon as its part ends, however it ends.
+// The state machine in cluster/internal/workerstate makes the decisions. One mutex guards it. The mutex is
+// held only briefly, and never during a blocking call. The heartbeat goroutine does not use the mutex: it
+// sends a snapshot that is published after every change, so neither work nor locks can delay a heartbeat.
+// Devices run in child processes (cluster/worker/child) with a lower priority than the worker.
 package worker

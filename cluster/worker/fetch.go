@@ -49,11 +49,11 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 	}
 	if len(b) > circuit.MaxWitnessBytes {
 		clear(b)
-		return nil, fault.New(fault.CodeTooBig, "witness: %d bytes, at most %d", len(b), circuit.MaxWitnessBytes)
+		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", len(b), circuit.MaxWitnessBytes)
 	}
 	if d := blake3.Sum256(b); d != p.Spec.Witness {
 		clear(b)
-		return nil, fault.New(fault.CodeCorrupt, "witness: what arrived has digest %x, want %x", d, p.Spec.Witness)
+		return nil, fault.New(fault.CodeCorrupt, "witness: the received data has digest %x, but expected %x", d, p.Spec.Witness)
 	}
 	return b, nil
 }
@@ -64,7 +64,7 @@ func (w *Worker) key(p *part) ([]byte, error) {
 		return nil, fmt.Errorf("key: %w", err)
 	}
 	if len(b) > device.MaxKeyBytes {
-		return nil, fault.New(fault.CodeTooBig, "key: %d bytes, at most %d", len(b), device.MaxKeyBytes)
+		return nil, fault.New(fault.CodeTooBig, "key: has %d bytes, but the limit is %d", len(b), device.MaxKeyBytes)
 	}
 	return b, nil
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // errSilent ends a session whose leader has said nothing for the length of a lease.
-var errSilent = errors.New("worker: the leader is silent")
+var errSilent = errors.New("worker: the leader has stopped responding")
 
 // sessions opens one session after another.
 func (w *Worker) sessions() {

@@ -64,7 +64,7 @@ type Worker struct {
 // New makes a worker. Run sets it going.
 func New(cfg Config) (*Worker, error) {
 	if len(cfg.Devices) == 0 || len(cfg.Devices) > workerstate.MaxDevices {
-		return nil, fmt.Errorf("worker: %d devices, want 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
+		return nil, fmt.Errorf("worker: got %d devices, but expected 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
 	}
 	c := workerstate.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Shares: cfg.Peers != nil, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
 	if c.Cost == nil {

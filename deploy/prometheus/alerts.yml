@@ -9,8 +9,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.proof }} proofs take long"
-          description: "The 95th percentile of the time to make a {{ $labels.proof }} proof is {{ $value | humanize }} ms; 5500 ms are allowed."
+          summary: "{{ $labels.proof }} proofs are slow"
+          description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms."
           runbook_url: docs/runbook.md#latency-spike
       - alert: RppTamperedProofAccepted
         expr: |
@@ -21,7 +21,7 @@ groups:
           severity: critical
         annotations:
           summary: "a tampered proof was accepted"
-          description: "{{ $labels.instance }} has accepted what was tampered with. No proof of that time can be relied on until it is known why."
+          description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
           runbook_url: docs/runbook.md#tamper-acceptance
       - alert: RppProverFailing
         expr: |
@@ -30,8 +30,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "proofs fail, and none has been made since"
-          description: "The last thing that any prover of the cluster did was to fail, and no proof has followed."
+          summary: "proving is failing"
+          description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since."
           runbook_url: docs/runbook.md#prover-failures
       - alert: RppJobsWait
         expr: |
@@ -40,7 +40,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a job waits for its proof"
+          summary: "a job has waited too long for its proof"
           description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old."
           runbook_url: docs/runbook.md#jobs-wait
       - alert: RppNodeUnreachable
@@ -51,7 +51,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
-          description: "{{ $labels.instance }} is down, or does not accept the certificate that Prometheus shows. No other alert can tell of this node."
+          description: "{{ $labels.instance }} is down, or does not accept the client certificate of Prometheus. No other alert can report on this node."
           runbook_url: docs/runbook.md#a-node-is-unreachable
       - alert: RppQuorumAtRisk
         expr: |
@@ -63,8 +63,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "one voter more, and the cluster stops"
-          description: "Voters are missing: {{ $value }} are alive. If another one fails, no job is accepted or released."
+          summary: "the cluster stops if one more voter fails"
+          description: "Some voters are down, and only {{ $value }} are alive. If another voter fails, no job is accepted or released."
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppNoLeader
         expr: |
@@ -73,8 +73,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "nobody leads the cluster"
-          description: "No job is accepted or released until a majority of the voters is up and agrees on a leader."
+          summary: "the cluster has no leader"
+          description: "No job is accepted or released until a majority of the voters is running and has elected a leader."
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppKeysMissing
         expr: |
@@ -83,8 +83,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "nodes lack keys of {{ $labels.proof }}"
-          description: "{{ $value | humanizePercentage }} of what nodes should hold of the keys of {{ $labels.proof }} is there. The first proof on a node without them takes longer."
+          summary: "some nodes lack the keys of {{ $labels.proof }}"
+          description: "The key coverage of {{ $labels.proof }} is {{ $value | humanizePercentage }}. The first proof takes longer on a node that lacks the keys."
           runbook_url: docs/runbook.md#keys-are-missing
       - alert: RppDiskFilling
         expr: |
@@ -93,8 +93,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the disk of {{ $labels.instance }} fills"
-          description: "{{ $value | humanize1024 }}B are free. Soon the node keeps the rest for itself, and then no job is accepted."
+          summary: "the disk of {{ $labels.instance }} is filling up"
+          description: "{{ $value | humanize1024 }}B are free. When the free space falls below the node's reserve, no job is accepted."
           runbook_url: docs/runbook.md#a-disk-fills
       - alert: RppCertificateEnding
         expr: |
@@ -105,8 +105,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} is near its end"
-          description: "It ends in {{ $value | humanizeDuration }}, and has not been renewed."
+          summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon"
+          description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed."
           runbook_url: docs/runbook.md#a-certificate-ends
       - alert: RppClusterUnhealthy
         expr: |
@@ -136,7 +136,7 @@ groups:
           severity: warning
         annotations:
           summary: "the family {{ $labels.proof }} is frozen"
-          description: "Its jobs are refused until the incident is lifted. 'rpp-node incident list' shows why."
+          description: "The family's jobs are refused until the incident is lifted. 'rpp-node incident list' shows the reason."
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppSubmissionsRefused
         expr: |
@@ -146,7 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "submissions are refused with {{ $labels.code }}"
-          description: "The cluster has refused jobs in the last minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+          description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppNodeUnhealthy
         expr: |
@@ -156,5 +156,5 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is unhealthy"
-          description: "The node runs but does not serve. 'rpp-node validator health' on its machine shows why."
+          description: "The node is running but cannot serve requests. 'rpp-node validator health' on its machine shows the reason."
           runbook_url: docs/runbook.md#the-cluster-is-degraded

@@ -1,9 +1,11 @@
-// Package gossiptest is a network for tests of what runs on cluster/gossip: memberlist
-// transports in memory with delay, loss, partitions, one-way cuts and crashes, all usable in
-// a bubble of testing/synctest.
+// Package gossiptest provides an in-memory network for tests of code that uses cluster/gossip.
+// Its memberlist transports simulate delay, loss, partitions, one-way link failures and crashes,
+// and work inside a testing/synctest bubble.
 //
-// Packets are UDP's: a sender never blocks, a full queue drops. Streams are buffered pipes
-// with deadlines; what is written into a cut link is lost together with all that follows, and
-// the reader waits for its deadline. Delay and loss are drawn from a seed; which goroutine
-// runs first is not. No goroutines; a delayed packet is a timer.
+// Packets behave like UDP: a sender never blocks, and a full queue drops packets. Streams are
+// buffered pipes with deadlines. Data written to a failed link is lost, together with all later
+// data, and the reader waits until its deadline.
+//
+// Delay and loss are determined by a seed, but the order in which goroutines run is not. The
+// package starts no goroutines; it delays a packet with a timer.
 package gossiptest

@@ -36,7 +36,7 @@ func (t *Term) assembled(a scheduler.Assembled) {
 		}
 	}
 	if got == nil {
-		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: "the leader no longer has the proof's bytes"})
+		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: "the leader no longer has the proof file"})
 		return
 	}
 	delete(t.arrivals, id) // the others are not needed any more: they have been compared
@@ -86,7 +86,7 @@ func (t *Term) Answered(q Question, r fsm.Receipt, err error) {
 		t.cfg.Log.Error("proof rejected", append(t.about(a.job), "voter", voter, "code", rejection.Code, "reason", rejection.Reason)...)
 		t.judge(a, a.gather.Rejected(voter, rejection.Code))
 	default:
-		t.cfg.Log.Warn("no receipt", "job", a.job, "voter", voter, "error", err)
+		t.cfg.Log.Warn("could not get a receipt from a voter", "job", a.job, "voter", voter, "error", err)
 		a.gather.Failed(voter, t.cfg.Now())
 		a.again = time.Time{}
 	}

@@ -33,7 +33,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 	if j := t.job(p.job); j != nil && journal.Spoiled && p.crew.Seat == 0 && !a.asked && t.auditing < auditsMax {
 		a.asked = true
 		t.auditing++
-		t.cfg.Log.Error("a proof that was split is spoiled: the reference makes its steps", append(t.about(p.job), "conductor", p.device)...)
+		t.cfg.Log.Error("a split proof is invalid: the reference prover recomputes its steps to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
 		t.do(Audit{j, a})
 	}
 }
@@ -42,7 +42,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
 	t.auditing--
 	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
-		t.cfg.Log.Warn("no whole journal of the reference: nobody is blamed", "target", "plonky3", "job", a.Job.ID, "error", err)
+		t.cfg.Log.Warn("the reference prover's journal is incomplete, so no participant is blamed", "target", "plonky3", "job", a.Job.ID, "error", err)
 		return
 	}
 	right := map[task]string{}

@@ -67,14 +67,14 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion, 1), Draining: h.Draining, Shares: h.Shares}
 	resident := slices.Concat(h.Resident, h.Helping)
 	if len(h.Devices) > maxDevices || len(resident) > maxResident {
-		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, at most %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)
+		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, but the limits are %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)
 	}
 	for i, d := range h.Devices {
 		if d.Name != string(deviceName(w, i)) {
-			return e, fault.New(fault.CodeField, "hello.devices: name %q, want %q", d.Name, deviceName(w, i))
+			return e, fault.New(fault.CodeField, "hello.devices: the name is %q, but must be %q", d.Name, deviceName(w, i))
 		}
 		if rates := len(d.Rates) + len(d.VariantRates); len(d.Kind) > maxNameBytes || rates > maxRates {
-			return e, fault.New(fault.CodeTooBig, "hello.devices: %s: kind of %d bytes and %d rates, at most %d and %d", d.Name, len(d.Kind), rates, maxNameBytes, maxRates)
+			return e, fault.New(fault.CodeTooBig, "hello.devices: %s has a kind of %d bytes and %d rates, but the limits are %d and %d", d.Name, len(d.Kind), rates, maxNameBytes, maxRates)
 		}
 		if d.Stuck {
 			continue
@@ -91,10 +91,10 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 	for i, r := range resident {
 		job, ok := digestOf(r.Job)
 		if !ok {
-			return e, fault.New(fault.CodeField, "hello.resident: job of %d bytes, want 32", len(r.Job))
+			return e, fault.New(fault.CodeField, "hello.resident: the job ID has %d bytes, but must have 32", len(r.Job))
 		}
 		if f := fenceOf(r.Fence); seen[f] {
-			return e, fault.New(fault.CodeField, "hello.resident: fence %s twice", f)
+			return e, fault.New(fault.CodeField, "hello.resident: fence %s is listed twice", f)
 		} else {
 			seen[f] = true
 		}
@@ -126,14 +126,14 @@ func claimed(d *internalv1.DeviceOffer) map[string]float64 {
 func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbeat, error) {
 	e := scheduler.Heartbeat{Worker: w, Draining: h.Draining}
 	if len(h.Devices) > maxDevices {
-		return e, fault.New(fault.CodeTooBig, "heartbeat: %d devices, at most %d", len(h.Devices), maxDevices)
+		return e, fault.New(fault.CodeTooBig, "heartbeat: %d devices, but the limit is %d", len(h.Devices), maxDevices)
 	}
 	if h.ReclaimMs > 0 {
 		e.ReclaimAt = time.UnixMilli(h.ReclaimMs)
 	}
 	for _, d := range h.Devices {
 		if len(d.Waiting) > maxResident {
-			return e, fault.New(fault.CodeTooBig, "heartbeat: %d waiting parts, at most %d", len(d.Waiting), maxResident)
+			return e, fault.New(fault.CodeTooBig, "heartbeat: %d waiting parts, but the limit is %d", len(d.Waiting), maxResident)
 		}
 		s := scheduler.DeviceState{
 			Device: scheduler.DeviceID(d.Name), Running: fenceOf(d.Running), RunningFor: time.Duration(d.RunningMs) * time.Millisecond,
@@ -156,11 +156,11 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	job, ok := digestOf(r.Job)
 	switch {
 	case !ok:
-		return e, fault.New(fault.CodeField, "report.job: %d bytes, want 32", len(r.Job))
+		return e, fault.New(fault.CodeField, "report.job: has %d bytes, but must have 32", len(r.Job))
 	case e.Outcome == 0:
 		return e, fault.New(fault.CodeField, "report.outcome: %d is unknown", r.Outcome)
 	case len(r.Code) > maxNameBytes || len(r.Reason) > maxReasonBytes:
-		return e, fault.New(fault.CodeTooBig, "report: code of %d and reason of %d bytes, at most %d and %d", len(r.Code), len(r.Reason), maxNameBytes, maxReasonBytes)
+		return e, fault.New(fault.CodeTooBig, "report: the code has %d bytes and the reason has %d, but the limits are %d and %d", len(r.Code), len(r.Reason), maxNameBytes, maxReasonBytes)
 	}
 	e.Job = job
 	return e, nil

@@ -1,13 +1,14 @@
-// Package leaderstate is all that a leader decides in one term, as a state machine without I/O: it owns
-// the scheduler, answers workers, has finished proofs judged by the voters, and proposes what came
-// of it. Inputs are the methods of Term; what is to be done about them comes from Effects.
+// Package leaderstate contains the leader's logic for one Raft term, as a state machine without I/O.
+// It owns the scheduler, answers workers, asks the voters to verify finished proofs, and proposes the
+// results to the log. The methods of Term are its inputs, and Effects returns the actions that the
+// caller must perform.
 //
-// cluster/leader runs it on a node, cluster/test/sim in model time.
+// cluster/leader runs it on a real node, and cluster/test/sim runs it in simulated time.
 //
-// No goroutines: the owner serialises all calls of a Term. NewSession and Session.Read, which
-// check and hash what a worker sends, may run beside them.
+// The package starts no goroutines, and the owner must serialise all calls to a Term. NewSession and
+// Session.Read, which validate and hash a worker's messages, may run concurrently with those calls.
 //
-// What always holds: equal inputs at equal times give equal effects. Nothing here is needed for
-// safety: a lost term loses leases, not jobs, and a proof becomes visible only by a command that
-// the replicated state machine checks.
+// The state machine is deterministic: the same inputs at the same times give the same effects.
+// Safety does not depend on it. When a term ends, its leases are lost but its jobs are not, and a
+// proof becomes visible only through a command that the replicated state machine checks.
 package leaderstate

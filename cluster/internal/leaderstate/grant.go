@@ -51,7 +51,7 @@ func (t *Term) grant(a scheduler.Grant) {
 		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
 	}
 	if j == nil {
-		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s is gone", a.Job))
+		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s no longer exists", a.Job))
 		return
 	}
 	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
@@ -99,7 +99,7 @@ func (t *Term) Withdraw(s *Session, g *internalv1.Grant, why error) {
 // MayRead says whether a worker holds a lease whose witness this is.
 func (t *Term) MayRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
 	if p := t.parts[fence]; p == nil || p.job != job || string(p.worker) != worker {
-		return fault.New(fault.CodeNoLease, "worker %s holds no lease of job %x under fence %s", worker, job[:6], fence)
+		return fault.New(fault.CodeNoLease, "worker %s does not hold a lease on job %x with fence %s", worker, job[:6], fence)
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ func (t *Term) propose(c fsm.Command) {
 	*c.Stamp() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
 	data, err := fsm.Encode(c)
 	if err != nil { // a bound that nothing we propose reaches
-		t.cfg.Log.Error("command not proposed", "error", err)
+		t.cfg.Log.Error("could not propose a command", "error", err)
 		return
 	}
 	t.do(Propose{Command: c, Data: data})

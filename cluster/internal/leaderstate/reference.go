@@ -15,7 +15,7 @@ func (t *Term) reference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
 		t.do(Reference{Job: j})
 	} else {
-		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job is gone"})
+		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job no longer exists"})
 	}
 }
 

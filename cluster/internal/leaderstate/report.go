@@ -15,11 +15,11 @@ import (
 // proofDigest is that of the proof file in a report.
 func proofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
 	if len(r.ProofFile) > container.MaxBytes {
-		return d, fault.New(fault.CodeTooBig, "a proof file of %d bytes, at most %d", len(r.ProofFile), container.MaxBytes)
+		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxBytes)
 	}
 	d = blake3.Sum256(r.ProofFile)
 	if want, ok := digestOf(r.ProofDigest); !ok || want != d {
-		return fsm.Digest{}, fault.New(fault.CodeCorrupt, "the proof file is not what its digest says")
+		return fsm.Digest{}, fault.New(fault.CodeCorrupt, "checksum mismatch in the proof file")
 	}
 	return d, nil
 }
@@ -37,7 +37,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	r := m.raw.GetReport()
 	epoch, file := r.Epoch, r.ProofFile
 	if m.flaw != nil { // it ends the attempt, not the session: in the next, the worker would say the same
-		t.cfg.Log.Error("report of a proof refused", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.flaw)
+		t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.flaw)
 		t.cfg.Observer.Refused("worker", nil)
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.flaw.Code), m.flaw.Error()
 	}
@@ -47,7 +47,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		epoch = p.epoch
 	}
 	if e.Outcome == scheduler.Proved && t.epochOver(j, epoch) {
-		err := fault.New(fault.CodeKeyEpoch, "the lease is of epoch %d of the family's keys, which is over", epoch)
+		err := fault.New(fault.CodeKeyEpoch, "the lease uses key epoch %d of the family, which has ended", epoch)
 		t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", id, "fence", e.Fence, "epoch", epoch, "error", err)
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(err.Code), err.Error()
 	}
@@ -57,7 +57,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	}
 	t.cfg.Observer.Part(ended)
 	if p != nil && p.worker != s.worker {
-		t.cfg.Log.Warn("a worker reports another's part", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
+		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
 		t.send(s.worker, takenMessage(e.Fence))
 		return
 	}

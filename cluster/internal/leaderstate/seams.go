@@ -56,14 +56,14 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 func (t *Term) Check() error {
 	for _, id := range jobsOf(t.arrivals) {
 		if n := len(t.arrivals[id]); n > arrivalsCount || t.known[id] == 0 {
-			return fmt.Errorf("%d proofs are kept of job %s, which is known: %v", n, id, t.known[id] != 0)
+			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.known[id] != 0)
 		}
 	}
 	if n := max(len(t.assemblies), len(t.timelines), len(t.audits)); n > len(t.known) {
-		return fmt.Errorf("%d proofs, timelines or audits are kept of %d jobs", n, len(t.known))
+		return fmt.Errorf("%d proofs, timelines or audits are kept for %d jobs", n, len(t.known))
 	}
 	if len(t.tracked) > 0 && len(t.known) == 0 {
-		return fmt.Errorf("books are kept on %d parts, of no job", len(t.tracked))
+		return fmt.Errorf("%d parts are tracked, but there are no jobs", len(t.tracked))
 	}
 	return nil
 }

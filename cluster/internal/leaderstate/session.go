@@ -72,7 +72,7 @@ func (s *Session) Read(raw *internalv1.WorkerMessage) (m Message, err error) {
 		}
 		m.event = e
 	default:
-		err = fault.New(fault.CodeField, "session: a message of unknown kind")
+		err = fault.New(fault.CodeField, "session: unknown kind of message")
 	}
 	return m, err
 }

@@ -54,8 +54,8 @@ func proofAlerts(p Pace) []Alert {
 		{
 			Name: "RppProvingSlow", Severity: Warning, For: 2 * time.Minute, Section: "latency-spike",
 			Expr:        quantile("0.95", "rpp_runtime_proof_generation_latency_ms", "", p.window(5*time.Minute), "proof") + " > 5500",
-			Summary:     "{{ $labels.proof }} proofs take long",
-			Description: "The 95th percentile of the time to make a {{ $labels.proof }} proof is {{ $value | humanize }} ms; 5500 ms are allowed.",
+			Summary:     "{{ $labels.proof }} proofs are slow",
+			Description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms.",
 		},
 		{
 			// The second part catches a counter that had counted before it was first scraped.
@@ -64,18 +64,18 @@ func proofAlerts(p Pace) []Alert {
 				"or\n" +
 				"(" + accepted + " > 0 unless " + accepted + " offset " + tamper + ")",
 			Summary:     "a tampered proof was accepted",
-			Description: "{{ $labels.instance }} has accepted what was tampered with. No proof of that time can be relied on until it is known why.",
+			Description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known.",
 		},
 		{
 			Name: "RppProverFailing", Severity: Critical, For: 2 * time.Minute, Section: "prover-failures",
 			Expr:        "max(rpp_runtime_proof_generation_last_error_ms) > max(rpp_runtime_proof_generation_last_success_ms)",
-			Summary:     "proofs fail, and none has been made since",
-			Description: "The last thing that any prover of the cluster did was to fail, and no proof has followed.",
+			Summary:     "proving is failing",
+			Description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since.",
 		},
 		{
 			Name: "RppJobsWait", Severity: Warning, For: time.Minute, Section: "jobs-wait",
 			Expr:        "max(rpp_cluster_oldest_unproven_seconds) > 300",
-			Summary:     "a job waits for its proof",
+			Summary:     "a job has waited too long for its proof",
 			Description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old.",
 		},
 	}
@@ -88,7 +88,7 @@ func clusterAlerts() []Alert {
 			Name: "RppNodeUnreachable", Severity: Warning, For: 2 * time.Minute, Section: "a-node-is-unreachable",
 			Expr:        `up{job="` + Job + `"} == 0`,
 			Summary:     "{{ $labels.instance }} cannot be scraped",
-			Description: "{{ $labels.instance }} is down, or does not accept the certificate that Prometheus shows. No other alert can tell of this node.",
+			Description: "{{ $labels.instance }} is down, or does not accept the client certificate of Prometheus. No other alert can report on this node.",
 		},
 		{
 			Name: "RppQuorumAtRisk", Severity: Critical, For: 2 * time.Minute, Section: "voters-are-missing",
@@ -96,26 +96,27 @@ func clusterAlerts() []Alert {
 				"  rpp_cluster_voters_alive < rpp_cluster_voters\n" +
 				"  and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1\n" +
 				")",
-			Summary:     "one voter more, and the cluster stops",
-			Description: "Voters are missing: {{ $value }} are alive. If another one fails, no job is accepted or released.",
+			Summary:     "the cluster stops if one more voter fails",
+			Description: "Some voters are down, and only {{ $value }} are alive. If another voter fails, no job is accepted or released.",
 		},
 		{
 			Name: "RppNoLeader", Severity: Critical, For: time.Minute, Section: "voters-are-missing",
 			Expr:        "max(rpp_cluster_raft_leader) < 1",
-			Summary:     "nobody leads the cluster",
-			Description: "No job is accepted or released until a majority of the voters is up and agrees on a leader.",
+			Summary:     "the cluster has no leader",
+			Description: "No job is accepted or released until a majority of the voters is running and has elected a leader.",
 		},
 		{
 			Name: "RppKeysMissing", Severity: Warning, For: 5 * time.Minute, Section: "keys-are-missing",
-			Expr:        "min by (proof) (rpp_cluster_key_coverage_ratio) < 1",
-			Summary:     "nodes lack keys of {{ $labels.proof }}",
-			Description: "{{ $value | humanizePercentage }} of what nodes should hold of the keys of {{ $labels.proof }} is there. The first proof on a node without them takes longer.",
+			Expr:    "min by (proof) (rpp_cluster_key_coverage_ratio) < 1",
+			Summary: "some nodes lack the keys of {{ $labels.proof }}",
+			Description: "The key coverage of {{ $labels.proof }} is {{ $value | humanizePercentage }}. The first proof takes " +
+				"longer on a node that lacks the keys.",
 		},
 		{
 			Name: "RppDiskFilling", Severity: Warning, For: 5 * time.Minute, Section: "a-disk-fills",
 			Expr:        "rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes",
-			Summary:     "the disk of {{ $labels.instance }} fills",
-			Description: "{{ $value | humanize1024 }}B are free. Soon the node keeps the rest for itself, and then no job is accepted.",
+			Summary:     "the disk of {{ $labels.instance }} is filling up",
+			Description: "{{ $value | humanize1024 }}B are free. When the free space falls below the node's reserve, no job is accepted.",
 		},
 		{
 			// A node's certificate lasts a day and is renewed with eight hours left. What is
@@ -124,8 +125,8 @@ func clusterAlerts() []Alert {
 			Expr: `rpp_cluster_certificate_end_seconds{certificate="node"} - time() < 4 * 3600` + "\n" +
 				"or\n" +
 				`rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"} - time() < 60 * 86400`,
-			Summary:     "the {{ $labels.certificate }} certificate of {{ $labels.instance }} is near its end",
-			Description: "It ends in {{ $value | humanizeDuration }}, and has not been renewed.",
+			Summary:     "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon",
+			Description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed.",
 		},
 	}
 }

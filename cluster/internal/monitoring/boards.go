@@ -61,21 +61,21 @@ func consensusBoard() Board {
 	)
 	return Board{
 		File: "consensus_proof_validation", Title: "RPP: proofs", Proof: true,
-		Description: "How fast proofs of a family are made and verified, how large they are, and what was refused.",
+		Description: "Proving time, verification time and proof size for a family, and the proofs that failed or were rejected.",
 		Panels: []Panel{
 			{Title: "Prove, p95", Figure: true, Unit: "ms", Limit: 5500, Queries: line(quantile("0.95", prove, chosen, interval), "")},
 			{Title: "Verify, p95", Figure: true, Unit: "ms", Limit: 3200, Queries: line(quantile("0.95", verify, chosen, interval), "")},
 			{Title: "Proof size, p95", Description: "Estimated from a histogram, to within 13 % between 64 KiB and 1 MiB.", Figure: true, Unit: "bytes", Limit: 512 << 10, Queries: line(quantile("0.95", "rpp_runtime_proof_generation_proof_bytes", chosen, interval), "")},
 			{Title: "Tampered proofs accepted", Figure: true, Unit: "short", Limit: 1, Queries: line("sum(rpp_runtime_proof_generation_tamper_unexpected_total)", "")},
-			{Title: "Time to prove", Unit: "ms", Limit: 5500, Queries: percentiles(prove)},
-			{Title: "Time to verify", Unit: "ms", Limit: 3200, Queries: percentiles(verify)},
+			{Title: "Proving time", Unit: "ms", Limit: 5500, Queries: percentiles(prove)},
+			{Title: "Verification time", Unit: "ms", Limit: 3200, Queries: percentiles(verify)},
 			{Title: "Proof size", Unit: "bytes", Queries: percentiles("rpp_runtime_proof_generation_proof_bytes")},
-			{Title: "Proofs made", Unit: "ops", Queries: line("sum(rate("+prove+"_count"+chosen+"["+interval+"]))", "proofs")},
-			{Title: "Proofs not made", Unit: "ops", Description: "By reason. A wrong witness is its tenant's failure, not the prover's.",
+			{Title: "Proofs generated", Unit: "ops", Queries: line("sum(rate("+prove+"_count"+chosen+"["+interval+"]))", "proofs")},
+			{Title: "Proving failures", Unit: "ops", Description: "By reason. An invalid witness is the tenant's mistake, not a failure of the prover.",
 				Queries: line(rate("rpp_runtime_proof_generation_failures_total", chosen, "reason"), "{{reason}}")},
-			{Title: "Proofs rejected", Unit: "ops", Description: "By the verifier's code; clients' files count too.",
+			{Title: "Proofs rejected", Unit: "ops", Description: "By the verifier's error code. Files that clients send for verification are included.",
 				Queries: line(rate("rpp_runtime_proof_verification_failures_total", chosen, "reason"), "{{reason}}")},
-			{Title: "Keys found in memory", Unit: "percentunit", Queries: line(hits+" / ("+hits+" + "+misses+")", "hit rate")},
+			{Title: "Key cache hit rate", Unit: "percentunit", Queries: line(hits+" / ("+hits+" + "+misses+")", "hit rate")},
 			{Title: "Keys loaded and evicted", Unit: "ops", Queries: []Query{
 				{misses, "loaded or derived"},
 				{"sum(rate(rpp_runtime_proof_cache_evictions_total" + chosen + "[" + interval + "]))", "evicted"},
@@ -89,7 +89,7 @@ func consensusBoard() Board {
 func clusterBoard() Board {
 	return Board{
 		File: "cluster", Title: "RPP: cluster",
-		Description: "Who is there, what waits, and what runs short.",
+		Description: "Cluster membership, queued work and resource usage.",
 		Panels: []Panel{
 			{Title: "Voters alive", Figure: true, Unit: "short", Queries: line("min(rpp_cluster_voters_alive > 0)", "")},
 			{Title: "Workers connected", Figure: true, Unit: "short", Queries: line("max(rpp_cluster_worker_sessions)", "")},
@@ -100,24 +100,24 @@ func clusterBoard() Board {
 				{"max by (cause) (rpp_cluster_problem" + ofLeader + ")", "{{cause}}"}}},
 			{Title: "Submissions refused", Unit: "ops", Description: "By error code. The tenants' own mistakes are not counted.",
 				Queries: line(rate("rpp_cluster_submissions_refused_total", "", "code"), "{{code}}")},
-			{Title: "Jobs", Unit: "ops", Description: "By what became of them.",
+			{Title: "Jobs", Unit: "ops", Description: "By outcome.",
 				Queries: line("max by (state) (rate(rpp_cluster_jobs_total["+interval+"]))", "{{state}}")},
-			{Title: "Jobs that wait", Unit: "short", Queries: []Query{
+			{Title: "Waiting jobs", Unit: "short", Queries: []Query{
 				{"max by (class) (rpp_cluster_queue_jobs)", "{{class}}"}, {"max(rpp_cluster_running_jobs)", "on a device"}}},
-			{Title: "Wait for a device, p95", Unit: "s", Queries: line(quantile("0.95", "rpp_cluster_queue_wait_seconds", "", interval, "class"), "{{class}}")},
-			{Title: "Decisions of the scheduler", Unit: "ops", Queries: line(rate("rpp_cluster_lease_events_total", "", "event"), "{{event}}")},
-			{Title: "Nodes", Unit: "short", Description: "As gossip sees them.", Queries: line("max by (liveness) (rpp_cluster_gossip_members)", "{{liveness}}")},
-			{Title: "Raft", Unit: "short", Description: "A term that grows is an election; entries not applied are a voter's backlog.", Queries: []Query{
+			{Title: "Queue wait, p95", Unit: "s", Queries: line(quantile("0.95", "rpp_cluster_queue_wait_seconds", "", interval, "class"), "{{class}}")},
+			{Title: "Scheduler decisions", Unit: "ops", Queries: line(rate("rpp_cluster_lease_events_total", "", "event"), "{{event}}")},
+			{Title: "Nodes", Unit: "short", Description: "By the liveness that gossip reports.", Queries: line("max by (liveness) (rpp_cluster_gossip_members)", "{{liveness}}")},
+			{Title: "Raft", Unit: "short", Description: "The term increases with each election. Entries that are not applied are a voter's backlog.", Queries: []Query{
 				{"max(rpp_cluster_raft_term)", "term"},
 				{"max(rpp_cluster_raft_commit_index - rpp_cluster_raft_applied_index)", "entries not applied"}}},
 			{Title: "Nodes that hold all keys", Unit: "percentunit", Queries: line("min by (proof) (rpp_cluster_key_coverage_ratio)", "{{proof}}")},
-			{Title: "Free disk", Unit: "bytes", Queries: []Query{
-				{"rpp_cluster_disk_free_bytes", "{{instance}}"}, {"max(rpp_cluster_disk_reserve_bytes)", "kept free"}}},
+			{Title: "Free disk space", Unit: "bytes", Queries: []Query{
+				{"rpp_cluster_disk_free_bytes", "{{instance}}"}, {"max(rpp_cluster_disk_reserve_bytes)", "reserve"}}},
 			{Title: "Stored artifacts", Unit: "bytes", Queries: line("rpp_cluster_artifact_bytes", "{{instance}}")},
-			{Title: "Certificates end in", Unit: "s", Queries: line("min by (certificate) (rpp_cluster_certificate_end_seconds - time())", "{{certificate}}")},
+			{Title: "Time until certificates expire", Unit: "s", Queries: line("min by (certificate) (rpp_cluster_certificate_end_seconds - time())", "{{certificate}}")},
 			{Title: "Processors", Unit: "short", Description: "Cores in use.", Queries: line(rate("rpp_cluster_cpu_seconds_total", "", "role"), "{{role}}")},
 			{Title: "Device crashes", Unit: "short", Queries: line("sum by (reason) (rpp_cluster_device_crashes_total)", "{{reason}}")},
-			{Title: "Answers of voters", Unit: "ops", Description: "To the question whether a proof may be released.",
+			{Title: "Voter receipts", Unit: "ops", Description: "The voters' answers when the leader asks whether a proof may be released.",
 				Queries: line(rate("rpp_cluster_receipts_total", "", "outcome"), "{{outcome}}")},
 			{Title: "Requests", Unit: "reqps", Queries: line(rate("rpp_api_requests_total", "", "code"), "{{code}}")},
 		},

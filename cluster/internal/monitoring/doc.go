@@ -1,9 +1,9 @@
-// Package monitoring is what Prometheus and Grafana are told about a cluster: alerts and
-// boards, as data. internal/gen writes them to deploy/prometheus/alerts.yml and
-// docs/dashboards; tests evaluate the same alerts with shorter windows.
+// Package monitoring defines the cluster's Prometheus alerts and Grafana dashboards as Go data. The
+// command in internal/gen writes them to deploy/prometheus/alerts.yml and docs/dashboards. Tests
+// evaluate the same alerts with shorter time windows.
 //
-// What always holds: a metric that an alert or a panel names is exported by cluster/metrics,
-// and the section of the runbook that an alert links to exists. No goroutines.
+// Every metric that an alert or a panel uses is exported by cluster/metrics, and every runbook
+// section that an alert links to exists. The package starts no goroutines.
 package monitoring
 
 //go:generate go run ./internal/gen

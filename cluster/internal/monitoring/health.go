@@ -27,19 +27,19 @@ func healthAlerts(p Pace) []Alert {
 			Name: "RppFamilyFrozen", Severity: Warning, For: 2 * time.Minute, Section: "the-cluster-refuses-jobs",
 			Expr:        "max by (proof) (rpp_cluster_family_frozen == 1" + ofLeader + ")",
 			Summary:     "the family {{ $labels.proof }} is frozen",
-			Description: "Its jobs are refused until the incident is lifted. 'rpp-node incident list' shows why.",
+			Description: "The family's jobs are refused until the incident is lifted. 'rpp-node incident list' shows the reason.",
 		},
 		{
 			Name: "RppSubmissionsRefused", Severity: Warning, For: time.Minute, Section: "the-cluster-refuses-jobs",
 			Expr:        "sum by (code) (increase(rpp_cluster_submissions_refused_total[" + p.window(5*time.Minute) + "])) > 0",
 			Summary:     "submissions are refused with {{ $labels.code }}",
-			Description: "The cluster has refused jobs in the last minutes, and the tenants were not at fault." + details,
+			Description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault." + details,
 		},
 		{
 			Name: "RppNodeUnhealthy", Severity: Warning, For: 5 * time.Minute, Section: "the-cluster-is-degraded",
 			Expr:        "rpp_cluster_node_health == 2",
 			Summary:     "{{ $labels.instance }} is unhealthy",
-			Description: "The node runs but does not serve. 'rpp-node validator health' on its machine shows why.",
+			Description: "The node is running but cannot serve requests. 'rpp-node validator health' on its machine shows the reason.",
 		},
 	}
 }

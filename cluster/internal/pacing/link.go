@@ -212,14 +212,14 @@ type assembly struct{ bytes []byte }
 func (a *assembly) add(f *internalv1.Fragment, bytesMax int) (whole bool, err error) {
 	defer clear(f.Data)
 	if f.Remaining > uint64(bytesMax) || len(f.Data) > bytesMax-int(f.Remaining) {
-		return false, fault.New(fault.CodeTooBig, "fragment: its message has more than %d bytes", bytesMax)
+		return false, fault.New(fault.CodeTooBig, "fragment: the message has more than %d bytes", bytesMax)
 	}
 	size := len(f.Data) + int(f.Remaining)
 	if a.bytes == nil {
 		a.bytes = make([]byte, 0, size)
 	}
 	if missing := cap(a.bytes) - len(a.bytes); len(f.Data) == 0 || size != missing {
-		return false, fault.New(fault.CodeField, "fragment: %d bytes and %d to follow, but %d are missing", len(f.Data), f.Remaining, missing)
+		return false, fault.New(fault.CodeField, "fragment: has %d bytes and announces %d more, but the message needs %d", len(f.Data), f.Remaining, missing)
 	}
 	a.bytes = append(a.bytes, f.Data...)
 	return f.Remaining == 0, nil

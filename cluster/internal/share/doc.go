@@ -1,6 +1,6 @@
-// Package share divides a bounded resource among parties that do not trust each other, so that
-// no party, and no small group of parties, can take all of it. The API uses it for calls, for
-// request bytes and for audit records, and the transport for connections.
+// Package share divides a limited resource fairly among parties that do not trust each other, so that
+// neither one party nor a small group can use all of it. The API uses it for calls, request bytes and
+// audit records. The transport uses it for connections.
 //
-// Nothing here waits, locks or reads a clock. The owner holds its own lock around each call.
+// The package never blocks, locks or reads a clock. The owner must hold its own lock during each call.
 package share

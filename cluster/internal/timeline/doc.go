@@ -1,7 +1,10 @@
-// Package timeline keeps who did what for a job, and when (docs/formats/timeline.md).
+// Package timeline records the steps of each job: which node or device performed a step, and when
+// (docs/formats/timeline.md).
 //
-// The leader's core writes a Recorder for each live job; the node stores what comes of it (Shelf).
+// The leader's state machine writes to a Recorder for each live job, and the node stores the result
+// in a Shelf.
 //
-// No goroutines. What always holds: a timeline is for people, and nothing is decided by it; whatever a
-// worker says, it has at most MaxSpans spans, and a step lies within the lease that reports it.
+// A timeline is only shown to users; no decision depends on it. Regardless of what a worker reports, a
+// timeline has at most MaxSpans spans, and each step falls within the lease that reported it. The
+// package starts no goroutines.
 package timeline

@@ -19,7 +19,7 @@ const magic = "RPPTIME\x01"
 const maxBytes = 4 << 20
 
 // ErrFormat is wrapped by the errors of Decode.
-var ErrFormat = errors.New("timeline: not of version 1, or damaged")
+var ErrFormat = errors.New("timeline: the data is damaged or does not have format version 1")
 
 // Encode writes a timeline as it is stored.
 func Encode(t *rppv1.Timeline) ([]byte, error) {

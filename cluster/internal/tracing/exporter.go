@@ -66,7 +66,7 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) er
 		return nil
 	}
 	if err := e.send(ctx, request(spans)); err != nil {
-		e.log.Warn("traces not sent", "spans", len(spans), "error", err)
+		e.log.Warn("could not send traces", "spans", len(spans), "error", err)
 	}
 	return nil
 }

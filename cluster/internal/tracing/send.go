@@ -67,7 +67,7 @@ func (e *exporter) post(ctx context.Context, body []byte) error {
 		e.logPartialSuccess(answer)
 		return nil
 	}
-	err = fmt.Errorf("the collector answers %s: %.1024q", resp.Status, answer)
+	err = fmt.Errorf("the collector responded with %s: %.1024q", resp.Status, answer)
 	switch resp.StatusCode {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return temporaryError{err, retryAfter(resp.Header.Get("Retry-After"))}

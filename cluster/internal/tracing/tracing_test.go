@@ -94,7 +94,7 @@ func TestCollectorRefuses(t *testing.T) {
 	}
 	tracer.Record(Span{Job: [32]byte{1, 16: 1}, Name: "job", Whole: true})
 	tracer.Close()
-	if !strings.Contains(log.String(), "traces not sent") {
+	if !strings.Contains(log.String(), "could not send traces") {
 		t.Errorf("logged %q", log.String())
 	}
 }

@@ -1,8 +1,10 @@
-// Package usage keeps what a cluster is asked for and what its devices make of it: as lines of
-// cluster/load for planners, and as sums of the last minutes for status.
+// Package usage records the load on a cluster and the performance of its devices. It produces the lines
+// of a load recording (cluster/load) for capacity planning, and totals of the last minutes for status
+// reports.
 //
-// A leader has a Recorder around the scheduler of each term; the node takes its lines to a Shelf.
+// In each term, the leader wraps the scheduler in a Recorder. The node stores the Recorder's lines in a
+// Shelf.
 //
-// No goroutines. What always holds: the scheduler's answers pass unchanged, and nothing is decided
-// by what is kept here; memory is bounded whether or not anybody takes the lines.
+// The Recorder passes the scheduler's results on unchanged, and no decision depends on the recorded
+// data. Memory use is bounded even if the lines are never collected. The package starts no goroutines.
 package usage

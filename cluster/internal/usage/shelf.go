@@ -48,7 +48,7 @@ func (s Shelf) Put(lines []load.Line) (err error) {
 // Read hands over the lines of a time, about so many bytes at once, and holds nothing of the store
 // meanwhile. One that is damaged counts as missing.
 func (s Shelf) Read(fromMS, toMS int64, size int, each func(lines []byte) error) error {
-	full := errors.New("enough for now")
+	full := errors.New("the batch is full")
 	for from := keyAt(fromMS); ; {
 		var lines []byte
 		err := s.DB.Scan(from, keyAt(toMS), func(key, line []byte) error {

@@ -101,7 +101,7 @@ func (b *Books) bound() {
 	for len(b.reports) > MaxReports || (size > MaxReportBytes && len(b.reports) > 1) {
 		p := b.reports[0]
 		size -= len(p.report.ProofFile)
-		b.cfg.Log.Warn("report given up: too many wait for a leader", "fence", p.fence)
+		b.cfg.Log.Warn("report dropped: too many reports are waiting for a leader", "fence", p.fence)
 		b.giveUp(p)
 	}
 }
@@ -119,5 +119,5 @@ func (b *Books) log(p *Part, r *internalv1.PartReport) {
 		b.cfg.Log.Info("helped", args...)
 		return
 	}
-	b.cfg.Log.Warn("not proved", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
+	b.cfg.Log.Warn("proving failed", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
 }

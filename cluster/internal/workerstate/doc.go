@@ -1,12 +1,15 @@
-// Package workerstate is all that a worker decides, as a state machine without I/O: which parts it
-// takes, runs, reports and gives up (docs/worker.md). Inputs are the methods of Books; what is to
-// be done about them comes from Effects.
+// Package workerstate contains a worker's logic, as a state machine without I/O. It decides which parts
+// the worker accepts, runs, reports and abandons (docs/worker.md). The methods of Books are its inputs,
+// and Effects returns the actions that the caller must perform.
 //
-// cluster/worker keeps them on a node, cluster/test/sim in model time.
+// cluster/worker runs it on a real node, and cluster/test/sim runs it in simulated time.
 //
-// No goroutines: the owner serialises all calls, but for Books.Read and the methods of a Session,
-// so that neither work nor a lock delays a heartbeat.
+// The package starts no goroutines, and the owner must serialise all calls. Books.Read and the methods
+// of a Session are exempt, so that neither work nor a lock can delay a heartbeat.
 //
-// What always holds: equal inputs at equal times give equal effects; a part is in the books under
-// exactly one fence; a device has at most MaxWaiting parts waiting and one running.
+// Invariants:
+//
+//   - The same inputs at the same times give the same effects.
+//   - Each part is recorded under exactly one fence.
+//   - A device has at most MaxWaiting waiting parts and one running part.
 package workerstate

@@ -7,14 +7,14 @@ func (b *Books) Drain() {
 	b.drain = true
 	for _, d := range b.Devices {
 		for len(d.queue) > 0 {
-			b.handBack(d.queue[0], "the worker drains")
+			b.handBack(d.queue[0], "the worker is draining")
 		}
 	}
 }
 
 // handBack gives a part up and tells the leader.
 func (b *Books) handBack(p *Part, why string) {
-	b.cfg.Log.Info("part handed back", "fence", p.fence, "started", p.state != waiting, "reason", why)
+	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.state != waiting, "reason", why)
 	b.giveUp(p)
 	b.send(dropped(p.fence, p.state != waiting))
 }
@@ -35,7 +35,7 @@ func (b *Books) Reclaim(at time.Time) {
 			continue
 		}
 		if end := p.began.Add(time.Duration(float64(p.cells) / rate * float64(time.Second))); end.After(at.Add(-ReclaimMargin)) {
-			b.handBack(p, "the machine is reclaimed before it is proved")
+			b.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}
 }

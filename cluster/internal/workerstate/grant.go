@@ -32,11 +32,11 @@ func (b *Books) Read(raw *internalv1.LeaderMessage) Message {
 func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	d := b.device(g.Device)
 	if d == nil {
-		return nil, fault.CodeNoDevice, "this worker has no device of that name"
+		return nil, fault.CodeNoDevice, "this worker has no device with that name"
 	}
 	sp, err := spec.Decode(g.Spec)
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
-		return nil, fault.CodeField, "the grant is not of a job that this release reads"
+		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
 	cost, err := b.cfg.Cost(sp, d.Threads)
 	if err != nil {
@@ -44,7 +44,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	if c := g.Crew; c != nil {
 		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax {
-			return nil, fault.CodeField, "this worker takes no such seat"
+			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
 	}
@@ -93,14 +93,14 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 			continue
 		}
 		if p.fence.Compare(f) > 0 {
-			return fault.CodeStaleFence, "the device has the job under a later fence"
+			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
 		if p.Crew != nil || g.Crew != nil { // a seat is good in its own crew only
 			b.giveUp(p)
 			break
 		}
 		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
-			b.cfg.Log.Info("part given up: it is of an earlier epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
+			b.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
 			b.giveUp(p)
 			break
 		}
@@ -116,9 +116,9 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	case d.stuck:
 		return fault.CodeNoDevice, reasonStuck
 	case b.drain:
-		return fault.CodeNoDevice, "the worker drains"
+		return fault.CodeNoDevice, "the worker is draining"
 	case d.resident(isAlone):
-		return fault.CodeNoDevice, "the device has a part that must be alone"
+		return fault.CodeNoDevice, "the device has a part that needs exclusive use of it"
 	case len(d.queue) >= MaxWaiting:
 		return fault.CodeOverload, "the device's queue is full"
 	}

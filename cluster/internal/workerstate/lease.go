@@ -50,7 +50,7 @@ func (b *Books) renewed(m *internalv1.Renewal) {
 			}
 			continue
 		}
-		b.cfg.Log.Info("part given up: its lease was not renewed", "fence", f)
+		b.cfg.Log.Info("part abandoned: its lease was not renewed", "fence", f)
 		b.giveUp(p)
 	}
 }
@@ -103,10 +103,10 @@ func (b *Books) Expire() {
 	slices.SortFunc(over, func(p, q *Part) int { return p.fence.Compare(q.fence) })
 	for _, p := range over {
 		if now.Before(p.deadline) {
-			b.handBack(p, "the machine is reclaimed")
+			b.handBack(p, "the machine is being reclaimed")
 			continue
 		}
-		b.cfg.Log.Warn("part given up: its lease has run out", "fence", p.fence)
+		b.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
 		b.giveUp(p)
 	}
 }

@@ -73,11 +73,11 @@ func (b *Books) Open() *Session {
 func (b *Books) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 	m := first.GetWelcome()
 	if m == nil {
-		return fmt.Errorf("worker: the leader's first message is %T, want welcome", first.GetOf())
+		return fmt.Errorf("worker: the leader's first message is %T, but must be a welcome", first.GetOf())
 	}
 	every, lease := time.Duration(m.HeartbeatMs)*time.Millisecond, time.Duration(m.LeaseMs)*time.Millisecond
 	if every < MinHeartbeat || every > MaxHeartbeat || lease < every || lease > MaxLease {
-		return fmt.Errorf("worker: the leader asks for a heartbeat every %s and leases of %s", every, lease)
+		return fmt.Errorf("worker: the leader sent an invalid combination of heartbeat interval %s and lease duration %s", every, lease)
 	}
 	b.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
 	s.Every, s.Lease, b.session = every, lease, s
@@ -101,7 +101,7 @@ func (b *Books) follow(directives []*internalv1.Directive) {
 		switch renewed, ok := keep[p.fence]; {
 		case p.given:
 		case !ok:
-			b.cfg.Log.Info("part given up: the leader does not want it", "fence", p.fence)
+			b.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
 			b.giveUp(p)
 		default: // all leave their old fences before any takes its new one
 			delete(b.parts, p.fence)
@@ -126,7 +126,7 @@ func (b *Books) Receive(m Message) error {
 	case *internalv1.LeaderMessage_Taken:
 		b.taken(FenceOf(of.Taken.GetFence()))
 	default:
-		return fmt.Errorf("worker: the leader sends %T", of)
+		return fmt.Errorf("worker: unexpected message %T from the leader", of)
 	}
 	return nil
 }

@@ -1,7 +1,8 @@
-// Package rafttest is a network for tests of what runs on cluster/raft: transports in memory
-// with delay, loss, partitions, one-way cuts and crashes, all usable in a bubble of
-// testing/synctest. A message that is lost is not refused: the sender waits for its timeout,
-// as it would for a host that is gone.
+// Package rafttest provides an in-memory network for tests of code that uses cluster/raft. Its
+// transports simulate delay, loss, partitions, one-way link failures and crashes, and work inside a
+// testing/synctest bubble. A lost message causes no immediate error: the sender waits for its
+// timeout, as it would for a host that is down.
 //
-// Delay and loss are drawn from a seed; which goroutine runs first is not. No goroutines.
+// Delay and loss are determined by a seed, but the order in which goroutines run is not. The
+// package starts no goroutines.
 package rafttest

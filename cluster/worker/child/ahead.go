@@ -79,7 +79,7 @@ func (p *process) send(t *worker.Task) error {
 }
 
 // errStale says that the process proves a task that was taken back too late.
-var errStale = errors.New("child: the process does what nobody wants any more")
+var errStale = errors.New("child: the process is proving a task that was cancelled")
 
 // answer reads what comes next, but for answers to earlier tasks than id: one that was taken
 // back may have begun, and ended. If it still runs, the error is errStale.

@@ -164,7 +164,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	case limited.Err() != nil:
 		return nil, &device.Error{
 			Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(),
-			Reason: fmt.Sprintf("not proved within %s", t.TimeLimit),
+			Reason: fmt.Sprintf("the proof did not finish within %s", t.TimeLimit),
 		}
 	}
 	return nil, d.crashed(p, err)
@@ -311,7 +311,7 @@ func (d *Device) distrust(u device.Usage, code string) {
 func (d *Device) confused(p *process, m device.Message) *device.Error {
 	p.end()
 	d.lose(p)
-	return d.crashed(p, fmt.Errorf("%w: %T was not asked for", device.ErrFrame, m))
+	return d.crashed(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
 }
 
 func failure(m *device.Failed) error {

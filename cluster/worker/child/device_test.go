@@ -220,7 +220,7 @@ func TestProcessEnds(t *testing.T) {
 		"panic":    {device.Crashed, "panic: planted kernel fault"},
 		"mappings": {device.OutOfMemory, "cannot allocate memory"},
 		"heap":     {device.OutOfMemory, "out of memory"},
-		"noise":    {device.Crashed, "not a frame"},
+		"noise":    {device.Crashed, "invalid frame"},
 	} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()

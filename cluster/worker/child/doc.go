@@ -1,11 +1,11 @@
-// Package child runs a device of a worker in a process of its own (cluster/worker/device):
-// it starts the process with bounded memory and low priority, hands it keys and tasks,
-// ends it when a task's time is over or nobody wants its proof, and says of a process that
-// ended by itself whether it crashed or ran out of memory. The next task gets a new
-// process, after a pause that grows while processes keep ending. Nothing that a task does
-// to its process reaches the worker's.
+// Package child runs each device of a worker in a child process (cluster/worker/device), so that a task
+// that crashes or exhausts its process cannot harm the worker.
 //
-// A process that has ended is replaced when the next task needs one. Each process has a
-// goroutine that waits for its end and one that reads its standard error; both end with
-// it, and Close ends it.
+// The package starts the process with a memory limit and a low priority, and sends it keys and tasks. It
+// kills the process if a task exceeds its time limit or is cancelled. If the process exits by itself, the
+// package determines whether it crashed or ran out of memory. A new process is started when the next task
+// needs one, after a backoff that grows while processes keep failing.
+//
+// Each process has one goroutine that waits for it to exit and one that reads its standard error. Both
+// exit with the process, and Close ends the process.
 package child

@@ -30,10 +30,10 @@ func (e ending) failure() *device.Error {
 	case e.stuck:
 		return errStuck()
 	case e.signal == syscall.SIGKILL && e.starved:
-		f.Outcome, f.Reason = device.OutOfMemory, "the system killed the device's process for its memory"
+		f.Outcome, f.Reason = device.OutOfMemory, "the system killed the device's process because it used too much memory"
 		return f
 	case e.signal != 0:
-		f.Reason = fmt.Sprintf("the device's process was ended by signal %d (%s)", e.signal, e.signal)
+		f.Reason = fmt.Sprintf("the device's process was terminated by signal %d (%s)", e.signal, e.signal)
 	default:
 		f.Reason = fmt.Sprintf("the device's process exited with code %d", e.exit)
 	}

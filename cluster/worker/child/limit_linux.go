@@ -60,7 +60,7 @@ func yield(pid int, o Options) error {
 			}
 			if len(o.CPUs) > 0 {
 				if err := unix.SchedSetaffinity(id, &set); err != nil && err != unix.ESRCH {
-					return fmt.Errorf("child: processors %v: %w", o.CPUs, err)
+					return fmt.Errorf("child: CPUs %v: %w", o.CPUs, err)
 				}
 			}
 		}

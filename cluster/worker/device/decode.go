@@ -68,7 +68,7 @@ func decode(k Kind, b []byte) (Message, error) {
 		return nil, fmt.Errorf("%w: kind %d", ErrFrame, k)
 	}
 	if r.bad || len(r.b) > 0 {
-		return nil, fmt.Errorf("%w: kind %d: not in its one form", ErrFrame, k)
+		return nil, fmt.Errorf("%w: kind %d: malformed or non-canonical encoding", ErrFrame, k)
 	}
 	return m, nil
 }

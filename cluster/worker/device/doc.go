@@ -1,12 +1,13 @@
-// Package device is the process that owns one device of a worker, and the frames that it
-// speaks with the worker over a pair of pipes (docs/formats/device.md).
+// Package device implements the child process that runs one device of a worker, and the framed protocol
+// that the process and the worker use over a pair of pipes (docs/formats/device.md).
 //
-// Serve runs in that process: it keeps a few keys, proves one task at a time and answers
-// each with a proof file or a typed failure. It recovers from nothing: a crash ends the
-// process, which costs the worker an attempt and never the node (cluster/worker/child).
-// What a task brought in is overwritten with zeros before its answer is sent, and the
-// buffers that it was worked on in go back to the system when the device falls idle.
+// Serve runs in the child process. It caches a few keys, proves one task at a time, and answers each task
+// with a proof file or a typed failure. It does not recover from panics. A crash ends the process, which
+// fails one attempt but never stops the node (cluster/worker/child). A task's input is overwritten with
+// zeros before the answer is sent. The working buffers are returned to the operating system when the
+// device becomes idle.
 //
-// Serve has two goroutines, one that reads frames ahead and the caller's; the first ends
-// when the input does. A conductor has one more for each participant that owes it an answer.
+// Serve uses the caller's goroutine and one goroutine that reads frames ahead, which exits at the end of
+// the input. The coordinator of a shared proof has one more goroutine for each participant whose answer it
+// is waiting for.
 package device

@@ -11,7 +11,7 @@ import (
 const Magic = "RPPDEV\x00\x01"
 
 // ErrFrame is wrapped by every error about what was received, but for those of reading.
-var ErrFrame = errors.New("device: not a frame")
+var ErrFrame = errors.New("device: invalid frame")
 
 const headerBytes = 4 + 1
 
@@ -20,7 +20,7 @@ func Write(w io.Writer, m Message) error {
 	head, tail := m.encode()
 	size := len(head) + len(tail)
 	if limit := maxPayload[m.kind()]; size > limit {
-		return fmt.Errorf("%w: kind %d: %d bytes, at most %d", ErrFrame, m.kind(), size, limit)
+		return fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, m.kind(), size, limit)
 	}
 	b := binary.LittleEndian.AppendUint32(make([]byte, 0, headerBytes+len(head)), uint32(size))
 	b = append(append(b, byte(m.kind())), head...)
@@ -40,7 +40,7 @@ func Read(r io.Reader) (Message, error) {
 	k := Kind(h[4])
 	size := binary.LittleEndian.Uint32(h[:])
 	if limit := maxPayload[k]; uint64(size) > uint64(limit) {
-		return nil, fmt.Errorf("%w: kind %d: %d bytes, at most %d", ErrFrame, k, size, limit)
+		return nil, fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, k, size, limit)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -62,7 +62,7 @@ func ReadMagic(r io.Reader) error {
 		return err
 	}
 	if string(b) != Magic {
-		return fmt.Errorf("%w: %q, want protocol %q", ErrFrame, b, Magic)
+		return fmt.Errorf("%w: got %q, but expected protocol %q", ErrFrame, b, Magic)
 	}
 	return nil
 }

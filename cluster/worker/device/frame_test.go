@@ -91,7 +91,7 @@ func TestReadRejects(t *testing.T) {
 		h := make([]byte, headerBytes)
 		binary.LittleEndian.PutUint32(h, uint32(maxPayload[m.kind()]+1))
 		h[4] = byte(m.kind())
-		if _, err := Read(bytes.NewReader(h)); !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "at most") {
+		if _, err := Read(bytes.NewReader(h)); !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "but the limit is") {
 			t.Errorf("%T one byte too long: %v", m, err)
 		}
 	}

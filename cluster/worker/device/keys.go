@@ -97,7 +97,7 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 	}
 	if fp := vk.Fingerprint(); fp != l.Fingerprint || vk.Family != l.Family || vk.Variant != l.Variant {
 		pk.Release()
-		return loadedKey{}, fmt.Errorf("it is %s of %s/%s, asked for was %x of %.64q/%.64q", fp, vk.Family, vk.Variant, l.Fingerprint, l.Family, l.Variant)
+		return loadedKey{}, fmt.Errorf("got key %s of %s/%s, but requested %x of %.64q/%.64q", fp, vk.Family, vk.Variant, l.Fingerprint, l.Family, l.Variant)
 	}
 	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyFactor*int64(len(l.Blob)), 0, &proving.Keys{VK: vk, PK: pk}}
 	if s.o.MemoryLimit > 0 {

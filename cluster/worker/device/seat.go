@@ -19,7 +19,7 @@ import (
 // conductor's lease is over, and the next is granted.
 const seatKept = 15 * time.Second
 
-var errOrphaned = errors.New("device: the conductor is gone")
+var errOrphaned = errors.New("device: lost the connection to the coordinator")
 
 // stream is a device's end of one between two participants.
 type stream struct {

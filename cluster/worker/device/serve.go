@@ -120,7 +120,7 @@ func (s *server) handle(m Message, links []*Queue) error {
 	case *Calibrate:
 		return s.calibrate(m)
 	}
-	return fmt.Errorf("%w: kind %d: not for a device", ErrFrame, m.kind())
+	return fmt.Errorf("%w: kind %d: not a message for a device", ErrFrame, m.kind())
 }
 
 func (s *server) prove(t *Task, links []*Queue) error {

@@ -1,5 +1,5 @@
-// Command gen makes the Go code of the protobuf contracts. It parses them itself and runs
-// the pinned plugins, so that nobody needs a protocol compiler.
+// Command gen generates the Go code for the protobuf definitions. It parses the files itself and
+// runs the pinned plugins, so protoc does not have to be installed.
 package main
 
 import (

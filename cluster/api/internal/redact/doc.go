@@ -1,5 +1,5 @@
-// Package redact keeps secrets in messages from being shown by accident: a field that the
-// contract marks as debug_redact prints as [redacted], whatever the verb or the encoder, at
-// any depth. The packages of the contracts call it for each message that holds such a field;
-// what goes over the wire is not touched. No goroutines.
+// Package redact prevents secrets in protobuf messages from being printed by accident. A field
+// that is marked debug_redact prints as [redacted], with any formatting verb or encoder and at
+// any nesting depth. The protobuf packages call this package for each message that contains such
+// a field. The wire encoding is not affected. The package starts no goroutines.
 package redact

@@ -14,7 +14,7 @@ var (
 	// ErrForm says that bytes, or a value to be written, do not have the form they must.
 	ErrForm = errors.New("malformed")
 	// ErrLimit says that something is larger than its limit.
-	ErrLimit = errors.New("over its limit")
+	ErrLimit = errors.New("limit exceeded")
 )
 
 const (
@@ -82,7 +82,7 @@ func (c *Coder) fail(err error) {
 // End fails unless a reader from memory has taken everything.
 func (c *Coder) End() {
 	if c.err == nil && c.pos < len(c.buf) {
-		c.Fail("end", fmt.Sprintf("%d bytes follow", len(c.buf)-c.pos))
+		c.Fail("end", fmt.Sprintf("%d trailing bytes", len(c.buf)-c.pos))
 	}
 }
 
@@ -102,10 +102,10 @@ func (c *Coder) Seal() (digest [32]byte) {
 	var got [32]byte
 	copy(got[:], c.take(len(got), "digest"))
 	if c.err == nil && got != digest {
-		c.Fail("digest", "the bytes are damaged")
+		c.Fail("digest", "checksum mismatch")
 	}
 	if c.err == nil && c.fill(1) == nil {
-		c.Fail("end", "bytes follow")
+		c.Fail("end", "trailing bytes")
 	}
 	return digest
 }
@@ -165,7 +165,7 @@ func (c *Coder) take(n int, what string) []byte {
 // fill makes n bytes available in the buffer of a stream.
 func (c *Coder) fill(n int) error {
 	if c.src == nil {
-		return fmt.Errorf("input ends early: %w", ErrForm)
+		return fmt.Errorf("truncated input: %w", ErrForm)
 	}
 	c.digest()
 	rest := copy(c.buf, c.buf[c.pos:])
@@ -193,7 +193,7 @@ func (c *Coder) fill(n int) error {
 		c.buf = c.buf[:len(c.buf)+k]
 		c.left -= int64(k)
 		if err == io.EOF && len(c.buf) < n {
-			return fmt.Errorf("input ends early: %w", ErrForm)
+			return fmt.Errorf("truncated input: %w", ErrForm)
 		}
 		if err != nil && err != io.EOF {
 			return err
@@ -273,7 +273,7 @@ func (c *Coder) Length(n, limit int, what string) int {
 		c.U32(&v, what)
 	}
 	if uint64(v) > uint64(limit) {
-		c.fail(fmt.Errorf("%s: %d, at most %d: %w", what, v, limit, ErrLimit))
+		c.fail(fmt.Errorf("%s: %d is more than %d: %w", what, v, limit, ErrLimit))
 		return 0
 	}
 	if !c.reading {
@@ -308,7 +308,7 @@ func (c *Coder) Text(p *string, limit int, what string) {
 	}
 	for i := range len(*p) {
 		if b := (*p)[i]; b < 0x20 || b == 0x7f {
-			c.Fail(what, "a control character")
+			c.Fail(what, "contains a control character")
 			return
 		}
 	}

@@ -137,7 +137,7 @@ func TestFirstErrorStays(t *testing.T) {
 	r := NewReader([]byte{1})
 	var s sample
 	s.walk(r)
-	if s.U32 != 0 || s.Text != "" || s.List != nil || !strings.Contains(r.Err().Error(), "u32: input ends early") {
+	if s.U32 != 0 || s.Text != "" || s.List != nil || !strings.Contains(r.Err().Error(), "u32: truncated input") {
 		t.Errorf("%+v, %v", s, r.Err())
 	}
 	w := NewWriter()

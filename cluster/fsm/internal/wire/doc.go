@@ -1,12 +1,12 @@
-// Package wire is the canonical binary encoding of the state machine's commands and
-// snapshots. A Coder walks the fields of a value and either writes or reads them, so one
-// function describes both directions and they cannot drift apart.
+// Package wire implements the canonical binary encoding of the state machine's commands and
+// snapshots. A Coder visits the fields of a value and either writes or reads them. One function
+// therefore describes both directions, and they cannot become inconsistent.
 //
-// Integers are little-endian and of fixed width. A text, a byte string and a list begin
-// with their length (u32), which is compared with its limit before anything is allocated,
-// when writing as well as when reading: what cannot be read back is never written. So a
-// value has one encoding.
+// Integers are little-endian and have a fixed width. Strings, byte strings and lists begin with
+// their length (u32). The length is checked against its limit before anything is allocated. It is
+// also checked when writing, so that everything written can be read back. Each value has exactly
+// one encoding.
 //
-// A Coder keeps its first error; after it, reads give zeros and writes do nothing. It
-// belongs to one goroutine.
+// A Coder keeps its first error. After an error, reads return zeros and writes do nothing. A
+// Coder is not safe for concurrent use.
 package wire

@@ -24,8 +24,8 @@ tests:
               severity: warning
               proof: consensus
             exp_annotations:
-              summary: "consensus proofs take long"
-              description: "The 95th percentile of the time to make a consensus proof is 5.975k ms; 5500 ms are allowed."
+              summary: "consensus proofs are slow"
+              description: "The 95th percentile of the proving time of consensus proofs is 5.975k ms. The limit is 5500 ms."
               runbook_url: docs/runbook.md#latency-spike
       - eval_time: 16m
         alertname: RppProvingSlow
@@ -62,7 +62,7 @@ tests:
               instance: a
             exp_annotations:
               summary: "a tampered proof was accepted"
-              description: "a has accepted what was tampered with. No proof of that time can be relied on until it is known why."
+              description: "a has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
               runbook_url: docs/runbook.md#tamper-acceptance
       - eval_time: 20m15s
         alertname: RppTamperedProofAccepted
@@ -72,7 +72,7 @@ tests:
               instance: b
             exp_annotations:
               summary: "a tampered proof was accepted"
-              description: "b has accepted what was tampered with. No proof of that time can be relied on until it is known why."
+              description: "b has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
               runbook_url: docs/runbook.md#tamper-acceptance
       - eval_time: 40m
         alertname: RppTamperedProofAccepted
@@ -96,8 +96,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: "proofs fail, and none has been made since"
-              description: "The last thing that any prover of the cluster did was to fail, and no proof has followed."
+              summary: "proving is failing"
+              description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since."
               runbook_url: docs/runbook.md#prover-failures
       - eval_time: 5m15s
         alertname: RppProverFailing
@@ -133,7 +133,7 @@ tests:
           - exp_labels:
               severity: warning
             exp_annotations:
-              summary: "a job waits for its proof"
+              summary: "a job has waited too long for its proof"
               description: "The oldest accepted job without a proof is 6m 15s old."
               runbook_url: docs/runbook.md#jobs-wait
       - eval_time: 8m
@@ -159,7 +159,7 @@ tests:
               instance: a
             exp_annotations:
               summary: "a cannot be scraped"
-              description: "a is down, or does not accept the certificate that Prometheus shows. No other alert can tell of this node."
+              description: "a is down, or does not accept the client certificate of Prometheus. No other alert can report on this node."
               runbook_url: docs/runbook.md#a-node-is-unreachable
       - eval_time: 5m
         alertname: RppNodeUnreachable
@@ -184,8 +184,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: "one voter more, and the cluster stops"
-              description: "Voters are missing: 3 are alive. If another one fails, no job is accepted or released."
+              summary: "the cluster stops if one more voter fails"
+              description: "Some voters are down, and only 3 are alive. If another voter fails, no job is accepted or released."
               runbook_url: docs/runbook.md#voters-are-missing
       - eval_time: 9m
         alertname: RppQuorumAtRisk
@@ -222,8 +222,8 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: "nobody leads the cluster"
-              description: "No job is accepted or released until a majority of the voters is up and agrees on a leader."
+              summary: "the cluster has no leader"
+              description: "No job is accepted or released until a majority of the voters is running and has elected a leader."
               runbook_url: docs/runbook.md#voters-are-missing
       - eval_time: 4m30s
         alertname: RppNoLeader
@@ -248,8 +248,8 @@ tests:
               severity: warning
               proof: state
             exp_annotations:
-              summary: "nodes lack keys of state"
-              description: "75% of what nodes should hold of the keys of state is there. The first proof on a node without them takes longer."
+              summary: "some nodes lack the keys of state"
+              description: "The key coverage of state is 75%. The first proof takes longer on a node that lacks the keys."
               runbook_url: docs/runbook.md#keys-are-missing
       - eval_time: 9m
         alertname: RppKeysMissing
@@ -272,8 +272,8 @@ tests:
               severity: warning
               instance: a
             exp_annotations:
-              summary: "the disk of a fills"
-              description: "14GiB are free. Soon the node keeps the rest for itself, and then no job is accepted."
+              summary: "the disk of a is filling up"
+              description: "14GiB are free. When the free space falls below the node's reserve, no job is accepted."
               runbook_url: docs/runbook.md#a-disk-fills
       - eval_time: 8m
         alertname: RppDiskFilling
@@ -297,8 +297,8 @@ tests:
               certificate: node
               instance: a
             exp_annotations:
-              summary: "the node certificate of a is near its end"
-              description: "It ends in 3h 54m 0s, and has not been renewed."
+              summary: "the node certificate of a expires soon"
+              description: "The certificate expires in 3h 54m 0s and has not been renewed."
               runbook_url: docs/runbook.md#a-certificate-ends
       - eval_time: 4h12m
         alertname: RppCertificateEnding
@@ -322,8 +322,8 @@ tests:
               certificate: issuer
               instance: a
             exp_annotations:
-              summary: "the issuer certificate of a is near its end"
-              description: "It ends in 57d 20h 48m 20s, and has not been renewed."
+              summary: "the issuer certificate of a expires soon"
+              description: "The certificate expires in 57d 20h 48m 20s and has not been renewed."
               runbook_url: docs/runbook.md#a-certificate-ends
   # The last worker goes and comes back. The view of a voter that is cut off does not count.
   - interval: 15s
@@ -402,7 +402,7 @@ tests:
               proof: state
             exp_annotations:
               summary: "the family state is frozen"
-              description: "Its jobs are refused until the incident is lifted. 'rpp-node incident list' shows why."
+              description: "The family's jobs are refused until the incident is lifted. 'rpp-node incident list' shows the reason."
               runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - eval_time: 4m
         alertname: RppFamilyFrozen
@@ -424,7 +424,7 @@ tests:
               code: C306-no-device
             exp_annotations:
               summary: "submissions are refused with C306-no-device"
-              description: "The cluster has refused jobs in the last minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+              description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
               runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - eval_time: 7m
         alertname: RppSubmissionsRefused
@@ -446,7 +446,7 @@ tests:
               instance: w
             exp_annotations:
               summary: "w is unhealthy"
-              description: "The node runs but does not serve. 'rpp-node validator health' on its machine shows why."
+              description: "The node is running but cannot serve requests. 'rpp-node validator health' on its machine shows the reason."
               runbook_url: docs/runbook.md#the-cluster-is-degraded
       - eval_time: 8m
         alertname: RppNodeUnhealthy

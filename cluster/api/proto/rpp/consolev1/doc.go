@@ -1,3 +1,3 @@
-// Package consolev1 is what the console's page and its doors (cluster/console) say to each other. Generated
-// messages only, no goroutines.
+// Package consolev1 contains the generated messages that the console's web page exchanges with
+// its HTTP endpoints (cluster/console). The package starts no goroutines.
 package consolev1

@@ -1,4 +1,7 @@
-// Package internalv1 is the messages that nodes send each other: joining, peers, workers.
-// Generated from proto/rpp/internal/v1, whose name the services keep on the wire; Go closes
-// folders named internal to the rest of the cluster. No goroutines.
+// Package internalv1 contains the messages that nodes send to each other: for joining, between
+// peers, and between workers and the leader.
+//
+// It is generated from proto/rpp/internal/v1, and the services keep that name on the wire. The Go
+// package has a different name, because the rest of the cluster could not import it from a folder
+// named internal. The package starts no goroutines.
 package internalv1

@@ -1,4 +1,4 @@
-// Package rppv1 is the messages of the public contracts: jobs, cluster, keys. Generated
-// from the .proto files beside it, which say what each field means. cluster/api fills and
-// checks them, everybody reads them. No goroutines.
+// Package rppv1 contains the messages of the public API, for jobs, the cluster and keys. It is
+// generated from the .proto files in this folder, which document each field. cluster/api
+// validates the messages. The package starts no goroutines.
 package rppv1

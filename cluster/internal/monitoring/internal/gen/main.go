@@ -1,5 +1,5 @@
-// Command gen writes the alerts and boards of package monitoring to where users take them
-// from. 'go generate' runs it in the folder of that package.
+// Command gen writes the alert rules and dashboards of package monitoring to the files that users
+// install. 'go generate' runs it in the folder of that package.
 package main
 
 import (

@@ -1,3 +1,3 @@
-// Package internalv1connect is clients and handlers of the services between nodes.
-// Generated; only cluster/api builds on it. No goroutines of its own.
+// Package internalv1connect contains the generated clients and handlers of the services between
+// nodes. Other code uses them through cluster/api. The package starts no goroutines.
 package internalv1connect

@@ -1,3 +1,3 @@
-// Package rppv1connect is clients and handlers of the public services. Generated; only
-// cluster/api builds on it. No goroutines of its own.
+// Package rppv1connect contains the generated clients and handlers of the public services. Other
+// code uses them through cluster/api. The package starts no goroutines.
 package rppv1connect
