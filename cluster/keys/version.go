@@ -5,42 +5,43 @@ import (
 	"rpp-node/prover/circuit"
 )
 
-// brought says with which version of the log's commands a version of a family's circuits
-// came. A circuit that some voter does not have yet can't be checked by him, so new jobs ask
-// for it only when that version is in force. The first version of every family came with
-// the first of the log.
-var brought = map[string]map[uint32]uint32{
-	"transaction": {2: 2},
-	"state":       {2: 2},
-}
-
-// Allowed says which circuits new jobs may ask for, by the version of the log's commands
-// that is in force.
+// Allowed returns a test for the circuits that new jobs may use while the given version of the
+// log is in force. A circuit that came with a later log version must wait until the upgrade is
+// finalised, because voters of an earlier release cannot verify its proofs. This applies to the
+// first version of a new family too.
 func Allowed(commands uint32) func(*circuit.Variant) bool {
-	return func(v *circuit.Variant) bool {
-		since, known := brought[v.Family][v.Version]
-		return v.Version == 1 || known && since <= commands
-	}
+	return func(v *circuit.Variant) bool { return v.LogVersion != 0 && v.LogVersion <= commands }
 }
 
-// Since is the version of the log's commands that a key's circuit came with. A worker of a
-// release that does not know that version lacks the circuit.
+// Since returns the log version that introduced a key's circuit. A worker whose release does
+// not know that log version does not have the circuit. For an unknown circuit it returns 1.
 func Since(id fsm.VariantID) uint32 {
-	shown, version := Shown(id)
-	return max(brought[shown.Family][version], 1)
+	if v := circuitOfKey(id); v != nil {
+		return v.LogVersion
+	}
+	return 1
 }
 
-// Shown is a key's identifier as people see it: with the variant's name, and the version of
-// its circuit beside it.
+// Shown returns a key's identifier as users see it: with the variant's plain name, and with the
+// circuit version as a separate number. The version is 0 for an unknown circuit.
 func Shown(id fsm.VariantID) (fsm.VariantID, uint32) {
-	f, err := circuit.ByName(id.Family)
-	if err != nil {
-		return id, 0
-	}
-	v, err := f.ByKeyName(id.Variant)
-	if err != nil {
+	v := circuitOfKey(id)
+	if v == nil {
 		return id, 0
 	}
 	id.Variant = v.Name
 	return id, v.Version
+}
+
+// circuitOfKey returns nil if this release does not have the circuit.
+func circuitOfKey(id fsm.VariantID) *circuit.Variant {
+	f, err := circuit.ByName(id.Family)
+	if err != nil {
+		return nil
+	}
+	v, err := f.ByKeyName(id.Variant)
+	if err != nil {
+		return nil
+	}
+	return v
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/verifier"
 )
@@ -31,7 +32,7 @@ func (s set) of(value string) string {
 }
 
 var (
-	families = set{"transaction", "state", "pruning", "uptime", "consensus", "identity", "recursive"}
+	families = familyLabels()
 
 	// classes are the scheduler's priority classes.
 	classes = set{"consensus", "state", "pruning", "transaction"}
@@ -52,6 +53,19 @@ var (
 	cpuRoles     = set{"voter", "worker", "device"}
 	gpus         = set{"0", "1", "2", "3", "4", "5", "6", "7"}
 )
+
+// familyLabels lists the names of all circuit families. It adds the reserved names, because
+// earlier releases export series for them too.
+func familyLabels() set {
+	var s set
+	for _, f := range circuit.Families() {
+		s = append(s, f.Name)
+	}
+	return append(s, ReservedFamilies()...)
+}
+
+// ReservedFamilies lists the values of the label "proof" that no family has. Their series stay at zero.
+func ReservedFamilies() []string { return []string{"identity", "recursive"} }
 
 // rejections are the codes with which a proof file is rejected.
 func rejections() set {

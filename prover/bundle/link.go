@@ -4,17 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/circuit/ledger"
-	"rpp-node/prover/circuit/pruning"
-	"rpp-node/prover/circuit/state"
-	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/circuit/uptime"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
-	"rpp-node/prover/plaintext"
 )
 
 // Statement is what one child states.
@@ -52,31 +46,31 @@ func Check(children []Statement) (Span, error) {
 		return Span{}, fmt.Errorf("%w: %d children, want 1 to %d", ErrLink, n, MaxChildren)
 	}
 	for i := 1; i < len(children); i++ {
-		if _, _, err := joints(children[i-1]); err != nil {
+		if _, _, err := boundaries(children[i-1]); err != nil {
 			return Span{}, &ChildError{i, err}
 		}
 		if err := Follows(children[i-1], children[i]); err != nil {
 			return Span{}, &ChildError{i + 1, err}
 		}
 	}
-	first, _, err := joints(children[0])
-	if err != nil || first.within {
+	first, _, err := boundaries(children[0])
+	if err != nil || first.OpenBlock {
 		return Span{}, &ChildError{1, cmp.Or(err, fmt.Errorf("%w: it is not the first segment of its block", ErrLink))}
 	}
-	_, last, err := joints(children[len(children)-1])
-	if err != nil || last.within {
+	_, last, err := boundaries(children[len(children)-1])
+	if err != nil || last.OpenBlock {
 		return Span{}, &ChildError{len(children), cmp.Or(err, fmt.Errorf("%w: it is not the last segment of its block", ErrLink))}
 	}
-	return Span{first.root, last.root}, nil
+	return Span{first.Root, last.Root}, nil
 }
 
 // Follows refuses a statement that does not begin where another ends.
 func Follows(before, next Statement) error {
-	_, end, err := joints(before)
+	_, end, err := boundaries(before)
 	if err != nil {
 		return err
 	}
-	start, _, err := joints(next)
+	start, _, err := boundaries(next)
 	if err != nil {
 		return err
 	}
@@ -84,9 +78,9 @@ func Follows(before, next Statement) error {
 		what      string
 		got, want any
 	}{
-		{"family", next.Family, before.Family}, {"chain id", next.ChainID, before.ChainID}, {"chain", start.chain, end.chain},
-		{"root or fold", start.root, end.root}, {"height", start.height, end.height},
-		{"prior list", start.list, end.list}, {"carried fees", start.fees, end.fees}, {"open block", start.within, end.within},
+		{"family", next.Family, before.Family}, {"chain id", next.ChainID, before.ChainID}, {"chain", start.Chain, end.Chain},
+		{"root or fold", start.Root, end.Root}, {"height", start.Height, end.Height},
+		{"prior list", start.List, end.List}, {"carried fees", start.Fees, end.Fees}, {"open block", start.OpenBlock, end.OpenBlock},
 	} {
 		if c.got != c.want {
 			return fmt.Errorf("%w: it begins with %s %v, the one before leaves %v", ErrLink, c.what, c.got, c.want)
@@ -95,69 +89,17 @@ func Follows(before, next Statement) error {
 	return nil
 }
 
-// joint is what two neighbours must agree on.
-type joint struct {
-	chain  uint64
-	root   gadget.Digest
-	height gadget.U128 // of the block that comes, or goes on; it does not wrap
-	within bool        // a block; then:
-	list   gadget.Digest
-	fees   gadget.U128
-}
-
-// joints reads the two ends of a statement. All versions of a variant have the same public values.
-func joints(s Statement) (start, end joint, err error) {
-	values := slices.Concat(s.Publics...) // one table has them all
-	switch s.Family {
-	case state.Family.Name:
-		start, end, err = ofLedger(state.Family, s.Variant, values)
-	case transaction.Family.Name:
-		start, end, err = ofLedger(transaction.Family, s.Variant, values)
-	case pruning.Family:
-		var p pruning.Publics
-		p, err = pruning.DecodePublics(values)
-		start, end = joint{root: p.FoldIn, height: gadget.U128{Lo: p.From}}, joint{root: p.FoldOut, height: above(p.To)}
-	case uptime.Family:
-		var v uptime.Variant
-		var p uptime.Publics
-		if v, err = uptime.VariantByName(s.Variant); err == nil {
-			p, err = uptime.DecodePublics(v, values)
-		}
-		start, end = joint{chain: p.Chain, root: p.Before}, joint{chain: p.Chain, root: p.After}
-	default:
-		err = fmt.Errorf("proofs of family %s stand alone", plaintext.Quote(s.Family))
-	}
-	if err != nil {
+// boundaries returns where a statement starts and ends.
+func boundaries(s Statement) (start, end circuit.Boundary, err error) {
+	if start, end, err = circuit.Boundaries(s.Family, s.Variant, s.Publics); err != nil {
 		err = fmt.Errorf("%w: %v", ErrLink, err)
 	}
 	return start, end, err
 }
 
-func ofLedger(f *ledger.Family, variant string, values []field.Elem) (start, end joint, err error) {
-	v, err := f.Variant(variant)
-	if err != nil {
-		return start, end, err
-	}
-	p, err := v.DecodePublics(values)
-	start = joint{chain: p.Chain, root: p.Before, height: gadget.U128{Lo: p.Height}, list: p.Segment.Prior, fees: p.Segment.Carried}
-	start.within = start.list != gadget.Digest{} || start.fees != gadget.U128{}
-	end = joint{chain: p.Chain, root: p.After, height: start.height}
-	if v.Segment && !p.Segment.Last {
-		end.within, end.list, end.fees = true, p.List, p.Fees
-	} else if f.Block {
-		end.height = above(p.Height)
-	}
-	return start, end, err
-}
-
-func above(height uint64) gadget.U128 {
-	next, _ := gadget.U128{Lo: height}.Add(gadget.U128{Lo: 1})
-	return next
-}
-
 // Alone refuses a statement that means nothing without its neighbours: a segment that is not all of its block.
 func Alone(s Statement) error {
-	if start, end, err := joints(s); err == nil && (start.within || end.within) {
+	if start, end, err := boundaries(s); err == nil && (start.OpenBlock || end.OpenBlock) {
 		return fmt.Errorf("%w: a segment of a block counts in its bundle only", ErrLink)
 	}
 	return nil

@@ -45,7 +45,7 @@ func scan(r io.Reader, verify func(*container.File) error) (Span, error) {
 			return Span{}, &ChildError{i + 1, err}
 		}
 		stated = append(stated, Of(f))
-		if _, _, err = joints(stated[i]); err == nil && i > 0 {
+		if _, _, err = boundaries(stated[i]); err == nil && i > 0 {
 			err = Follows(stated[i-1], stated[i])
 		}
 		if err == nil {

@@ -1,10 +1,12 @@
-// Package circuit is the registry of circuit families: what each is called, the variants
-// that have keys of their own, and how its witnesses are read, sampled and turned into
-// traces. Commands, keys and tests find families here and know nothing of any one.
+// Package circuit is the registry of the built-in circuit families. For each family it holds the
+// name, the variants and their versions, the witness formats, the priority in a cluster, the hash
+// domain, the description of a statement, and the rule that links proofs in a bundle. Commands,
+// the cluster and the tests of all families read these properties here.
 //
-// The families themselves lie below: ledger (transaction and state), pruning, uptime and
-// consensus, and the tables that they share in gadget.
-// The benchmark circuits in bench are no family: nothing they prove is of use.
+// registry.go has one entry for each family, and docs/circuits/changing.md explains how to add
+// an entry. The circuits themselves are in the packages below this one, and package gadget has
+// the tables that they share. The benchmark circuits in package bench are not a family, because
+// they prove nothing useful.
 //
-// Values are immutable. No goroutines.
+// Values are immutable. The package starts no goroutines.
 package circuit

@@ -11,19 +11,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/circuit/circuittest/fixture"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 )
-
-// unbound are the fields that can be changed without anybody noticing, by family. Its page
-// in docs/circuits must say so. A list stands for its length, not for what is in it.
-var unbound = map[string][]string{
-	"uptime": {"Windows.Heartbeats"},
-}
 
 // A witness with any one field changed is refused, or its traces do not prove what the
 // verifier asks for: the statement of the witness as it was.
@@ -35,11 +29,8 @@ func TestEveryFieldIsBound(t *testing.T) {
 			for _, v := range f.Variants {
 				c.names = append(c.names, v.Name)
 			}
-			samples := small.Samples(f.Name)
-			if len(samples) == 0 {
-				t.Fatal("no small samples: add them to package small")
-			}
-			for i, s := range samples {
+			data := fixture.Of(f.Name)
+			for i, s := range data.Samples {
 				if i == 0 || !testing.Short() {
 					changeFields(t, &f, s, &c, free)
 				}
@@ -53,7 +44,7 @@ func TestEveryFieldIsBound(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, name := range unbound[f.Name] {
+			for _, name := range data.Unbound {
 				if !free[name] || !strings.Contains(string(page), "`"+name+"` is unbound") {
 					t.Errorf("%s: bound after all, or not documented as unbound", name)
 				}
@@ -64,16 +55,11 @@ func TestEveryFieldIsBound(t *testing.T) {
 
 // changeFields changes one field of a sample after another, and notes in free which of the
 // unbound ones it could change.
-func changeFields(t *testing.T, f *Family, s small.Sample, c *changer, free map[string]bool) {
-	b, err := s.Witness()
+func changeFields(t *testing.T, f *Family, s fixture.Sample, c *changer, free map[string]bool) {
+	w := smallWitness(t, f, s)
+	b := w.Binary()
+	w, err := changeable(w)
 	if err != nil {
-		t.Fatal(err)
-	}
-	w, err := f.Decode(b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if w, err = changeable(w); err != nil {
 		t.Fatal(err)
 	}
 	v, err := f.Variant(s.Variant)
@@ -90,7 +76,7 @@ func changeFields(t *testing.T, f *Family, s small.Sample, c *changer, free map[
 		if err != nil || !proves(v, circuit, traces, publics) {
 			return
 		}
-		if name := fieldOf(path); slices.Contains(unbound[f.Name], name) {
+		if name := fieldOf(path); slices.Contains(fixture.Of(f.Name).Unbound, name) {
 			free[name] = true
 		} else {
 			t.Errorf("%s: %s can be changed, and the proof holds", s.Variant, path)

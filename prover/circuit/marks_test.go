@@ -1,6 +1,7 @@
 package circuit
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -17,8 +18,8 @@ import (
 // stands; the code has the same mark beside the constraint. docs/circuits/shared.md has the
 // rule.
 var (
-	mark     = regexp.MustCompile(`§[A-Z]\d+`)
-	sentence = regexp.MustCompile(`\*\*(§[A-Z])\d+\*\*`)
+	mark     = regexp.MustCompile(`§[A-Z]+\d+`)
+	sentence = regexp.MustCompile(`\*\*(§[A-Z]+)\d+\*\*`)
 )
 
 const pages = "../../docs/circuits"
@@ -34,6 +35,7 @@ var (
 func TestMarks(t *testing.T) {
 	enforced := map[string]bool{} // by mark of a sentence
 	var named []string            // marks elsewhere in the pages
+	pageOf := map[string]string{} // by the letters of a mark
 	files, err := filepath.Glob(pages + "/*.md")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no pages (%v)", err)
@@ -44,14 +46,12 @@ func TestMarks(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := filepath.Base(file)
-		letter := "§" + strings.ToUpper(name[:1])
-		if name == "shared.md" {
-			letter = "§G"
-		}
-		for _, m := range sentence.FindAllStringSubmatch(string(text), -1) {
-			key := strings.Trim(m[0], "*")
-			if _, twice := enforced[key]; twice || m[1] != letter {
-				t.Errorf("%s: %s: twice, or another page's letter", name, key)
+		found := sentence.FindAllStringSubmatch(string(text), -1)
+		for _, m := range found {
+			key, prefix := strings.Trim(m[0], "*"), m[1]
+			pageOf[prefix] = cmp.Or(pageOf[prefix], name)
+			if _, twice := enforced[key]; twice || prefix != found[0][1] || pageOf[prefix] != name {
+				t.Errorf("%s: %s is defined twice, or its letters are not those of this page alone", name, key)
 			}
 			enforced[key] = false
 		}

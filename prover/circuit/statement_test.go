@@ -6,61 +6,10 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/circuit/consensus"
+	"rpp-node/prover/circuit/circuittest/fixture"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/circuit/ledger"
-	"rpp-node/prover/circuit/pruning"
-	"rpp-node/prover/circuit/state"
-	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/circuit/uptime"
 	"rpp-node/prover/field"
 )
-
-// publicField is a named run of public values, of any family.
-type publicField struct {
-	Name     string
-	Elements int
-}
-
-// fieldsOf lists a variant's public values.
-func fieldsOf(t *testing.T, v *Variant) (list []publicField) {
-	t.Helper()
-	switch v.Family {
-	case pruning.Family:
-		for _, f := range pruning.PublicFields() {
-			list = append(list, publicField(f))
-		}
-	case consensus.Family:
-		for _, f := range consensus.PublicFields() {
-			list = append(list, publicField(f))
-		}
-	case uptime.Family:
-		u, err := uptime.VariantByName(v.Name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range uptime.PublicFields(u) {
-			list = append(list, publicField(f))
-		}
-	case state.Family.Name, transaction.Family.Name:
-		l, err := map[string]*ledger.Family{state.Family.Name: state.Family, transaction.Family.Name: transaction.Family}[v.Family].Variant(v.Name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range l.PublicFields() {
-			list = append(list, publicField(f))
-		}
-	default:
-		t.Fatalf("no list of the public values of %s: add it here", v.Family)
-	}
-	return list
-}
-
-// digests are the public values of which every reduced one may be: hashes.
-var digests = []string{
-	"previous", "pruned", "removed_digest", "fold_in", "fold_out", "header", "before", "after", "list", "prior", "block", "randomness",
-	"set", "signatures", "outputs", "witnesses", "reputation", "accumulator", "timetoke_before", "timetoke_after", "windows", "address", "key",
-}
 
 // Of every variant's public values, each single one that is out of its range is refused,
 // whichever it is: a limb, a count, an epoch, a slot, a round, a phase, an hour.
@@ -86,8 +35,8 @@ func TestCheckPublicsRefusesEachMalformedValue(t *testing.T) {
 				}
 				values[at] = honest
 			}
-			for _, part := range fieldsOf(t, v) {
-				digest := slices.Contains(digests, part.Name)
+			for _, part := range fixture.Of(f.Name).PublicsOf(v.Name) {
+				digest := part.Digest
 				for range part.Elements {
 					try(part.Name, at, field.Elem(p), true) // not reduced
 					try(part.Name, at, gadget.Field.FromUint(uint64(p-1)), !digest)
@@ -141,7 +90,7 @@ func publicsOf(t *testing.T, f *Family, v *Variant, chain *uint64) [][]field.Ele
 }
 
 // A statement is of one chain, and a proof of it is bound to the same; chain 0 is for
-// development. Statements about pruning name none.
+// development. The statements of some families name no chain.
 func TestCheckPublicsComparesTheChain(t *testing.T) {
 	chain := uint64(1)<<63 + 7
 	for _, f := range Families() {
@@ -155,7 +104,7 @@ func TestCheckPublicsComparesTheChain(t *testing.T) {
 				}
 			}
 			for _, bound := range []uint64{7, chain + 1, 1<<64 - 1} {
-				if err := v.CheckPublics(publics, bound); errors.Is(err, ErrChain) == (f.Name == pruning.Family) {
+				if err := v.CheckPublics(publics, bound); errors.Is(err, ErrChain) != fixture.Of(f.Name).NamesChain {
 					t.Errorf("%s/%s of chain %d, bound to %d: %v", f.Name, v.Name, chain, bound, err)
 				}
 			}

@@ -27,10 +27,10 @@ func TestForcedPruning(t *testing.T) {
 	keys := map[string]*stark.Key{}
 	for _, c := range pruningtest.NegativeCases() {
 		t.Run(c.Name, func(t *testing.T) {
-			k := keys[c.Variant.Name]
+			k := keys[c.Variant]
 			if k == nil {
 				k = pruningKey(t, c.Variant)
-				keys[c.Variant.Name] = k
+				keys[c.Variant] = k
 			}
 			if err := k.Sys.Circuit.Check(c.Traces, c.Publics); !errors.Is(err, air.ErrWitness) {
 				t.Errorf("constraint check: %v", err)
@@ -52,8 +52,12 @@ func TestForcedPruning(t *testing.T) {
 	}
 }
 
-func pruningKey(t *testing.T, v pruning.Variant) *stark.Key {
+func pruningKey(t *testing.T, variant string) *stark.Key {
 	t.Helper()
+	v, err := pruning.VariantByName(variant)
+	if err != nil {
+		t.Fatal(err)
+	}
 	p := fri.Params{LogBlowup: 1, MaxLogArity: 3, NumQueries: 20}
 	s, err := system.New(pruning.Circuit(v), field.KoalaBear5, merkle.Poseidon2, p, nil)
 	if err != nil {
@@ -93,7 +97,7 @@ func TestForcedHonest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := pruningKey(t, v)
+	k := pruningKey(t, v.Name)
 	if err := force(t, k, traces, publics, publics); err != nil {
 		t.Fatal(err)
 	}

@@ -78,11 +78,11 @@ func (t *tree) checkHomes() (found []violation) {
 // checkTestOnly keeps test support out of the product.
 func (t *tree) checkTestOnly() (found []violation) {
 	for _, s := range t.source {
-		if s.test || withinAny(s.dir, testOnly) {
+		if s.test || isTestOnly(s.dir) {
 			continue
 		}
 		for _, imp := range s.imports {
-			if withinAny(imp.own, testOnly) {
+			if isTestOnly(imp.own) {
 				found = append(found, violation{s.path, imp.line, "test only",
 					fmt.Sprintf("only tests may import %s", imp.own)})
 			}

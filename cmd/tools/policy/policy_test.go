@@ -109,6 +109,7 @@ func TestPlanted(t *testing.T) {
 		{"clock by dot import", "purity", "scheduler/lease/x.go", "package lease\n\nimport . \"time\"\n\nvar t0 = Now()\n", ""},
 		{"os.Exit outside cmd", "exits", "cluster/fsm/x.go", "package fsm\n\nimport \"os\"\n\nfunc f() { os.Exit(1) }\n", ""},
 		{"log.Fatal outside cmd", "exits", "store/x.go", "package store\n\nimport \"log\"\n\nfunc f() { log.Fatalf(\"\") }\n", ""},
+		{"a new family's negative cases in the product", "test only", "cluster/fsm/x.go", importing("fsm", "m/prover/circuit/new/newtest"), ""},
 		{"vectors in the product", "test only", "prover/field/x.go", importing("field", "m/prover/internal/vectors"), ""},
 		{"a kernel's package imports the assembler", "generators", "prover/field/x.go", importing("field", "m/prover/internal/asm"), ""},
 		{"a test imports the assembler", "generators", "prover/field/x_test.go", importing("field", "m/prover/internal/asm"), ""},

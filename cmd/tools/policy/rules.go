@@ -116,11 +116,14 @@ var testOnly = []string{
 	"cluster/test/bubble", "cluster/test/poll", "prover/testenv",
 	"cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
-	"prover/circuit/circuittest", "prover/circuit/consensus/consensustest", "prover/circuit/ledger/ledgertest",
-	"prover/circuit/pruning/pruningtest",
-	"prover/circuit/uptime/uptimetest",
 	"prover/internal/guard", "prover/internal/vectors", "prover/verifier/verifiertest",
 }
+
+// circuitTests matches the test packages of circuit families, such as pruning/pruningtest, and
+// circuittest. They are test-only without being listed.
+var circuitTests = regexp.MustCompile(`^prover/circuit/(.*/)?[^/]*test(/|$)`)
+
+func isTestOnly(dir string) bool { return withinAny(dir, testOnly) || circuitTests.MatchString(dir) }
 
 // assembler is what the generators of kernels are built on. Nothing else imports it:
 // generators are the packages in folders of that name.

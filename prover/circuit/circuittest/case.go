@@ -2,6 +2,8 @@ package circuittest
 
 import (
 	"errors"
+	"slices"
+	"testing"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
@@ -17,6 +19,7 @@ type Case struct {
 	Variant string
 	Traces  []matrix.Matrix
 	Publics [][]field.Elem // what the liar claims
+	Base    [][]field.Elem // optional: what an honest prover would claim for the same input
 }
 
 // Where names the place at which air.Check has found a fault: "table NAME", "bus NAME",
@@ -33,4 +36,36 @@ func Where(err error) string {
 		return "nothing"
 	}
 	return "an error of another kind"
+}
+
+// CheckCases runs a subtest for each case. A case must have a name of its own, must have traces
+// of heights that its variant allows, and must fail the constraint check where Caught says.
+func CheckCases(t *testing.T, cases []Case, variant func(name string) (c *air.Circuit, logHeights [][]int)) {
+	if len(cases) == 0 {
+		t.Error("there are no cases")
+	}
+	names := map[string]bool{}
+	circuits, allowed := map[string]*air.Circuit{}, map[string][][]int{}
+	for _, c := range cases {
+		if circuits[c.Variant] == nil {
+			circuits[c.Variant], allowed[c.Variant] = variant(c.Variant)
+		}
+		t.Run(c.Breaks+"/"+c.Name, func(t *testing.T) {
+			if names[c.Name] {
+				t.Error("two cases have this name")
+			}
+			names[c.Name] = true
+			if err := circuits[c.Variant].CheckShape(c.Traces, c.Publics); err != nil {
+				t.Fatalf("the traces do not fit the circuit: %v", err)
+			}
+			fits := func(trace matrix.Matrix, logHeight int) bool { return trace.Height() == 1<<logHeight }
+			if !slices.ContainsFunc(allowed[c.Variant], func(h []int) bool { return slices.EqualFunc(c.Traces, h, fits) }) {
+				t.Errorf("the log2 heights of the traces are not among %v", allowed[c.Variant])
+			}
+			err := circuits[c.Variant].Check(c.Traces, c.Publics)
+			if got := Where(err); got != c.Caught {
+				t.Errorf("caught by %s, want %s (%v)", got, c.Caught, err)
+			}
+		})
+	}
 }

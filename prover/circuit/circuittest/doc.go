@@ -1,14 +1,14 @@
-// Package circuittest tries the circuits of all families in the same ways.
+// Package circuittest checks that the circuits of all families refuse false statements.
 //
-//   - A Case is an attempt to prove something false; families make them in packages of
-//     their own (pruningtest is the model), and this package's tests collect them.
-//   - Inspect says everything that is wrong with traces, where air.Check stops at the first.
-//   - Loose changes every cell and reports those that nothing binds.
-//   - Mutants lists what could be left out of a circuit, and Kills says which cases would
-//     notice. LiePermutations makes the cases that notice a constraint of a permutation:
-//     one column is off, and all digests that depend on it are computed anew.
+//   - A Case is an attempt to prove a false statement. Each family builds its cases in a package
+//     of its own (pruningtest is the model), and registers them in a file family_NAME_test.go here.
+//   - Inspect reports every fault in a set of traces, whereas air.Check stops at the first fault.
+//   - Loose changes every cell and reports the cells that no constraint binds.
+//   - Mutants lists the constraints and lookups that could be removed from a circuit, and Kills
+//     says which removals a case would notice. LiePermutations builds the cases that notice a
+//     missing constraint of a permutation: one column is wrong, and all digests that depend on it
+//     are recomputed.
 //
-// Called by tests only: those beside it, which cover every family of the registry, and
-// those of families. Nothing here knows a family. Values belong to one goroutine; none is
-// started here.
+// Only tests import this package. Its own tests cover every family of the registry, but its code
+// knows no family. Values belong to one goroutine, and the package starts no goroutines.
 package circuittest

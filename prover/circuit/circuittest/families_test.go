@@ -2,41 +2,26 @@ package circuittest_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/circuittest/small"
-	"rpp-node/prover/circuit/consensus"
-	"rpp-node/prover/circuit/consensus/consensustest"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/circuit/ledger/ledgertest"
-	"rpp-node/prover/circuit/pruning"
-	"rpp-node/prover/circuit/pruning/pruningtest"
-	"rpp-node/prover/circuit/state"
-	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/circuit/uptime"
-	"rpp-node/prover/circuit/uptime/uptimetest"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )
 
-// negative are the cases of every family of the registry: attempts to prove what it must
-// never prove.
-var negative = map[string]func() []circuittest.Case{
-	transaction.Family.Name: func() []circuittest.Case { return ledgertest.NegativeCases(transaction.Family) },
-	state.Family.Name:       func() []circuittest.Case { return ledgertest.NegativeCases(state.Family) },
-	uptime.Family:           uptimetest.NegativeCases,
-	consensus.Family:        consensustest.NegativeCases,
-	pruning.Family: func() (all []circuittest.Case) {
-		for _, c := range pruningtest.NegativeCases() {
-			all = append(all, circuittest.Case{
-				Name: c.Name, Breaks: c.Breaks, Caught: c.Caught, Variant: c.Variant.Name, Traces: c.Traces, Publics: c.Publics,
-			})
-		}
-		return all
-	},
+// negative holds the negative cases by family: attempts to prove a false statement.
+var negative = map[string]func() []circuittest.Case{}
+
+// register adds a family's negative cases and its entries for the map redundant. Each family
+// calls it from its own file family_NAME_test.go.
+func register(family string, cases func() []circuittest.Case, redundantConstraints map[string]string) {
+	negative[family] = cases
+	maps.Copy(redundant, redundantConstraints)
 }
 
 // trial is a family with what is tried with it.
@@ -57,8 +42,8 @@ func eachFamily(t *testing.T, run func(t *testing.T, f *trial)) {
 func trialOf(tb testing.TB, f *circuit.Family) *trial {
 	tb.Helper()
 	tr := &trial{f, small.Samples(f.Name), negative[f.Name]}
-	if len(tr.samples) == 0 || tr.cases == nil {
-		tb.Fatalf("%s has no small samples or no negative cases: add them to package small and to negative", f.Name)
+	if tr.cases == nil {
+		tb.Fatalf("%s has no negative cases: register them in family_%[1]s_test.go", f.Name)
 	}
 	return tr
 }

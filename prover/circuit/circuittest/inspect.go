@@ -26,9 +26,6 @@ func (x excess) add(f *field.Field, message []byte, count field.Elem) {
 	}
 }
 
-// None reports whether the traces satisfy the circuit.
-func (x *Findings) None() bool { return len(x.Broken) == 0 && len(x.Unbalanced) == 0 }
-
 // Inspect evaluates every constraint on every row and counts every message, as air.Check
 // does, and goes on after the first fault. The traces must have passed CheckShape.
 func Inspect(c *air.Circuit, traces []matrix.Matrix, publics [][]field.Elem) *Findings {

@@ -6,8 +6,9 @@ type Domain struct {
 	Tag    uint32 // which of the family's messages
 }
 
-// Families. Chain owns what several circuits read; the other numbers follow the order in
-// which the families are listed. identity is 7, recursive 8.
+// Values of Domain.Family. FamilyChain is for messages that several circuits read. The numbers 7
+// and 8 are reserved. A new family defines its number in its own package and declares it in the
+// registry (package circuit), whose tests refuse a number that is already in use.
 const (
 	FamilyChain       = 1
 	FamilyTransaction = 2

@@ -1,5 +1,5 @@
-// Package small makes witnesses of the small variants of every family: those whose keys and
-// proofs take no time.
+// Package small generates witnesses for the small variants of every circuit family, which are
+// quick to prove. Package fixture lists the samples.
 //
-// Called by tests only, which find them by the names of the registry. No goroutines.
+// Only tests import this package. It starts no goroutines.
 package small

@@ -42,28 +42,17 @@ type lie struct {
 
 // NegativeCases makes every case anew.
 func NegativeCases() []circuittest.Case {
-	var cases []circuittest.Case
-	for _, group := range []struct {
-		breaks string
-		lies   []lie
-	}{
-		{TooFewVotes, quorumLies()},
-		{Overflow, overflowLies()},
-		{VoterTwice, twiceLies()},
-		{Outsider, outsiderLies()},
-		{Outsider, forgedLies()},
-		{InflatedWeight, weightLies()},
-		{OtherVote, voteLies()},
-		{OtherOutput, outputLies()},
-		{OtherList, listLies()},
-	} {
-		for _, l := range group.lies {
-			c := l.tell()
-			c.Breaks = group.breaks
-			cases = append(cases, c)
-		}
-	}
-	return cases
+	return circuittest.Build((*lie).tell, []circuittest.Group[lie]{
+		{Breaks: TooFewVotes, Recipes: quorumLies()},
+		{Breaks: Overflow, Recipes: overflowLies()},
+		{Breaks: VoterTwice, Recipes: twiceLies()},
+		{Breaks: Outsider, Recipes: outsiderLies()},
+		{Breaks: Outsider, Recipes: forgedLies()},
+		{Breaks: InflatedWeight, Recipes: weightLies()},
+		{Breaks: OtherVote, Recipes: voteLies()},
+		{Breaks: OtherOutput, Recipes: outputLies()},
+		{Breaks: OtherList, Recipes: listLies()},
+	})
 }
 
 // small is the variant that the lies are about.
@@ -71,37 +60,23 @@ const small = "validators-8"
 
 func (l *lie) tell() circuittest.Case {
 	v, err := consensus.VariantByName(small)
-	must(l.name, err)
+	circuittest.Must(l.name, err)
 	return l.tellOf(v, honest())
 }
 
 // tellOf tells the lie about a world, which is lost.
 func (l *lie) tellOf(v consensus.Variant, w *world) circuittest.Case {
-	run(l.world, w)
+	circuittest.Step(l.world, w)
 	s := tables.Fill(tables.Shape{Validators: v.Validators, Witnesses: v.Witnesses, Reputation: v.Reputation}, w.in)
-	run(l.filled, s)
+	circuittest.Step(l.filled, s)
 	s.Tally(0, tables.Tally{})
-	run(l.tallied, s)
+	circuittest.Step(l.tallied, s)
 	s.Conclude()
-	run(l.bound, s)
+	circuittest.Step(l.bound, s)
 	traces, publics, err := s.Render()
-	must(l.name, err)
-	if l.rendered != nil {
-		l.rendered(traces)
-	}
+	circuittest.Must(l.name, err)
+	circuittest.Step(l.rendered, traces)
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: v.Name, Traces: traces, Publics: publics}
-}
-
-func must(name string, err error) {
-	if err != nil {
-		panic(fmt.Sprintf("consensustest: %s: %v", name, err)) // the recipes are this package's own
-	}
-}
-
-func run[T any](f func(*T), v *T) {
-	if f != nil {
-		f(v)
-	}
 }
 
 // world is what the liar has: the set and its secrets.
@@ -138,7 +113,7 @@ func honest() *world {
 
 var honestWorld = sync.OnceValue(func() *world {
 	v, err := consensus.VariantByName(small)
-	must("honest", err)
+	circuittest.Must("honest", err)
 	w := &world{stream: witness.NewStream("consensustest", v.Name, 0, 1)}
 	w.in = &tables.Input{
 		Vote: validator.Vote{
@@ -168,14 +143,14 @@ func (w *world) voter(power uint64) *scene.Voter {
 	slots := vrf.Window{First: int(w.in.Vote.Slot) - 1, Count: 3}
 	leaves := signature.Window{First: slots.First * int(validator.Duties), Count: slots.Count * int(validator.Duties)}
 	v, err := scene.NewVoter(w.stream, power, leaves, slots)
-	must("voter", err)
+	circuittest.Must("voter", err)
 	return v
 }
 
 // vote has a validator of the set cast a vote.
 func (w *world) vote(i int, vote *validator.Vote) {
 	b, err := w.voters[i].Cast(vote, w.in.Randomness)
-	must("vote", err)
+	circuittest.Must("vote", err)
 	w.in.Set[i].Ballot = b
 }
 
@@ -192,11 +167,6 @@ var (
 	num = gadget.Field.FromUint
 	one = gadget.Field.One()
 )
-
-// foreign is a digest that occurs nowhere else.
-func foreign() gadget.Digest {
-	return gadget.Hash(gadget.Domain{Family: 99, Tag: 99}, []field.Elem{one})
-}
 
 // honestRecords are the elements of the honest set, whose digest the chain knows.
 func honestRecords() []field.Elem {
@@ -216,7 +186,7 @@ func honestSet(s *tables.Sheet) {
 // honestMessage publishes it too, and has Sponge absorb that set, whatever the rows say.
 func honestMessage(s *tables.Sheet) {
 	honestSet(s)
-	*message(s, tables.MessageSet) = gadget.NewMessage(tables.MessageSet, gadget.ValidatorSet, honestRecords())
+	*circuittest.Message(s.Messages, tables.MessageSet) = gadget.NewMessage(tables.MessageSet, gadget.ValidatorSet, honestRecords())
 }
 
 // publish overwrites public values from at on.
@@ -224,16 +194,10 @@ func publish(at int, values ...field.Elem) func(*tables.Sheet) {
 	return func(s *tables.Sheet) { copy(s.Publics[at:], values) }
 }
 
-// message is the message of Sponge with that id.
-func message(s *tables.Sheet, id uint64) *gadget.Message {
-	i := slices.IndexFunc(s.Messages, func(m gadget.Message) bool { return m.ID == id })
-	return &s.Messages[i]
-}
-
 // rewrite has Sponge absorb something else, and publishes the digest of that.
 func rewrite(id uint64, public int, change func(m *gadget.Message)) func(*tables.Sheet) {
 	return func(s *tables.Sheet) {
-		m := message(s, id)
+		m := circuittest.Message(s.Messages, id)
 		change(m)
 		d := circuittest.Absorb(m)
 		publish(public, d[:]...)(s)

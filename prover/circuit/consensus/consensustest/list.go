@@ -3,6 +3,7 @@ package consensustest
 import (
 	"slices"
 
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
@@ -61,7 +62,7 @@ func listLies() []lie {
 		lies = append(lies,
 			lie{
 				name: "another " + l.name, caught: "bus feed",
-				bound: rewrite(l.message, l.public, func(m *gadget.Message) { m.Blocks[1] = foreign() }),
+				bound: rewrite(l.message, l.public, func(m *gadget.Message) { m.Blocks[1] = circuittest.Foreign() }),
 			},
 			lie{
 				name: "a " + l.name + " less", caught: "bus feed",
@@ -72,7 +73,7 @@ func listLies() []lie {
 			},
 			lie{
 				name: "another digest for a " + l.name, caught: "bus hash",
-				bound: func(s *tables.Sheet) { d := foreign(); publish(l.public, d[:]...)(s) },
+				bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(l.public, d[:]...)(s) },
 			},
 			lie{
 				name: "a " + l.name + " after a free place", caught: "table vote",

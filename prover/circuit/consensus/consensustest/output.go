@@ -2,6 +2,7 @@ package consensustest
 
 import (
 	"rpp-node/prover/chain/vrf"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 )
@@ -9,7 +10,7 @@ import (
 // outputLies give a voter another VRF output than his.
 func outputLies() []lie {
 	otherInput := func(rows []tables.Row) {
-		input := vrf.Input(foreign(), 700, 2)
+		input := vrf.Input(circuittest.Foreign(), 700, 2)
 		for i := range rows {
 			rows[i].Input = input
 			if rows[i].Ballot != nil {
@@ -40,7 +41,7 @@ func outputLies() []lie {
 			filled: func(s *tables.Sheet) {
 				r, _ := voted(s)
 				b := *r.Ballot
-				b.VRF.Secret = foreign()
+				b.VRF.Secret = circuittest.Foreign()
 				r.Ballot, r.Output = &b, vrf.Output(b.VRF.Secret, r.Input)
 			},
 		},
@@ -48,7 +49,7 @@ func outputLies() []lie {
 			name: "the secret of another round", caught: "bus path",
 			world: func(w *world) {
 				_, p, err := w.voters[0].VRF.Evaluate(w.in.Vote.Slot, w.in.Vote.Round+1, w.in.Randomness)
-				must("another round", err)
+				circuittest.Must("another round", err)
 				w.in.Set[0].Ballot.VRF = *p
 			},
 			filled: func(s *tables.Sheet) { s.Rows[0].Leaf++ },
@@ -57,7 +58,7 @@ func outputLies() []lie {
 			name: "the secret of another slot", caught: "bus path",
 			world: func(w *world) {
 				_, p, err := w.voters[0].VRF.Evaluate(w.in.Vote.Slot+1, w.in.Vote.Round, w.in.Randomness)
-				must("another slot", err)
+				circuittest.Must("another slot", err)
 				w.in.Set[0].Ballot.VRF = *p
 			},
 			filled: func(s *tables.Sheet) { s.Rows[0].Leaf = vrf.Index(s.Vote.Slot+1, s.Vote.Round) },
@@ -77,7 +78,7 @@ func outputLies() []lie {
 		},
 		{
 			name: "another randomness, in public only", caught: "bus feed",
-			bound: func(s *tables.Sheet) { d := foreign(); publish(tables.PublicRandomness, d[:]...)(s) },
+			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(tables.PublicRandomness, d[:]...)(s) },
 		},
 	}
 }

@@ -2,6 +2,7 @@ package consensustest
 
 import (
 	"rpp-node/prover/chain/validator"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 )
@@ -16,7 +17,7 @@ func voteLies() []lie {
 		inLeaf bool // the signatures' leaves say it as well, and the table looks there first
 		change func(v *validator.Vote)
 	}{
-		{"block", false, func(v *validator.Vote) { v.Block = foreign() }},
+		{"block", false, func(v *validator.Vote) { v.Block = circuittest.Foreign() }},
 		{"chain", false, func(v *validator.Vote) { v.Chain++ }},
 		{"height", false, func(v *validator.Vote) { v.Height++ }},
 		{"epoch", false, func(v *validator.Vote) { v.Epoch++ }},
@@ -54,7 +55,7 @@ func voteLies() []lie {
 			caught: "table vote",
 			world: func(w *world) {
 				b, err := w.voters[0].Key.Sign(w.in.Vote.Leaf(), other(w))
-				must("another message", err)
+				circuittest.Must("another message", err)
 				w.in.Set[0].Ballot.Signature = *b
 			},
 			filled: func(s *tables.Sheet) { bump(&s.Rows[0].Message[i]) },
@@ -65,7 +66,7 @@ func voteLies() []lie {
 			name: "a signature with the leaf of another round", caught: "table vote",
 			world: func(w *world) {
 				b, err := w.voters[0].Key.Sign(w.in.Vote.Leaf()+uint32(validator.Phases), w.in.Vote.Message())
-				must("another leaf", err)
+				circuittest.Must("another leaf", err)
 				w.in.Set[0].Ballot.Signature = *b
 			},
 		})

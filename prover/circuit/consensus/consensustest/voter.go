@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/chain/signature"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
@@ -84,7 +85,7 @@ func outsiderLies() []lie {
 			name: "an outsider's signature in a validator's name", caught: "bus chains",
 			world: func(w *world) {
 				b, err := w.voter(1).Cast(&w.in.Vote, w.in.Randomness)
-				must("outsider", err)
+				circuittest.Must("outsider", err)
 				w.in.Set[absent].Ballot = w.in.Set[0].Ballot
 				w.vote(absent, &w.in.Vote)
 				w.in.Set[absent].Ballot.Signature = b.Signature
@@ -96,7 +97,7 @@ func outsiderLies() []lie {
 				stranger := w.voter(4 * unit)
 				stranger.VRF = w.voters[absent].VRF
 				b, err := stranger.Cast(&w.in.Vote, w.in.Randomness)
-				must("outsider", err)
+				circuittest.Must("outsider", err)
 				w.in.Set[absent].Ballot, w.in.Set[absent].Key = b, stranger.Record.Key
 			},
 			bound: honestMessage,
@@ -149,15 +150,15 @@ func walked(w *world, voter int) matrix.Matrix {
 		if i == voter {
 			stranger := w.voter(1)
 			b, err := stranger.Cast(&w.in.Vote, w.in.Randomness)
-			must("stranger", err)
+			circuittest.Must("stranger", err)
 			m = tables.Member{Record: stranger.Record, Ballot: b}
 		}
 		r.Fill(row, 0, m.Key, w.in.Vote.Message(), &m.Ballot.Signature)
 	}
 	v, err := consensus.VariantByName(small)
-	must("chains", err)
+	circuittest.Must("chains", err)
 	t, err := r.Trace(consensus.LogHeights(v)[0][tables.TableChains])
-	must("chains", err)
+	circuittest.Must("chains", err)
 	return t
 }
 

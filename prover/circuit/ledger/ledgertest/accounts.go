@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/tree"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger/internal/tables"
 	"rpp-node/prover/field"
@@ -108,7 +109,7 @@ func accountLies() []lie {
 		},
 		{
 			name: "a new account fills a gap", caught: "bus empty", block: true, only: 2,
-			world: func(w *world) { w.begin(append(slices.Clone(w.first), tree.Empty, tree.Empty, foreign())) },
+			world: func(w *world) { w.begin(append(slices.Clone(w.first), tree.Empty, tree.Empty, circuittest.Foreign())) },
 		},
 		{
 			name: "an account is opened, but not linked", caught: "table access", block: true,
@@ -151,12 +152,12 @@ func listLies() []lie {
 	return []lie{
 		{
 			name: "the digest of another list, in public only", caught: "bus hash",
-			concluded: func(s *tables.Sheet) { d := foreign(); publish(s, tables.List, d[:]...) },
+			concluded: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(s, tables.List, d[:]...) },
 		},
 		{
 			name: "the digest of another list", caught: "bus feed",
 			filled: func(w *world, s *tables.Sheet) {
-				d := foreign()
+				d := circuittest.Foreign()
 				copy(s.List[len(s.List)-gadget.DigestLen:], d[:])
 			},
 		},
@@ -169,7 +170,7 @@ func listLies() []lie {
 		},
 		{
 			name: "a transaction on the list is not applied", caught: "bus feed", block: true,
-			filled: func(w *world, s *tables.Sheet) { d := foreign(); s.List = append(s.List, d[:]...) },
+			filled: func(w *world, s *tables.Sheet) { d := circuittest.Foreign(); s.List = append(s.List, d[:]...) },
 		},
 		{
 			name: "a transaction is applied that is not on the list", caught: "bus feed",
@@ -223,7 +224,7 @@ func rootLies() []lie {
 			name: "the root changes where no account does", caught: "table access",
 			filled: func(w *world, s *tables.Sheet) {
 				for i := 2; i < len(s.Rows); i++ {
-					s.Rows[i].Root = foreign()
+					s.Rows[i].Root = circuittest.Foreign()
 				}
 			},
 		},
@@ -231,7 +232,7 @@ func rootLies() []lie {
 			name: "a change that leads to another root", caught: "bus update",
 			filled: func(w *world, s *tables.Sheet) {
 				for i := 3; i < len(s.Rows); i++ {
-					s.Rows[i].Root = foreign()
+					s.Rows[i].Root = circuittest.Foreign()
 				}
 			},
 		},

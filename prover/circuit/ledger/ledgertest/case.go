@@ -1,7 +1,6 @@
 package ledgertest
 
 import (
-	"fmt"
 	"slices"
 
 	"rpp-node/prover/circuit/circuittest"
@@ -83,41 +82,28 @@ func CasesOf(f *ledger.Family, v ledger.Variant) []circuittest.Case {
 
 func (l *lie) tell(f *ledger.Family, v ledger.Variant) circuittest.Case {
 	w := honest(tables.Shape{Transactions: v.Transactions, Block: f.Block, Appends: v.Version > 1})
-	if l.world != nil {
-		l.world(w)
-	}
+	circuittest.Step(l.world, w)
 	s := tables.Fill(w.shape, w.play())
 	if l.filled != nil {
 		l.filled(w, s)
 	}
 	s.Conclude()
-	if l.concluded != nil {
-		l.concluded(s)
-	}
+	circuittest.Step(l.concluded, s)
 	traces, publics, err := s.Render()
-	must(l.name, err)
+	circuittest.Must(l.name, err)
 	if l.rendered != nil {
 		l.rendered(traces[tables.TableAccess])
 	}
 	if l.unanswered || l.rendered != nil {
-		must(l.name, circuittest.Answer(v.Circuit(), traces, publics))
+		circuittest.Must(l.name, circuittest.Answer(v.Circuit(), traces, publics))
 	}
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: v.Name, Traces: traces, Publics: publics}
-}
-
-func must(name string, err error) {
-	if err != nil {
-		panic(fmt.Sprintf("ledgertest: %s: %v", name, err)) // the recipes are this package's own
-	}
 }
 
 var (
 	num = gadget.Field.FromUint
 	one = gadget.Field.One()
 )
-
-// foreign is a digest that occurs nowhere else.
-func foreign() gadget.Digest { return gadget.Hash(gadget.Domain{Family: 99, Tag: 99}, nil) }
 
 // publish overwrites a public value.
 func publish(s *tables.Sheet, name string, values ...field.Elem) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/circuit/ledger/internal/tables"
@@ -29,28 +30,9 @@ func variants() (all []versioned) {
 // Every lie is caught by the check, where its recipe says.
 func TestEveryLieIsCaught(t *testing.T) {
 	for _, v := range variants() {
-		f, circuit := v.f, v.Circuit()
-		names := map[string]bool{}
-		for _, c := range CasesOf(f, v.Variant) {
-			t.Run(fmt.Sprintf("%s/version %d/", f.Name, v.Version)+c.Breaks+"/"+c.Name, func(t *testing.T) {
-				if names[c.Name] {
-					t.Error("two cases of this name")
-				}
-				names[c.Name] = true
-				if err := circuit.CheckShape(c.Traces, c.Publics); err != nil {
-					t.Fatalf("no traces of the circuit: %v", err)
-				}
-				for i, h := range v.LogHeights()[0] {
-					if c.Traces[i].Height() != 1<<h {
-						t.Errorf("table %d has %d rows, want 2^%d", i, c.Traces[i].Height(), h)
-					}
-				}
-				err := circuit.Check(c.Traces, c.Publics)
-				if got := circuittest.Where(err); got != c.Caught {
-					t.Errorf("caught by %s, want %s (%v)", got, c.Caught, err)
-				}
-			})
-		}
+		t.Run(fmt.Sprintf("%s/version %d", v.f.Name, v.Version), func(t *testing.T) {
+			circuittest.CheckCases(t, CasesOf(v.f, v.Variant), func(string) (*air.Circuit, [][]int) { return v.Circuit(), v.LogHeights() })
+		})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/chain/signature"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 )
 
@@ -15,7 +16,7 @@ func key(seed byte, base uint32, first int) *signature.Key {
 	known, ok := keys.Load(name)
 	if !ok {
 		k, err := signature.Generate([32]byte{seed}, base, signature.Window{First: first, Count: window})
-		must("key", err)
+		circuittest.Must("key", err)
 		known, _ = keys.LoadOrStore(name, k)
 	}
 	return known.(*signature.Key)
@@ -27,7 +28,7 @@ func sign(by *signature.Key, leaf uint32, message gadget.Digest) *signature.Sign
 	known, ok := signatures.Load(name)
 	if !ok {
 		s, err := by.Sign(leaf, message)
-		must("signature", err)
+		circuittest.Must("signature", err)
 		known, _ = signatures.LoadOrStore(name, *s)
 	}
 	s := known.(signature.Signature)

@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/tree"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger/internal/tables"
 )
@@ -98,7 +99,7 @@ func honest(s tables.Shape) *world {
 			r.Key, r.Nonce, r.NextLeaf, r.Balance = w.keys[alice].Public(), 1<<32-1, leaf, gadget.U128{Hi: 1}
 		}
 		_, _, err := accounts.Insert(r)
-		must("world", err)
+		circuittest.Must("world", err)
 	}
 	w.next = key(99, 2*signature.Leaves, 0)
 	w.receives = w.address(proposer)

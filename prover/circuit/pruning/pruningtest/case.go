@@ -1,7 +1,6 @@
 package pruningtest
 
 import (
-	"fmt"
 	"slices"
 
 	"rpp-node/prover/circuit/circuittest"
@@ -11,17 +10,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )
-
-// Case is an attempt to prove something false. Traces have the heights of the variant.
-type Case struct {
-	Name    string
-	Breaks  string // what circuits must never prove
-	Caught  string // where the check sees it: "table X" or "bus X"
-	Variant pruning.Variant
-	Traces  []matrix.Matrix
-	Publics [][]field.Elem // what the liar claims
-	Base    [][]field.Elem // what an honest prover of the same blocks would claim
-}
 
 // What must never be proven (and, first, that by which all of it would fall).
 const (
@@ -44,68 +32,41 @@ type lie struct {
 }
 
 // NegativeCases makes every case anew.
-func NegativeCases() []Case {
-	var cases []Case
-	for _, group := range []struct {
-		breaks string
-		lies   []lie
-	}{
-		{FalseHash, hashLies()},
-		{UndeclaredDrop, dropLies()},
-		{Reordering, orderLies()},
-		{OtherRange, rangeLies()},
-		{FalseConclusion, conclusionLies()},
-	} {
-		for _, l := range group.lies {
-			c := l.tell()
-			c.Breaks = group.breaks
-			cases = append(cases, c)
-		}
-	}
-	return cases
+func NegativeCases() []circuittest.Case {
+	return circuittest.Build((*lie).tell, []circuittest.Group[lie]{
+		{Breaks: FalseHash, Recipes: hashLies()},
+		{Breaks: UndeclaredDrop, Recipes: dropLies()},
+		{Breaks: Reordering, Recipes: orderLies()},
+		{Breaks: OtherRange, Recipes: rangeLies()},
+		{Breaks: FalseConclusion, Recipes: conclusionLies()},
+	})
 }
 
-func (l *lie) tell() Case {
+func (l *lie) tell() circuittest.Case {
 	name := l.variant
 	if name == "" {
 		name = "block-16"
 	}
 	v, err := pruning.VariantByName(name)
-	must(l.name, err)
+	circuittest.Must(l.name, err)
 	in := honest(v)
-	if l.input != nil {
-		l.input(in)
-	}
+	circuittest.Step(l.input, in)
 	shape := tables.Shape{Blocks: v.Blocks, Depth: v.Depth}
 	truth := tables.Fill(shape, in)
 	truth.Bind()
 
 	s := tables.Fill(shape, in)
-	run(l.beforeChain, s)
+	circuittest.Step(l.beforeChain, s)
 	s.BindChain()
-	run(l.afterChain, s)
+	circuittest.Step(l.afterChain, s)
 	s.Conclude()
-	run(l.bound, s)
+	circuittest.Step(l.bound, s)
 	traces, publics, err := s.Render()
-	must(l.name, err)
-	if l.rendered != nil {
-		l.rendered(traces)
-	}
+	circuittest.Must(l.name, err)
+	circuittest.Step(l.rendered, traces)
 	base := slices.Clone(publics)
 	base[pruning.PublicTable] = truth.Publics
-	return Case{Name: l.name, Caught: l.caught, Variant: v, Traces: traces, Publics: publics, Base: base}
-}
-
-func must(name string, err error) {
-	if err != nil {
-		panic(fmt.Sprintf("pruningtest: %s: %v", name, err)) // the recipes are this package's own
-	}
-}
-
-func run(f func(*tables.Sheet), s *tables.Sheet) {
-	if f != nil {
-		f(s)
-	}
+	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: name, Traces: traces, Publics: publics, Base: base}
 }
 
 // Transactions of the honest blocks: eleven in each, of which five stay.
@@ -116,7 +77,7 @@ var keptPattern = [transactions]bool{0: true, 3: true, 4: true, 8: true, 10: tru
 // honest is the witness that the lies start from. All its blocks have the same pattern.
 func honest(v pruning.Variant) *tables.Input {
 	w, err := v.Sample(transactions*v.Blocks, 1)
-	must(v.Name, err)
+	circuittest.Must(v.Name, err)
 	in := &tables.Input{FirstHeight: w.FirstHeight, Parent: w.Parent, FoldIn: w.FoldIn}
 	for _, block := range w.Blocks {
 		var list []tables.Transaction
@@ -132,11 +93,6 @@ var (
 	num = gadget.Field.FromUint
 	one = gadget.Field.One()
 )
-
-// foreign is a digest that occurs nowhere else.
-func foreign() gadget.Digest {
-	return gadget.Hash(gadget.Domain{Family: 99, Tag: 99}, []field.Elem{one})
-}
 
 // pruned is the leaves of the pruned tree of the only block.
 func pruned(s *tables.Sheet) []gadget.Digest { return s.Leaves[s.Shape.Blocks] }
@@ -170,12 +126,6 @@ func removeID(s *tables.Sheet, i int) {
 	s.RemovedIDs = slices.Delete(s.RemovedIDs, i*gadget.DigestLen, (i+1)*gadget.DigestLen)
 }
 
-// message is the message of Sponge with that id.
-func message(s *tables.Sheet, id uint64) *gadget.Message {
-	i := slices.IndexFunc(s.Messages, func(m gadget.Message) bool { return m.ID == id })
-	return &s.Messages[i]
-}
-
 // forget takes the message with that id out.
 func forget(s *tables.Sheet, id uint64) {
 	s.Messages = slices.DeleteFunc(s.Messages, func(m gadget.Message) bool { return m.ID == id })
@@ -199,10 +149,10 @@ const (
 // conclusions again.
 func conclude(s *tables.Sheet, block, public int, d gadget.Digest) {
 	last := &s.Chain[len(s.Chain)-1]
-	segment := message(s, tables.MessageSegment)
+	segment := circuittest.Message(s.Messages, tables.MessageSegment)
 	segment.Blocks[block] = d
 	last.Segment = circuittest.Absorb(segment)
-	fold := message(s, tables.MessageFold)
+	fold := circuittest.Message(s.Messages, tables.MessageFold)
 	fold.Blocks[1] = last.Segment
 	out := circuittest.Absorb(fold)
 	publish(s, public, d[:]...)

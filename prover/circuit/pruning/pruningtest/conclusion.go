@@ -22,7 +22,7 @@ func conclusionLies() []lie {
 			},
 			bound: func(s *tables.Sheet) {
 				// Sponge says the length that the count asks for, and its digest.
-				m := message(s, tables.MessageRemoved)
+				m := circuittest.Message(s.Messages, tables.MessageRemoved)
 				m.Length -= gadget.DigestLen
 				republish(s, circuittest.Absorb(m))
 			},
@@ -33,24 +33,24 @@ func conclusionLies() []lie {
 		},
 		{
 			name: "another pruned root", caught: "bus node",
-			afterChain: func(s *tables.Sheet) { s.Chain[0].Pruned = foreign() },
+			afterChain: func(s *tables.Sheet) { s.Chain[0].Pruned = circuittest.Foreign() },
 		},
 		{
 			name: "another pruned root, in public only", caught: "table chain",
-			bound: func(s *tables.Sheet) { d := foreign(); publish(s, tables.PublicPruned, d[:]...) },
+			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(s, tables.PublicPruned, d[:]...) },
 		},
 		{
 			name: "another previous root, in public only", caught: "table chain",
-			bound: func(s *tables.Sheet) { d := foreign(); publish(s, tables.PublicPrevious, d[:]...) },
+			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(s, tables.PublicPrevious, d[:]...) },
 		},
 		{
 			name: "another removed digest", caught: "bus hash",
-			bound: func(s *tables.Sheet) { republish(s, foreign()) },
+			bound: func(s *tables.Sheet) { republish(s, circuittest.Foreign()) },
 		},
 		{
 			name: "the removed digest in another domain", caught: "bus hash",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageRemoved)
+				m := circuittest.Message(s.Messages, tables.MessageRemoved)
 				m.Domain = tables.PrunedRoots
 				republish(s, circuittest.Absorb(m))
 			},
@@ -58,14 +58,14 @@ func conclusionLies() []lie {
 		{
 			name: "the removed digest of another family", caught: "bus hash",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageRemoved)
+				m := circuittest.Message(s.Messages, tables.MessageRemoved)
 				m.Domain.Family = gadget.FamilyChain
 				republish(s, circuittest.Absorb(m))
 			},
 		},
 		{
 			name: "another fold before, the same after", caught: "bus feed",
-			bound: func(s *tables.Sheet) { d := foreign(); publish(s, tables.PublicFoldIn, d[:]...) },
+			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(s, tables.PublicFoldIn, d[:]...) },
 		},
 		{
 			name: "the fold leaves this segment out", caught: "bus hash",
@@ -74,8 +74,8 @@ func conclusionLies() []lie {
 		{
 			name: "the fold of another segment", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageFold)
-				m.Blocks[1] = foreign()
+				m := circuittest.Message(s.Messages, tables.MessageFold)
+				m.Blocks[1] = circuittest.Foreign()
 				out := circuittest.Absorb(m)
 				publish(s, tables.PublicFoldOut, out[:]...)
 			},
@@ -83,9 +83,9 @@ func conclusionLies() []lie {
 		{
 			name: "a segment that is no hash", caught: "bus hash",
 			bound: func(s *tables.Sheet) {
-				s.Chain[0].Segment = foreign()
-				m := message(s, tables.MessageFold)
-				m.Blocks[1] = foreign()
+				s.Chain[0].Segment = circuittest.Foreign()
+				m := circuittest.Message(s.Messages, tables.MessageFold)
+				m.Blocks[1] = circuittest.Foreign()
 				out := circuittest.Absorb(m)
 				publish(s, tables.PublicFoldOut, out[:]...)
 			},
@@ -93,7 +93,7 @@ func conclusionLies() []lie {
 		{
 			name: "fold and segment change places", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageFold)
+				m := circuittest.Message(s.Messages, tables.MessageFold)
 				m.Blocks[0], m.Blocks[1] = m.Blocks[1], m.Blocks[0]
 				out := circuittest.Absorb(m)
 				publish(s, tables.PublicFoldOut, out[:]...)

@@ -25,13 +25,13 @@ func dropLies() []lie {
 		},
 		{
 			name: "removed, with another id listed instead", caught: "bus feed",
-			beforeChain: func(s *tables.Sheet) { id := foreign(); copy(s.RemovedIDs[2*gadget.DigestLen:], id[:]) },
+			beforeChain: func(s *tables.Sheet) { id := circuittest.Foreign(); copy(s.RemovedIDs[2*gadget.DigestLen:], id[:]) },
 		},
 		{
 			name: "the list is shorter than its declared length", caught: "bus feed",
 			afterChain: func(s *tables.Sheet) { removeID(s, 2) },
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageRemoved)
+				m := circuittest.Message(s.Messages, tables.MessageRemoved)
 				m.Length += gadget.DigestLen
 				republish(s, circuittest.Absorb(m))
 			},
@@ -88,7 +88,7 @@ func dropLies() []lie {
 		{
 			name: "a stranger in the pruned tree", caught: "bus node",
 			beforeChain: func(s *tables.Sheet) {
-				id := foreign()
+				id := circuittest.Foreign()
 				pruned(s)[s.Kept] = gadget.Hash(gadget.TransactionLeaf, id[:])
 			},
 		},
@@ -111,7 +111,7 @@ func dropLies() []lie {
 		{
 			name: "neither there nor removed, but kept", caught: "table slot",
 			beforeChain: func(s *tables.Sheet) {
-				id := foreign()
+				id := circuittest.Foreign()
 				r := &s.Slots[transactions]
 				r.Keep, r.Leaf = one, gadget.Hash(gadget.TransactionLeaf, id[:])
 				s.Leaves[0][transactions] = r.Leaf
@@ -128,11 +128,11 @@ func dropLies() []lie {
 		{
 			name: "listed, but not in the block", caught: "bus feed",
 			beforeChain: func(s *tables.Sheet) {
-				id := foreign()
+				id := circuittest.Foreign()
 				s.RemovedIDs = append(s.RemovedIDs, id[:]...)
 			},
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageRemoved)
+				m := circuittest.Message(s.Messages, tables.MessageRemoved)
 				m.Length -= gadget.DigestLen
 				republish(s, circuittest.Absorb(m))
 			},

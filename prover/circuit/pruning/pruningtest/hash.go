@@ -1,6 +1,7 @@
 package pruningtest
 
 import (
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 	"rpp-node/prover/field"
@@ -14,8 +15,8 @@ func hashLies() []lie {
 		{
 			name: "a leaf that is no hash of its id", caught: "bus perm",
 			beforeChain: func(s *tables.Sheet) {
-				s.Slots[slot].Leaf = foreign()
-				s.Leaves[0][slot] = foreign()
+				s.Slots[slot].Leaf = circuittest.Foreign()
+				s.Leaves[0][slot] = circuittest.Foreign()
 			},
 		},
 		{

@@ -3,6 +3,7 @@ package pruningtest
 import (
 	"slices"
 
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 )
@@ -79,7 +80,7 @@ func orderLies() []lie {
 		{
 			name: "two pruned roots change places in their list", caught: "bus feed", variant: "range-4x16",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessagePrunedRoots)
+				m := circuittest.Message(s.Messages, tables.MessagePrunedRoots)
 				m.Blocks[1], m.Blocks[2] = m.Blocks[2], m.Blocks[1]
 			},
 		},

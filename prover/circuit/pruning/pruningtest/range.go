@@ -42,35 +42,35 @@ func rangeLies() []lie {
 		},
 		{
 			name: "another header", caught: "bus hash",
-			afterChain: func(s *tables.Sheet) { s.Chain[0].Header = foreign() },
+			afterChain: func(s *tables.Sheet) { s.Chain[0].Header = circuittest.Foreign() },
 		},
 		{
 			name: "another parent under the same header", caught: "bus feed",
-			afterChain: func(s *tables.Sheet) { s.Chain[0].Parent = foreign() },
+			afterChain: func(s *tables.Sheet) { s.Chain[0].Parent = circuittest.Foreign() },
 		},
 		{
 			name: "a header of another block's transactions", caught: "bus feed",
-			afterChain: func(s *tables.Sheet) { s.Chain[0].Header = reheader(s, 0, s.Parent, foreign()) },
+			afterChain: func(s *tables.Sheet) { s.Chain[0].Header = reheader(s, 0, s.Parent, circuittest.Foreign()) },
 		},
 		{
 			name: "another block's root, with its header", caught: "bus node",
 			afterChain: func(s *tables.Sheet) {
-				s.Chain[0].Previous = foreign()
-				s.Chain[0].Header = reheader(s, 0, s.Parent, foreign())
+				s.Chain[0].Previous = circuittest.Foreign()
+				s.Chain[0].Header = reheader(s, 0, s.Parent, circuittest.Foreign())
 			},
 		},
 		{
 			name: "the segment of another range", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageSegment)
+				m := circuittest.Message(s.Messages, tables.MessageSegment)
 				m.Blocks[0][0] = gadget.Field.Add(m.Blocks[0][0], one)
 			},
 		},
 		{
 			name: "the segment of another header", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageSegment)
-				m.Blocks[4] = foreign()
+				m := circuittest.Message(s.Messages, tables.MessageSegment)
+				m.Blocks[4] = circuittest.Foreign()
 			},
 		},
 		{
@@ -86,19 +86,19 @@ func rangeLies() []lie {
 			// The limb is 2^16 more than it should be, everywhere: row, header, segment, publics.
 			afterChain: func(s *tables.Sheet) {
 				s.Chain[0].Height[1] = gadget.Field.Add(s.Chain[0].Height[1], num(1<<8))
-				m := message(s, tables.MessageHeader)
+				m := circuittest.Message(s.Messages, tables.MessageHeader)
 				m.Blocks[0][0] = gadget.Field.Add(m.Blocks[0][0], num(1<<16))
 				s.Chain[0].Header = circuittest.Absorb(m)
 			},
 			bound: func(s *tables.Sheet) {
-				m := message(s, tables.MessageSegment)
+				m := circuittest.Message(s.Messages, tables.MessageSegment)
 				for _, limb := range []int{0, gadget.LimbsU64} {
 					m.Blocks[0][limb] = gadget.Field.Add(m.Blocks[0][limb], num(1<<16))
 				}
 				s.Chain[0].Segment = circuittest.Absorb(m)
 				publish(s, tables.PublicFrom, m.Blocks[0][0])
 				publish(s, tables.PublicTo, m.Blocks[0][0])
-				m = message(s, tables.MessageFold)
+				m = circuittest.Message(s.Messages, tables.MessageFold)
 				m.Blocks[1] = s.Chain[0].Segment
 				out := circuittest.Absorb(m)
 				publish(s, tables.PublicFoldOut, out[:]...)
@@ -108,8 +108,8 @@ func rangeLies() []lie {
 			name: "a broken chain", caught: "table chain", variant: several,
 			afterChain: func(s *tables.Sheet) {
 				c := s.Chain
-				c[2].Parent = foreign()
-				c[2].Header = reheader(s, 2, foreign(), c[2].Previous)
+				c[2].Parent = circuittest.Foreign()
+				c[2].Header = reheader(s, 2, circuittest.Foreign(), c[2].Previous)
 				c[3].Parent = c[2].Header
 				c[3].Header = reheader(s, 3, c[3].Parent, c[3].Previous)
 			},
@@ -124,7 +124,7 @@ func rangeLies() []lie {
 			bound: func(s *tables.Sheet) {
 				swapRoots(s)
 				s.Chain[1].Block, s.Chain[2].Block = s.Chain[2].Block, s.Chain[1].Block
-				a, b := message(s, tables.MessageHeader+1), message(s, tables.MessageHeader+2)
+				a, b := circuittest.Message(s.Messages, tables.MessageHeader+1), circuittest.Message(s.Messages, tables.MessageHeader+2)
 				a.ID, b.ID = b.ID, a.ID
 			},
 		},
@@ -157,7 +157,7 @@ func rangeLies() []lie {
 		{
 			name: "two headers change places", caught: "bus feed", variant: several,
 			bound: func(s *tables.Sheet) {
-				a, b := message(s, tables.MessageHeader+1), message(s, tables.MessageHeader+2)
+				a, b := circuittest.Message(s.Messages, tables.MessageHeader+1), circuittest.Message(s.Messages, tables.MessageHeader+2)
 				a.ID, b.ID = b.ID, a.ID
 			},
 		},

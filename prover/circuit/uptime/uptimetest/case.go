@@ -1,9 +1,6 @@
 package uptimetest
 
 import (
-	"fmt"
-	"slices"
-
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
@@ -44,29 +41,18 @@ type lie struct {
 
 // NegativeCases makes every case anew.
 func NegativeCases() []circuittest.Case {
-	var cases []circuittest.Case
-	for _, group := range []struct {
-		breaks string
-		lies   []lie
-	}{
-		{Gap, gapLies()},
-		{OtherWindow, windowLies()},
-		{RoundedUp, hourLies()},
-		{OtherHeader, headerLies()},
-		{OtherValidator, validatorLies()},
-		{OtherSlot, slotLies()},
-		{Backwards, orderLies()},
-		{OverCap, capLies()},
-		{NoDecay, decayLies()},
-		{FalseConclusion, conclusionLies()},
-	} {
-		for _, l := range group.lies {
-			c := l.tell()
-			c.Breaks = group.breaks
-			cases = append(cases, c)
-		}
-	}
-	return cases
+	return circuittest.Build((*lie).tell, []circuittest.Group[lie]{
+		{Breaks: Gap, Recipes: gapLies()},
+		{Breaks: OtherWindow, Recipes: windowLies()},
+		{Breaks: RoundedUp, Recipes: hourLies()},
+		{Breaks: OtherHeader, Recipes: headerLies()},
+		{Breaks: OtherValidator, Recipes: validatorLies()},
+		{Breaks: OtherSlot, Recipes: slotLies()},
+		{Breaks: Backwards, Recipes: orderLies()},
+		{Breaks: OverCap, Recipes: capLies()},
+		{Breaks: NoDecay, Recipes: decayLies()},
+		{Breaks: FalseConclusion, Recipes: conclusionLies()},
+	})
 }
 
 func (l *lie) tell() circuittest.Case {
@@ -75,34 +61,20 @@ func (l *lie) tell() circuittest.Case {
 		name = "hour-3"
 	}
 	v, err := uptime.VariantByName(name)
-	must(l.name, err)
+	circuittest.Must(l.name, err)
 	plan := honest(v)
-	run(l.plan, plan)
+	circuittest.Step(l.plan, plan)
 	s, err := scene.New(plan, witness.NewStream("uptimetest", name, 0, 1))
-	must(l.name, err)
-	run(l.scene, s)
+	circuittest.Must(l.name, err)
+	circuittest.Step(l.scene, s)
 	sheet := tables.Fill(tables.Shape{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
-	run(l.filled, sheet)
+	circuittest.Step(l.filled, sheet)
 	sheet.Bind()
-	run(l.bound, sheet)
+	circuittest.Step(l.bound, sheet)
 	traces, publics, err := sheet.Render()
-	must(l.name, err)
-	if l.rendered != nil {
-		l.rendered(traces)
-	}
+	circuittest.Must(l.name, err)
+	circuittest.Step(l.rendered, traces)
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: name, Traces: traces, Publics: publics}
-}
-
-func must(name string, err error) {
-	if err != nil {
-		panic(fmt.Sprintf("uptimetest: %s: %v", name, err)) // the recipes are this package's own
-	}
-}
-
-func run[T any](f func(*T), v *T) {
-	if f != nil {
-		f(v)
-	}
 }
 
 // midnight is one that the honest windows do not reach.
@@ -145,21 +117,16 @@ var (
 	one = gadget.Field.One()
 )
 
-// foreign is a digest that occurs nowhere else.
-func foreign() gadget.Digest {
-	return gadget.Hash(gadget.Domain{Family: 99, Tag: 99}, []field.Elem{one})
-}
-
 // resign signs a heartbeat of the first window anew, with its own key and leaf.
 func resign(s *scene.Scene, h *tables.Heartbeat) {
-	must("resign", s.SignWith(s.Keys[0], h, validator.LeafOf(h.Slot, validator.DutyHeartbeat)))
+	circuittest.Must("resign", s.SignWith(s.Keys[0], h, validator.LeafOf(h.Slot, validator.DutyHeartbeat)))
 }
 
 // stranger is a key that is no validator's, for the same leaves.
 func stranger(s *scene.Scene) *signature.Key {
 	first, end := s.Keys[0].Leaves()
 	key, err := signature.Generate([32]byte{99}, 0, signature.Window{First: int(first), Count: int(end - first)})
-	must("stranger", err)
+	circuittest.Must("stranger", err)
 	return key
 }
 
@@ -174,10 +141,4 @@ func settled(f func(rows []tables.Row)) func(*tables.Sheet) {
 // publish overwrites public values from at on.
 func publish(at int, values ...field.Elem) func(*tables.Sheet) {
 	return func(s *tables.Sheet) { copy(s.Publics[at:], values) }
-}
-
-// message is the message of Sponge with that id.
-func message(s *tables.Sheet, id uint64) *gadget.Message {
-	i := slices.IndexFunc(s.Messages, func(m gadget.Message) bool { return m.ID == id })
-	return &s.Messages[i]
 }

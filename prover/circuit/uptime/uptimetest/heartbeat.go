@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/gadget/path"
 	"rpp-node/prover/circuit/gadget/xmss"
@@ -27,7 +28,7 @@ func headerLies() []lie {
 	return []lie{
 		{
 			name: "a header that nobody made", caught: "bus path",
-			scene: second(func(h *tables.Heartbeat) { h.Header = foreign() }),
+			scene: second(func(h *tables.Heartbeat) { h.Header = circuittest.Foreign() }),
 		},
 		{
 			name: "a header with a time of choice", caught: "bus path",
@@ -39,7 +40,7 @@ func headerLies() []lie {
 		},
 		{
 			name: "a header of another chain", caught: "bus path",
-			scene: func(s *scene.Scene) { s.Input.Chain++; must("sign", s.Sign()) },
+			scene: func(s *scene.Scene) { s.Input.Chain++; circuittest.Must("sign", s.Sign()) },
 		},
 		{
 			name: "another chain, in public only", caught: "bus feed",
@@ -47,7 +48,7 @@ func headerLies() []lie {
 		},
 		{
 			name: "another accumulator", caught: "bus path",
-			bound: func(s *tables.Sheet) { d := foreign(); publish(tables.PublicAccumulator, d[:]...)(s) },
+			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(tables.PublicAccumulator, d[:]...)(s) },
 		},
 		{
 			name: "an old anchor for a new header", caught: "bus hash",
@@ -65,7 +66,7 @@ func validatorLies() []lie {
 	var strange matrix.Matrix
 	all := func(s *scene.Scene) {
 		s.Keys[0] = stranger(s)
-		must("sign", s.Sign())
+		circuittest.Must("sign", s.Sign())
 		key = s.Keys[0].Public()
 	}
 	under := func(s *tables.Sheet) {
@@ -78,7 +79,7 @@ func validatorLies() []lie {
 			name: "a heartbeat that a stranger signed", caught: "bus chains",
 			scene: func(s *scene.Scene) {
 				h := &s.Input.Windows[0].Heartbeats[1]
-				must("sign", s.SignWith(stranger(s), h, h.Signature.Leaf))
+				circuittest.Must("sign", s.SignWith(stranger(s), h, h.Signature.Leaf))
 			},
 		},
 		{
@@ -108,7 +109,7 @@ func validatorLies() []lie {
 			name: "a heartbeat under a stranger's key", caught: "table beat",
 			scene: func(s *scene.Scene) {
 				h := &s.Input.Windows[0].Heartbeats[1]
-				must("sign", s.SignWith(stranger(s), h, h.Signature.Leaf))
+				circuittest.Must("sign", s.SignWith(stranger(s), h, h.Signature.Leaf))
 				key = stranger(s).Public()
 			},
 			filled: func(s *tables.Sheet) { s.Rows[2].Key = key },
@@ -124,7 +125,7 @@ func validatorLies() []lie {
 			scene:  all,
 			filled: func(s *tables.Sheet) { under(&tables.Sheet{Rows: s.Rows[:4]}) },
 			bound: func(s *tables.Sheet) {
-				message(s, s.Shape.List()).Blocks[1] = s.Input.Windows[0].Key
+				circuittest.Message(s.Messages, s.Shape.List()).Blocks[1] = s.Input.Windows[0].Key
 				relist(s)
 			},
 		},
@@ -141,12 +142,12 @@ func walked(s *scene.Scene) matrix.Matrix {
 		anchor, key := header.Anchor{Header: h.Header, Chain: s.Input.Chain, Time: h.Time}, s.Keys[0]
 		if i == 1 {
 			key = stranger(s)
-			must("sign", s.SignWith(key, &h, h.Signature.Leaf))
+			circuittest.Must("sign", s.SignWith(key, &h, h.Signature.Leaf))
 		}
 		r.Fill(row, 0, key.Public(), anchor.Leaf(), &h.Signature)
 	}
 	m, err := r.Trace(tables.Shape{Windows: 1, Rows: 4}.LogHeights()[tables.TableChains])
-	must("chains", err)
+	circuittest.Must("chains", err)
 	return m
 }
 
@@ -159,7 +160,7 @@ func slotLies() []lie {
 	leaf := func(leafOf func(slot uint16) uint32) func(*scene.Scene) {
 		return func(s *scene.Scene) {
 			h := &s.Input.Windows[0].Heartbeats[1]
-			must("sign", s.SignWith(s.Keys[0], h, leafOf(h.Slot)))
+			circuittest.Must("sign", s.SignWith(s.Keys[0], h, leafOf(h.Slot)))
 		}
 	}
 	lies := []lie{

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/timetoke"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/uptime/internal/tables"
@@ -216,7 +217,7 @@ func decayLies() []lie {
 				chain := gadget.LimbsOfU64(honestChain)
 				anchor := gadget.Hash(gadget.Anchor, slices.Concat(last.Header[:], chain[:], last.Time[:]))
 				signed, err := key.Sign(last.Heartbeat.Signature.Leaf, anchor)
-				must("sign", err)
+				circuittest.Must("sign", err)
 				last.Heartbeat.Signature = *signed
 			}),
 		},

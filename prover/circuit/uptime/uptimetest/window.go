@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/tree"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/uptime/internal/tables"
@@ -33,7 +34,7 @@ func windowLies() []lie {
 		},
 		{
 			name: "another's record", caught: "bus update",
-			filled: func(s *tables.Sheet) { s.Rows[0].Header = foreign() },
+			filled: func(s *tables.Sheet) { s.Rows[0].Header = circuittest.Foreign() },
 		},
 		{
 			name: "the record goes to another place", caught: "bus update",
@@ -54,17 +55,17 @@ func windowLies() []lie {
 			filled: start(at(10, 32, 0)),
 			bound: func(s *tables.Sheet) {
 				record := s.Input.Windows[0].Record.Elements()
-				copy(message(s, s.Shape.OldRecord(0)).Blocks[1][:], record[gadget.DigestLen:])
+				copy(circuittest.Message(s.Messages, s.Shape.OldRecord(0)).Blocks[1][:], record[gadget.DigestLen:])
 				s.Windows[0].Old = s.Input.Windows[0].Record.Leaf()
 			},
 		},
 		{
 			name: "a start for another's address", caught: "bus feed",
-			filled: func(s *tables.Sheet) { s.Rows[len(s.Rows)-s.Shape.Rows].Header = foreign() },
+			filled: func(s *tables.Sheet) { s.Rows[len(s.Rows)-s.Shape.Rows].Header = circuittest.Foreign() },
 			bound: func(s *tables.Sheet) {
 				i := len(s.Windows) - 1
 				record := &s.Input.Windows[i].Record
-				old, next := message(s, s.Shape.OldRecord(i*s.Shape.Rows)), message(s, s.Shape.NewRecord(i*s.Shape.Rows))
+				old, next := circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)), circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
 				old.Blocks[0], next.Blocks[0] = record.Address, record.Address
 				s.Windows[i].Old, s.Windows[i].New = record.Leaf(), absorb(next)
 				rewrite(s, i)
@@ -74,8 +75,8 @@ func windowLies() []lie {
 			name: "a record for another's address", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
 				i := len(s.Windows) - 1
-				m := message(s, s.Shape.NewRecord(i*s.Shape.Rows))
-				m.Blocks[0] = foreign()
+				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
+				m.Blocks[0] = circuittest.Foreign()
 				s.Windows[i].New = absorb(m)
 				rewrite(s, i)
 			},
@@ -84,8 +85,8 @@ func windowLies() []lie {
 			name: "a record that keeps its time", caught: "bus feed",
 			bound: func(s *tables.Sheet) {
 				i := len(s.Windows) - 1
-				m := message(s, s.Shape.NewRecord(i*s.Shape.Rows))
-				m.Blocks[1] = message(s, s.Shape.OldRecord(i*s.Shape.Rows)).Blocks[1]
+				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
+				m.Blocks[1] = circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)).Blocks[1]
 				m.Blocks[1][3] = gadget.Field.Add(m.Blocks[1][3], one)
 				s.Windows[i].New = absorb(m)
 				rewrite(s, i)
@@ -95,15 +96,15 @@ func windowLies() []lie {
 			name: "a record that is no hash", caught: "bus hash",
 			bound: func(s *tables.Sheet) {
 				i := len(s.Windows) - 1
-				s.Windows[i].New = foreign()
+				s.Windows[i].New = circuittest.Foreign()
 				rewrite(s, i)
 			},
 		},
 		{
 			name: "an old record that is no hash", caught: "bus hash",
 			bound: func(s *tables.Sheet) {
-				s.Windows[0].Old = foreign()
-				s.Windows[0].Before = tree.RootOf(uint64(s.Input.Windows[0].Place), foreign(), s.Input.Windows[0].Path[:])
+				s.Windows[0].Old = circuittest.Foreign()
+				s.Windows[0].Before = tree.RootOf(uint64(s.Input.Windows[0].Place), circuittest.Foreign(), s.Input.Windows[0].Path[:])
 				publish(tables.PublicBefore, s.Windows[0].Before[:]...)(s)
 			},
 		},
@@ -133,7 +134,7 @@ func capacity(m *gadget.Message) []field.Elem {
 // relist publishes the digest of the list as it now is.
 func relist(s *tables.Sheet) {
 	var elems []field.Elem
-	for _, block := range message(s, s.Shape.List()).Blocks {
+	for _, block := range circuittest.Message(s.Messages, s.Shape.List()).Blocks {
 		elems = append(elems, block[:]...)
 	}
 	d := gadget.Hash(tables.Windows, elems)
@@ -153,7 +154,7 @@ func rewrite(s *tables.Sheet, i int) {
 // conclusionLies say in public what the rows do not.
 func conclusionLies() []lie {
 	foreignAt := func(place int) func(*tables.Sheet) {
-		d := foreign()
+		d := circuittest.Foreign()
 		return publish(place, d[:]...)
 	}
 	lies := []lie{
@@ -169,7 +170,7 @@ func conclusionLies() []lie {
 		{
 			name: "a list in another order", caught: "bus feed", variant: batch,
 			bound: func(s *tables.Sheet) {
-				b := message(s, s.Shape.List()).Blocks
+				b := circuittest.Message(s.Messages, s.Shape.List()).Blocks
 				b[0], b[1], b[2], b[3], b[4], b[5] = b[3], b[4], b[5], b[0], b[1], b[2]
 				relist(s)
 			},
@@ -178,7 +179,7 @@ func conclusionLies() []lie {
 			name: "a window that is none changes the records", caught: "table beat", variant: batch,
 			scene: func(s *scene.Scene) { s.Input.Windows = s.Input.Windows[:1] },
 			bound: func(s *tables.Sheet) {
-				s.Windows[1].After = foreign()
+				s.Windows[1].After = circuittest.Foreign()
 				foreignAt(tables.PublicAfter)(s)
 			},
 		},
@@ -187,7 +188,7 @@ func conclusionLies() []lie {
 			// Nobody feeds the second block of the new record, so it is the hash of the first,
 			// and not one full hour has to be credited.
 			bound: func(s *tables.Sheet) {
-				m := message(s, s.Shape.NewRecord(4))
+				m := circuittest.Message(s.Messages, s.Shape.NewRecord(4))
 				m.Blocks = m.Blocks[:1]
 				out := gadget.Permute(gadget.State(slices.Concat(m.Blocks[0][:], capacity(m))))
 				s.Windows[1].New = gadget.Digest(out[:])
@@ -200,7 +201,7 @@ func conclusionLies() []lie {
 		},
 		{
 			name: "the records change between two windows", caught: "table beat", variant: batch,
-			bound: func(s *tables.Sheet) { s.Windows[1].Before = foreign() },
+			bound: func(s *tables.Sheet) { s.Windows[1].Before = circuittest.Foreign() },
 		},
 	}
 	for i := range gadget.DigestLen {
@@ -209,7 +210,7 @@ func conclusionLies() []lie {
 			scene: func(s *scene.Scene) { s.Input.Windows = s.Input.Windows[:1] },
 			bound: func(s *tables.Sheet) {
 				s.Rows[4].Header[i] = one
-				message(s, s.Shape.List()).Blocks[3][i] = one
+				circuittest.Message(s.Messages, s.Shape.List()).Blocks[3][i] = one
 				relist(s)
 			},
 		})
