@@ -46,6 +46,9 @@ func TestMarks(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := filepath.Base(file)
+		if name == "changing.md" {
+			continue // its marks belong to an example
+		}
 		found := sentence.FindAllStringSubmatch(string(text), -1)
 		for _, m := range found {
 			key, prefix := strings.Trim(m[0], "*"), m[1]

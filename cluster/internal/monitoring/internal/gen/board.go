@@ -11,7 +11,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/prover/circuit"
+	"rpp-node/cluster/metrics"
 )
 
 // source is the Prometheus that the reader of a board has chosen.
@@ -39,23 +39,19 @@ func board(b monitoring.Board) (dashboard.Dashboard, error) {
 	return d.Build()
 }
 
-// families lets the reader choose one; at first it is consensus.
-func families() *dashboard.CustomVariableBuilder {
-	const first = "consensus"
-	var names []string
-	var options []dashboard.VariableOption
-	for _, f := range circuit.Families() {
-		names = append(names, f.Name)
-		options = append(options, option(f.Name, f.Name == first))
-	}
-	return dashboard.NewCustomVariableBuilder("proof").Label("Proof").
-		Values(dashboard.StringOrMap{String: cog.ToPtr(strings.Join(names, ","))}).
-		Options(options).Current(option(first, true))
+// families lets the reader choose a circuit family; the default is consensus. Grafana reads the
+// list from Prometheus, so a new family needs no change to a dashboard.
+func families() *dashboard.QueryVariableBuilder {
+	first := dashboard.StringOrArrayOfString{String: cog.ToPtr("consensus")}
+	return dashboard.NewQueryVariableBuilder("proof").Label("Proof").Datasource(source).
+		Query(dashboard.StringOrMap{String: cog.ToPtr("label_values(" + familySeries() + ", proof)")}).
+		Refresh(dashboard.VariableRefreshOnDashboardLoad).Sort(dashboard.VariableSortAlphabeticalAsc).
+		Current(dashboard.VariableOption{Selected: cog.ToPtr(true), Text: first, Value: first})
 }
 
-func option(name string, selected bool) dashboard.VariableOption {
-	text := dashboard.StringOrArrayOfString{String: &name}
-	return dashboard.VariableOption{Selected: &selected, Text: text, Value: text}
+// familySeries selects series that every node exports from its start, one for each family.
+func familySeries() string {
+	return `rpp_runtime_proof_cache_hits_total{proof!~"` + strings.Join(metrics.ReservedFamilies(), "|") + `|other"}`
 }
 
 // limit colours values: red from a limit on, if there is one.
