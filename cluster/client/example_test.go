@@ -2,14 +2,16 @@ package client_test
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"os"
 
 	"rpp-node/cluster/client"
+	"rpp-node/prover/proof"
 )
 
-// A validator has a block's pruning proved. 'rpp-node join TOKEN --data me' has made the
-// identity.
+// A validator asks the cluster for the pruning proof of a block. The command
+// 'rpp-node join TOKEN --data me' has created the validator's identity in the directory "me".
 func Example() {
 	c, err := client.Open("me")
 	if err != nil {
@@ -20,9 +22,15 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	proof, err := c.Prove(context.Background(), client.Request{Family: "pruning", Witness: witness, Key: "block-17"})
+	file, err := c.Prove(context.Background(), client.Request{Family: "pruning", Witness: witness, Key: "block-17"})
 	if err != nil {
 		log.Fatal(err)
 	}
-	log.Printf("a proof of %d bytes", len(proof))
+	// Prove has already verified the proof. Anybody else can verify it without the cluster.
+	proved, err := proof.Verify(file, 0)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("a valid proof of the family", proved.Family)
+	// Output: a valid proof of the family pruning
 }
