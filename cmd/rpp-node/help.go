@@ -12,13 +12,22 @@ import (
 // helpOptions are how help is laid out.
 var helpOptions = kong.HelpOptions{Compact: true}
 
-// commandGroups are the headings of the list of commands, by the group tags of cli.
+// commandGroups are the headings of the list of commands, by the group tags of commands.
 var commandGroups = kong.Groups{
-	"run":     "Run nodes:",
-	"use":     "Get proofs from a cluster:",
-	"operate": "Operate a cluster:",
-	"local":   "Prove and verify on this machine:",
-	"about":   "Help and version:",
+	"run":         "Run nodes:",
+	"use":         "Get proofs from a cluster:",
+	"operate":     "Operate a cluster:",
+	"investigate": "Investigate and audit:",
+	"local":       "Prove and verify on this machine:",
+	"develop":     "Develop circuits and measure the prover:",
+	"about":       "Help and version:",
+}
+
+// printHelp lists only the top-level commands in the help of the program, so that the list is short.
+// The help of a command lists all of its subcommands.
+func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	options.NoExpandSubcommands = ctx.Selected() == nil
+	return kong.DefaultHelpPrinter(options, ctx)
 }
 
 // helpCmd is another name of --help.

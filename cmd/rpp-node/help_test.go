@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -74,5 +75,27 @@ func TestHelpIsGrouped(t *testing.T) {
 	}
 	if strings.Contains(out.String(), "\nCommands:\n") {
 		t.Errorf("a command has no group tag:\n%s", &out)
+	}
+}
+
+func TestHelpHasOneLineForEachCommand(t *testing.T) {
+	t.Setenv("COLUMNS", "80")
+	var out bytes.Buffer
+	e := &cli.Env{Out: &out, Err: &out}
+	run([]string{"--help"}, e)
+	parser, err := newParser(&commands{}, e, func(int) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range parser.Model.Children {
+		line := regexp.MustCompile(`(?m)^  ` + c.Name + `  +` + regexp.QuoteMeta(c.Help) + `$`)
+		if line.Match(out.Bytes()) == c.Hidden {
+			t.Errorf("%s (hidden: %t): want one line for each visible command:\n%s", c.Name, c.Hidden, &out)
+		}
+	}
+	out.Reset()
+	run([]string{"cluster", "--help"}, e)
+	if !strings.Contains(out.String(), "token create") {
+		t.Errorf("the help of a command lacks its subcommands:\n%s", &out)
 	}
 }

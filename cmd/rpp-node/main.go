@@ -45,44 +45,48 @@ type commands struct {
 
 	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon, cpu-portable, or a GPU: cuda, opencl, cuda:1. None changes a byte."`
 
-	Init   serve.InitCmd   `cmd:"" group:"run" help:"Found a cluster: make the data directory of its first voter."`
-	Join   serve.JoinCmd   `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a person."`
-	Start  serve.StartCmd  `cmd:"" group:"run" help:"Run a voter."`
-	Worker serve.WorkerCmd `cmd:"" group:"run" help:"Run a worker."`
-	Dev    serve.DevCmd    `cmd:"" group:"run" help:"Run voters and workers in one process on loopback."`
+	Init      serve.InitCmd      `cmd:"" group:"run" help:"Create a cluster and the data directory of its first voter."`
+	Join      serve.JoinCmd      `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a user."`
+	Preflight serve.PreflightCmd `cmd:"" group:"run" help:"Check this machine before you start a node."`
+	Start     serve.StartCmd     `cmd:"" group:"run" help:"Run a voter."`
+	Worker    serve.WorkerCmd    `cmd:"" group:"run" help:"Run a worker."`
+	Dev       serve.DevCmd       `cmd:"" group:"run" help:"Run a development cluster in one process on loopback."`
 
-	Console   webconsole.Cmd       `cmd:"" group:"operate" help:"Open the cluster in a browser, with your rights."`
-	Renew     admin.RenewCmd       `cmd:"" group:"operate" help:"Renew a person's certificate."`
-	Cluster   admin.ClusterCmd     `cmd:"" group:"operate" help:"Operate a cluster: status, tokens, members, backups, quarantine."`
-	Validator validator.Cmd        `cmd:"" group:"use" help:"Have a cluster make proofs, and ask how it is."`
-	Preflight serve.PreflightCmd   `cmd:"" group:"operate" help:"Check what a node needs before it is started."`
-	Audit     auditcmd.Cmd         `cmd:"" group:"operate" help:"Show, export and check a node's audit log."`
-	Incident  incident.Cmd         `cmd:"" group:"operate" help:"Contain what went wrong: freeze a family, verify its proofs again."`
-	Evidence  incident.EvidenceCmd `cmd:"" group:"operate" help:"Pack what shows how a cluster is, signed; check such a bundle."`
-	Diag      incident.DiagCmd     `cmd:"" group:"operate" help:"Look for the cause of what is slow."`
-	Capacity  planner.Cmd          `cmd:"" group:"operate" help:"Plan a fleet: what devices do, what more of them would bring, which to have."`
-	Recover   serve.RecoverCmd     `cmd:"" group:"operate" help:"Bring a cluster back that has lost every voter, from a backup and the sealed root."`
-	Root      rootca.Cmd           `cmd:"" group:"operate" help:"Use the sealed root: look at it, sign issuers anew, replace it."`
+	Validator validator.Cmd  `cmd:"" group:"use" help:"Request and fetch proofs, check health, manage voting keys."`
+	Renew     admin.RenewCmd `cmd:"" group:"use" help:"Renew a user's certificate."`
 
-	Demo     demo.Cmd            `cmd:"" group:"local" help:"Prove and verify a sample of every family, from nothing but a seed."`
-	Prove    offline.ProveCmd    `cmd:"" group:"local" help:"Prove a witness of a built-in family, or the traces of your own circuit."`
-	Verify   offline.VerifyCmd   `cmd:"" group:"local" help:"Verify a proof file, offline."`
-	Witness  offline.WitnessCmd  `cmd:"" group:"local" help:"Make and check witnesses."`
-	Circuits offline.CircuitsCmd `cmd:"" group:"local" help:"List, export and inspect circuits."`
-	Keys     keycmd.Cmd          `cmd:"" group:"local" help:"Derive, list, show, verify and clean keys."`
-	Interop  offline.InteropCmd  `cmd:"" group:"local" help:"Prove and verify rpp-circuit-1 files, ours or upstream's."`
-	Pipe     offline.PipeCmd     `cmd:"" group:"local" help:"Prove for the program that starts this command: the engine behind the Rust crate."`
-	Bench    bench.Cmd           `cmd:"" group:"local" help:"Measure the prover on a benchmark circuit."`
-	GPU      devices.GPUCmd      `cmd:"" group:"local" name:"gpu" help:"List and check the GPUs of this machine."`
-	Version  versionCmd          `cmd:"" group:"about" help:"Print version, features and devices."`
+	Cluster  admin.ClusterCmd `cmd:"" group:"operate" help:"Manage status, members, tokens, upgrades and backups."`
+	Console  webconsole.Cmd   `cmd:"" group:"operate" help:"Open the cluster's web console in a browser."`
+	Keys     keycmd.Cmd       `cmd:"" group:"operate" help:"Derive, list, verify and rotate the keys of circuits."`
+	Capacity planner.Cmd      `cmd:"" group:"operate" help:"Report device use, forecast load and plan a fleet."`
+	Root     rootca.Cmd       `cmd:"" group:"operate" help:"Show, use or replace the sealed root CA."`
+	Recover  serve.RecoverCmd `cmd:"" group:"operate" help:"Rebuild a cluster from a backup after losing every voter."`
 
-	Help       helpCmd            `cmd:"" group:"about" help:"Show what a command does, and how it is called."`
-	Completion help.CompletionCmd `cmd:"" group:"about" help:"Print what makes a shell complete commands, flags and files."`
+	Diag     incident.DiagCmd     `cmd:"" group:"investigate" help:"Find out why proofs are slow."`
+	Incident incident.Cmd         `cmd:"" group:"investigate" help:"Freeze a circuit family and verify its proofs again."`
+	Audit    auditcmd.Cmd         `cmd:"" group:"investigate" help:"Show, export and verify a node's audit log."`
+	Evidence incident.EvidenceCmd `cmd:"" group:"investigate" help:"Collect or verify a signed archive of a cluster's state."`
+
+	Demo    demo.Cmd           `cmd:"" group:"local" help:"Prove and verify a sample of every circuit family."`
+	Prove   offline.ProveCmd   `cmd:"" group:"local" help:"Prove a witness, or the traces of your own circuit."`
+	Verify  offline.VerifyCmd  `cmd:"" group:"local" help:"Verify a proof file offline."`
+	Witness offline.WitnessCmd `cmd:"" group:"local" help:"Create sample witnesses and check witnesses."`
+	GPU     devices.GPUCmd     `cmd:"" group:"local" name:"gpu" help:"List and test the GPUs of this machine."`
+
+	Circuits offline.CircuitsCmd `cmd:"" group:"develop" help:"List, export and inspect circuits."`
+	Interop  offline.InteropCmd  `cmd:"" group:"develop" help:"Prove and verify rpp-circuit-1 files."`
+	Pipe     offline.PipeCmd     `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
+	Bench    bench.Cmd           `cmd:"" group:"develop" help:"Benchmark the prover."`
+
+	Version    versionCmd         `cmd:"" group:"about" help:"Print the version, features and devices."`
+	Help       helpCmd            `cmd:"" group:"about" help:"Show the help of a command."`
+	Completion help.CompletionCmd `cmd:"" group:"about" help:"Print a shell completion script."`
 	Man        help.ManCmd        `cmd:"" group:"about" help:"Print or write manual pages."`
 
-	Complete    help.CompleteCmd       `cmd:"" hidden:"" help:"Print what may stand in place of the last word; for the scripts of 'completion'."`
-	Participant offline.ParticipantCmd `cmd:"" hidden:"" help:"Take part in the proofs of another process; speaks on standard input and output."`
-	ServeDevice devices.ProcessCmd     `cmd:"" name:"device" hidden:"" help:"Own one device of a worker; speaks on standard input and output."`
+	// Hidden commands need a group too, or the help gets an empty heading for them.
+	Complete    help.CompleteCmd       `cmd:"" group:"about" hidden:"" help:"Print what may stand in place of the last word; for the scripts of 'completion'."`
+	Participant offline.ParticipantCmd `cmd:"" group:"about" hidden:"" help:"Take part in the proofs of another process; speaks on standard input and output."`
+	ServeDevice devices.ProcessCmd     `cmd:"" name:"device" group:"about" hidden:"" help:"Own one device of a worker; speaks on standard input and output."`
 }
 
 // gcPercent keeps the Go heap near what is live, a few MiB. The large buffers of a proof
@@ -90,7 +94,6 @@ type commands struct {
 const gcPercent = 20
 
 func main() {
-
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
 	}
@@ -107,6 +110,7 @@ func newParser(c *commands, e *cli.Env, exit func(int)) (*kong.Kong, error) {
 		kong.Exit(exit),
 		kong.Bind(e),
 		kong.ConfigureHelp(helpOptions),
+		kong.Help(printHelp),
 		commandGroups,
 	)...)
 }

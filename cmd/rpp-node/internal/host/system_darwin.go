@@ -1,4 +1,4 @@
-package main
+package host
 
 import (
 	"os"
@@ -8,12 +8,12 @@ import (
 
 // The requests that read and change the settings of a terminal.
 const (
-	getTermios = unix.TIOCGETA
-	setTermios = unix.TIOCSETA
+	GetTermios = unix.TIOCGETA
+	SetTermios = unix.TIOCSETA
 )
 
-// maxrssBytes is the unit in which getrusage reports the peak resident size.
-const maxrssBytes = 1
+// MaxrssBytes is the unit in which getrusage reports the peak resident size.
+const MaxrssBytes = 1
 
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
@@ -21,8 +21,8 @@ func physicalMemory() (int64, error) {
 	return int64(size), err
 }
 
-// openProgram opens the file from which the running program was started.
-func openProgram() (*os.File, error) {
+// OpenProgram opens the file from which the running program was started.
+func OpenProgram() (*os.File, error) {
 	name, err := os.Executable()
 	if err != nil {
 		return nil, err
