@@ -6,10 +6,10 @@
 # How long each fuzz target runs.
 FUZZTIME ?= 5s
 
-# What compare runs: Plonky3's example prove_prime_field_31 if UPSTREAM names it, and otherwise a
-# peer built from the published crates; how often; and flags that choose cells, as in
-# CELLS='--circuit poseidon2 --log-rows 15 --tree keccak --threads 1'; see
-# 'rpp-node bench compare --help'.
+# Variables of the compare targets. UPSTREAM is the path of Plonky3's example prove_prime_field_31.
+# Default: a program that is built from the published crates. PAIRS is the number of pairs of runs.
+# CELLS holds flags that select the measurements (see 'rpp-node bench compare --help'), for example
+# CELLS='--circuit poseidon2 --log-rows 15 --tree keccak --threads 1'.
 UPSTREAM ?=
 PAIRS    ?= 5
 CELLS    ?=
@@ -20,21 +20,21 @@ help: ## list the targets
 
 ##### Use
 
-# Where install puts things; DESTDIR goes before it, for packages.
+# The installation directory. For packaging, DESTDIR is put in front of it.
 PREFIX ?= /usr/local
 
 .PHONY: build static install demo demo-rust bench compare compare-rust
 build: ## build bin/rpp-node
 	@.ci/build
 
-static: ## build bin/rpp-node without GPU drivers: it needs no library
+static: ## build a static bin/rpp-node, which needs no libraries and cannot use GPUs
 	CGO_ENABLED=0 go build -buildvcs=auto -tags nogpu -o bin/rpp-node ./cmd/rpp-node
 
-install: ## install program, manual pages, completion and units below PREFIX (/usr/local)
+install: ## install the program, manual pages, shell completion and systemd units below PREFIX (default: /usr/local)
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## three voters, two workers, every family; a worker and the leader are killed on the way; DEMO_STAY=1
+demo: ## prove every family on a local cluster while a worker and the leader are killed; DEMO_STAY=1 keeps the cluster running
 	@.ci/build
 	@bin/rpp-node demo $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
@@ -45,75 +45,75 @@ demo-rust: build ## prove Plonky3's Keccak AIR with Plonky3's prover and with ou
 bench: ## run the Go benchmarks of every package
 	go test -run '^$$' -bench . -benchmem ./...
 
-compare: static ## run this build and released Plonky3 in turns: PAIRS, CELLS, UPSTREAM
+compare: static ## time this build against released Plonky3 in alternating runs (variables: PAIRS, CELLS, UPSTREAM)
 	peer='$(UPSTREAM)'; [ -n "$$peer" ] || peer=$$(scripts/compare_rust.sh build) || exit; \
 	bin/rpp-node bench compare --upstream "$$peer" --pairs $(PAIRS) $(CELLS)
 
-compare-rust: build ## time whole calls of the Rust crate in turns with Plonky3's, tuned and default: PAIRS, CELLS
+compare-rust: build ## time the Rust crate against tuned and default builds of Plonky3 (variables: PAIRS, CELLS)
 	scripts/compare_rust.sh time --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
-compare-shards: ## state/block-512 split over one-core workers, and as a bundle, in turns with one worker: PAIRS
-	@export PAIRS=$(PAIRS); $(call run-gate,sharing,./cluster/local,Test(Sharing|Bundle)Speed)
+compare-shards: ## time state/block-512 on one worker, shared among one-core workers, and as a bundle (variable: PAIRS)
+	@export PAIRS=$(PAIRS); .ci/gate $@ sharing ./cluster/local 'Test(Sharing|Bundle)Speed'
 
 ##### Check
 
-# Packages in which one goroutine works alone.
+# The race target leaves out these packages, because their goroutines share no data.
 alone := /(scheduler|cmd/tools/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
 
 .PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
-test: ## run all Go tests
+test: ## run all Go tests, and list the skipped tests in the last line
 	scripts/test.sh --unit --integration
 
-test-rust: build ## lint and test the Rust crate, and have released Plonky3 judge the engine
+test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3
 	.ci/rust
 
-test-rust-full: build ## the differential test at full size, Plonky3's own tests, and a user's project
+test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tests, and a sample user project
 	.ci/rust full
 
-check: ## vet and the short tests: what to run before every commit
+check: ## run vet and the short tests; use it before every commit
 	GOGC=400 go vet ./...
 	GOGC=400 go test -vet=off -short ./...
 
-race: ## run the short tests under the race detector, where goroutines share anything
+race: ## run the short tests of concurrent packages under the race detector
 	.ci/race '$(alone)'
 
 .PHONY: release release-check
-release: ## build a release of the commit into dist/ (scripts/build_release.sh has the options)
+release: ## build a release of the commit into dist/ (see scripts/build_release.sh for options)
 	scripts/build_release.sh
 
-release-check: ## two builds of a release are equal, signed, installable; the feature check can fail
+release-check: ## check that a release is reproducible, signed and installable, and that mock builds are refused
 	.ci/release
 
 .PHONY: compat
-compat: ## what worked with each release still does: Go, commands, JSON, protocol, metrics, stored data
+compat: ## check that the Go API, commands, JSON, protocol, metrics and stored data of each release still work
 	go run ./cmd/tools/compat
 	go test -run '^TestCompat' ./cmd/rpp-node
 	go test -run '^TestDataOfReleasesOpen$$' ./cluster/local
 
 .PHONY: test-manipulation
-test-manipulation: ## forge quorums, manipulate finished proofs of every family; show why each attempt is refused
+test-manipulation: ## forge quorums and manipulate proofs of every family, and show why each attempt is rejected
 	@out=$$(GATE=1 SCALE=20 go test -count=1 -v -run '^(TestManipulation|TestForgedClaims)$$' ./prover/circuit/circuittest 2>&1); failed=$$?; \
 	echo "$$out" | grep -v '^ *\(===\|--- PASS\|PASS$$\|ok \)'; exit $$failed
 
 .PHONY: kernels cross arm64
-kernels: ## run the tests that kernels can touch with every other kernel set of this machine; ALL=1: all
+kernels: ## run the kernel tests with this CPU's other kernel sets; ALL=1 runs all tests of the prover
 	.ci/kernels
 
 cross: ## check that rpp-node compiles for Linux on arm64, and for macOS on arm64 and amd64
 	.ci/cross
 
-arm64: ## cross-compile for arm64 and run the short form of those tests under qemu-user
+arm64: ## compile for arm64, and run the short kernel tests under qemu-user
 	.ci/arm64
 
-fuzz: ## run every fuzz target for FUZZTIME (5s)
+fuzz: ## run every fuzz target for FUZZTIME (default: 5s)
 	.ci/fuzz $(FUZZTIME)
 
 web := cluster/console/web
 $(web)/node_modules: $(web)/package-lock.json
 	npm ci --silent --prefix $(web)
 
-lint: $(web)/node_modules ## formatting, house rules, vet, staticcheck, tidy go.mod; tsc and oxlint, which need Node 20
+lint: $(web)/node_modules ## check formatting, project rules and go.mod; run vet, staticcheck, tsc and oxlint (needs Node 20)
 	npm run --silent --prefix $(web) lint
 	go vet -C $(web) .
 	go run ./cmd/tools/policy
@@ -121,102 +121,97 @@ lint: $(web)/node_modules ## formatting, house rules, vet, staticcheck, tidy go.
 	go tool staticcheck ./...
 	go mod tidy -diff
 
-licence-check: ## the licence of every compiled module is an allowed one
+licence-check: ## check that every compiled module has an allowed licence
 	go run ./cmd/tools/licences
 
-vuln: ## known vulnerabilities, by the offline database VULNDB
+vuln: ## scan for known vulnerabilities; VULNDB names an offline database (default: the online database)
 	.ci/vuln $(VULNDB)
 
 ##### Generate
 
 .PHONY: generate generate-check
-generate: ## make every generated file again; needs clang-15 and npm
+generate: ## run all generators (needs clang-15 and npm)
 	go generate ./...
 
-generate-check: ## fail if a generated file is not what its generator makes
+generate-check: ## fail if a generated file differs from the output of its generator
 	.ci/generated
 
 ##### Gates
 #
-# A gate is an acceptance run that prints one line of figures and fails when a
-# bound is missed. Each is a target gate-NAME in the list GATES; it divides its
-# work by SCALE, which is 1 for the full run and 10 in CI.
+# A gate is an acceptance test that prints a line of figures and fails if a limit is exceeded.
+# Each gate is a target gate-NAME in the list GATES. It divides its work by SCALE, which is 1 for
+# the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
 GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet
 SCALE ?= 1
 export SCALE
 
 .PHONY: gates gates-small $(GATES)
-gates: $(GATES) ## run every gate at full size
+gates: ## run every gate at full size
+	@+.ci/gates '$(GATES)'
 
-# These judge no time at that size, and leave a core idle: two run side by side.
+# These gates check no times at SCALE=10 and leave a core idle, so two of them run in parallel.
 untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier
 gates-small: ## run every gate at a tenth of its size
-	@$(MAKE) --no-print-directory -j2 $(untimed) SCALE=10
-	@$(MAKE) --no-print-directory $(filter-out $(untimed),$(GATES)) SCALE=10
+	@+.ci/gates '-j2 $(untimed) SCALE=10' '$(filter-out $(untimed),$(GATES)) SCALE=10'
 
-# Runs a test that prints a line "NAME ..." and shows that line alone, or all there is
-# if the test fails.
-run-gate = out=$$(GATE=1 go test -count=1 -timeout 2h -v -run '^$(3)$$' $(2) 2>&1) \
-	&& echo "$$out" | grep '^$(1) ' || { echo "$$out"; exit 1; }
+gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again
+	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate
 
-gate-upgrade: ## a cluster of each release: upgraded node by node under load, back, and again
-	@$(call run-gate,upgrade,./cmd/tools/compat,TestUpgradeGate)
+gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicted, and that limits are enforced
+	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate
 
-gate-memory: ## peaks of proofs from 256 MiB up: predicted, kept, refused
-	@$(call run-gate,memory,./cmd/rpp-node,TestMemoryGate)
+gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, and voters must agree
+	@.ci/gate $@ sim ./cluster/test/sim TestSeeds
 
-gate-sim: ## clusters run from seeds under faults: none lost, doubled, unverified, stuck, diverged
-	@$(call run-gate,sim,./cluster/test/sim,TestSeeds)
+gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time
+	@.ci/gate $@ bubble ./cluster/test/bubble TestBubbleGate
 
-gate-bubble: ## real clusters in virtual time: crashes, power losses, cuts; nothing lost, fail-over in time
-	@$(call run-gate,bubble,./cluster/test/bubble,TestBubbleGate)
+gate-process: ## run real processes with kills, pauses, partitions, full disks and flipped bits (needs root)
+	@.ci/gate $@ process ./cluster/test/process TestProcessGate
 
-gate-process: ## processes on hosts of their own: killed, stopped, cut off, disks full, bits flipped; needs root
-	@$(call run-gate,process,./cluster/test/process,TestProcessGate)
+gate-shards: ## share proofs among workers while shards move, rows are corrupted and each role is killed (needs root)
+	@.ci/gate $@ shards ./cluster/test/process TestShardsGate
 
-gate-shards: ## one proof over many workers: shards moved, rows falsified, every role killed in every stage; needs root
-	@$(call run-gate,shards,./cluster/test/process,TestShardsGate)
-
-gate-console: $(web)/node_modules ## Chromium on a cluster of processes: every view, axe, budgets; pictures in artifacts/console
-	@$(call run-gate,console,./cluster/console,TestConsoleGate)
+gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility and cost; writes screenshots to artifacts/console
+	@.ci/gate $@ console ./cluster/console TestConsoleGate
 
 GPU ?= opencl
-gate-gpu: ## on GPU (opencl: PoCL will do): kernels and proofs are the processor's; a worker that fails or errs; needs root
-	@export RPP_TEST_GPU=$(GPU); $(call run-gate,gpu,./prover/gpu,Test.*); \
-	$(call run-gate,gpu-worker,./cluster/test/process,TestGPUWorkerGate)
+gate-gpu: ## compare GPU results with CPU results, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
+	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ gpu ./prover/gpu 'Test.*' \
+		gpu-worker ./cluster/test/process TestGPUWorkerGate
 
-gate-verifier: ## mutated proofs: none accepted, no panic, every rejection hit
-	@$(call run-gate,verifier,./prover/verifier,TestMutants)
+gate-verifier: ## check that mutated proofs are rejected without a panic, and that every rejection code occurs
+	@.ci/gate $@ verifier ./prover/verifier TestMutants
 
-gate-circuits: ## what no family may prove, manipulated proofs, circuits that lack a constraint: all noticed
-	@$(call run-gate,circuits,./prover/circuit/circuittest,TestCircuitsGate)
+gate-circuits: ## check that false statements, manipulated proofs and circuits with a missing constraint are detected
+	@.ci/gate $@ circuits ./prover/circuit/circuittest TestCircuitsGate
 
-gate-cluster: ## nodes in one process: kills under load, a flipped bit in every kind of file, 64 clients too many
-	@$(call run-gate,cluster,./cluster/local,TestClusterGate)
+gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients
+	@.ci/gate $@ cluster ./cluster/local TestClusterGate
 
-gate-fleet: ## 2,000 workers join with one token and vanish while jobs run: nothing lost, no operator, no growth
-	@$(call run-gate,fleet,./cluster/test/process,TestFleetGate)
+gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
+	@.ci/gate $@ fleet ./cluster/test/process TestFleetGate
 
-gate-years: ## ten years of certificates: nobody locked out, none taken that ended or was removed, one recovery
-	@$(call run-gate,years,./cluster/local,TestYearsGate)
+gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery
+	@.ci/gate $@ years ./cluster/local TestYearsGate
 
-gate-runbook: ## docs/runbook.md from top to bottom on a fresh cluster, its incidents made and resolved; needs root
-	@$(call run-gate,runbook,./cluster/test/process,TestRunbookGate)
+gate-runbook: ## follow docs/runbook.md on a new cluster, causing and resolving each incident (needs root)
+	@.ci/gate $@ runbook ./cluster/test/process TestRunbookGate
 
-gate-throughput: ## 200 jobs over two one-core workers, beside two local provers; latency of an idle cluster
-	@$(call run-gate,throughput,./cluster/local,TestThroughputGate)
+gate-throughput: ## measure the cluster's CPU and latency overhead on 200 jobs, relative to two local provers
+	@.ci/gate $@ throughput ./cluster/local TestThroughputGate
 
-gate-capacity: ## forecasts and a plan against real clusters of two and of three slowed devices; needs root
-	@$(call run-gate,capacity,./cluster/test/process,TestCapacityGate)
+gate-capacity: ## compare capacity forecasts and a plan with real clusters of two and three devices (needs root)
+	@.ci/gate $@ capacity ./cluster/test/process TestCapacityGate
 
-gate-monitoring: ## a real Prometheus scrapes a real cluster: every panel has data, every alert fires and clears
-	@$(call run-gate,monitoring,./cluster/local,TestMonitoringGate)
+gate-monitoring: ## check with a real Prometheus that every panel has data, and that every alert fires and clears
+	@.ci/gate $@ monitoring ./cluster/local TestMonitoringGate
 
-gate-slow: ## one of four workers ten times slower: 1.5 times the time at most
-	@$(call run-gate,slow,./cluster/local,TestSlowWorkerGate)
+gate-slow: ## make one of four workers ten times slower; the jobs may take at most 1.5 times as long
+	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
 
 # This gate is not in GATES: it downloads a control plane, so only scripts/nightly.sh runs it.
 .PHONY: gate-kubernetes
-gate-kubernetes: ## the manifests on a real API server: all voters at once, replicas left to the autoscaler, a lossless upgrade
+gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
 	@.ci/kubernetes

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
 # Builds a release of the commit that is checked out:
 #   scripts/build_release.sh [--target linux/amd64,linux/arm64] [--out dist] [--sign-key KEY] [--gpu no] [--features prod,backend-plonky3]
-# For each target: an archive, a Debian package and a bill of materials (CycloneDX). For all of
-# them: SHA256SUMS, and SHA256SUMS.sig if there is a key. KEY is what ssh-keygen signs with: a
-# private key, or a public one whose private half an agent or a security token holds.
-# With --gpu no the program loads no GPU drivers, and needs no glibc. Every release has the
-# features prod and backend-plonky3; --features may name them, and nogpu, which is --gpu no.
+# For each target, it writes an archive, a Debian package and a software bill of materials
+# (CycloneDX). SHA256SUMS lists all these files. With --sign-key, ssh-keygen also writes the
+# signature SHA256SUMS.sig. KEY is a private key, or a public key whose private key is held by an
+# SSH agent or a security token.
 #
-# Whoever builds the same commit gets the same bytes: the source is a fresh copy of the commit,
-# and the compiler the one that go.mod names, which Go fetches if need be.
+# With --gpu no, the program loads no GPU drivers and does not need glibc. Every release has the
+# features prod and backend-plonky3. --features accepts these two, and nogpu, which means --gpu no.
+#
+# The build is reproducible: the same commit always gives the same bytes. The script builds a fresh
+# copy of the commit with the compiler version in go.mod, which Go downloads if necessary.
 set -euo pipefail
 
 targets=linux/amd64,linux/arm64 out=dist key= tags=prod,backend_plonky3
@@ -44,7 +46,7 @@ done
 for target in ${targets//,/ }; do
   case $target in
     linux/amd64 | linux/arm64) ;;
-    *) echo "build_release: --target $target: there are linux/amd64 and linux/arm64" >&2; exit 2 ;;
+    *) echo "build_release: --target $target: the targets are linux/amd64 and linux/arm64" >&2; exit 2 ;;
   esac
 done
 if [ -n "$key" ] && [ ! -f "$key" ]; then
@@ -54,13 +56,13 @@ fi
 mkdir -p "$out"
 out=$(realpath -- "$out")
 if [ -n "$(ls -A "$out")" ]; then
-  echo "build_release: $out is not empty: remove what is in it, or name another folder with --out" >&2
+  echo "build_release: $out is not empty: delete its files, or name another folder with --out" >&2
   exit 2
 fi
 
 cd "$(dirname "$0")/.."
 commit=$(git rev-parse HEAD)
-[ -z "$(git status --porcelain)" ] || echo "build_release: what is not committed is not in the release" >&2
+[ -z "$(git status --porcelain)" ] || echo "build_release: uncommitted changes are not included in the release" >&2
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -73,13 +75,13 @@ SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 version=$(sed -n 's/^const Version = "\(.*\)"$/\1/p' cmd/rpp-node/internal/buildinfo/version.go)
 version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%cd).${commit::8}
 
-# What the machine or its user has set does not reach the compiler.
+# The environment of the machine must not influence the compiler.
 unset GOEXPERIMENT GODEBUG GOOS GOARCH
 export GOTOOLCHAIN GOFLAGS=-trimpath CGO_ENABLED=0 GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
 GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
 program() { go build -buildvcs=true -tags "$tags" -ldflags='-s -w' -o "$1" ./cmd/rpp-node; }
 
-program bin/rpp-node # of this machine: it writes its manual pages
+program bin/rpp-node # built for this machine, because it must run to write the manual pages
 go build -buildvcs=false -o "$work/release" ./cmd/tools/release
 for target in ${targets//,/ }; do
   arch=${target#*/}
@@ -97,7 +99,7 @@ mv "$work/SHA256SUMS" .
 if [ -n "$key" ]; then
   ssh-keygen -q -Y sign -n rpp-node-release -f "$key" SHA256SUMS
 else
-  echo "not signed: --sign-key names a key"
+  echo "the release is not signed: use --sign-key to sign it"
 fi
 echo "release $version in $out:"
 ls

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Measures the crate rpp-p3 beside the released Plonky3 0.8.0:
+# Measures the crate rpp-p3 against the released Plonky3 0.8.0:
 #   scripts/compare_rust.sh time [--build tuned|default|both] [--pairs 5] [CELLS]
 #   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
 #   scripts/compare_rust.sh build [--build tuned|default]
-# 'time' compares whole calls in turns, in both builds unless one is named. 'memory' compares peak
-# memory. Both exit with 1 if a cell exceeds its bound. 'build' only builds the program and prints
-# its path; the tuned build is also the peer of 'make compare'.
+# 'time' compares the duration of whole calls in alternating runs. Default: both builds. 'memory'
+# compares peak memory. Both commands exit with 1 if a measurement exceeds its limit. 'build' only
+# builds the program and prints its path. 'make compare' also uses the tuned build.
 #
-# CELLS are --shapes (wide, narrow, tiny, boundary, or names such as keccak-f-14), --suites
+# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, or names such as keccak-f-14), --suites
 # (poseidon2, poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Runs every night what takes too long for each change, keeps what it said, and reports:
+# Runs the checks that take too long for every change, keeps their logs, and reports the results:
 #   scripts/nightly.sh run [NAME=COMMAND ...]
 #   scripts/nightly.sh report
-# A night is a folder of NIGHTLY (nightly/ if that is not set), named by its date, with a log of
-# each step; the last 30 stay. 'report' shows the last three nights and exits with 0 only if all
-# three ran and passed, which is what a release wants. For cron, at two in the morning:
+# Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
+# log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of
+# its checks. 'report' shows the last three nights. It exits with 0 only if all three ran and
+# passed, which is required for a release. This line makes cron start a run at 02:00:
 #   0 2 * * * cd /path/to/checkout && git pull -q && scripts/nightly.sh run
 set -euo pipefail
 
@@ -21,18 +22,22 @@ steps=(
 )
 keep=30
 cd "$(dirname "$0")/.."
+. .ci/skips
 nights=${NIGHTLY:-nightly}
-today=$(date -u -d "${NIGHT:-today}" +%F) # NIGHT is the date of a run that is made up for
+today=$(date -u -d "${NIGHT:-today}" +%F) # NIGHT sets the date, to repeat a missed run
 
 run() {
   [ $# -gt 0 ] || set -- "${steps[@]}"
   local night=$nights/$today failed=0 step name start verdict
+  collect_skips
   rm -rf "$night"
   mkdir -p "$night"
   git rev-parse HEAD > "$night/commit"
   for step; do
     name=${step%%=*} start=$SECONDS verdict=ok
+    : > "$RPP_SKIPS"
     bash -c "${step#*=}" > "$night/$name.log" 2>&1 < /dev/null || verdict=FAILED failed=1
+    nothing_missing || { verdict=FAILED failed=1; skip_summary >> "$night/$name.log"; }
     echo "$name $verdict $((SECONDS - start))s" | tee -a "$night/steps"
   done
   touch "$night/complete"
@@ -42,13 +47,13 @@ run() {
 
 report() {
   local last=$today green=0 night day
-  [ -e "$nights/$last" ] || last=$(date -u -d "$today -1 day" +%F) # tonight's is yet to come
+  [ -e "$nights/$last" ] || last=$(date -u -d "$today -1 day" +%F) # today's run has not started yet
   for back in 2 1 0; do
     day=$(date -u -d "$last -$back day" +%F) night=$nights/$day
     if [ ! -e "$night" ]; then
       echo "$day  no run"
     elif [ ! -e "$night/complete" ]; then
-      echo "$day  $(cut -c1-8 "$night/commit")  runs, or was ended"
+      echo "$day  $(cut -c1-8 "$night/commit")  is still running, or was interrupted"
     elif grep -q FAILED "$night/steps"; then
       echo "$day  $(cut -c1-8 "$night/commit")  FAILED: $(awk -v dir="$night" '$2 == "FAILED" {printf "%s (%s/%s.log) ", $1, dir, $1}' "$night/steps")"
     else

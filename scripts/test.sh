@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs the tests:
+# Runs the Go tests:
 #   scripts/test.sh [--backend plonky3] [--unit] [--integration] [--logs logs]
-# Unit tests are those of the prover, the scheduler and the store; integration tests start nodes
-# and clusters. Without either flag both run. All that they say is in LOGS/test.log as well. The
-# exit code is 0 only if every test has passed.
+# The unit tests cover the prover, the scheduler and the store. The integration tests start nodes
+# and clusters. Default: both. The output is also saved in LOGS/test.log, and the last line lists
+# the skipped tests. The exit code is 0 only if no test has failed.
 set -euo pipefail
 
 unit=(./prover/... ./scheduler/... ./store/...) integration=(./cmd/... ./cluster/...)
@@ -18,9 +18,9 @@ while [ $# -gt 0 ]; do
     --integration) packages+=("${integration[@]}") ;;
     --backend | --logs)
       [ -n "${2:-}" ] || usage "$1 needs a value"
-      if [ "$1" = --logs ]; then logs=$2; elif [ "$2" != plonky3 ]; then usage "--backend $2: there is plonky3"; fi
+      if [ "$1" = --logs ]; then logs=$2; elif [ "$2" != plonky3 ]; then usage "--backend $2: the only backend is plonky3"; fi
       shift ;;
-    *) usage "$1 is no option" ;;
+    *) usage "$1 is not an option" ;;
   esac
   shift
 done
@@ -29,12 +29,14 @@ mkdir -p "$logs"
 log=$(realpath -- "$logs")/test.log
 
 cd "$(dirname "$0")/.."
+. .ci/skips
+collect_skips
 code=0
-# Vetting is left to 'make check' and 'make lint'. Tests have small heaps, which the collector would
-# sweep all the time.
-GOGC=${GOGC:-400} go test -vet=off -timeout 20m "${packages[@]}" 2>&1 | tee "$log" || code=$?
+# 'make check' and 'make lint' run vet. Tests have small heaps, so the garbage collector would run
+# all the time with the default GOGC.
+GOGC=${GOGC:-400} go test -json -vet=off -timeout 20m "${packages[@]}" 2>&1 | go run ./cmd/tools/testreport | tee "$log" || code=$?
 passed=$(grep -c '^ok ' "$log" || true)
 failed=$(grep -c $'^FAIL\t' "$log" || true)
 [ "$code" != 0 ] || [ "$passed" != 0 ] || { echo 'test: no test has run' >&2; code=1; }
-echo "test packages=$passed failed=$failed log=$log"
+echo "test packages=$passed failed=$failed log=$log $(skip_summary)"
 exit "$code"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Everything that needs a card, in ten minutes at most:
-#   scripts/try_gpu.sh pack DIR     builds DIR, for a machine without Go
-#   DIR/try_gpu.sh [cuda:0]         runs there, and leaves DIR/results
-# What decides most comes first, so that a run that is cut short still tells.
+# Runs all checks that need a real GPU, in at most ten minutes:
+#   scripts/try_gpu.sh pack DIR     builds the folder DIR, for a machine without Go
+#   DIR/try_gpu.sh [cuda:0]         runs on that machine, and writes DIR/results
+# The most important checks come first, so an interrupted run is still useful. The last line lists
+# the skipped checks.
 set -uo pipefail
 
 if [ "${1:-}" = pack ]; then
@@ -19,11 +20,12 @@ if [ "${1:-}" = pack ]; then
 fi
 
 cd "$(dirname "$0")" && mkdir -p results || exit
-gpu=${1:-cuda:0} failed=0
-step() { # seconds, name, command
+gpu=${1:-cuda:0} failed=0 skipped=()
+step() { # arguments: time limit in seconds, name, command
   local log=results/$2.log
   if ! command -v "$3" > /dev/null; then
-    echo "== $2: skipped, there is no $3"
+    echo "== $2: skipped, because $3 is not installed"
+    skipped+=("$2")
   elif timeout "$1" "${@:3}" > "$log" 2>&1 && ! grep -q 'processor has taken over' "$log"; then
     echo "== $2: ok"
     grep -E '^gpu |"(prove_ms|fallbacks)"' "$log" || tail -n 8 "$log"
@@ -42,4 +44,5 @@ step 60 families ./rpp-node bench families --device "$gpu"
 step 60 processor ./rpp-node bench families
 step 90 memcheck compute-sanitizer --error-exitcode 1 ./rpp-node gpu check "$gpu"
 step 80 profile nsys profile --stats=true -f true -o results/profile ./rpp-node bench --device "$gpu" --log-rows 17
+echo "try_gpu failed=$failed skipped=${#skipped[@]}${skipped[*]:+: ${skipped[*]}}"
 exit $failed

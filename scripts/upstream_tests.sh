@@ -3,7 +3,7 @@
 # the prove functions imported from rpp-p3 and nothing else changed:
 #   scripts/upstream_tests.sh [--debug-assertions yes|no|both]
 # Some of the tests exist only with debug assertions and some only without, so both builds run by
-# default. The script reports who made each proof. It fails if a test fails, or if a proof falls
+# default. The script reports which prover made each proof. It fails if a test fails, or if a proof falls
 # back that prover/rust/conformance/expected-fallbacks.txt does not list.
 # RPP_NODE names the engine, bin/rpp-node by default. The script needs jq and perl.
 set -euo pipefail

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Checks that a program is fit for production: the plonky3 backend is compiled in, and proves;
-# a mock is not.
+# Checks that a program is fit for production: it contains the plonky3 backend, makes valid proofs,
+# and contains no mock prover.
 #   scripts/verify_release_features.sh [PROGRAM]
-# Without an argument it checks the program of every archive that scripts/build_release.sh has put
-# into dist/, or else bin/rpp-node, or else the rpp-node in PATH.
-# Of a program for another processor it reads what Go has recorded in it, which needs Go.
+# Default: the program in every archive that scripts/build_release.sh has written to dist/. Without
+# archives, it checks bin/rpp-node, or else the rpp-node in PATH. A program for another CPU
+# architecture cannot run, so the script only reads its build tags. That needs Go.
 set -eu
 
 if [ $# = 0 ]; then
@@ -47,7 +47,7 @@ fi
 case " $features " in *' mock '*) fail "has a mock compiled in (features: $features)" ;; esac
 case " $features " in *' backend-plonky3 '*) ;; *) fail "lacks the plonky3 backend (features: ${features:-none})" ;; esac
 
-# A name in a list is not a prover: it makes a proof, accepts it, and refuses it with one byte changed.
+# The feature list is not enough. The program must make a proof, accept it, and reject a modified copy.
 if [ "$runs" = yes ]; then
 	dir=$(mktemp -d)
 	trap 'rm -rf "$dir"' EXIT
@@ -55,11 +55,11 @@ if [ "$runs" = yes ]; then
 		"$program" witness sample --family pruning --size 16 --seed 1 -o "$dir/witness" &&
 			"$program" prove --family pruning --witness "$dir/witness" -o "$dir/proof" &&
 			"$program" verify "$dir/proof"
-	} >"$dir/log" 2>&1 || { cat "$dir/log" >&2; fail 'does not prove'; }
+	} >"$dir/log" 2>&1 || { cat "$dir/log" >&2; fail 'cannot make and verify a proof'; }
 	size=$(wc -c <"$dir/proof")
 	{ head -c $((size / 2)) "$dir/proof"; printf mock; tail -c +$((size / 2 + 5)) "$dir/proof"; } >"$dir/mock"
-	if "$program" verify "$dir/mock" >/dev/null 2>&1; then fail 'accepts what is no proof'; fi
+	if "$program" verify "$dir/mock" >/dev/null 2>&1; then fail 'accepts an invalid proof'; fi
 	echo "$program: features $features; proves and verifies; no mock"
 else
-	echo "$program: features $features; no mock; for another processor, so not run"
+	echo "$program: features $features; no mock; built for another CPU architecture, so it was not run"
 fi
