@@ -38,7 +38,7 @@ type BalanceError struct {
 }
 
 func (e *BalanceError) Error() string {
-	return fmt.Sprintf("%v: bus %q: message %v sent %d times more than received (mod p); first at table %q row %d",
+	return fmt.Sprintf("%v: bus %q: message %v is sent %d times more often than it is received (mod p); it first occurs in table %q, row %d",
 		ErrWitness, e.Bus, e.Message, e.Excess, e.Table, e.Row)
 }
 

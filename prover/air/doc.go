@@ -1,19 +1,19 @@
-// Package air describes circuits as data: tables of columns, a graph of expressions over
-// two neighbouring rows, the constraints that must vanish and the bus interactions that
-// must balance. It is the one form that the prover, the verifier, the keys and the
-// rpp-circuit-1 files share.
+// Package air describes circuits as data, in the form of an algebraic intermediate representation
+// (AIR). A circuit has tables of columns, a graph of expressions over two adjacent rows,
+// constraints that must evaluate to zero, and bus interactions that must balance. The prover, the
+// verifier, the keys and the rpp-circuit-1 files all use this form.
 //
-// A circuit is made by a Builder (prover/circuit), or decoded from a file
-// (prover/interop), then validated once; everything after that trusts it. Four readers
-// interpret the graph:
+// A circuit is made by a Builder (see prover/circuit) or decoded from a file (prover/interop). It
+// is validated once, and all later code trusts it. Four evaluators interpret the graph:
 //
-//   - EvalPoint, one extension point, for the verifier;
-//   - Program, compiled with registers and run over blocks of columns, for Check and traces;
-//   - prover/air/packet, compiled for packets of committed rows, for the prover;
-//   - Check, over a whole trace, which says what is wrong with a witness and where.
+//   - EvalPoint evaluates it at one point of the extension field, for the verifier.
+//   - Program compiles it to register code and runs on blocks of columns, for Check and for trace
+//     generation.
+//   - Package prover/air/packet compiles it for packets of committed rows, for the prover.
+//   - Check evaluates it on a whole trace, and reports what is wrong with a witness and where.
 //
-// Node degrees follow upstream's symbolic expressions (air/src/symbolic in Plonky3),
-// constant folding included, because they decide how many quotient chunks a proof has.
+// The degrees of nodes follow Plonky3's symbolic expressions (air/src/symbolic), including constant
+// folding, because they determine the number of quotient chunks in a proof.
 //
-// No goroutines. A Circuit is immutable once validated and shared freely.
+// The package starts no goroutines. A validated Circuit is immutable and safe to share.
 package air

@@ -79,7 +79,7 @@ func (t *Table) validate(limits *Limits, p uint32, busWidth map[string]int) erro
 	}
 	for i, id := range t.Constraints {
 		if id < 0 || int(id) >= len(t.Nodes) {
-			return bad("constraints[%d]: no node %d", i, id)
+			return bad("constraints[%d]: node %d does not exist", i, id)
 		}
 	}
 	return t.validateLookups(limits, selector, busWidth)
@@ -104,18 +104,18 @@ func (t *Table) validateNodes(p uint32) ([]bool, error) {
 				return nil, bad("nodes[%d]: row offset %d, want 0 or 1", i, n.A)
 			}
 			if n.B < 0 || int(n.B) >= width {
-				return nil, bad("nodes[%d]: column %d of %d", i, n.B, width)
+				return nil, bad("nodes[%d]: column %d does not exist; the table has %d columns", i, n.B, width)
 			}
 			if n.A == 1 && !next {
 				return nil, bad("nodes[%d]: reads the next row; set main_next or preprocessed_next", i)
 			}
 		case OpPeriodic:
 			if n.A < 0 || int(n.A) >= t.Periodic {
-				return nil, bad("nodes[%d]: periodic column %d of %d", i, n.A, t.Periodic)
+				return nil, bad("nodes[%d]: periodic column %d does not exist; the table has %d periodic columns", i, n.A, t.Periodic)
 			}
 		case OpPublic:
 			if n.A < 0 || int(n.A) >= t.Publics {
-				return nil, bad("nodes[%d]: public value %d of %d", i, n.A, t.Publics)
+				return nil, bad("nodes[%d]: public value %d does not exist; the table has %d public values", i, n.A, t.Publics)
 			}
 		case OpFirst, OpLast, OpTrans:
 			selector[i] = true
@@ -144,11 +144,11 @@ func (t *Table) validateLookups(limits *Limits, selector []bool, busWidth map[st
 		switch l.Kind {
 		case Local:
 			if l.Bus != "" {
-				return bad("lookups[%d]: a local lookup has no bus", i)
+				return bad("lookups[%d]: a local lookup must not have a bus", i)
 			}
 		case Global, Exclusive:
 			if l.Kind == Global && len(l.Tuples) != 1 && !t.Packed {
-				return bad("lookups[%d]: a global lookup has one message", i)
+				return bad("lookups[%d]: a global lookup must have exactly one message", i)
 			}
 			w, seen := busWidth[l.Bus]
 			if !seen {
@@ -173,7 +173,7 @@ func (t *Table) validateLookups(limits *Limits, selector []bool, busWidth map[st
 			}
 			for _, id := range ids {
 				if id < 0 || int(id) >= len(t.Nodes) {
-					return bad("lookups[%d].tuples[%d]: no node %d", i, j, id)
+					return bad("lookups[%d].tuples[%d]: node %d does not exist", i, j, id)
 				}
 				// The prover fills the column with selectors 0 and 1, the constraint
 				// sees the unnormalised ones: the two would disagree, unless the messages

@@ -1,8 +1,10 @@
-// Package bundle makes one statement of many proofs: each child begins where the one before it ends
-// (docs/formats/bundle.md). Children are ordinary proofs, made side by side; what links them is in
-// their public values, and is checked natively.
+// Package bundle combines a chain of proofs into one statement (docs/formats/bundle.md). Each
+// proof, called a child, begins in the state where the previous child ends. The children are
+// ordinary proofs that can be made in parallel. Their public values link them, and this package
+// checks the links natively, outside any circuit.
 //
-// Called by the command line, by voters, and by prover/proof. Who verifies a child is handed in.
+// The command line, the voters and prover/proof use this package. The caller supplies the function
+// that verifies a child.
 //
-// Functions of their arguments; no goroutines; nothing panics, whatever the file.
+// All functions are pure and start no goroutines. No input file causes a panic.
 package bundle

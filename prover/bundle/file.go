@@ -22,7 +22,7 @@ const (
 )
 
 // ErrFile is wrapped by the errors of Decode and Encode.
-var ErrFile = errors.New("no bundle file")
+var ErrFile = errors.New("invalid bundle file")
 
 // Is says whether a file means to be a bundle, by its first bytes.
 func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(magic)) }
@@ -44,9 +44,9 @@ const headerBytes = len(magic) + 1 + 4
 func countChildren(file []byte) (int, error) {
 	switch {
 	case !Is(file) || len(file) < headerBytes:
-		return 0, fmt.Errorf("%w: it does not begin like one", ErrFile)
+		return 0, fmt.Errorf("%w: the file does not begin with the magic bytes of a bundle", ErrFile)
 	case file[len(magic)] != version:
-		return 0, fmt.Errorf("%w: version %d, this release reads %d", ErrFile, file[len(magic)], version)
+		return 0, fmt.Errorf("%w: the file has format version %d, but this software version reads version %d", ErrFile, file[len(magic)], version)
 	}
 	count := binary.LittleEndian.Uint32(file[headerBytes-4:])
 	if count < 1 || count > MaxChildren {
@@ -62,12 +62,12 @@ func Decode(file []byte) (children [][]byte, err error) {
 		return nil, err
 	}
 	if len(file) > MaxBytes {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrFile, len(file), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrFile, len(file), MaxBytes)
 	}
 	rest := file[headerBytes:]
 	for i := range count {
 		if len(rest) < 4 || binary.LittleEndian.Uint32(rest) > uint32(len(rest)-4) {
-			return nil, &ChildError{i + 1, fmt.Errorf("%w: it is cut short", ErrFile)}
+			return nil, &ChildError{i + 1, fmt.Errorf("%w: the file is truncated", ErrFile)}
 		}
 		end := 4 + binary.LittleEndian.Uint32(rest)
 		children, rest = append(children, rest[4:end:end]), rest[end:]

@@ -22,7 +22,7 @@ type Statement struct {
 func Of(f *container.File) Statement { return Statement{f.Family, f.Variant, f.ChainID, f.Publics} }
 
 // ErrLink is wrapped where statements are no chain.
-var ErrLink = errors.New("no chain")
+var ErrLink = errors.New("the proofs do not form a chain")
 
 // ChildError says which child is at fault, counted from 1.
 type ChildError struct {
@@ -55,11 +55,11 @@ func Check(children []Statement) (Span, error) {
 	}
 	first, _, err := boundaries(children[0])
 	if err != nil || first.OpenBlock {
-		return Span{}, &ChildError{1, cmp.Or(err, fmt.Errorf("%w: it is not the first segment of its block", ErrLink))}
+		return Span{}, &ChildError{1, cmp.Or(err, fmt.Errorf("%w: the proof is not the first segment of its block", ErrLink))}
 	}
 	_, last, err := boundaries(children[len(children)-1])
 	if err != nil || last.OpenBlock {
-		return Span{}, &ChildError{len(children), cmp.Or(err, fmt.Errorf("%w: it is not the last segment of its block", ErrLink))}
+		return Span{}, &ChildError{len(children), cmp.Or(err, fmt.Errorf("%w: the proof is not the last segment of its block", ErrLink))}
 	}
 	return Span{first.Root, last.Root}, nil
 }
@@ -83,7 +83,7 @@ func Follows(before, next Statement) error {
 		{"prior list", start.List, end.List}, {"carried fees", start.Fees, end.Fees}, {"open block", start.OpenBlock, end.OpenBlock},
 	} {
 		if c.got != c.want {
-			return fmt.Errorf("%w: it begins with %s %v, the one before leaves %v", ErrLink, c.what, c.got, c.want)
+			return fmt.Errorf("%w: the proof begins with %s %v, but the previous proof ends with %v", ErrLink, c.what, c.got, c.want)
 		}
 	}
 	return nil
@@ -100,7 +100,7 @@ func boundaries(s Statement) (start, end circuit.Boundary, err error) {
 // Alone refuses a statement that means nothing without its neighbours: a segment that is not all of its block.
 func Alone(s Statement) error {
 	if start, end, err := boundaries(s); err == nil && (start.OpenBlock || end.OpenBlock) {
-		return fmt.Errorf("%w: a segment of a block counts in its bundle only", ErrLink)
+		return fmt.Errorf("%w: the proof of a block segment is valid only as part of its bundle", ErrLink)
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func scan(r io.Reader, verify func(*container.File) error) (Span, error) {
 	}
 	switch _, err := io.ReadFull(r, header[:1]); {
 	case err == nil:
-		return Span{}, fmt.Errorf("%w: bytes follow the last child", ErrFile)
+		return Span{}, fmt.Errorf("%w: unexpected bytes follow the last child", ErrFile)
 	case !errors.Is(err, io.EOF):
 		return Span{}, err
 	}
@@ -72,9 +72,9 @@ func readChild(r *io.LimitedReader) (*container.File, error) {
 	size := int64(binary.LittleEndian.Uint32(word[:]))
 	switch {
 	case size > container.MaxBytes:
-		return nil, fmt.Errorf("%w: %d bytes, a proof file has at most %d", ErrFile, size, container.MaxBytes)
+		return nil, fmt.Errorf("%w: a child has %d bytes, but the limit for a proof file is %d", ErrFile, size, container.MaxBytes)
 	case size > r.N:
-		return nil, fmt.Errorf("%w: more than %d bytes", ErrFile, MaxBytes)
+		return nil, fmt.Errorf("%w: the file has more than %d bytes", ErrFile, MaxBytes)
 	}
 	header := make([]byte, min(int(size), container.HeaderBytes))
 	if err := fill(r, header); err != nil {
@@ -94,7 +94,7 @@ func readChild(r *io.LimitedReader) (*container.File, error) {
 func fill(r io.Reader, b []byte) error {
 	_, err := io.ReadFull(r, b)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return fmt.Errorf("%w: it is cut short", ErrFile)
+		return fmt.Errorf("%w: the file is truncated", ErrFile)
 	}
 	return err
 }

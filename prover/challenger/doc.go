@@ -1,8 +1,9 @@
-// Package challenger is the Fiat-Shamir transcript: Plonky3's duplex challenger over
-// Poseidon2 and its serialising challenger over Keccak-256 (challenger/src upstream;
-// docs/protocol.md §6), behind one interface whose calls carry
-// labels, so that a tape of a run can be read and compared.
+// Package challenger implements the Fiat-Shamir transcript. It has Plonky3's duplex challenger over
+// Poseidon2 and its serialising challenger over Keccak-256 (challenger/src in Plonky3;
+// docs/protocol.md §6). Both implement one interface. Each call has a label, so that a recording of
+// a run (a tape) can be read and compared.
 //
-// Both sides of a proof drive a Transcript; nothing else produces a challenge. It belongs
-// to one goroutine. Grind alone uses several, which only read it, and joins them.
+// The prover and the verifier each use a Transcript, which is the only source of challenges. A
+// Transcript is not safe for concurrent use. Only Grind starts goroutines. They only read the
+// transcript, and they end before Grind returns.
 package challenger

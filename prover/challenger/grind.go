@@ -18,7 +18,7 @@ func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 	f := t.x.Base
 	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), workers)
 	if found == uint64(f.Modulus()) {
-		panic("challenger: no element of the field is a witness") // see MaxPoWBits
+		panic("challenger: no field element solves the proof of work") // see MaxPoWBits
 	}
 	w := f.FromUint(found)
 	t.CheckWitness(label, bits, w)

@@ -21,5 +21,5 @@ func BenchmarkByName(name string) (bench.Benchmark, error) {
 		}
 		names = append(names, b.Name)
 	}
-	return bench.Benchmark{}, fmt.Errorf("%w: benchmark %s; there are: %s", ErrUnknown, plaintext.Quote(name), strings.Join(names, ", "))
+	return bench.Benchmark{}, fmt.Errorf("%w: benchmark %s; available: %s", ErrUnknown, plaintext.Quote(name), strings.Join(names, ", "))
 }

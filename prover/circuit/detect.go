@@ -10,7 +10,7 @@ import (
 )
 
 // ErrNoFamily is wrapped by the errors of FamilyOf.
-var ErrNoFamily = errors.New("the file names no circuit family")
+var ErrNoFamily = errors.New("the file does not name a circuit family")
 
 // formatKey finds the format of a JSON witness. It does not parse the text, so that a file with a
 // syntax error still reaches its family's decoder, which explains the error.
@@ -41,5 +41,5 @@ func FamilyOf(witness []byte) (*Family, error) {
 			return &families[i], nil
 		}
 	}
-	return nil, fmt.Errorf("%w: %s is not a witness format of this release", ErrNoFamily, plaintext.Quote(string(found[1])))
+	return nil, fmt.Errorf("%w: %s is not a witness format that this software version supports", ErrNoFamily, plaintext.Quote(string(found[1])))
 }

@@ -154,7 +154,7 @@ func ByName(name string) (*Family, error) {
 		}
 		names = append(names, f.Name)
 	}
-	return nil, fmt.Errorf("%w: family %s; there are: %s", ErrUnknown, plaintext.Quote(name), strings.Join(names, ", "))
+	return nil, fmt.Errorf("%w: family %s; available: %s", ErrUnknown, plaintext.Quote(name), strings.Join(names, ", "))
 }
 
 // Variant returns the family's variant of that name, in its newest version.
@@ -166,5 +166,5 @@ func (f *Family) Variant(name string) (*Variant, error) {
 		}
 		names = append(names, f.Variants[i].Name)
 	}
-	return nil, fmt.Errorf("%w: %s has no variant %s; there are: %s", ErrUnknown, f.Name, plaintext.Quote(name), strings.Join(names, ", "))
+	return nil, fmt.Errorf("%w: %s has no variant %s; available: %s", ErrUnknown, f.Name, plaintext.Quote(name), strings.Join(names, ", "))
 }

@@ -34,7 +34,7 @@ type linkFunc func(variant string, values []field.Elem) (start, end Boundary, er
 func Boundaries(family, variant string, publics [][]field.Elem) (start, end Boundary, err error) {
 	f, err := ByName(family)
 	if err != nil || f.link == nil {
-		return start, end, fmt.Errorf("proofs of family %s stand alone", plaintext.Quote(family))
+		return start, end, fmt.Errorf("proofs of family %s cannot be bundled", plaintext.Quote(family))
 	}
 	return f.link(variant, slices.Concat(publics...))
 }

@@ -14,7 +14,7 @@ var (
 	// range do they mean what the family's document says.
 	ErrPublics = errors.New("malformed public values")
 	// ErrChain is wrapped where they are of another chain than the proof is bound to.
-	ErrChain = errors.New("the statement is of another chain")
+	ErrChain = errors.New("the statement is for another chain")
 )
 
 // AnyChain is the chain identifier for development: proofs that are bound to it may be of
@@ -30,7 +30,7 @@ func (v *Variant) CheckPublics(publics [][]field.Elem, chainID uint64) error {
 		return fmt.Errorf("%w of %s/%s: %w", ErrPublics, v.Family, v.Name, err)
 	}
 	if chain != nil && *chain != chainID && chainID != AnyChain {
-		return fmt.Errorf("%w: it says chain %d, its proof is bound to chain %d", ErrChain, *chain, chainID)
+		return fmt.Errorf("%w: the statement names chain %d, but its proof is bound to chain %d", ErrChain, *chain, chainID)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (f *Family) Version(name string, version uint32) (*Variant, error) {
 		}
 		numbers = append(numbers, fmt.Sprint(v.Version))
 	}
-	return nil, fmt.Errorf("%w: version %d of %s/%s, this release has: %s; use the release that made it", ErrVersion, version, f.Name, name, strings.Join(numbers, ", "))
+	return nil, fmt.Errorf("%w: version %d of %s/%s; this software version has: %s; use the software version that made the key or proof", ErrVersion, version, f.Name, name, strings.Join(numbers, ", "))
 }
 
 // Superseded reports whether a later version of the variant exists.
@@ -61,9 +61,9 @@ func (v *Variant) CheckMinVersion(minimum uint32) error {
 	case v.Version >= minimum:
 		return nil
 	case v.Superseded():
-		return fmt.Errorf("%w: %s/%s has version %d, the minimum is %d; in version %d %s", ErrMinVersion, v.Family, v.Name, v.Version, minimum, v.Version, v.Weakness)
+		return fmt.Errorf("%w: %s/%s has version %d, but the minimum is %d; in version %d, %s", ErrMinVersion, v.Family, v.Name, v.Version, minimum, v.Version, v.Weakness)
 	case minimum > NewestVersion():
-		return fmt.Errorf("%w: the minimum is %d, but the newest version in this release is %d", ErrMinVersion, minimum, NewestVersion())
+		return fmt.Errorf("%w: the minimum is %d, but the newest circuit version in this software is %d", ErrMinVersion, minimum, NewestVersion())
 	}
 	return nil
 }

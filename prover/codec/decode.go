@@ -16,7 +16,7 @@ const (
 // The ways in which bytes can fail to be a proof.
 var (
 	ErrTruncated    = errors.New("proof: input ends early")
-	ErrTrailing     = errors.New("proof: bytes after the end")
+	ErrTrailing     = errors.New("proof: unexpected bytes after the end")
 	ErrNonCanonical = errors.New("proof: non-canonical encoding")
 	ErrTooLarge     = errors.New("proof: too large")
 	ErrHiding       = errors.New("proof: hiding proofs are not supported")
@@ -29,7 +29,7 @@ func (c Format) Decode(b []byte, limit int) (*Proof, error) { return c.DecodeIn(
 // DecodeIn is Decode in the memory of the last proof that was decoded there.
 func (c Format) DecodeIn(m *Memory, b []byte, limit int) (*Proof, error) {
 	if len(b) > limit {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), limit)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrTooLarge, len(b), limit)
 	}
 	m.reuse()
 	d := newDecoder(c, m, b)
@@ -81,7 +81,7 @@ func (d *decoder) batchProof(p *Proof) {
 // DecodeFRI reads the low-degree test's part alone.
 func (c Format) DecodeFRI(b []byte, limit int) (*FRIProof, error) {
 	if len(b) > limit {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), limit)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrTooLarge, len(b), limit)
 	}
 	d := newDecoder(c, &Memory{}, b)
 	p := d.fri()

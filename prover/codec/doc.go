@@ -1,10 +1,11 @@
-// Package codec holds the proof as a value and its encoding: upstream's BatchProof or
-// uni-stark Proof, of release 0.7 or 0.8, in postcard 1.x (docs/formats/proof.md), bit for bit.
+// Package codec defines the proof data structure and its binary encoding. The encoding is bit for
+// bit that of Plonky3's BatchProof or uni-stark Proof, version 0.7 or 0.8, in postcard 1.x
+// (docs/formats/proof.md).
 //
-// Decoding allocates only what the remaining input could hold, refuses field words that
-// are not reduced, over-long lengths and trailing bytes: an accepted input is the
-// encoding of the result, and of no other value. What the lengths ought to be is the
-// verifier's business.
+// The decoder allocates no more than the remaining input could contain. It rejects field elements
+// that are not below the modulus, over-long length encodings and trailing bytes, so each accepted
+// input is the unique encoding of its result. The verifier, not the decoder, checks that the
+// lengths match the circuit.
 //
-// No goroutines.
+// The package starts no goroutines.
 package codec

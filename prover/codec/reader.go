@@ -57,7 +57,7 @@ func (d *decoder) uvarint() uint64 {
 	var v uint64
 	for i, c := range d.b[d.at:] {
 		if i == 9 && c > 1 {
-			d.fail(fmt.Errorf("%w: varint above 64 bits", ErrNonCanonical))
+			d.fail(fmt.Errorf("%w: a varint exceeds 64 bits", ErrNonCanonical))
 			return 0
 		}
 		v |= uint64(c&0x7f) << (7 * i)
@@ -81,7 +81,7 @@ func (d *decoder) option() bool {
 	case 1:
 		return true
 	}
-	d.fail(fmt.Errorf("%w: option tag", ErrNonCanonical))
+	d.fail(fmt.Errorf("%w: invalid option tag", ErrNonCanonical))
 	return false
 }
 
@@ -112,7 +112,7 @@ func list[T any](d *decoder, size int, item func(*decoder) T) []T {
 func listIn[T any](d *decoder, size int, item func(*decoder) T, in *slab.Slab[T], piece int) []T {
 	n := d.uvarint()
 	if n > uint64(d.left()/size) {
-		d.fail(fmt.Errorf("%w: list of %d", ErrTruncated, n))
+		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return nil
 	}
 	out := []T{}
@@ -146,7 +146,7 @@ func (d *decoder) rows() [][]field.Elem {
 func (d *decoder) flat(size, memory int) int {
 	n := d.uvarint()
 	if n > uint64(d.left()/size) {
-		d.fail(fmt.Errorf("%w: list of %d", ErrTruncated, n))
+		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return 0
 	}
 	if d.memory -= int(n) * memory; d.memory < 0 {

@@ -23,7 +23,7 @@ const (
 )
 
 // ErrContainer is wrapped by every error of Decode.
-var ErrContainer = errors.New("proof file: invalid")
+var ErrContainer = errors.New("invalid proof file")
 
 // File is a proof file.
 type File struct {
@@ -74,7 +74,7 @@ func CheckHeader(first []byte) error {
 		return fmt.Errorf("%w: magic: not a proof file", ErrContainer)
 	}
 	if v := r.u32("version"); r.err == nil && v != version {
-		return fmt.Errorf("%w: version: %d, this release reads %d", ErrContainer, v, version)
+		return fmt.Errorf("%w: version: %d, but this software version reads version %d", ErrContainer, v, version)
 	}
 	return r.err
 }
@@ -83,7 +83,7 @@ func CheckHeader(first []byte) error {
 // where it is in b, is checked by the verifier.
 func Decode(b []byte) (*File, error) {
 	if len(b) > MaxBytes {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrContainer, len(b), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrContainer, len(b), MaxBytes)
 	}
 	if err := CheckHeader(b); err != nil {
 		return nil, err
@@ -101,12 +101,12 @@ func Decode(b []byte) (*File, error) {
 	}
 	n := int(r.take(1, "tables")[0])
 	if n > air.MaxTables {
-		r.fail("tables", fmt.Sprintf("%d, at most %d", n, air.MaxTables))
+		r.fail("tables", fmt.Sprintf("%d, but the limit is %d", n, air.MaxTables))
 	}
 	for i := 0; i < n && r.err == nil; i++ {
 		h := int(r.take(1, "log heights")[0])
 		if h > air.MaxLogHeight {
-			r.fail("log heights", fmt.Sprintf("2^%d, at most 2^%d", h, air.MaxLogHeight))
+			r.fail("log heights", fmt.Sprintf("2^%d, but the limit is 2^%d", h, air.MaxLogHeight))
 		}
 		c.LogHeights = append(c.LogHeights, h)
 		c.Publics = append(c.Publics, r.publics(f))
@@ -116,10 +116,10 @@ func Decode(b []byte) (*File, error) {
 	var got [32]byte
 	copy(got[:], r.take(32, "digest"))
 	if r.err == nil && got != want {
-		r.fail("digest", "the file is damaged; fetch it again")
+		r.fail("digest", "checksum mismatch: the file is damaged; fetch it again")
 	}
 	if r.err == nil && len(r.b) > 0 {
-		r.fail("end", "bytes follow the file")
+		r.fail("end", "unexpected bytes follow the end of the file")
 	}
 	if r.err != nil {
 		return nil, r.err
@@ -157,7 +157,7 @@ func (r *reader) u32(what string) uint32 { return binary.LittleEndian.Uint32(r.t
 func (r *reader) count(what string, limit int) int {
 	v := r.u32(what)
 	if v > uint32(limit) {
-		r.fail(what, fmt.Sprintf("%d, at most %d", v, limit))
+		r.fail(what, fmt.Sprintf("%d, but the limit is %d", v, limit))
 		return 0
 	}
 	return int(v)
@@ -166,7 +166,7 @@ func (r *reader) count(what string, limit int) int {
 func (r *reader) name() string {
 	n := int(r.take(1, "name")[0])
 	if n > maxName {
-		r.fail("name", fmt.Sprintf("%d bytes, at most %d", n, maxName))
+		r.fail("name", fmt.Sprintf("%d bytes, but the limit is %d", n, maxName))
 		return ""
 	}
 	return string(r.take(n, "name"))

@@ -131,16 +131,16 @@ func TestRefused(t *testing.T) {
 		change func(b []byte)
 	}{
 		{"magic: not a proof file", func(b []byte) { b[0] = 'r' }},
-		{"version: 2, this release reads 1", func(b []byte) { u32(b[len(magic):], 2) }},
-		{"version: 0, this release reads 1", func(b []byte) { u32(b[len(magic):], 0) }},
-		{"name: 65 bytes, at most 64", func(b []byte) { b[names] = maxName + 1 }},
+		{"version: 2, but this software version reads version 1", func(b []byte) { u32(b[len(magic):], 2) }},
+		{"version: 0, but this software version reads version 1", func(b []byte) { u32(b[len(magic):], 0) }},
+		{"name: 65 bytes, but the limit is 64", func(b []byte) { b[names] = maxName + 1 }},
 		{`field: unknown "xoalabear"`, func(b []byte) { b[chain-len("koalabear")] = 'x' }},
-		{"tables: 255, at most", func(b []byte) { b[tables] = 255 }},
-		{"log heights: 2^25, at most 2^24", func(b []byte) { b[tables+1] = air.MaxLogHeight + 1 }},
-		{"public values: 4294967295, at most", func(b []byte) { u32(b[tables+2:], 1<<32-1) }},
+		{"tables: 255, but the limit is", func(b []byte) { b[tables] = 255 }},
+		{"log heights: 2^25, but the limit is 2^24", func(b []byte) { b[tables+1] = air.MaxLogHeight + 1 }},
+		{"public values: 4294967295, but the limit is", func(b []byte) { u32(b[tables+2:], 1<<32-1) }},
 		{"public values: input ends early", func(b []byte) { u32(b[tables+2:], air.MaxPublics) }},
 		{"public values: not below the modulus", func(b []byte) { u32(b[tables+6:], field.KoalaBear.Modulus()) }},
-		{"proof: 4294967295, at most", func(b []byte) { u32(b[len(b)-32-len(sample().Proof)-4:], 1<<32-1) }},
+		{"proof: 4294967295, but the limit is", func(b []byte) { u32(b[len(b)-32-len(sample().Proof)-4:], 1<<32-1) }},
 		{"proof: input ends early", func(b []byte) { u32(b[len(b)-32-len(sample().Proof)-4:], codec.MaxProofBytes) }},
 		{"digest", func(b []byte) { u32(b[len(b)-32-len(sample().Proof)-4:], uint32(len(sample().Proof)-1)) }},
 	} {
@@ -150,7 +150,7 @@ func TestRefused(t *testing.T) {
 			t.Errorf("%v, want %q", err, c.want)
 		}
 	}
-	if _, err := Decode(make([]byte, MaxBytes+1)); !errors.Is(err, ErrContainer) || !strings.Contains(err.Error(), "at most") {
+	if _, err := Decode(make([]byte, MaxBytes+1)); !errors.Is(err, ErrContainer) || !strings.Contains(err.Error(), "but the limit is") {
 		t.Errorf("too long: %v", err)
 	}
 }

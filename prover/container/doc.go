@@ -1,6 +1,7 @@
-// Package container is the proof file: a versioned envelope of a proof with what it is a
-// proof of (family, variant, key fingerprint, profile, chain, heights, public values),
-// ended by a digest of it all. The proof inside is upstream's encoding, byte for byte.
+// Package container reads and writes proof files. A proof file is a versioned envelope that
+// contains a proof and its description: the family, variant, key fingerprint, profile, chain, table
+// heights and public values. The file ends with a digest of its content. The proof inside has
+// Plonky3's encoding, byte for byte.
 //
-// docs/formats/container.md has the byte diagram. No goroutines.
+// docs/formats/container.md specifies the format. The package starts no goroutines.
 package container

@@ -148,7 +148,7 @@ func (r *reader) body() (*system.System, error) {
 	}
 	for i := range c.Tables {
 		if t := &c.Tables[i]; t.PrepLogHeight+s.LogExtension(i) > c.Field.TwoAdicity() {
-			return nil, fmt.Errorf("%w: table %q: its extension has more than the 2^%d rows that %s allows", ErrTooLarge, t.Name, c.Field.TwoAdicity(), c.Field.Name())
+			return nil, fmt.Errorf("%w: table %q: its LDE has more than the 2^%d rows that %s allows", ErrTooLarge, t.Name, c.Field.TwoAdicity(), c.Field.Name())
 		}
 	}
 	if len(commitment) == 0 {

@@ -53,7 +53,7 @@ func (r *reader) magic(want string) {
 		r.fail(ErrFile, "the file is empty, but should be %s", kindOfFile[want])
 	case found == want:
 		if b := r.take("version", magicBytes); b != nil && b[len(want)] != version {
-			r.fail(ErrFile, "the file has format version %d, but this release reads version %d; use a newer rpp-node", b[len(want)], version)
+			r.fail(ErrFile, "the file has format version %d, but this software version reads version %d; use a newer rpp-node", b[len(want)], version)
 		}
 	case kindOfFile[found] != "":
 		r.fail(ErrFile, "the file is %s, but should be %s", kindOfFile[found], kindOfFile[want])

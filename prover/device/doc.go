@@ -1,7 +1,7 @@
-// Package device is the interface behind which the prover's kernels sit, and the CPU that
-// implements it. A kernel is a pure function: the same bytes whatever the device and the
-// number of its workers.
+// Package device defines the interface to the prover's compute kernels, and implements it for the
+// CPU. A kernel is a pure function: its output does not depend on the device or on the number of
+// workers. GPUs use a different interface, shard.Accelerator.
 //
-// Called by prover/shard, prover/stark and key derivation. A call may start goroutines;
-// they have ended when it returns. A Device is safe for use by one job at a time.
+// The packages prover/shard and prover/stark and key derivation use this package. A call may start
+// goroutines, which end before it returns. Only one job at a time may use a Device.
 package device

@@ -1,26 +1,29 @@
-// Package field is the arithmetic that everything else in prover stands on: the
-// 31-bit prime fields of Plonky3 (KoalaBear by default, BabyBear by the same code)
-// and their challenge extensions of degree 4 and 5.
+// Package field implements the finite-field arithmetic on which the rest of the prover is built:
+// Plonky3's 31-bit prime fields KoalaBear (the default) and BabyBear, and their extension fields of
+// degree 4 and 5, from which challenges are drawn. Both prime fields use the same code.
 //
-// Elements are Montgomery words with R = 2^32, always fully reduced, which is at
-// once the layout of gnark-crypto's koalabear.Element and babybear.Element and the
-// word that Plonky3 puts on the wire and into its byte transcripts. So a proof is encoded
-// without a multiplication, and a []Elem can be lent to gnark-crypto's vector operations
-// without a copy.
+// Elements are in Montgomery form with R = 2^32, and are always fully reduced. This is the memory
+// layout of gnark-crypto's koalabear.Element and babybear.Element. It is also the word that Plonky3
+// writes to proofs and byte transcripts. Encoding a proof therefore needs no multiplication, and a
+// []Elem can be passed to gnark-crypto's vector operations without a copy.
 //
-// Two encodings leave this package: Word/FromWord, upstream's (Montgomery, used in
-// proofs and transcripts), and Uint/FromUint32, canonical (used in every format of
-// ours). Both decoders refuse values that are not below the modulus.
+// The package has two encodings. Word and FromWord use Plonky3's Montgomery encoding, for proofs
+// and transcripts. Uint and FromUint32 use the canonical encoding, for this project's own formats.
+// Both decoders reject values that are not below the modulus.
 //
-// Vectors and matrices are worked on by the kernels of the active set (package kernels),
-// assembly that internal/gen writes; the portable code beside each call computes the same
-// words. vector.go has base-field vectors, extvec.go those of an extension, inverse.go
-// batches of inverses, points.go and barycentric.go points of domains and what depends on
-// them, rowsum.go and rowdots.go sums over the rows of a matrix.
+// Vector and matrix operations run on the active kernel set (package kernels). The command
+// internal/gen generates the assembly, and the portable code next to each call computes the same
+// results. The files are:
 //
-// The field and the extension are values that callers carry (Field, Ext), not type
-// parameters: a circuit file chooses them at run time.
+//   - vector.go: vectors over the base field.
+//   - extvec.go: vectors over an extension field.
+//   - inverse.go: batch inversion.
+//   - points.go and barycentric.go: the points of domains, and values that depend on them.
+//   - rowsum.go and rowdots.go: sums over the rows of a matrix.
 //
-// Called by every package of prover. No goroutines, no state that changes after
-// initialisation. Nothing here is constant-time: proofs are public.
+// The base field and the extension field are values (Field, Ext) and not type parameters, because a
+// circuit file selects them at run time.
+//
+// The package starts no goroutines, and has no state that changes after initialisation. No
+// operation is constant-time, because proofs are public.
 package field

@@ -42,7 +42,7 @@ func (r *run) audit(t *subtree) {
 			if width > len(t.top) {
 				pairs[2*k+int(i%2)] = made[k]
 			} else if made[k] != t.top[i] && r.err == nil {
-				r.err = fmt.Errorf("%w: the path from leaf %d of %d is not the processor's", shard.ErrWrong, leaves[k], t.leaves)
+				r.err = fmt.Errorf("%w: the Merkle path from leaf %d of %d differs from the path that the CPU computes", shard.ErrWrong, leaves[k], t.leaves)
 			}
 		}
 		if width == len(t.top) {

@@ -135,7 +135,7 @@ func (x examiner) RunStep(s *shard.Step) ([]shard.Result, error) {
 			want[i].Digests = nil
 		}
 		if !reflect.DeepEqual(got, want[i]) {
-			return nil, fmt.Errorf("%w: step %s is not the processor's", shard.ErrWrong, s.Kind)
+			return nil, fmt.Errorf("%w: the result of step %s differs from the result on the CPU", shard.ErrWrong, s.Kind)
 		}
 	}
 	return want, err

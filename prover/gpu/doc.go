@@ -1,13 +1,14 @@
-// Package gpu does the steps of a proof on a GPU, through CUDA or OpenCL (docs/gpu.md). A Device is a
-// shard.Accelerator, and its results are the processor's, bit for bit.
+// Package gpu runs the steps of a proof on a GPU, through CUDA or OpenCL (docs/gpu.md). A Device
+// implements shard.Accelerator, and its results are bit for bit the same as the CPU's results.
 //
-// Traces go to the device once. Extensions, lookup columns, trees and codewords are made and stay there,
-// columns one after another and rows in committed order; only the results of steps come back. Samples of
-// every tree are hashed again on the processor.
+// Traces are copied to the GPU once. The low-degree extensions (LDEs), lookup columns, Merkle trees
+// and FRI codewords are computed on the GPU and stay there, in column-major layout with rows in
+// committed order. Only the results of steps are copied back. As a check, the CPU hashes samples of
+// every Merkle tree again.
 //
-// The first error sticks to the job: later calls do nothing and read zeros, so that code between the
-// beginning and the end of a step need not look.
+// The first error of a job is kept. Later calls do nothing and read zeros, so the code within a
+// step does not need to check for errors.
 //
-// Called by the command line and by the process of a worker's device. No goroutines. A Device has one job
-// at a time, and belongs to one goroutine at a time.
+// The command line and a worker's device process use this package. It starts no goroutines. A
+// Device runs one job at a time, and is not safe for concurrent use.
 package gpu

@@ -75,13 +75,13 @@ func List() ([]Info, error) {
 func Open(name string) (*Device, error) {
 	api, index, ok := parse(name)
 	if !ok {
-		return nil, fmt.Errorf("%w is called %q: want a name such as cuda:0 or opencl:0", ErrAbsent, name)
+		return nil, fmt.Errorf("%w is named %q; use a name such as cuda:0 or opencl:0", ErrAbsent, name)
 	}
 	list, err := listOf(api)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
 	} else if index >= len(list) {
-		return nil, fmt.Errorf("%w is called %s: the last is %s", ErrAbsent, Name(name), list[len(list)-1].Name)
+		return nil, fmt.Errorf("%w is named %s; the last available GPU is %s", ErrAbsent, Name(name), list[len(list)-1].Name)
 	}
 	d, err := drivers[api].open(index)
 	if err != nil {

@@ -44,7 +44,7 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	need := Footprint(j)
 	d.usage.Predicted = max(d.usage.Predicted, need)
 	if need > Room(d.Info) {
-		d.err = fmt.Errorf("the proof needs %d MiB, %s has %d", need>>20+1, d.Name, Room(d.Info)>>20)
+		d.err = fmt.Errorf("the proof needs %d MiB, but %s has only %d MiB", need>>20+1, d.Name, Room(d.Info)>>20)
 	}
 	if j.Sys.Custom != nil {
 		d.err = errors.New("the GPU kernels do not support users' circuits")

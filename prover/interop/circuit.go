@@ -81,7 +81,7 @@ func DecodeCircuit(b []byte, open func(name string) ([]byte, error)) (*system.Sy
 	var name string
 	if json.Unmarshal(tables, &name) == nil {
 		if open == nil {
-			return nil, bad("tables: %q: no other file can be read here", name)
+			return nil, bad("tables: %q: references to other files are not supported here", name)
 		}
 		if tables, err = open(name); err != nil {
 			return nil, fmt.Errorf("tables: %w", err)

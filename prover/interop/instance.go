@@ -36,7 +36,7 @@ func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
 	}
 	f, n := s.Ext.Base, len(s.Circuit.Tables)
 	if len(file.LogHeights) != n || len(file.PublicValues) != n {
-		return nil, bad("log_heights, public_values: %d and %d, the circuit has %d tables", len(file.LogHeights), len(file.PublicValues), n)
+		return nil, bad("log_heights, public_values: %d and %d entries, but the circuit has %d tables", len(file.LogHeights), len(file.PublicValues), n)
 	}
 	in := &Instance{LogHeights: file.LogHeights, Publics: make([][]field.Elem, n)}
 	for i, h := range file.LogHeights {
@@ -52,7 +52,7 @@ func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
 		return in, nil
 	}
 	if len(file.Traces) != n {
-		return nil, bad("traces: %d, the circuit has %d tables", len(file.Traces), n)
+		return nil, bad("traces: %d, but the circuit has %d tables", len(file.Traces), n)
 	}
 	for i, t := range file.Traces {
 		w := s.Circuit.Tables[i].Width

@@ -20,7 +20,7 @@ import (
 // allocated for them. root names the value, for the rules.
 func strict(b []byte, root string, v any) error {
 	if len(b) > MaxFileBytes {
-		return bad("%d bytes, at most %d", len(b), MaxFileBytes)
+		return bad("%d bytes, but the limit is %d", len(b), MaxFileBytes)
 	}
 	b, err := plaintext.UTF8(b)
 	if err != nil {
@@ -35,7 +35,7 @@ func strict(b []byte, root string, v any) error {
 		return bad("%s", plaintext.ExplainJSON(err, b))
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return bad("something follows the JSON value")
+		return bad("unexpected data follows the JSON value")
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func checkTokens(b []byte, root string) error {
 			continue
 		}
 		if len(stack) == maxDepth {
-			return bad("nested deeper than %d", maxDepth)
+			return bad("the JSON is nested deeper than %d levels", maxDepth)
 		}
 		if delim == '{' {
 			next.keys, next.isKey = map[string]bool{}, true
@@ -143,10 +143,10 @@ func checkTokens(b []byte, root string) error {
 
 func (l *level) takeKey(key string) error {
 	if key != strings.ToLower(key) {
-		return bad("key %s: want lower case", plaintext.Quote(key))
+		return bad("key %s must be in lower case", plaintext.Quote(key))
 	}
 	if l.keys[key] {
-		return bad("key %s stands twice", plaintext.Quote(key))
+		return bad("key %s appears twice", plaintext.Quote(key))
 	}
 	if len(l.keys) == maxKeys {
 		return bad("%s: more than %d keys", l.key, maxKeys)
@@ -162,16 +162,16 @@ func (l *level) takeValue(tok json.Token) (level, error) {
 	if l.keys != nil {
 		l.isKey = true
 		if tok == nil && !slices.Contains(nullable, l.at) {
-			return level{}, bad("key %q: null", l.at)
+			return level{}, bad("key %q must not be null", l.at)
 		}
 		return level{key: l.at}, nil
 	}
 	l.count++
 	if limit, ok := lengths[l.key]; ok && !l.nested && l.count > limit {
-		return level{}, bad("%s: more than %d", l.key, limit)
+		return level{}, bad("%s: more than %d elements", l.key, limit)
 	}
 	if tok == nil {
-		return level{}, bad("%s: null in a list", l.key)
+		return level{}, bad("%s: a list must not contain null", l.key)
 	}
 	return level{key: l.key, nested: true}, nil
 }

@@ -24,8 +24,8 @@ func TestStrict(t *testing.T) {
 		t.Fatalf("%+v, %v", v, err)
 	}
 	for name, c := range map[string]struct{ in, want string }{
-		"twice":         {`{"x":{"a":1,"a":2}}`, "stands twice"},
-		"twice, nested": {`{"y":[{"a":1},{"b":[1],"b":[2]}]}`, "stands twice"},
+		"twice":         {`{"x":{"a":1,"a":2}}`, "appears twice"},
+		"twice, nested": {`{"y":[{"a":1},{"b":[1],"b":[2]}]}`, "appears twice"},
 		"capital":       {`{"X":{"a":1}}`, "lower case"},
 		"unknown":       {`{"z":1}`, "unknown field"},
 		"trailing":      {`{"x":{}} 1`, "follows"},
@@ -33,7 +33,7 @@ func TestStrict(t *testing.T) {
 		"deep":          {strings.Repeat("[", 20) + strings.Repeat("]", 20), "nested"},
 		"empty":         {``, ""},
 		"null":          {`{"x":{"a":null}}`, "null"},
-		"null in list":  {`{"x":{"b":[1,null]}}`, "null in a list"},
+		"null in list":  {`{"x":{"b":[1,null]}}`, "must not contain null"},
 		"null object":   {`{"x":null}`, "null"},
 	} {
 		err := strict([]byte(c.in), "", &outer{})

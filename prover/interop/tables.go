@@ -35,14 +35,14 @@ type nodeFile struct {
 
 func (n *nodeFile) UnmarshalJSON(b []byte) error {
 	if commas := bytes.Count(b, []byte(",")); commas > 2 { // before anything is allocated for them
-		return fmt.Errorf("a node of %d parts", commas+1)
+		return fmt.Errorf("a node cannot have %d parts", commas+1)
 	}
 	var parts []json.RawMessage
 	if err := json.Unmarshal(b, &parts); err != nil {
 		return err
 	}
 	if len(parts) == 0 || len(parts) > 3 {
-		return fmt.Errorf("a node of %d parts", len(parts))
+		return fmt.Errorf("a node cannot have %d parts", len(parts))
 	}
 	if err := json.Unmarshal(parts[0], &n.op); err != nil {
 		return err
@@ -146,7 +146,7 @@ func (d *tableFile) table(f *field.Field) (*air.Table, error) {
 	for i, n := range d.Nodes {
 		op, ok := opByName[n.op]
 		if !ok || len(n.args) != opNames[op].args {
-			return nil, bad("nodes[%d]: %q with %d integers is no operation", i, n.op, len(n.args))
+			return nil, bad("nodes[%d]: %q with %d integers is not a valid operation", i, n.op, len(n.args))
 		}
 		node := air.Node{Op: op}
 		if op == air.OpConst {
@@ -184,7 +184,7 @@ func (l *lookupFile) lookup() (air.Lookup, error) {
 	switch l.Kind {
 	case "local":
 		if l.Tuples == nil || single || l.Branches != nil || l.Bus != nil {
-			return air.Lookup{}, bad("a local lookup has tuples and nothing else")
+			return air.Lookup{}, bad("a local lookup must have tuples and no other keys")
 		}
 		out := air.Lookup{Kind: air.Local}
 		for _, t := range l.Tuples {
@@ -193,12 +193,12 @@ func (l *lookupFile) lookup() (air.Lookup, error) {
 		return out, nil
 	case "global":
 		if l.Bus == nil || l.Fields == nil || l.Count == nil || l.Weight == nil || l.Tuples != nil || l.Branches != nil {
-			return air.Lookup{}, bad("a global lookup has bus, fields, count and weight")
+			return air.Lookup{}, bad("a global lookup must have bus, fields, count and weight")
 		}
 		return air.Lookup{Kind: air.Global, Bus: *l.Bus, Tuples: []air.Tuple{{Fields: l.Fields, Count: *l.Count, Weight: *l.Weight}}}, nil
 	case "exclusive":
 		if l.Bus == nil || l.Branches == nil || single || l.Tuples != nil {
-			return air.Lookup{}, bad("an exclusive lookup has bus and branches")
+			return air.Lookup{}, bad("an exclusive lookup must have bus and branches")
 		}
 		out := air.Lookup{Kind: air.Exclusive, Bus: *l.Bus}
 		for _, t := range l.Branches {

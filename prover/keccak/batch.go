@@ -61,7 +61,7 @@ func (m mode) hashLeaves(dst []uint32, segments []Segment) {
 // digests is the number of digests in dst.
 func digests(dst []uint32) int {
 	if len(dst)%DigestWords != 0 {
-		panic(fmt.Sprintf("keccak: %d words are no whole number of digests", len(dst)))
+		panic(fmt.Sprintf("keccak: %d words are not a whole number of digests", len(dst)))
 	}
 	return len(dst) / DigestWords
 }

@@ -1,17 +1,17 @@
-// Package keccak is the permutation Keccak-f[1600] (Bertoni, Daemen, Peeters and Van
-// Assche, The Keccak reference 3.0; FIPS 202, section 3) and the two hashes that
-// Plonky3 builds on it: Keccak-256 over bytes with the original padding, and the sponge
-// without padding over 64-bit lanes.
+// Package keccak implements the Keccak-f[1600] permutation (Bertoni, Daemen, Peeters and Van
+// Assche, The Keccak reference 3.0; FIPS 202, section 3) and the two hashes that Plonky3 builds on
+// it: Keccak-256 over bytes with the original padding, and a sponge over 64-bit lanes without
+// padding.
 //
-// Many hashes at once (LaneSpongeRows, LaneSpongeSegments, CompressPairs,
-// Sum256Segments, Sum256Pairs, PermuteBatch) run on the kernels that prover/kernels has
-// chosen: eight states side by side in AVX-512, four in AVX2, or one after another in Go.
-// internal/gen writes the assembly.
-// A call of a kernel takes well under 100 µs, because nothing can preempt it.
+// The batch functions (LaneSpongeRows, LaneSpongeSegments, CompressPairs, Sum256Segments,
+// Sum256Pairs and PermuteBatch) run on the kernel set that prover/kernels has selected. They
+// process eight states in parallel with AVX-512, four with AVX2, or one at a time in Go. The
+// command internal/gen generates the assembly. Go cannot preempt assembly, so each kernel call is
+// kept well under 100 µs.
 //
-// Called by the Keccak hash configurations of the transcript and the Merkle
-// commitments, and by the Keccak circuit, which reads the round constants and rotation
-// offsets. No goroutines, no state; nothing allocates.
+// The Keccak configurations of the transcript and of the Merkle trees use this package. The Keccak
+// circuit reads its round constants and rotation offsets. The package has no state, starts no
+// goroutines and allocates no memory.
 //
 // # Design of the kernels
 //

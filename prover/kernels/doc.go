@@ -1,9 +1,9 @@
-// Package kernels says which set of vector kernels runs in this process: AVX-512, AVX2, NEON
-// or portable Go. Packages with kernels (field, poseidon2, keccak, ntt, air) ask Active
-// at each call; the choice never changes a byte of what they compute, only its speed.
+// Package kernels selects the set of vector kernels that this process uses: AVX-512, AVX2, NEON or
+// portable Go. The packages with kernels (field, poseidon2, keccak, ntt and air) call Active on
+// every operation. The choice affects only speed, and never changes a result.
 //
-// The best set that the processor has is chosen when the process starts. The environment
-// variable RPP_KERNELS overrides it, and Use overrides both: commands call it for their
-// flag --device, before any work, and tests to run every set in turn. No goroutines; Use
-// must not run while kernels do.
+// The default is the best set that the CPU supports. The environment variable RPP_KERNELS overrides
+// the default, and Use overrides both. Commands call Use for the flag --device before they do any
+// work, and tests call it to run each set in turn. Use must not be called while kernels are
+// running. The package starts no goroutines.
 package kernels

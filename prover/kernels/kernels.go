@@ -87,5 +87,5 @@ func ByName(name string) (Set, error) {
 		}
 		can = append(can, s.String())
 	}
-	return 0, fmt.Errorf("kernel set %q cannot run on this processor; use one of: auto, %s", name, strings.Join(can, ", "))
+	return 0, fmt.Errorf("kernel set %q cannot run on this CPU; use one of: auto, %s", name, strings.Join(can, ", "))
 }

@@ -1,13 +1,14 @@
-// Package key holds verifying keys: everything that decides whether a proof of a family
-// counts, in one canonical encoding whose BLAKE3-256 digest is the key's fingerprint. A
-// STARK key is no trusted set-up: anyone can derive it from the circuit and compare.
+// Package key defines verifying keys. A verifying key contains everything that determines whether a
+// proof of a family is valid. It has one canonical encoding, and the BLAKE3-256 digest of that
+// encoding is the key's fingerprint. A STARK key needs no trusted setup: anyone can derive it from
+// the circuit and compare.
 //
-// This package is what the verifying side needs: the key as a value, its encoding, its
-// fingerprint, the transcript's seed, the check that a key is that of a circuit, and the
-// bits that a key attains. The check computes everything from the circuit, the commitment to
-// its preprocessed columns too: a key that was read is never compared with itself. Keys are
-// made by key/derive, which knows the circuits.
+// This package has what a verifier needs: the key type, its encoding and fingerprint, the seed of
+// the transcript, the key's security level, and the check that a key matches a circuit. That check
+// recomputes everything from the circuit, including the commitment to the preprocessed columns, so
+// a loaded key is never compared with itself. Package key/derive, which depends on the circuits,
+// creates keys.
 //
-// Values are immutable once made. Commitments are remembered for the life of the process.
-// No goroutine outlives a call.
+// Values are immutable after construction. Commitments are cached for the life of the process. No
+// goroutine outlives a call.
 package key

@@ -75,7 +75,7 @@ func (k *Verifying) Encode() []byte {
 // Decode reads a key. Decoding accepts exactly what Encode writes.
 func Decode(b []byte) (*Verifying, error) {
 	if len(b) > MaxBytes {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrKey, len(b), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrKey, len(b), MaxBytes)
 	}
 	d := reader{b: b}
 	if string(d.take(len(magic), "magic")) != magic {
@@ -114,7 +114,7 @@ func Decode(b []byte) (*Verifying, error) {
 	}
 	d.prepCap(k)
 	if d.err == nil && len(d.b) > 0 {
-		d.fail("end", "bytes follow the key")
+		d.fail("end", "unexpected bytes follow the key")
 	}
 	if d.err != nil {
 		return nil, d.err
@@ -133,11 +133,11 @@ func (k *Verifying) check() error {
 	case f == nil:
 		return fmt.Errorf("%w: field: unknown %q", ErrKey, k.Field)
 	case field.ExtOf(f, k.Profile.Degree) == nil:
-		return fmt.Errorf("%w: degree: no extension of degree %d", ErrKey, k.Profile.Degree)
+		return fmt.Errorf("%w: degree: there is no extension field of degree %d", ErrKey, k.Profile.Degree)
 	case k.Hash != merkle.Poseidon2 && k.Hash != merkle.Keccak:
 		return fmt.Errorf("%w: hash: unknown %d", ErrKey, k.Hash)
 	case k.Proof != ProofVersion:
-		return fmt.Errorf("%w: proof version: %d, this release verifies %d", ErrKey, k.Proof, ProofVersion)
+		return fmt.Errorf("%w: proof version: %d, but this software version verifies version %d", ErrKey, k.Proof, ProofVersion)
 	}
 	if err := p.Validate(); err != nil {
 		return fmt.Errorf("%w: %w", ErrKey, err)
@@ -183,7 +183,7 @@ func (d *reader) flag(what string) bool {
 func (d *reader) count(what string, limit int) int {
 	v := d.u32(what)
 	if v > uint32(limit) {
-		d.fail(what, fmt.Sprintf("%d, at most %d", v, limit))
+		d.fail(what, fmt.Sprintf("%d, but the limit is %d", v, limit))
 		return 0
 	}
 	return int(v)

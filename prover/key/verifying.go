@@ -51,8 +51,8 @@ type Verifying struct {
 // The ways in which a key can be wrong.
 var (
 	ErrKey      = errors.New("key: invalid verifying key")
-	ErrMismatch = errors.New("key: the circuit is not the one that the key describes")
-	ErrHeights  = errors.New("key: table heights are not in the key's list")
+	ErrMismatch = errors.New("key: the key does not match the circuit")
+	ErrHeights  = errors.New("key: the key does not allow these table heights")
 )
 
 // Describe fills in what follows from a circuit and its parameters; the preprocessed
@@ -118,7 +118,7 @@ func (k *Verifying) System(c *air.Circuit, chainID uint64) (*system.System, erro
 }
 
 func (k *Verifying) mismatch(part string) error {
-	return fmt.Errorf("%w: %s/%s version %d has another %s; derive the key again, or use the release that made it", ErrMismatch, k.Family, k.Variant, k.Version, part)
+	return fmt.Errorf("%w: %s/%s version %d has a different %s; derive the key again, or use the software version that made it", ErrMismatch, k.Family, k.Variant, k.Version, part)
 }
 
 // Differs names the first part in which two keys differ, empty if they are equal.
@@ -153,5 +153,5 @@ func (k *Verifying) CheckHeights(logHeights []int) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: %v, allowed %v", ErrHeights, logHeights, k.Heights)
+	return fmt.Errorf("%w: the heights are %v, but the key allows %v", ErrHeights, logHeights, k.Heights)
 }

@@ -1,11 +1,11 @@
-// Package lookup is the layout of LogUp arguments: which interactions of a table share a
-// permutation column, how buses are numbered over a batch, what degrees result, and the
-// bound that keeps multiplicities from wrapping around (batch-stark and lookup upstream;
-// docs/formats/circuit.md).
+// Package lookup computes the layout of LogUp lookup arguments: which interactions of a table share
+// a permutation column, how the buses of a batch are numbered, the resulting constraint degrees,
+// and the bound that prevents multiplicities from overflowing the field (batch-stark and lookup in
+// Plonky3; docs/formats/circuit.md).
 //
-// A column's constraint is U·f = V over all its tuples, with U the product of the
-// denominators and V = Σ count·Π others; a running sum and one terminal a table tie the
-// columns together, and the terminals of a batch add up to zero.
+// The constraint of a column f is U·f = V over all its tuples, where U is the product of the
+// denominators and V = Σ count·Π(other denominators). Each table has a running sum of its columns,
+// whose final value is the table's terminal. The terminals of a batch must add up to zero.
 //
-// Read by the verifier (Eval), the prover and key derivation. No goroutines.
+// The verifier (Eval), the prover and key derivation use this package. It starts no goroutines.
 package lookup

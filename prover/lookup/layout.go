@@ -40,7 +40,7 @@ type Layout struct {
 }
 
 // ErrMultiplicity is a batch whose buses could carry p messages or more.
-var ErrMultiplicity = errors.New("lookup: multiplicities could wrap around the field")
+var ErrMultiplicity = errors.New("lookup: the multiplicities could overflow the field")
 
 // New lays out the lookups of a validated circuit.
 func New(c *air.Circuit) *Layout {
@@ -218,7 +218,7 @@ func (l *Layout) CheckHeights(f *field.Field, logHeights []int) error {
 			hi, add := bits.Mul64(c.Weight(), 1<<logHeights[i])
 			total += add
 			if hi != 0 || add >= uint64(f.Modulus()) || total >= uint64(f.Modulus()) {
-				return fmt.Errorf("%w: up to bus %q; use shorter tables or smaller weights", ErrMultiplicity, strings.TrimPrefix(l.BusNames[c.Bus], globalPrefix))
+				return fmt.Errorf("%w: the limit is reached at bus %q; use shorter tables or smaller weights", ErrMultiplicity, strings.TrimPrefix(l.BusNames[c.Bus], globalPrefix))
 			}
 		}
 	}

@@ -1,4 +1,5 @@
-// Package matrix holds row-major matrices over a base field: traces and low-degree
-// extensions. Large ones live in buffers of prover/memory, which Get takes and Put gives
-// back. No goroutines; a Matrix belongs to whoever made it until Put.
+// Package matrix provides row-major matrices over a base field, for traces and low-degree
+// extensions (LDEs). Large matrices are stored in buffers from prover/memory: Get acquires a
+// buffer, and Put releases it. The creator of a Matrix owns it until Put. The package starts no
+// goroutines.
 package matrix

@@ -1,20 +1,20 @@
-// Package memory holds the large buffers of a proof outside the garbage collector's heap:
-// anonymous mappings, on huge pages where they pay (HugePages), so that gigabytes of traces
-// are neither scanned nor kept alive by a late collection, and every buffer goes away at
-// its last use.
+// Package memory allocates the large buffers of a proof outside the Go heap. The buffers are
+// anonymous memory mappings, on huge pages where that is faster (HugePages). The garbage collector
+// therefore neither scans gigabytes of traces nor delays their release, and each buffer is released
+// after its last use.
 //
-// Fresh pages cost more than the arithmetic on a small matrix, so a buffer that is put
-// back waits for the next Get that it fits. It never adds to the peak, unless Keep allows
-// it: a Get that no waiting buffer fits gives all of them back to the system before it maps a
-// new one.
+// New pages cost more time than the arithmetic on a small matrix, so Put caches a buffer for the
+// next Get that fits in it. Cached buffers do not increase peak memory, unless Keep allows that: if
+// no cached buffer fits, Get returns all of them to the operating system before it maps a new
+// buffer.
 //
-// Extensions are made Ready before they are written: at its first use each page costs an
-// exception.
+// The first access to each page causes a page fault. The prover therefore calls Ready on the buffer
+// of a low-degree extension (LDE) before writing to it.
 //
-// The program itself counts as memory of its process too: ReleaseProgram gives back what a
-// proof does not run.
+// The executable's own pages also count towards the memory of the process. ReleaseProgram releases
+// the pages that a proof does not execute.
 //
-// Called by prover/matrix, prover/merkle/tree, prover/ntt and prover/proving. No goroutines; safe for
-// concurrent use. A buffer must not be used after Put: unlike memory of the Go heap, it may
-// be gone.
+// The packages prover/matrix, prover/merkle/tree, prover/ntt and prover/proving use this package.
+// It is safe for concurrent use and starts no goroutines. A buffer must not be used after Put:
+// unlike memory on the Go heap, it may have been unmapped.
 package memory

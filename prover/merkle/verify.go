@@ -13,7 +13,7 @@ import (
 var (
 	ErrCapLength        = errors.New("merkle: the cap has the wrong number of digests")
 	ErrRowShape         = errors.New("merkle: an opened row has the wrong width")
-	ErrInconsistentRows = errors.New("merkle: one row opened with different values")
+	ErrInconsistentRows = errors.New("merkle: the same row is opened with different values")
 	ErrSiblingCount     = errors.New("merkle: the multiproof has the wrong number of siblings")
 	ErrCapMismatch      = errors.New("merkle: the opened rows do not hash to the cap")
 )
@@ -64,7 +64,7 @@ func (c *Checker) Verify(s Suite, shape *Shape, capHeight int, cap []Digest, ind
 		}
 	}
 	if left := len(siblings) - w.used; left != 0 {
-		return fmt.Errorf("%w: %d left over", ErrSiblingCount, left)
+		return fmt.Errorf("%w: %d siblings are unused", ErrSiblingCount, left)
 	}
 	for i, n := range w.index {
 		if cap[n] != w.digests[i] {

@@ -1,32 +1,35 @@
-// Package ntt is the number-theoretic transform over the two-adic subgroups of a field:
-// of single contiguous columns, and of the columns of row-major matrices.
+// Package ntt implements the number-theoretic transform (NTT) over the two-adic subgroups of a
+// field, and the low-degree extension (LDE) that is computed with it. It works on single contiguous
+// columns and on the columns of row-major matrices.
 //
-// Committed rows are bit-reversed, as Plonky3 commits them (fri/src/two_adic_pcs.rs;
+// Committed rows are in bit-reversed order, as in Plonky3 (fri/src/two_adic_pcs.rs;
 // docs/protocol.md §7).
 //
-// Columns: Forward takes coefficients in natural order to values in bit-reversed order,
-// Inverse takes values in bit-reversed order to coefficients in natural order, so that
-// neither permutes anything. They are also the reference for matrices.
+// For single columns, Forward maps coefficients in natural order to values in bit-reversed order,
+// and Inverse does the opposite, so neither needs a permutation. These two functions are also the
+// reference implementation for matrices.
 //
-// Matrices: Extend, Interpolate and Evaluate work on panels, a few columns at a time:
+// For matrices, Extend, Interpolate and Evaluate work on panels, which are groups of a few columns:
 //
-//	matrix --gather--> coefficients --transforms--> values --scatter--> matrix
+//	matrix --gather--> coefficients -----NTTs-----> values --scatter--> matrix
 //	        (rows in any order)      (in a buffer, by cosets)
 //
-// so that memory is read once and written once, Extend works where the matrix lies, and
-// panels are independent of each other. In the buffer a transform is a walk down the tree
-// of X^N - h^N and its factors (tree), one constant for a block of rows: the shift of the
-// coset costs nothing, and values come out in the order in which they are committed. The
-// inverse is the same walk backwards. Passes of up to four layers (pass) go depth first,
-// so that all but the ones at the root work in the second level of cache. A coset whose values
-// are given is copied. With AVX2, passes in the buffer fetch rows of the matrix on the side (side.go).
+// Memory is therefore read once and written once, Extend works in place, and panels are independent
+// of each other.
 //
-// Kernels of passes are written by internal/gen for AVX-512, AVX2 and NEON, for both fields;
-// elsewhere they are Go.
+// In the buffer, an NTT descends the factor tree of X^N - h^N (type tree), with one twiddle factor
+// for each block of rows. The coset shift then costs nothing, and the values are produced in
+// committed order. The inverse NTT ascends the same tree. Passes of up to four layers (type pass)
+// run depth first, so that all passes except those at the root work in the L2 cache. A coset whose
+// values are already known is copied. With AVX2, the passes also fetch rows of the matrix while
+// they compute (side.go).
 //
-// Twiddles of columns are computed on first use and kept for the life of the process;
-// trees are kept up to a bound. No goroutines but those of the For that callers pass; safe
-// for concurrent use on distinct matrices and columns.
+// The command internal/gen generates the kernels of the passes for AVX-512, AVX2 and NEON, for both
+// fields. Other CPUs use Go code.
+//
+// The twiddle factors for columns are computed on first use and cached for the life of the process.
+// Factor trees are cached up to a limit. The only goroutines are those of the caller's For
+// function. The package is safe for concurrent use on distinct matrices and columns.
 //
 // # Design of the kernels
 //

@@ -1,7 +1,7 @@
-// Package plaintext reads text as people save it, and shows it back without harm: editors
-// and shells put byte-order marks before a text or write it in UTF-16, and a message that
-// repeats what it met must neither steer a terminal nor fill one.
+// Package plaintext reads text files that users have saved, and quotes their content safely in
+// messages. It accepts the byte-order marks and the UTF-16 that some editors and shells write.
+// Quoted text can neither control a terminal nor flood it.
 //
-// Called wherever a person's text file is read: witnesses, circuits to exchange,
-// configuration. Pure functions, no goroutines.
+// It is used wherever a user's text file is read: for witnesses, circuit files and configuration.
+// All functions are pure and start no goroutines.
 package plaintext

@@ -45,12 +45,12 @@ func TestUTF8(t *testing.T) {
 
 func TestUTF8Refuses(t *testing.T) {
 	for b, want := range map[string]string{
-		"{\n\"a\": \"\xe9\"}":           "line 2 has the byte 0xe9",
+		"{\n\"a\": \"\xe9\"}":           "line 2 has the invalid byte 0xe9",
 		"\xff\xfe\x00\x00{\x00\x00\x00": "UTF-32",
 		"\x00\x00\xfe\xff\x00\x00\x00{": "UTF-32",
-		"\xff\xfe{\x00}":                "half a character",
-		"\xff\xfe{\x00\x00\xd8":         "half a character",
-		"\xff\xfe\x00\xd8{\x00":         "half a character",
+		"\xff\xfe{\x00}":                "an incomplete character",
+		"\xff\xfe{\x00\x00\xd8":         "an incomplete character",
+		"\xff\xfe\x00\xd8{\x00":         "an incomplete character",
 	} {
 		if got, err := UTF8([]byte(b)); !errors.Is(err, ErrEncoding) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %q, %v; want %q", b, got, err, want)

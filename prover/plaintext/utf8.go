@@ -10,7 +10,7 @@ import (
 )
 
 // ErrEncoding is wrapped by every error about how a text is encoded.
-var ErrEncoding = errors.New("not a text in UTF-8")
+var ErrEncoding = errors.New("the text is not valid UTF-8")
 
 // The byte-order marks.
 const (
@@ -28,7 +28,7 @@ const (
 func UTF8(b []byte) ([]byte, error) {
 	switch {
 	case bytes.HasPrefix(b, []byte(mark32LE)), bytes.HasPrefix(b, []byte(mark32BE)):
-		return nil, fmt.Errorf("%w: it is in UTF-32; save it as UTF-8", ErrEncoding)
+		return nil, fmt.Errorf("%w: the file is in UTF-32; save it as UTF-8", ErrEncoding)
 	case bytes.HasPrefix(b, []byte(mark16LE)):
 		return decode16(b[2:], binary.LittleEndian)
 	case bytes.HasPrefix(b, []byte(mark16BE)):
@@ -42,7 +42,7 @@ func UTF8(b []byte) ([]byte, error) {
 	if !utf8.Valid(b) {
 		at := invalidAt(b)
 		line := 1 + bytes.Count(b[:at], []byte("\n"))
-		return nil, fmt.Errorf("%w: line %d has the byte 0x%02x, which stands for no character; save it as UTF-8", ErrEncoding, line, b[at])
+		return nil, fmt.Errorf("%w: line %d has the invalid byte 0x%02x; save it as UTF-8", ErrEncoding, line, b[at])
 	}
 	return b, nil
 }
@@ -61,7 +61,7 @@ func invalidAt(b []byte) int {
 
 func decode16(b []byte, order binary.ByteOrder) ([]byte, error) {
 	if len(b)%2 != 0 {
-		return nil, fmt.Errorf("%w: it begins as UTF-16 and ends in half a character; save it as UTF-8", ErrEncoding)
+		return nil, fmt.Errorf("%w: the file is in UTF-16 and ends with an incomplete character; save it as UTF-8", ErrEncoding)
 	}
 	text := make([]byte, 0, len(b)/2)
 	for at := 0; at < len(b); at += 2 {
@@ -72,7 +72,7 @@ func decode16(b []byte, order binary.ByteOrder) ([]byte, error) {
 				next = rune(order.Uint16(b[at:]))
 			}
 			if r = utf16.DecodeRune(r, next); r == utf8.RuneError {
-				return nil, fmt.Errorf("%w: it begins as UTF-16 and has half a character at byte %d; save it as UTF-8", ErrEncoding, at)
+				return nil, fmt.Errorf("%w: the file is in UTF-16 and has an incomplete character at byte %d; save it as UTF-8", ErrEncoding, at)
 			}
 		}
 		text = utf8.AppendRune(text, r)

@@ -83,7 +83,7 @@ func (p *Perm) PermuteOne(state []field.Elem) {
 // elems[i·Lanes + j].
 func (p *Perm) PermuteLanes(elems []field.Elem) {
 	if len(elems) != p.width*Lanes {
-		panic("poseidon2: the length of the states is not that of as many as there are lanes")
+		panic("poseidon2: the length of the states is not the width times the number of lanes")
 	}
 	s := pool.Get().(*states)
 	w := field.Words(elems)

@@ -1,11 +1,13 @@
-// Package proof verifies proof files, offline: what a program needs that was handed one and
-// wants to know what it proves.
+// Package proof verifies proof files of the built-in circuit families, offline. Use it in a program
+// that receives a proof file and needs to know whether the proof is valid and what it proves:
 //
 //	p, err := proof.Verify(file, chain)
 //
-// The file decides nothing about how it is judged: circuit and verifying key are this
-// program's own, derived when a file first needs them, which takes up to half a second, and
-// kept. For many files, for a lower floor of security or for one family only, use a Verifier.
+// A file cannot supply its own circuit or verifying key. This package derives the key from the
+// built-in circuit when a file first needs it, which takes up to half a second, and then caches it.
+// Use a [Verifier] to set the minimum security level or the minimum circuit version. Use
+// [VerifyBundle] for a bundle, which is a chain of proofs in one file.
 //
-// Nothing panics, whatever the file. Safe for concurrent use; no goroutines.
+// No input file causes a panic. The package is safe for concurrent use, and leaves no goroutines
+// running.
 package proof

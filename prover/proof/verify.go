@@ -13,35 +13,38 @@ import (
 	"rpp-node/prover/soundness"
 )
 
-// ErrRejected is wrapped by every error that is about the file: it proves nothing.
+// ErrRejected is wrapped by every verification error. A rejected file must not be trusted.
 var ErrRejected = errors.New("the proof is rejected")
 
-// Proof is what a file proves.
+// Proof describes a verified proof file and the statement that it proves.
 type Proof struct {
-	Family  string
-	Variant string
-	Profile string
-	Chain   uint64
-	// Publics are the public values by table, each below the field's modulus. Package
-	// prover/circuit/FAMILY reads them as a statement, with its variant's DecodePublics.
+	Family  string // the circuit family, such as "transaction"
+	Variant string // the size of the family's circuit
+	Profile string // the named set of proof parameters
+	Chain   uint64 // the ID of the chain to which the proof is bound
+	// Publics holds the public values of each table. Every value is below the field's modulus.
+	// To get a typed statement, use DecodePublics in the family's package below prover/circuit.
 	Publics [][]uint32
-	// Bits of security that are proved of the profile.
+	// Bits is the proven security level of the proof, in bits.
 	Bits float64
-	// Version is that of the circuit.
+	// Version is the version of the circuit.
 	Version uint32
-	// Weakness is not empty if that version is superseded. It says what the proof does not guarantee.
+	// Weakness is empty unless the circuit version is superseded. It then describes what the proof
+	// does not guarantee.
 	Weakness string
-	// Statement has the public values by name, in the order in which the family declares them.
+	// Statement lists the public values by name, in the order in which the family declares them.
 	Statement []circuit.Value
 }
 
-// Verifier verifies proof files. The zero value wants 100 proven bits.
+// Verifier verifies proof files, and caches the verifying keys that it derives. The zero value is
+// ready to use, and requires 100 proven bits of security.
 type Verifier struct {
-	// Floor is how many proven bits a proof must have, 100 if it is zero. Development
-	// profiles have fewer.
+	// Floor is the minimum number of proven bits of security. Zero means the default, 100.
+	// Proofs made with a development profile have fewer bits, and need a lower Floor.
 	Floor float64
-	// MinVersion refuses proofs of superseded circuit versions below it, also in bundles; the
-	// error wraps circuit.ErrMinVersion. Families that have no later version are not affected.
+	// MinVersion is the minimum circuit version. A proof of a superseded version below it is
+	// rejected, also in a bundle, with an error that wraps [circuit.ErrMinVersion]. Families that
+	// have no later version are not affected.
 	// Set it to 2 unless you must accept stored version 1 proofs.
 	MinVersion uint32
 
@@ -50,10 +53,12 @@ type Verifier struct {
 
 var standard Verifier
 
-// Verify says what a file proves on a chain. Errors about the file wrap ErrRejected.
+// Verify verifies a proof file with the default settings. See [Verifier.Verify].
 func Verify(file []byte, chain uint64) (*Proof, error) { return standard.Verify(file, chain) }
 
-// Verify says what a file proves on a chain. Errors about the file wrap ErrRejected.
+// Verify checks that file is a valid proof for the given chain ID, and returns what it proves. The
+// caller must still check that the family and the statement are the expected ones. Every error wraps
+// [ErrRejected].
 func (v *Verifier) Verify(file []byte, chain uint64) (*Proof, error) {
 	p, err := v.verify(file, chain)
 	if err != nil {
@@ -75,14 +80,14 @@ func (v *Verifier) verify(file []byte, chain uint64) (*Proof, error) {
 
 func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if f.ChainID != chain {
-		return nil, fmt.Errorf("it is bound to chain %d, not %d", f.ChainID, chain)
+		return nil, fmt.Errorf("the proof is bound to chain %d, not %d", f.ChainID, chain)
 	}
 	vk, err := v.keys.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
 	if err != nil {
 		return nil, err
 	}
 	if f.Field != vk.Field {
-		return nil, fmt.Errorf("it says field %.20q, its key %s", f.Field, vk.Field)
+		return nil, fmt.Errorf("the proof names field %.20q, but its key has field %s", f.Field, vk.Field)
 	}
 	variant, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
 	if err != nil {

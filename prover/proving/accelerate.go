@@ -12,7 +12,7 @@ import (
 // processor does better: a fault of the program must not cost a cluster its GPUs.
 func (p *Prepared) accelerate(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
 	if o.Frugal {
-		return nil, errors.New("proving: Frugal does not go with an Accelerator")
+		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
 	}
 	made, spoiled := k.verified(p.whole(k, chainID, want, o))
 	if !errors.Is(spoiled, ErrFault) {
@@ -22,5 +22,5 @@ func (p *Prepared) accelerate(k *Keys, chainID uint64, want [][]field.Elem, o Op
 	if _, err := k.verified(p.whole(k, chainID, want, o)); err != nil {
 		return nil, err
 	}
-	return nil, fmt.Errorf("%w: the processor proves what it has spoiled (%v)", shard.ErrWrong, spoiled)
+	return nil, fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
 }

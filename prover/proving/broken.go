@@ -13,7 +13,7 @@ import (
 func (p *Prepared) broken(c *air.Circuit, contradiction error) error {
 	traces, publics, err := p.Witness.Traces()
 	if err != nil {
-		return fmt.Errorf("%w: the witness could be expanded once, but not twice: %w", ErrFault, err)
+		return fmt.Errorf("%w: the first trace generation from the witness succeeded, but the second failed: %w", ErrFault, err)
 	}
 	defer putAll(traces)
 	if err := c.Check(traces, publics); err != nil {

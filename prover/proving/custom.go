@@ -20,7 +20,7 @@ type Custom struct{ *stark.Key }
 
 var (
 	// ErrNoValues refuses to prove with a definition that lacks its preprocessed values.
-	ErrNoValues = errors.New("the definition lacks the values of its preprocessed columns, so it serves only for verifying")
+	ErrNoValues = errors.New("the definition lacks the values of its preprocessed columns, so it can only be used for verifying")
 	// ErrCommitment refuses a definition whose preprocessed values contradict its commitment.
 	ErrCommitment = errors.New("the preprocessed values do not match the preprocessed commitment")
 )

@@ -1,15 +1,19 @@
-// Package proving turns a spec, a witness and a key into a proof file, and judges a proof
-// file against a spec.
+// Package proving makes a proof file from a spec, a witness and a key, and verifies a proof file
+// against a spec. A spec is the exact description of what must be proved.
 //
-// Prepare reads a witness and says what it is of. Make proves what a spec asks for: it
-// refuses the wrong witness, one that breaks a constraint (InvalidWitness), public values
-// other than the spec's, and what would not fit in memory. Judge is the other side: a
-// proof file is accepted only if each of its fields is the spec's and the verifier accepts
-// the proof. A proof file decides nothing about how it is judged. Predict says beforehand
-// what a spec will cost. Help is the other end of Options.Helpers: one proof by several processes.
+//   - Prepare decodes a witness and identifies its family and variant.
+//   - Make proves what a spec requests. It rejects a witness that the spec does not name, a witness
+//     that violates a constraint (InvalidWitness), public values that differ from the spec, and a
+//     proof that would not fit in memory.
+//   - Judge accepts a proof file only if each of its fields matches the spec and the verifier
+//     accepts the proof. The file has no influence on how it is verified.
+//   - Predict estimates the cost of a spec before proving.
+//   - Help runs a helper when several processes make one proof. It is the counterpart of
+//     Options.Helpers.
 //
-// The command line, the device process of a worker and the voters call it. No clock, no
-// files: a caller that measures stages is told of them. With Options.MemoryLimit it sets
-// the process's heap limit, with Options.KeepMemory the collector's pace, so one proof is
-// made at a time. Kernels use the device's workers; no goroutine outlives a call.
+// The command line, a worker's device process and the voters use this package. It uses no clock and
+// no files. A caller that measures the stages is notified of each stage. Options.MemoryLimit sets
+// the heap limit of the whole process, and Options.KeepMemory sets the pace of its garbage
+// collector, so a process makes one proof at a time. Kernels run on the device's workers. No
+// goroutine outlives a call.
 package proving

@@ -13,16 +13,16 @@ import (
 // The ways in which a request can be wrong, besides its witness.
 var (
 	// ErrKey says that a key is not the one that the spec names.
-	ErrKey = errors.New("proving: the key is not the spec's")
+	ErrKey = errors.New("proving: the key does not match the spec")
 	// ErrSpec says that a spec asks for what its own key rules out.
 	ErrSpec = errors.New("proving: the spec contradicts its key")
 	// ErrDigest says that the witness is not the one that the spec names. Whoever
 	// delivered it is to blame, not whoever asked.
-	ErrDigest = errors.New("proving: the witness is not the one that the spec names")
+	ErrDigest = errors.New("proving: the witness does not match the digest in the spec")
 )
 
 // ErrFault says that a proof went wrong whose witness is right: whoever asked is not to blame.
-var ErrFault = errors.New("proving: a fault of this machine or of the program")
+var ErrFault = errors.New("proving: hardware fault or software bug")
 
 // InvalidWitness says that a witness proves nothing: it cannot be read, it breaks the
 // circuit, or it is of another statement than the spec's.
@@ -41,7 +41,7 @@ func (e *InvalidWitness) Unwrap() error { return e.Err }
 type MemoryError struct{ Need, Limit int64 }
 
 func (e *MemoryError) Error() string {
-	return fmt.Sprintf("the proof needs %d MiB, the limit is %d MiB", mebibytes(e.Need), e.Limit>>20)
+	return fmt.Sprintf("the proof needs %d MiB, but the limit is %d MiB", mebibytes(e.Need), e.Limit>>20)
 }
 
 // Code is the stable name of a reason for which a proof file is rejected.

@@ -33,7 +33,7 @@ func (h *Helper) Bytes() (sent, received int64) { return h.link.Sent, h.link.Rec
 // other, unless there are more participants than these.
 func (o *Options) cut(k *Keys) error {
 	if o.Frugal {
-		return errors.New("proving: Frugal goes with neither Helpers nor a Seat")
+		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
 	}
 	if o.Plan.LogShards == 0 {
 		o.Plan.LogShards = max(k.PK.Sys.FRI.LogBlowup, bits.Len(uint(len(o.Helpers))))
@@ -42,7 +42,7 @@ func (o *Options) cut(k *Keys) error {
 		return err
 	}
 	if 1<<o.Plan.LogShards <= len(o.Helpers) {
-		return fmt.Errorf("%w: shards: 2^%d, want one at least for each of %d participants", shard.ErrPlan, o.Plan.LogShards, 1+len(o.Helpers))
+		return fmt.Errorf("%w: shards: 2^%d, but each of the %d participants needs at least one shard", shard.ErrPlan, o.Plan.LogShards, 1+len(o.Helpers))
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (k *Keys) verified(made *Made, err error) (*Made, error) {
 		return nil, err
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w, or of a helper: %v", ErrFault, err)
+		return nil, fmt.Errorf("%w, on this machine or on a helper: %v", ErrFault, err)
 	}
 	return made, nil
 }
@@ -120,7 +120,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 func accept(l *crew.Link, k *Keys, chainID uint64, maxWitnessBytes int, held []int) (*crew.Invitation, error) {
 	in, err := crew.Accept(l, maxWitnessBytes, held)
 	if err == nil && (in.Fingerprint != k.VK.Fingerprint() || in.ChainID != chainID) {
-		err = fmt.Errorf("%w: asked for %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
+		err = fmt.Errorf("%w: the coordinator asked for key %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
 	return in, err
 }

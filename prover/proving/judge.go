@@ -68,16 +68,16 @@ func (v *Verifier) Judge(vk *key.Verifying, s *spec.Spec, proofFile []byte) erro
 		{CodeHash, f.Hash, s.Hash}, {CodeField, f.Field, s.Field},
 	} {
 		if c.have != c.want {
-			return reject(c.code, "the proof says %q, the spec %q", c.have, c.want)
+			return reject(c.code, "the proof has %q, but the spec has %q", c.have, c.want)
 		}
 	}
 	switch {
 	case f.ChainID != s.ChainID:
-		return reject(CodeChain, "the proof is bound to chain %d, the spec to %d", f.ChainID, s.ChainID)
+		return reject(CodeChain, "the proof is bound to chain %d, but the spec is for chain %d", f.ChainID, s.ChainID)
 	case f.Fingerprint != s.Fingerprint:
-		return reject(CodeFingerprint, "the proof names key %x, the spec %x", f.Fingerprint, s.Fingerprint)
+		return reject(CodeFingerprint, "the proof names key %x, but the spec names key %x", f.Fingerprint, s.Fingerprint)
 	case !slices.EqualFunc(f.Publics, s.Publics, slices.Equal):
-		return reject(CodePublics, "the proof's public values are not the spec's")
+		return reject(CodePublics, "the proof's public values differ from those in the spec")
 	}
 	if err := vk.CheckHeights(f.LogHeights); err != nil {
 		return &Rejection{CodeHeights, err}

@@ -91,7 +91,7 @@ func prepareFor(k *Keys, s *spec.Spec, witness []byte) (*Prepared, error) {
 		return nil, err
 	}
 	if p.Variant.Name != s.Variant {
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: of %s/%s, the spec is of %s", s.Family, p.Variant.Name, s.Variant)}
+		return nil, &InvalidWitness{Err: fmt.Errorf("witness: it is for %s/%s, but the spec is for %s", s.Family, p.Variant.Name, s.Variant)}
 	}
 	return p.For(k.VK)
 }
@@ -158,7 +158,7 @@ func (p *Prepared) conduct(k *Keys, chainID uint64, w *stark.Witness, want [][]f
 		if err := k.PK.Sys.Circuit.Check(traces, publics); err != nil {
 			return nil, &InvalidWitness{Broken: true, Err: err}
 		}
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: its public values are not the spec's")}
+		return nil, &InvalidWitness{Err: fmt.Errorf("witness: its public values differ from those in the spec")}
 	}
 	if err := p.Variant.CheckPublics(publics, chainID); err != nil {
 		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %w", err)}

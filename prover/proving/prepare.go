@@ -35,7 +35,7 @@ func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant)
 		return nil, err
 	}
 	if len(witness) > circuit.MaxWitnessBytes {
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %d bytes, at most %d", len(witness), circuit.MaxWitnessBytes)}
+		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %d bytes, but the limit is %d", len(witness), circuit.MaxWitnessBytes)}
 	}
 	w, err := f.Decode(witness)
 	if err != nil {
@@ -66,7 +66,7 @@ func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant)
 // For is p for the version that a key is for.
 func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
 	if vk.Family != p.Variant.Family || vk.Variant != p.Variant.Name {
-		return nil, fmt.Errorf("%w: witness of %s/%s, key of %s/%s", ErrKey, p.Variant.Family, p.Variant.Name, vk.Family, vk.Variant)
+		return nil, fmt.Errorf("%w: the witness is for %s/%s, but the key is for %s/%s", ErrKey, p.Variant.Family, p.Variant.Name, vk.Family, vk.Variant)
 	}
 	if vk.Version == p.Variant.Version {
 		return p, nil
@@ -116,22 +116,22 @@ func (p *Prepared) Spec(vk *key.Verifying, chainID uint64) (*spec.Spec, []byte, 
 // CheckSpec refuses a spec that its own key contradicts.
 func CheckSpec(vk *key.Verifying, s *spec.Spec) error {
 	if fp := vk.Fingerprint(); fp != key.Digest(s.Fingerprint) {
-		return fmt.Errorf("%w: the spec names %x, this one is %s", ErrKey, s.Fingerprint, fp)
+		return fmt.Errorf("%w: the spec names key %x, but this key is %s", ErrKey, s.Fingerprint, fp)
 	}
 	for _, c := range []struct{ what, spec, key string }{
 		{"family", s.Family, vk.Family}, {"variant", s.Variant, vk.Variant}, {"profile", s.Profile, vk.Profile.Name},
 		{"hash", s.Hash, vk.Hash.String()}, {"field", s.Field, vk.Field},
 	} {
 		if c.spec != c.key {
-			return fmt.Errorf("%w: %s %q, the key has %q", ErrSpec, c.what, c.spec, c.key)
+			return fmt.Errorf("%w: the spec has %s %q, but the key has %q", ErrSpec, c.what, c.spec, c.key)
 		}
 	}
 	if len(s.Publics) != len(vk.Tables) {
-		return fmt.Errorf("%w: public values of %d tables, the key has %d", ErrSpec, len(s.Publics), len(vk.Tables))
+		return fmt.Errorf("%w: the spec has public values for %d tables, but the key has %d tables", ErrSpec, len(s.Publics), len(vk.Tables))
 	}
 	for i, t := range vk.Tables {
 		if len(s.Publics[i]) != t.Publics {
-			return fmt.Errorf("%w: table %q: %d public values, the key has %d", ErrSpec, t.Name, len(s.Publics[i]), t.Publics)
+			return fmt.Errorf("%w: table %q: the spec has %d public values, but the key has %d", ErrSpec, t.Name, len(s.Publics[i]), t.Publics)
 		}
 	}
 	return nil

@@ -96,7 +96,7 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 		return err
 	}
 	if in.Plan != o.Plan { // the memory was admitted for ours
-		return fmt.Errorf("%w: the conductor's is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
+		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
 	if err := s.take(k, p, &o); err != nil {
 		return err

@@ -27,7 +27,7 @@ type Accelerated interface {
 
 // ErrWrong says that an accelerator has given a result that the processor contradicts. Nothing that it has
 // given before can be trusted, so the proof ends.
-var ErrWrong = errors.New("the GPU computes wrongly")
+var ErrWrong = errors.New("the GPU computed a wrong result")
 
 // fallBack reports whether the accelerator has failed with err, and if so lets it go.
 func (p *Participant) fallBack(err error) bool {

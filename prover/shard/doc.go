@@ -1,16 +1,17 @@
-// Package shard does the work on one shard of a proof. A shard is a node of the binary
-// tree over committed rows: at depth s, shard j holds rows [j·M, (j+1)·M) of every table
-// tall enough to be cut, M = height/2^s. Because committed rows are bit-reversed, that is
-// a coset: one NTT of size M, one complete Merkle subtree, and folds that stay inside.
-// docs/architecture.md has the algebra.
+// Package shard computes the part of a proof that belongs to one shard, which is a contiguous range
+// of committed rows. At depth s, shard j holds rows [j·M, (j+1)·M) of every table that is tall
+// enough to be divided, where M = height/2^s. Committed rows are in bit-reversed order, so this
+// range is a coset. It needs one NTT of size M, it forms one complete Merkle subtree, and its FRI
+// folds use no other rows. docs/architecture.md explains the algebra.
 //
-// A Participant holds what one device knows of one job: the traces, and the rows, subtrees and
-// codewords of the shards it has worked on. The result of a Step for a shard is a pure function
-// of the job, the step and the shard: any participant gives the same bytes, however often and in
-// whatever order it is asked. What it lacks for that it makes from the traces.
+// A Participant holds one device's data for one job: the traces, and the rows, subtrees and
+// codewords of the shards that it has worked on. The result of a Step is a pure function of the
+// job, the step and the shard. Every participant returns the same bytes, regardless of how often
+// and in which order steps are requested. A participant computes any missing intermediate data from
+// the traces.
 //
-// prover/stark conducts: it owns the transcript and the crown (tables and levels too
-// narrow to cut), and sends steps through a Runner. Local is the one for a single
-// process. A Participant belongs to one goroutine at a time; kernels use the device's
+// Package prover/stark is the coordinator. It owns the transcript and the crown (the tables and
+// tree levels that are too small to divide), and sends steps through a Runner. Local is the Runner
+// for a single process. A Participant is not safe for concurrent use. Kernels run on the device's
 // workers.
 package shard

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrDenominator is a lookup message that met the challenge: as likely as guessing it.
-var ErrDenominator = errors.New("shard: a lookup denominator vanishes")
+var ErrDenominator = errors.New("shard: a lookup denominator is zero")
 
 // Terminals are the totals of the lookup columns, one for each table, nil where a table
 // has none.

@@ -76,7 +76,7 @@ func (j *Job) Check(s *Step) error {
 		ok = ok && j.Cut(s.Tree) && j.within(s)
 	}
 	if !ok || len(seen.Betas) > j.cutFolds {
-		return fmt.Errorf("%w: of kind %d", ErrStep, s.Kind)
+		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
 	}
 	return nil
 }

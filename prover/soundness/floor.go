@@ -39,7 +39,7 @@ func CheckFloor(r Report, floor float64) error {
 // number of them would give tells whether it is the queries that are short at all.
 func remedy(r Report, floor float64) string {
 	if floor > r.Params.DigestBits {
-		return fmt.Sprintf("the commitment's digests cap every claim at %s; set security_floor no higher",
+		return fmt.Sprintf("the digest size of the commitments limits security to %s bits; do not set security_floor higher",
 			FormatBits(r.Params.DigestBits))
 	}
 	proven := func(queries int) Bound {
@@ -52,8 +52,8 @@ func remedy(r Report, floor float64) string {
 		return more.Proven()
 	}
 	if limit := proven(MaxNumQueries); limit.Bits() < floor {
-		return fmt.Sprintf("no number of queries proves more than %s over this field (then bound by %s); "+
-			"use an extension of higher degree (profile production has 5), shorter tables or fewer columns",
+		return fmt.Sprintf("no number of queries proves more than %s bits over this field (it is then bound by %s); use an "+
+			"extension field of higher degree (the production profile has degree 5), shorter tables or fewer columns",
 			FormatBits(limit.Bits()), limit.Binding().Source)
 	}
 	more := sort.Search(MaxNumQueries-r.Params.NumQueries, func(i int) bool {

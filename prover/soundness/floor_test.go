@@ -103,7 +103,7 @@ func TestRemedyQueries(t *testing.T) {
 // 128 bits are a request that nobody can grant; the answer says what caps it.
 func TestRemedyDigest(t *testing.T) {
 	r := analyse(t, tableParams(t, "production", Exact), tableShape(18, 1200))
-	if got := CheckFloor(r, 128).Error(); !strings.Contains(got, "cap every claim at 123.00") {
+	if got := CheckFloor(r, 128).Error(); !strings.Contains(got, "limits security to 123.00") {
 		t.Error(got)
 	}
 }

@@ -11,14 +11,14 @@ import (
 // Decode reads a spec. It accepts exactly what Encode writes.
 func Decode(b []byte) (*Spec, error) {
 	if len(b) > MaxBytes {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrSpec, len(b), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrSpec, len(b), MaxBytes)
 	}
 	r := reader{b: b}
 	if string(r.take(len(magic))) != magic {
 		return nil, fmt.Errorf("%w: magic: not a spec", ErrSpec)
 	}
 	if v := r.u32(); !r.short && v != version {
-		return nil, fmt.Errorf("%w: version: %d, this release reads %d", ErrSpec, v, version)
+		return nil, fmt.Errorf("%w: version: %d, but this software version reads version %d", ErrSpec, v, version)
 	}
 	s := &Spec{}
 	for _, n := range s.names() {
@@ -30,7 +30,7 @@ func Decode(b []byte) (*Spec, error) {
 	if tables := int(r.u8()); f != nil && tables <= air.MaxTables {
 		s.Publics = make([][]field.Elem, tables)
 	} else if !r.short && f != nil {
-		return nil, fmt.Errorf("%w: %d tables, at most %d", ErrSpec, tables, air.MaxTables)
+		return nil, fmt.Errorf("%w: %d tables, but the limit is %d", ErrSpec, tables, air.MaxTables)
 	}
 	for i := range s.Publics {
 		values, err := r.publics(f)
@@ -44,7 +44,7 @@ func Decode(b []byte) (*Spec, error) {
 	case r.short && (f != nil || s.Field == ""):
 		return nil, fmt.Errorf("%w: input ends early", ErrSpec)
 	case f != nil && len(r.b) > 0:
-		return nil, fmt.Errorf("%w: bytes follow the spec", ErrSpec)
+		return nil, fmt.Errorf("%w: unexpected bytes follow the spec", ErrSpec)
 	}
 	if err := s.Check(); err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.take(4)) }
 func (r *reader) publics(f *field.Field) ([]field.Elem, error) {
 	n := r.u32()
 	if n > MaxPublicsCount {
-		return nil, fmt.Errorf("%w: %d public values, at most %d", ErrSpec, n, MaxPublicsCount)
+		return nil, fmt.Errorf("%w: %d public values, but the limit is %d", ErrSpec, n, MaxPublicsCount)
 	}
 	if int(n)*field.WordBytes > len(r.b) {
 		return nil, fmt.Errorf("%w: input ends early", ErrSpec)

@@ -1,8 +1,8 @@
-// Package spec holds what a proof is asked for: family and variant, profile and tree,
-// chain, key, public values, and the digest of the witness to prove it from. A spec has
-// one encoding (docs/formats/spec.md); its BLAKE3-256 digest is the job's identifier, so
-// equal requests are one job.
+// Package spec defines the spec, which is the exact description of a requested proof: the family
+// and variant, the profile and Merkle tree hash, the chain, the key, the public values, and the
+// digest of the witness. A spec has one canonical encoding (docs/formats/spec.md). The BLAKE3-256
+// digest of that encoding is the job ID, so equal requests are the same job.
 //
-// Everybody who handles jobs uses it: who submits, who proves, who judges a proof against
-// what was asked. Values are plain data. No goroutines.
+// All code that submits jobs, proves them or verifies their proofs uses this package. Values are
+// plain data, and the package starts no goroutines.
 package spec

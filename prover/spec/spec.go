@@ -24,7 +24,7 @@ const (
 )
 
 // ErrSpec is wrapped by every error of Decode and Check.
-var ErrSpec = errors.New("spec: invalid")
+var ErrSpec = errors.New("invalid spec")
 
 // ID names a spec: the BLAKE3-256 digest of its encoding.
 type ID [32]byte
@@ -55,14 +55,14 @@ func (s *Spec) Check() error {
 		return fmt.Errorf("%w: field: unknown %q", ErrSpec, s.Field)
 	}
 	if len(s.Publics) > air.MaxTables {
-		return fmt.Errorf("%w: %d tables, at most %d", ErrSpec, len(s.Publics), air.MaxTables)
+		return fmt.Errorf("%w: %d tables, but the limit is %d", ErrSpec, len(s.Publics), air.MaxTables)
 	}
 	count := 0
 	for _, p := range s.Publics {
 		count += len(p)
 	}
 	if count > MaxPublicsCount {
-		return fmt.Errorf("%w: %d public values, at most %d", ErrSpec, count, MaxPublicsCount)
+		return fmt.Errorf("%w: %d public values, but the limit is %d", ErrSpec, count, MaxPublicsCount)
 	}
 	return nil
 }

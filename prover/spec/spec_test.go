@@ -51,7 +51,7 @@ func TestDecodeRejects(t *testing.T) {
 		"version":       {edit(func(b []byte) []byte { b[8]++; return b }), "version"},
 		"trailing":      {append(bytes.Clone(good), 0), "follow"},
 		"modulus":       {edit(func(b []byte) []byte { copy(b[publics+4:], "\x01\x00\x00\x7f"); return b }), "modulus"},
-		"huge count":    {edit(func(b []byte) []byte { copy(b[publics-4:], "\xff\xff\xff\xff"); return b }), "at most"},
+		"huge count":    {edit(func(b []byte) []byte { copy(b[publics-4:], "\xff\xff\xff\xff"); return b }), "but the limit is"},
 		"no family":     {edit(func(b []byte) []byte { return append(append(b[:12:12], 0), good[20:]...) }), "family"},
 		"unknown field": {bytes.Replace(bytes.Clone(good), []byte("koalabear"), []byte("polarbear"), 1), "field"},
 	} {

@@ -1,13 +1,17 @@
-// Package stark makes proofs: Plonky3's batch-STARK and uni-STARK in the formats of 0.7 and
-// 0.8, bit for bit (docs/protocol.md). Prove is the one prove function: it conducts
-// the stages of a proof (commit, lookup, quotient, open, reduce, fold, grind, query) over
-// shards, through a shard.Runner that may be this process or many, and makes what is too
-// small to cut, the crown, itself.
+// Package stark is the STARK prover. It makes Plonky3's batch-STARK and uni-STARK proofs in formats
+// 0.7 and 0.8, bit for bit (docs/protocol.md).
 //
-// A witness that breaks the circuit is refused halfway, by what the proof says at ζ.
+// Prove is the only entry point for proving. It acts as the coordinator (called the conductor in
+// identifiers) of the stages of a proof: commit, lookup, quotient, open, reduce, fold, grind and
+// query. It distributes the work on shards through a shard.Runner, which may use this process or
+// several processes. It computes the crown itself, which is the part of the proof that is too small
+// to divide into shards.
 //
-// The proof's bytes do not depend on the plan, the runner or the number of workers.
-// Proving keys (preprocessed columns committed once) are made by NewKey.
+// A witness that violates the constraints is rejected halfway through the proof, when the
+// constraints are checked at the out-of-domain point ζ.
 //
-// Prove runs on the caller's goroutine; kernels and grinding use the device's workers.
+// The bytes of a proof do not depend on the plan, the runner or the number of workers. NewKey makes
+// a proving key, in which the preprocessed columns are committed once.
+//
+// Prove runs on the caller's goroutine. Kernels and grinding run on the device's workers.
 package stark

@@ -31,12 +31,14 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 		batchPoW = c.t.Grind("batch-pow", messages.BatchPoWBits, c.dev.Workers())
 	}
 	alpha := messages.Alpha(c.t, j.Arities, j.LogMax())
+	// Combine the openings into one codeword for each height (docs/protocol.md §7, reduced openings).
 	c.begin(StageReduce)
 	c.seen.Claims = shard.NewClaims(j, alpha, opened)
 	words, err := c.reduce()
 	if err != nil {
 		return nil, err
 	}
+	// Fold down to the final polynomial (§7, folding rounds and final polynomial).
 	c.begin(StageFold)
 	f := &folding{conductor: c, words: words, proof: codec.FRIProof{BatchPoW: batchPoW}}
 	defer func() {
@@ -47,11 +49,13 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 	if err := f.run(); err != nil {
 		return nil, err
 	}
+	// Find the proof of work that precedes the queries (§6, §7).
 	c.begin(StageGrind)
 	p := &f.proof
 	if p.QueryPoW, err = c.grind(); err != nil {
 		return nil, err
 	}
+	// Draw the query indices, and open the Merkle trees at them (§7, query data; §5).
 	c.begin(StageQuery)
 	indices := make([]int, j.Sys.FRI.NumQueries)
 	for q := range indices {
@@ -62,7 +66,7 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 
 // ErrResult is wrapped by Prove's error where a Runner has returned what is plainly false. Not
 // every false result is noticed: whoever does not trust the participants verifies the proof.
-var ErrResult = errors.New("stark: a shard's result is false")
+var ErrResult = errors.New("stark: the result of a shard is wrong")
 
 // grind finds the proof of work before the queries, with the shards if they have other devices.
 func (c *conductor) grind() (field.Elem, error) {
@@ -84,10 +88,10 @@ func (c *conductor) grind() (field.Elem, error) {
 			if w := j.Sys.Ext.Base.FromUint(uint64(res.Nonce)); live.CheckWitness(label, bits, w) {
 				return w, nil
 			}
-			return 0, fmt.Errorf("%w: %d of shard %d is no proof of work", ErrResult, res.Nonce, i)
+			return 0, fmt.Errorf("%w: nonce %d from shard %d is not a valid proof of work", ErrResult, res.Nonce, i)
 		}
 	}
-	return 0, fmt.Errorf("%w: none has found a proof of work", ErrResult)
+	return 0, fmt.Errorf("%w: no shard found a proof of work", ErrResult)
 }
 
 // reduce has the shards make their codewords, and returns those that are not cut, by log height.

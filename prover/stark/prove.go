@@ -146,7 +146,8 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	return p, nil
 }
 
-// conductor runs one job's transcript and makes its crown.
+// conductor is the coordinator of one proof. It keeps the transcript, and computes the crown: the
+// tables and Merkle tree levels that are too small to divide into shards.
 type conductor struct {
 	job    *shard.Job
 	dev    device.Device
@@ -181,6 +182,8 @@ type cutTree struct {
 // cap is a copy: the tree's buffer is given back before the proof is done with it.
 func (c *cutTree) cap() []merkle.Digest { return slices.Clone(c.crown.Top()) }
 
+// prove runs the stages in transcript order. The § numbers refer to docs/protocol.md, where §10 gives
+// the transcript of batch-stark and §9 that of uni-stark. docs/protocol-0.8.md has the changes in format 0.8.
 func (c *conductor) prove() (*codec.Proof, error) {
 	s, j := c.job.Sys, c.job
 	protocol := s.Protocol()
@@ -188,11 +191,12 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	for _, h := range j.LogHeights {
 		p.DegreeBits = append(p.DegreeBits, uint64(h))
 	}
+	// Commit to the main traces: their LDEs (§7, commit) go into one Merkle tree (§5).
 	c.begin(StageTrace)
 	if err := c.commit(system.Main); err != nil {
 		return nil, err
 	}
-	memory.Shed() // what the extension needed beside its result
+	memory.Shed() // releases the scratch buffers of the LDE
 	p.Main = c.trees[system.Main].cap()
 	s.Begin(c.t, j.LogHeights, p.Main, j.Publics)
 	if j.Prep != nil {
@@ -200,6 +204,7 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	}
 	p.Terminals = make([]*field.E, len(j.LogHeights))
 	if s.Circuit.HasLookups() {
+		// Draw the bus challenges, and commit to the LogUp permutation traces (§10).
 		c.begin(StageLookup)
 		if protocol.Format == system.Format08 {
 			p.LookupPoW = new(c.t.Grind("lookup-pow", protocol.LookupPoWBits, c.dev.Workers()))
@@ -212,6 +217,7 @@ func (c *conductor) prove() (*codec.Proof, error) {
 		p.Terminals = c.own.Terminals()
 		s.Permutation(c.t, p.Permutation, p.Terminals)
 	}
+	// Draw α, and evaluate the folded constraints divided by the vanishing polynomial (§8).
 	c.begin(StageQuotient)
 	c.seen.Alpha = s.Alpha(c.t)
 	values, err := c.quotient()
@@ -220,7 +226,8 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	}
 	c.seen.Chunks = c.own.Split(values)
 	clear(values)
-	c.begin(StageCommit) // whoever bounds the memory can have that of the values back
+	// Commit to the quotient chunks (§8), and draw the out-of-domain point ζ (§9, §10).
+	c.begin(StageCommit) // a caller that limits memory can now reclaim the quotient values
 	if err := c.commit(system.Quotient); err != nil {
 		return nil, err
 	}
@@ -230,17 +237,20 @@ func (c *conductor) prove() (*codec.Proof, error) {
 		p.OODPoW = c.t.Grind("ood-pow", protocol.OODPoWBits, c.dev.Workers())
 	}
 	c.seen.Zeta = s.OutOfDomain(c.t)
+	// Evaluate every committed polynomial at ζ, and at the next row where needed (§9, §10).
 	c.begin(StageOpen)
 	opened, err := c.open()
 	if err != nil {
 		return nil, err
 	}
 	c.fillOpened(p, opened)
+	// Check the verifier's equation at ζ (§9, §10), so that an invalid witness fails before FRI.
 	if !c.force {
 		if err := c.checkClaim(p); err != nil {
 			return nil, err
 		}
 	}
+	// Prove the opened values with FRI: reduce, fold, grind and query (§7).
 	fri, err := c.lowDegree(opened)
 	if err != nil {
 		return nil, err

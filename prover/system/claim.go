@@ -13,7 +13,7 @@ import (
 
 // The ways in which a claim is false.
 var (
-	ErrZeta        = errors.New("system: out-of-domain point lies in a trace domain")
+	ErrZeta        = errors.New("system: the out-of-domain point is in a trace domain")
 	ErrConstraints = errors.New("system: constraints do not match the quotient")
 	ErrBalance     = errors.New("system: lookup terminals do not add up to zero")
 )

@@ -1,9 +1,11 @@
-// Package system is what prover and verifier agree on before a proof exists: the circuit,
-// the extension, the hash, the low-degree test's parameters, the seed of the transcript
-// and the preprocessed commitment. From these and the heights of the tables follow the
-// shapes of everything in a proof, computed here once and used by both sides, so that no
-// shape is ever read from a proof. The messages up to ζ, and what must hold there, stand
-// here for the same reason.
+// Package system holds the configuration that the prover and the verifier share: the circuit, the
+// extension field, the hash, the FRI parameters, the seed of the transcript and the preprocessed
+// commitment.
 //
-// Immutable after New. No goroutines.
+// This configuration and the table heights determine the shape of every part of a proof. The shapes
+// are computed here for both sides, so no shape is ever read from a proof. For the same reason,
+// this package defines the transcript messages up to the out-of-domain point ζ, and the equations
+// that must hold at ζ.
+//
+// A System is immutable after New. The package starts no goroutines.
 package system

@@ -89,9 +89,9 @@ func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
 	case p.Format > Format08 || p.Kind > Uni || hash > merkle.KeccakBytes || p.Challenger > challenger.Duplex16:
 		return invalid("the format, the kind, the hash suite or the challenger is unknown")
 	case hash.Algebraic() == (p.Challenger == challenger.Keccak256):
-		return invalid("the hash suite %s does not go with the challenger %s", hash, p.Challenger)
+		return invalid("the hash suite %s cannot be combined with the challenger %s", hash, p.Challenger)
 	case p.Kind == Uni && (len(c.Tables) != 1 || c.HasLookups() || p.LookupPoWBits != 0):
-		return invalid("uni-stark has one table, no lookups and no grinding for lookups")
+		return invalid("uni-stark requires exactly one table, no lookups and no grinding for lookups")
 	case p.FoldCapHeight < 0 || p.FoldCapHeight > fri.MaxCustomLog:
 		return invalid("the cap height of FRI's trees is %d, want 0 to %d", p.FoldCapHeight, fri.MaxCustomLog)
 	case least < 0 || most > challenger.MaxBits:
@@ -101,7 +101,7 @@ func (p *Protocol) validate(c *air.Circuit, hash merkle.Kind) error {
 	case p.Permutations == nil:
 		return nil
 	case !hash.Algebraic():
-		return invalid("the hash suite %s takes no Poseidon2 constants", hash)
+		return invalid("the hash suite %s does not use Poseidon2 constants", hash)
 	}
 	widths := PermutationWidths(hash, p.Challenger)
 	for i, perm := range p.Permutations.All() {

@@ -57,7 +57,7 @@ func New(c *air.Circuit, x *field.Ext, hash merkle.Kind, p fri.Params, seed []fi
 	s := &System{Circuit: c, Ext: x, Hash: hash, FRI: p, Seed: seed, Layout: lookup.New(c)}
 	for i := range s.Layout.Tables {
 		if lc := s.Layout.Tables[i].LogChunks; lc > p.LogBlowup {
-			return nil, fmt.Errorf("%w: table %q needs 2^%d chunks, fri.log_blowup is %d; lower the degree or raise the blow-up",
+			return nil, fmt.Errorf("%w: table %q needs 2^%d chunks, but fri.log_blowup is %d; lower the degree or raise the blow-up",
 				ErrQuotientDegree, c.Tables[i].Name, lc, p.LogBlowup)
 		}
 	}
@@ -86,7 +86,7 @@ func validateCircuit(c *air.Circuit, x *field.Ext) error {
 		return err
 	}
 	if x == nil || x.Base != c.Field {
-		return fmt.Errorf("%w: degree: no such extension of the circuit's field", air.ErrCircuit)
+		return fmt.Errorf("%w: degree: the circuit's field has no extension of this degree", air.ErrCircuit)
 	}
 	return nil
 }
@@ -128,7 +128,7 @@ func (s *System) CheckProvable(logHeights []int) error {
 
 func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 	if len(logHeights) != len(s.Circuit.Tables) {
-		return fmt.Errorf("%w: %d for %d tables", ErrHeights, len(logHeights), len(s.Circuit.Tables))
+		return fmt.Errorf("%w: %d heights for %d tables", ErrHeights, len(logHeights), len(s.Circuit.Tables))
 	}
 	logDomain := s.Ext.Base.TwoAdicity()
 	if s.Custom == nil {
@@ -141,11 +141,11 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 		t, top := &s.Circuit.Tables[i], logDomain-s.LogExtension(i)
 		switch {
 		case h < 0 || h > top:
-			return fmt.Errorf("%w: table %q: 2^%d rows, at most 2^%d", ErrHeights, t.Name, h, top)
+			return fmt.Errorf("%w: table %q: 2^%d rows, but the limit is 2^%d", ErrHeights, t.Name, h, top)
 		case belowCap && h < least:
 			return fmt.Errorf("%w: table %q: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, t.Name, h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
-			return fmt.Errorf("%w: table %q: 2^%d rows, its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())
+			return fmt.Errorf("%w: table %q: 2^%d rows, but its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())
 		case s.FRI.LogFinalPolyLen > 0 && h <= s.FRI.LogFinalPolyLen:
 			return fmt.Errorf("%w: table %q: 2^%d rows, need more than the final polynomial's 2^%d coefficients", ErrHeights, t.Name, h, s.FRI.LogFinalPolyLen)
 		}

@@ -1,10 +1,9 @@
-// Package unistark holds tests only: Plonky3's single-table STARK (uni-stark upstream;
-// docs/protocol.md §8, §9, §11) and its polynomial commitment
-// scheme, put together from this engine's parts, so that the vectors that upstream made
-// with them pin those parts. The product proves with batch-STARKs (prover/stark), which
-// differ in transcript and container.
+// Package unistark contains only tests. They assemble Plonky3's single-table STARK (uni-stark;
+// docs/protocol.md §8, §9 and §11) and its polynomial commitment scheme from the components of this
+// prover, and check those components against Plonky3's test vectors. The product makes its proofs
+// with prover/stark.
 //
-// The prover here is written for reading, one matrix after the other and each formula as
-// it stands in the protocol; only commitments, transforms and transcripts are the
-// engine's. Nothing imports this package. No goroutines of its own.
+// The prover in these tests is written for readability: it processes one matrix at a time, and uses
+// each formula as the protocol states it. Only the commitments, the NTTs and the transcripts come
+// from the product. No package imports this one, and it starts no goroutines of its own.
 package unistark

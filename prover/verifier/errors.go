@@ -17,9 +17,9 @@ import (
 var (
 	ErrInstanceCount = errors.New("verifier: wrong number of instances")
 	ErrDegreeBits    = errors.New("verifier: table heights differ from the expected ones")
-	ErrCapPresence   = errors.New("verifier: permutation commitment present or absent against the circuit")
+	ErrCapPresence   = errors.New("verifier: the permutation commitment is missing, or is present although the circuit has no lookups")
 	ErrOpenedWidth   = errors.New("verifier: wrong number of opened values")
-	ErrTerminals     = errors.New("verifier: lookup terminals present or absent against the circuit")
+	ErrTerminals     = errors.New("verifier: a lookup terminal is missing, or is present for a table without lookups")
 )
 
 // Code is the stable name of a rejection.

@@ -126,7 +126,7 @@ func (v *verification) checkShape() error {
 		return ErrCapPresence
 	}
 	if (p.LookupPoW != nil) != (v.fri.V08 && v.Circuit.HasLookups()) {
-		return fmt.Errorf("%w: the witness for the lookups is present or absent against the circuit", fri.ErrPoW)
+		return fmt.Errorf("%w: the witness for the lookups is missing, or is present although the circuit does not use it", fri.ErrPoW)
 	}
 	if err := v.checkCaps(); err != nil {
 		return err
@@ -180,7 +180,7 @@ func (v *verification) checkOpened(i int) error {
 	}
 	// An option that is there but empty would be a second encoding of the same proof.
 	if (o.MainNext != nil) != t.MainNext || (o.PrepLocal != nil) != (t.PrepWidth > 0) || (o.PrepNext != nil) != (t.PrepWidth > 0 && t.PrepNext) {
-		return fmt.Errorf("%w: a list that the circuit does not open", ErrOpenedWidth)
+		return fmt.Errorf("%w: the proof contains values that the circuit does not open", ErrOpenedWidth)
 	}
 	for c, q := range o.Quotient {
 		if len(q) != v.Ext.D {

@@ -1,21 +1,20 @@
-// Package packet evaluates a table's expressions over packets of committed rows: what the
-// quotient and the lookup columns are made of.
+// Package packet evaluates a table's expressions on packets (fixed-size batches) of committed rows.
+// Package prover/shard computes the quotient and the lookup columns from the results.
 //
-// Compile turns the graph into a program for registers that hold one value for every row
-// of a packet. Equal values are computed once, values that are the same on every row are
-// scalars, columns are loaded in groups of 16 when the first of them is needed, and the
-// order of evaluation lets values die early, so that registers stay in the first-level
-// cache. A Machine runs the program: one call of an interpreter in assembly for a segment
-// of it (AVX-512: packets of 64 rows, AVX2: 32), or portable Go (128 rows). At the end of
-// a segment, its outputs are folded with powers of a challenge, or handed to a callback.
+// Compile turns the expression graph into a program whose registers hold one value for each row of
+// a packet. Common subexpressions are computed once, and values that are equal on all rows are
+// scalars. Columns are loaded in groups of 16 when the first column of a group is needed. The
+// evaluation order keeps values live for a short time, so that the registers stay in the L1 cache.
 //
-// Inputs are rows where they lie, in row-major matrices: a machine takes a slice for each
-// row and transposes what it reads in registers. So the caller decides what the next row
-// is.
+// A Machine runs the program in segments. Each segment is one call of an interpreter in assembly
+// (64 rows per packet with AVX-512, 32 with AVX2) or in portable Go (128 rows). At the end of a
+// segment, its outputs are folded with powers of a challenge or passed to a callback.
 //
-// Callers: prover/shard. No goroutines: a Program is immutable and shared, a Machine
-// belongs to one goroutine. No call of assembly runs longer than segmentWeight
-// instructions, some 20 µs.
+// Input rows are read in place from row-major matrices: a Machine receives a slice for each row,
+// and transposes the values in registers. The caller therefore decides which row is the next row.
+//
+// The package starts no goroutines. A Program is immutable and safe to share. A Machine is not safe
+// for concurrent use. One assembly call runs at most segmentWeight instructions, about 20 µs.
 package packet
 
 //go:generate go run ./internal/gen

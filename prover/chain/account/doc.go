@@ -1,12 +1,18 @@
-// Package account holds the chain's accounts: their records in an indexed Merkle tree, and
-// what a sender signs.
+// Package account implements the accounts of the reference chain: the account records in an indexed
+// Merkle tree, and the transaction data that a sender signs.
 //
-// An indexed tree (Tzialla et al., ePrint 2021/1263) keeps records in the order
-// in which they came, each with the next larger address. So a new address takes the next
-// free slot and is shown to be new by one neighbour, low < new < low.Next; slots carry no
-// meaning, and nobody can choose where his account stands.
+// An indexed Merkle tree (Tzialla et al., ePrint 2021/1263) stores records in insertion order, and
+// each record contains the next larger address. A new address gets the next free slot. One
+// neighbouring record proves that the address is new: low < new < low.Next. Slots have no meaning,
+// and a user cannot choose the slot of an account.
 //
-// Called by the ledger families, whose proofs apply the same Changes, and by whoever keeps
-// the tree whose roots they name. A Tree belongs to one goroutine; records are values.
-// None is started here.
+// The ledger families use this package, and their proofs apply the same Changes. A program that
+// maintains the account tree uses it to compute the roots that those proofs name.
+//
+// This package imports prover/circuit/gadget for the native digest type and hash functions, which
+// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
+// same way. Those functions are public API, so they stay in that package.
+//
+// A Tree is not safe for concurrent use. Records are plain values. The package starts no
+// goroutines.
 package account

@@ -63,8 +63,8 @@ var (
 var (
 	ErrRecord  = errors.New("account: invalid record")
 	ErrUnknown = errors.New("account: no such address")
-	ErrKnown   = errors.New("account: the address has an account")
-	ErrFull    = errors.New("account: no slot is left")
+	ErrKnown   = errors.New("account: the address already has an account")
+	ErrFull    = errors.New("account: the tree has no free slot")
 )
 
 // Check reports why r is no record of any tree, or nil.
@@ -79,9 +79,9 @@ func (r *Record) Check() error {
 	}
 	switch {
 	case r.Address.Compare(r.Next) >= 0:
-		return fmt.Errorf("%w: next: %s, not after the address %s", ErrRecord, r.Next, r.Address)
+		return fmt.Errorf("%w: next: %s is not greater than the address %s", ErrRecord, r.Next, r.Address)
 	case r.NextLeaf > signature.LeafLimit:
-		return fmt.Errorf("%w: next leaf: %d, at most %d", ErrRecord, r.NextLeaf, signature.LeafLimit)
+		return fmt.Errorf("%w: next leaf: %d, but the limit is %d", ErrRecord, r.NextLeaf, signature.LeafLimit)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 const Depth = 30
 
 // ErrAnchor is wrapped where an anchor does not fit an accumulator.
-var ErrAnchor = errors.New("header: anchor refused")
+var ErrAnchor = errors.New("header: invalid anchor")
 
 // Accumulator is the tree of a chain's anchors. A slot without a header has the empty leaf.
 type Accumulator struct {
@@ -33,13 +33,13 @@ func NewAccumulator(chain uint64) *Accumulator {
 func (a *Accumulator) Append(slot uint64, x *Anchor) error {
 	switch {
 	case x.Chain != a.chain:
-		return fmt.Errorf("%w: chain %d, the accumulator is of chain %d", ErrAnchor, x.Chain, a.chain)
+		return fmt.Errorf("%w: the anchor is for chain %d, but the accumulator is for chain %d", ErrAnchor, x.Chain, a.chain)
 	case slot >= 1<<Depth:
-		return fmt.Errorf("%w: slot %d, the last one is 2^%d-1", ErrAnchor, slot, Depth)
+		return fmt.Errorf("%w: slot %d is beyond the last slot, 2^%d-1", ErrAnchor, slot, Depth)
 	case slot < a.next:
-		return fmt.Errorf("%w: slot %d, the next one is %d", ErrAnchor, slot, a.next)
+		return fmt.Errorf("%w: slot %d is before the next free slot, %d", ErrAnchor, slot, a.next)
 	case x.Time < a.last || x.Time > MaxTime:
-		return fmt.Errorf("%w: time %d, must be from %d to %d", ErrAnchor, x.Time, a.last, Time(MaxTime))
+		return fmt.Errorf("%w: time %d is out of range; it must be from %d to %d", ErrAnchor, x.Time, a.last, Time(MaxTime))
 	}
 	a.tree.Set(slot, x.Leaf())
 	a.next, a.last = slot+1, x.Time

@@ -1,9 +1,15 @@
-// Package header is what the chain remembers of its headers for good: an accumulator, a
-// tree of fixed depth that holds at the position of each slot the anchor of the header
-// made there. An anchor ties a header to its chain and to its time. Time is the chain's
-// time in the form in which circuits take it.
+// Package header implements the reference chain's permanent record of its block headers. The record
+// is an accumulator: a Merkle tree of fixed depth whose leaf for each slot is the anchor of the
+// header made in that slot. An anchor binds a header to its chain and its time. Time is the chain's
+// time in the form that circuits use.
 //
-// Called by the uptime family, whose heartbeats sign anchors, and by whoever keeps the
-// accumulator whose root its proofs name. An Accumulator belongs to one goroutine; the
-// rest are values. None is started here.
+// The uptime family uses this package, because its heartbeats sign anchors. A program that
+// maintains the accumulator uses it to compute the root that uptime proofs name.
+//
+// This package imports prover/circuit/gadget for the native digest type and hash functions, which
+// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
+// same way. Those functions are public API, so they stay in that package.
+//
+// An Accumulator is not safe for concurrent use. The other types are plain values. The package
+// starts no goroutines.
 package header

@@ -50,8 +50,8 @@ func TestAccumulator(t *testing.T) {
 				x    Anchor
 			}{
 				{"chain 8", slot, Anchor{Chain: 8, Time: 200}},
-				{"the next one is 6", 5, x},
-				{"the last one is", 1 << Depth, x},
+				{"the next free slot, 6", 5, x},
+				{"beyond the last slot", 1 << Depth, x},
 				{"time 99", slot, Anchor{Chain: chain, Time: 99}},
 				{"time 5662310400", slot, Anchor{Chain: chain, Time: MaxTime + 1}},
 			} {

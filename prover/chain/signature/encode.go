@@ -35,7 +35,7 @@ func Decode(b []byte) (*Signature, error) {
 	}
 	s := &Signature{Leaf: binary.LittleEndian.Uint32(b)}
 	if s.Leaf >= LeafLimit {
-		return nil, fmt.Errorf("%w: %w: %d, not below %d", ErrInvalid, ErrLeaf, s.Leaf, LeafLimit)
+		return nil, fmt.Errorf("%w: %w: %d is not below %d", ErrInvalid, ErrLeaf, s.Leaf, LeafLimit)
 	}
 	b = b[4:]
 	for i := range s.Salt {

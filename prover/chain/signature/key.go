@@ -48,9 +48,9 @@ func (l *level) node(i int) gadget.Digest {
 func Generate(seed [32]byte, base uint32, w Window) (*Key, error) {
 	switch {
 	case base%Leaves != 0 || base >= LeafLimit:
-		return nil, fmt.Errorf("%w: keys begin at multiples of %d below %d, not at %d", ErrWindow, Leaves, LeafLimit, base)
+		return nil, fmt.Errorf("%w: the first leaf of a key must be a multiple of %d below %d, but is %d", ErrWindow, Leaves, LeafLimit, base)
 	case w.Count < 1 || w.First < 0 || w.First > Leaves-w.Count:
-		return nil, fmt.Errorf("%w: places %d to %d of %d", ErrWindow, w.First, w.First+w.Count-1, Leaves)
+		return nil, fmt.Errorf("%w: the window covers positions %d to %d, but a key has %d leaves", ErrWindow, w.First, w.First+w.Count-1, Leaves)
 	}
 	k := &Key{secret: secretOf(seed, base, w), base: base, window: w}
 	first, last := w.First, w.First+w.Count-1
@@ -123,7 +123,7 @@ func (k *Key) path(place int) (siblings [Depth]gadget.Digest) {
 // see to, across all processes and restarts.
 func (k *Key) Sign(leaf uint32, message gadget.Digest) (*Signature, error) {
 	if first, end := k.Leaves(); leaf < first || leaf >= end {
-		return nil, fmt.Errorf("%w: leaf %d; it has %d to %d", ErrWindow, leaf, first, end-1)
+		return nil, fmt.Errorf("%w: leaf %d is outside the key's leaves %d to %d", ErrWindow, leaf, first, end-1)
 	}
 	salt, steps := k.encode(leaf, message)
 	s := &Signature{Leaf: leaf, Salt: salt, Path: k.path(int(leaf - k.base))}

@@ -35,8 +35,8 @@ var (
 	ErrInvalid  = errors.New("invalid signature")
 	ErrLeaf     = errors.New("leaf number out of range")
 	ErrElement  = errors.New("element not below the modulus")
-	ErrEncoding = errors.New("the message has no encoding under this key, leaf and salt")
-	ErrKey      = errors.New("the signature leads to another key")
+	ErrEncoding = errors.New("the message has no valid encoding for this key, leaf and salt")
+	ErrKey      = errors.New("the signature does not match the public key")
 )
 
 // Encode is the encoding of digest, which Digest gives: how many of each chain's steps a

@@ -75,7 +75,7 @@ func (s *Signature) LeafDigest(steps [Chains]uint8) gadget.Digest {
 // check looks at what the type allows and the encoding does not.
 func (s *Signature) check() error {
 	if s.Leaf >= LeafLimit {
-		return fmt.Errorf("%w: %d, not below %d", ErrLeaf, s.Leaf, LeafLimit)
+		return fmt.Errorf("%w: %d is not below %d", ErrLeaf, s.Leaf, LeafLimit)
 	}
 	for i, e := range s.Salt {
 		if uint32(e) >= gadget.Field.Modulus() {

@@ -1,14 +1,19 @@
-// Package timetoke holds what the chain knows of its validators' uptime: a record for each
-// address, in a tree, and the rules by which hours are credited and decay.
+// Package timetoke implements the reference chain's record of validator uptime: one record for each
+// address in a Merkle tree, and the rules by which hours are credited and decay.
 //
-// Hours are those of the clock. A run of uptime begins on the hour (Open, Resume). From
-// then on heartbeats prove uptime up to the time of the last one; each full hour that they
-// pass is credited once, as it is passed, and each midnight takes one. So nothing below an
-// hour is lost or counted twice, wherever one proof ends and the next begins, and decay is
-// exact however time is cut: both are differences of whole numbers of hours and days
-// since 1970.
+// Hours are clock hours. A run of uptime begins on the hour (Open, Resume). After that, heartbeats
+// prove uptime up to the time of the last heartbeat. Each full hour is credited once, when the
+// heartbeats pass it, and each midnight subtracts one hour. Credit and decay are both differences
+// of whole numbers of hours and days since 1970. No fraction of an hour is therefore lost or
+// counted twice, and the decay is exact, wherever one proof ends and the next begins.
 //
-// Called by the uptime family, whose proofs apply Credit, and by whoever keeps the tree
-// whose roots its proofs name. A Ledger belongs to one goroutine; records are values. None
-// is started here.
+// The uptime family uses this package, and its proofs apply Credit. A program that maintains the
+// tree uses it to compute the roots that those proofs name.
+//
+// This package imports prover/circuit/gadget for the native digest type and hash functions, which
+// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
+// same way. Those functions are public API, so they stay in that package.
+//
+// A Ledger is not safe for concurrent use. Records are plain values. The package starts no
+// goroutines.
 package timetoke

@@ -28,10 +28,10 @@ func NewLedger() *Ledger {
 // hour.
 func (l *Ledger) Open(address gadget.Digest, at header.Time) error {
 	if _, ok := l.places[address]; ok {
-		return fmt.Errorf("%w: address %s has one already", ErrRecord, address)
+		return fmt.Errorf("%w: address %s already has a record", ErrRecord, address)
 	}
 	if uint64(len(l.records)) == l.tree.Leaves() {
-		return fmt.Errorf("%w: all %d places are taken", ErrRecord, l.tree.Leaves())
+		return fmt.Errorf("%w: all %d positions in the tree are used", ErrRecord, l.tree.Leaves())
 	}
 	r, err := Record{Address: address}.Resume(at)
 	if err != nil {
@@ -46,7 +46,7 @@ func (l *Ledger) Open(address gadget.Digest, at header.Time) error {
 func (l *Ledger) Record(address gadget.Digest) (r Record, place uint64, err error) {
 	place, ok := l.places[address]
 	if !ok {
-		return r, 0, fmt.Errorf("%w: address %s has none", ErrRecord, address)
+		return r, 0, fmt.Errorf("%w: address %s has no record", ErrRecord, address)
 	}
 	return l.records[place], place, nil
 }

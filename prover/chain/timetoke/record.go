@@ -31,9 +31,9 @@ func (r *Record) Check() error {
 	case !r.Address.Reduced():
 		return fmt.Errorf("%w: address: an element is not below the modulus", ErrRecord)
 	case r.Proven > header.MaxTime:
-		return fmt.Errorf("%w: proven: %d s, at most %d", ErrRecord, r.Proven, header.Time(header.MaxTime))
+		return fmt.Errorf("%w: proven: %d s, but the limit is %d", ErrRecord, r.Proven, header.Time(header.MaxTime))
 	case r.Balance > Cap:
-		return fmt.Errorf("%w: balance: %d hours, at most %d", ErrRecord, r.Balance, Cap)
+		return fmt.Errorf("%w: balance: %d hours, but the limit is %d", ErrRecord, r.Balance, Cap)
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (r Record) Credit(to header.Time) (next Record, hours uint64) {
 func (r Record) Resume(at header.Time) (Record, error) {
 	begin := (min(at, header.MaxTime) + header.Hour - 1) / header.Hour * header.Hour
 	if at < r.Proven || begin > header.MaxTime {
-		return Record{}, fmt.Errorf("%w: resumed at %d, proven up to %d; times end at %d", ErrRecord, at, r.Proven, header.Time(header.MaxTime))
+		return Record{}, fmt.Errorf("%w: cannot resume at time %d: uptime is proven up to %d, and the maximum time is %d", ErrRecord, at, r.Proven, header.Time(header.MaxTime))
 	}
 	decay := begin.Days() - r.Proven.Days()
 	r.Balance -= uint32(min(uint64(r.Balance), decay))

@@ -1,8 +1,13 @@
-// Package tree is the chain's Merkle tree: of a fixed depth, over gadget.Node, with
-// leaves that are digests made by gadget.Hash. A leaf that was never set is
-// Hash(EmptyLeaf).
+// Package tree implements the reference chain's Merkle tree. The tree has a fixed depth, its inner
+// nodes are gadget.Node, and its leaves are digests made by gadget.Hash. A leaf that was never set
+// is Hash(EmptyLeaf).
 //
-// It is how witnesses come by their paths; prover/circuit/gadget/path proves these.
+// Witnesses get their Merkle paths from this package. Package prover/circuit/gadget/path proves
+// those paths in a circuit.
 //
-// A Tree belongs to one goroutine; none is started here.
+// This package imports prover/circuit/gadget for the native digest type and hash functions, which
+// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
+// same way. Those functions are public API, so they stay in that package.
+//
+// A Tree is not safe for concurrent use. The package starts no goroutines.
 package tree

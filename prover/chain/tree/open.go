@@ -47,7 +47,7 @@ func (t *Tree) Open(indices []uint64) []gadget.Digest {
 // seem empty. It panics unless leaves and opening have the lengths that indices ask for.
 func Reopen(depth int, indices []uint64, leaves, opening []gadget.Digest) *Tree {
 	if len(leaves) != len(indices) || len(opening) != Siblings(depth, indices) {
-		panic(fmt.Sprintf("tree: %d leaves and %d siblings for %d places", len(leaves), len(opening), len(indices)))
+		panic(fmt.Sprintf("tree: %d leaves and %d siblings do not match %d positions", len(leaves), len(opening), len(indices)))
 	}
 	t := New(depth)
 	siblings(depth, indices, func(level int, index uint64) {

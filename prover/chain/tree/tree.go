@@ -42,7 +42,7 @@ type place struct {
 // depths are constants of the chain.
 func New(depth int) *Tree {
 	if depth < 0 || depth > MaxDepth {
-		panic(fmt.Sprintf("tree: no trees of depth %d", depth))
+		panic(fmt.Sprintf("tree: depth %d is not supported", depth))
 	}
 	return &Tree{levels: make([][]field.Elem, depth+1), far: map[place]gadget.Digest{}}
 }

@@ -1,16 +1,22 @@
-// Package vrf is the validators' verifiable random function, the index-based one of Esgin
-// et al. (ePrint 2022/993): a key is a Merkle tree over one secret for each round of each
+// Package vrf implements the validators' verifiable random function (VRF), the index-based VRF of
+// Esgin et al. (ePrint 2022/993). A key is a Merkle tree over one secret for each round of each
 // slot of an epoch.
 //
 //	commitment = Hash(VRFCommitment, secret), leaf 7·slot + round of a tree of depth 14
 //	input      = Hash(VRFInput, randomness, slot, round)
 //	output     = Hash(VRFOutput, secret, input)
 //
-// An output is unique: its secret is fixed by the root, its input by slot and round and the
-// epoch's randomness. It can't be foreseen by others before the secret is shown, and not
-// chosen by the validator, provided that his root was registered before the randomness was
-// known. A secret that is shown serves for nothing else.
+// An output is unique: the root fixes the secret, and the slot, the round and the epoch's
+// randomness fix the input. Others cannot predict the output before the secret is revealed. The
+// validator cannot choose the output, provided that its root was registered before the randomness
+// was known. A revealed secret has no other use.
 //
-// Called by validators, and by the consensus family, whose proofs check outputs in a
-// circuit. Keys are immutable; no goroutines.
+// Validators use this package, and so does the consensus family, which checks VRF outputs in a
+// circuit.
+//
+// This package imports prover/circuit/gadget for the native digest type and hash functions, which
+// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
+// same way. Those functions are public API, so they stay in that package.
+//
+// Keys are immutable, and the package starts no goroutines.
 package vrf

@@ -19,8 +19,8 @@ var (
 	ErrInvalid = errors.New("vrf: invalid proof")
 	ErrInput   = errors.New("no such slot or round")
 	ErrElement = errors.New("an element is not below the modulus")
-	ErrRoot    = errors.New("the secret is not that of this key, slot and round")
-	ErrOutput  = errors.New("the secret has another output")
+	ErrRoot    = errors.New("the secret does not match this key, slot and round")
+	ErrOutput  = errors.New("the output does not match the secret")
 )
 
 // ErrWindow is wrapped by the errors about slots that a key does not cover.
@@ -48,7 +48,7 @@ type Key struct {
 // empty, so that short keys are made quickly. Another window gives another root.
 func Generate(seed [32]byte, w Window) (*Key, error) {
 	if w.Count < 1 || w.First < 0 || w.First > validator.SlotsPerEpoch-w.Count {
-		return nil, fmt.Errorf("%w: slots %d to %d of %d", ErrWindow, w.First, w.First+w.Count-1, validator.SlotsPerEpoch)
+		return nil, fmt.Errorf("%w: the window covers slots %d to %d, but an epoch has %d slots", ErrWindow, w.First, w.First+w.Count-1, validator.SlotsPerEpoch)
 	}
 	var limbs []field.Elem
 	for i := 0; i < len(seed); i += 2 {

@@ -1,21 +1,22 @@
-// Package bench is the benchmark circuits: fibonacci, poseidon2 and keccak-f, the same
-// tables as Plonky3's, constraint by constraint, so that both provers do the same work
-// and check each other's proofs. They prove nothing that a chain needs.
+// Package bench contains the benchmark circuits fibonacci, poseidon2 and keccak-f. Their tables
+// match Plonky3's tables constraint by constraint, so that both provers do the same work and can
+// verify each other's proofs. A chain has no use for these proofs.
 //
-// Called by prover/circuit, whose list of benchmarks begins with Circuits; Benchmark is
-// the form of the others too. Permutation, the columns and constraints of one Poseidon2
-// permutation, is also the core of the families' hash tables.
+// The list of benchmarks in prover/circuit begins with Circuits, and the other benchmarks also have
+// the type Benchmark. Permutation defines the columns and constraints of one Poseidon2 permutation.
+// The hash tables of the circuit families are built on it too.
 //
-// A table is an upstream table where, at every point, its constraints have the same
-// values, in the same order, with the same degrees: then the folded quotient and the
-// number of its chunks are the same. How a value is computed is free; the expressions
-// here share what they can.
+// A table matches a Plonky3 table if its constraints have the same values at every point, the same
+// order and the same degrees. The folded quotient and its number of chunks are then the same. The
+// way in which a value is computed may differ, and the expressions here share subexpressions where
+// they can.
 //
-// Traces come from kernels, if prover/kernels has chosen a set that has them: sixteen or
-// eight Poseidon2 permutations at a time, column by column, and the bits and limbs of
-// Keccak's lanes. internal/gen writes the assembly; every set makes the same trace.
+// Vector kernels generate the traces if the kernel set selected by prover/kernels has them. They
+// compute sixteen or eight Poseidon2 permutations at a time, column by column, and the bits and
+// limbs of Keccak's lanes. The command internal/gen generates the assembly. Every kernel set
+// produces the same trace.
 //
-// Trace generators that take a number of workers start at most that many goroutines,
-// each writing rows of its own, and wait for all of them before they return. The trace
-// does not depend on the number.
+// A trace generator that is given a number of workers starts at most that many goroutines. Each
+// goroutine writes its own rows, and all end before the generator returns. The trace does not
+// depend on the number of workers.
 package bench

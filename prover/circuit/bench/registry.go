@@ -18,7 +18,7 @@ const maxTraceElems = 1<<31 - 1 // 8 GiB
 var ErrSize = errors.New("benchmark height out of range")
 
 // ErrField is wrapped by CheckField for a field that the benchmark is not made for.
-var ErrField = errors.New("benchmark is not made for the field")
+var ErrField = errors.New("the benchmark does not support this field")
 
 // Benchmark is a circuit that comes in every size, with sample traces. Its size is the
 // height of its tallest tables.

@@ -72,8 +72,8 @@ func TestJSONIsReadStrictly(t *testing.T) {
 	text := string(golden(t).AppendJSON(nil))
 	for _, c := range []struct{ name, old, new, says string }{
 		{"format", WitnessFormat, "rpp-witness-consensus-2", "$.format"},
-		{"unknown variant", "validators-8", "validators-9", "there are validators-8"},
-		{"another variant", "validators-8", "pruning", "there are validators-8"},
+		{"unknown variant", "validators-8", "validators-9", "available: validators-8"},
+		{"another variant", "validators-8", "pruning", "available: validators-8"},
 		{"unknown key", `"slot"`, `"time": 1, "slot"`, `$.vote: unknown key "time"`},
 		{"key missing", `"power"`, `"weight"`, `$.set[0]: unknown key "weight"`},
 		{"round too large", `"round": `, `"round": 256`, "want an integer from 0 to 255"},
@@ -109,7 +109,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"ballots", "ballots: 65535", func(b []byte) []byte { b[ballots], b[ballots+1] = 0xff, 0xff; return b }},
 		{"validator", "ballots[0].validator", func(b []byte) []byte { b[ballots+2] = 200; return b }},
 		{"end", "bytes follow", func(b []byte) []byte { return append(b, 0) }},
-		{"cut short", "cut short", func(b []byte) []byte { return b[:len(b)-1] }},
+		{"cut short", "is truncated", func(b []byte) []byte { return b[:len(b)-1] }},
 	} {
 		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)

@@ -1,13 +1,13 @@
-// Package consensus is the circuit family that proves a quorum: validators who hold more
-// than two thirds of the power of a set have signed one block, at one height, epoch, slot,
-// round and phase. docs/circuits/consensus.md says what a proof states and why nothing else
-// can be proven; docs/formats/witness-consensus.md is the format of witnesses.
+// Package consensus is the circuit family that proves a quorum: validators with more than two
+// thirds of the voting power of a set have signed the same block at the same height, epoch, slot,
+// round and phase. docs/circuits/consensus.md defines the statement and explains why the circuit is
+// sound. docs/formats/witness-consensus.md specifies the witness format.
 //
-// A Variant is a size of the circuit, with a key of its own. Circuit makes its tables,
-// Traces its traces from a Witness, Statement the public values by plain hashing, without
-// a trace; Publics is their typed form. Sample makes witnesses that look like a chain's.
+// A Variant is one size of the circuit, and has its own keys. Circuit builds its tables. Traces
+// generates the traces from a Witness. Statement computes the public values by native hashing,
+// without a trace, and Publics is their typed form. Sample generates realistic witnesses.
 //
-// Called by the registry of families (keys, prover, commands) and by tests. Everything is
-// a function of its arguments: equal witnesses give equal traces. Decoded witnesses have
-// passed Check. No goroutines.
+// The registry of families uses this package for keys, proving and commands. All functions are
+// deterministic: equal witnesses give equal traces. A decoded witness has passed Check. No
+// goroutine outlives a call.
 package consensus

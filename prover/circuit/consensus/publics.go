@@ -108,7 +108,7 @@ func DecodePublics(values []field.Elem) (Publics, error) {
 	}
 	for i, e := range values {
 		if uint32(e) >= gadget.Field.Modulus() {
-			return Publics{}, fmt.Errorf("%w: element %d is not reduced", ErrPublics, i)
+			return Publics{}, fmt.Errorf("%w: element %d is not below the modulus", ErrPublics, i)
 		}
 	}
 	d := decoder{values: values}
@@ -146,11 +146,11 @@ func (v Variant) DecodePublics(values []field.Elem) (Publics, error) {
 	}
 	for i := v.Validators; i < maxValidators; i++ {
 		if p.Voters.Has(i) {
-			return Publics{}, fmt.Errorf("%w: voters: validator %d, %s takes %d", ErrPublics, i, v.Name, v.Validators)
+			return Publics{}, fmt.Errorf("%w: voters: validator %d is out of range; %s supports %d validators", ErrPublics, i, v.Name, v.Validators)
 		}
 	}
 	if p.Support > p.Total || !quorum(p.Support, p.Total) {
-		return Publics{}, fmt.Errorf("%w: support: %d of %d is no quorum", ErrPublics, p.Support, p.Total)
+		return Publics{}, fmt.Errorf("%w: support: %d of %d is not a quorum", ErrPublics, p.Support, p.Total)
 	}
 	return p, nil
 }

@@ -39,7 +39,7 @@ func (v Variant) Sample(size int, seed uint64) (*Witness, error) { return v.Samp
 // SampleOn is Sample on a chain; without one, the seed decides.
 func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error) {
 	if size < 1 || size > v.Validators {
-		return nil, fmt.Errorf("%w: size: %d validators, %s takes 1 to %d", ErrVariant, size, v.Name, v.Validators)
+		return nil, fmt.Errorf("%w: size: %d validators, but %s supports 1 to %d", ErrVariant, size, v.Name, v.Validators)
 	}
 	s := witness.NewStream(sampleDomain, v.Name, size, seed)
 	w := &Witness{

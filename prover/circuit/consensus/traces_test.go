@@ -101,7 +101,7 @@ func TestImpossibleWitness(t *testing.T) {
 		{"phase", "vote: phase: 2", func(w *Witness) { w.Vote.Phase = validator.Phases }},
 		{"block", "vote.block: an element", func(w *Witness) { w.Vote.Block = unreduced }},
 		{"randomness", "randomness: an element", func(w *Witness) { w.Randomness = unreduced }},
-		{"set", "set: 9, validators-8 takes 8", func(w *Witness) { w.Set = append(w.Set, w.Set[:3]...) }},
+		{"set", "set: 9, but validators-8 supports at most 8", func(w *Witness) { w.Set = append(w.Set, w.Set[:3]...) }},
 		{"address", "set[2].address: an element", func(w *Witness) { w.Set[2].Address = unreduced }},
 		{"key", "set[5].key: an element", func(w *Witness) { w.Set[5].Key = unreduced }},
 		{"vrf", "set[0].vrf: an element", func(w *Witness) { w.Set[0].VRF = unreduced }},
@@ -109,22 +109,22 @@ func TestImpossibleWitness(t *testing.T) {
 		{"witness", "witnesses[7]: an element", func(w *Witness) { w.Witnesses[7] = unreduced }},
 		{"reputation", "reputation: 5", func(w *Witness) { w.Reputation = append(w.Reputation, gadget.Digest{}) }},
 		{"root", "reputation[1]: an element", func(w *Witness) { w.Reputation[1] = unreduced }},
-		{"outsider", "ballots[5].validator: 6, the set has 6", func(w *Witness) { w.Ballots[5].Validator = 6 }},
+		{"outsider", "ballots[5].validator: 6, but the set has 6", func(w *Witness) { w.Ballots[5].Validator = 6 }},
 		{"twice", "ballots[1].validator: 0 comes after 0", func(w *Witness) { w.Ballots[1] = w.Ballots[0] }},
 		{"order", "ballots[1].validator: 0 comes after 1", func(w *Witness) { w.Ballots[0], w.Ballots[1] = w.Ballots[1], w.Ballots[0] }},
 		{"leaf", "ballots[2].signature.leaf", func(w *Witness) { w.Ballots[2].Signature.Leaf++ }},
 		{"another's signature", "ballots[2].signature: invalid", func(w *Witness) { w.Ballots[2].Signature = w.Ballots[3].Signature }},
 		{"another block", "ballots[0].signature: invalid", func(w *Witness) { w.Vote.Block[0]++ }},
 		{"another's VRF proof", "ballots[2].vrf", func(w *Witness) { w.Ballots[2].VRF = w.Ballots[3].VRF }},
-		{"overflow", "set: the power of all", func(w *Witness) { w.Set[0].Power = math.MaxUint64 }},
-		{"no votes", "ballots: they have 0 of", func(w *Witness) { w.Ballots = nil }},
-		{"two thirds", "ballots: they have 4 of 6", func(w *Witness) {
+		{"overflow", "set: the total voting power", func(w *Witness) { w.Set[0].Power = math.MaxUint64 }},
+		{"no votes", "ballots: their voting power is 0 of", func(w *Witness) { w.Ballots = nil }},
+		{"two thirds", "ballots: their voting power is 4 of 6", func(w *Witness) {
 			for i := range w.Set {
 				w.Set[i].Power = 1
 			}
 			w.Ballots = w.Ballots[:4]
 		}},
-		{"nobody", "ballots: they have 0 of 0", func(w *Witness) { w.Set, w.Ballots = nil, nil }},
+		{"nobody", "ballots: their voting power is 0 of 0", func(w *Witness) { w.Set, w.Ballots = nil, nil }},
 	} {
 		w := sample(t, v, 6, 1)
 		if len(w.Ballots) != 6 {

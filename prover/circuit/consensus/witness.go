@@ -40,7 +40,7 @@ func bad(format string, a ...any) error {
 // Check reports why w is no witness of v, or nil. A witness that passes can be proven.
 func (w *Witness) Check(v Variant) error {
 	if w.Variant != v.Name {
-		return bad("variant: the witness is for %q, the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
+		return bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	}
 	if err := checkVote(&w.Vote); err != nil {
 		return bad("vote: %v", err)
@@ -54,7 +54,7 @@ func (w *Witness) Check(v Variant) error {
 		{"reputation", len(w.Reputation), v.Reputation},
 	} {
 		if list.length > list.most {
-			return bad("%s: %d, %s takes %d; choose a larger variant", list.name, list.length, v.Name, list.most)
+			return bad("%s: %d, but %s supports at most %d; choose a larger variant", list.name, list.length, v.Name, list.most)
 		}
 	}
 	if err := w.checkDigests(); err != nil {
@@ -70,11 +70,11 @@ func (w *Witness) Check(v Variant) error {
 func checkVote(v *validator.Vote) error {
 	switch {
 	case v.Slot >= validator.SlotsPerEpoch:
-		return fmt.Errorf("slot: %d, an epoch has %d; count slots from the epoch's first", v.Slot, validator.SlotsPerEpoch)
+		return fmt.Errorf("slot: %d, but an epoch has %d slots; count slots from the start of the epoch", v.Slot, validator.SlotsPerEpoch)
 	case v.Round >= validator.Rounds:
-		return fmt.Errorf("round: %d, a slot has %d; a block that takes more is voted on in the next slot", v.Round, validator.Rounds)
+		return fmt.Errorf("round: %d, but a slot has %d rounds; a block that needs more rounds is voted on in the next slot", v.Round, validator.Rounds)
 	case v.Phase >= validator.Phases:
-		return fmt.Errorf("phase: %d; prevotes have 0, precommits 1", v.Phase)
+		return fmt.Errorf("phase: %d; use 0 for prevotes and 1 for precommits", v.Phase)
 	}
 	return nil
 }
@@ -128,10 +128,10 @@ func (w *Witness) checkBallots() error {
 	unsigned, hidden := signature.VerifyAll(signed), vrf.VerifyAll(w.Vote.Slot, w.Vote.Round, shown)
 	for i := range sound {
 		if unsigned != nil && unsigned[i] != nil {
-			return bad("ballots[%d].signature: %w; leave it out", i, unsigned[i])
+			return bad("ballots[%d].signature: %w; remove this ballot", i, unsigned[i])
 		}
 		if hidden != nil && hidden[i] != nil {
-			return bad("ballots[%d].vrf: %w; leave it out", i, hidden[i])
+			return bad("ballots[%d].vrf: %w; remove this ballot", i, hidden[i])
 		}
 	}
 	return err
@@ -145,11 +145,11 @@ func (w *Witness) checkPlaces() (sound int, err error) {
 		b := &w.Ballots[i]
 		switch at := int(b.Validator); {
 		case at >= len(w.Set):
-			return i, bad("ballots[%d].validator: %d, the set has %d; leave out who is not in it", i, at, len(w.Set))
+			return i, bad("ballots[%d].validator: %d, but the set has %d validators; remove the ballots of validators that are not in the set", i, at, len(w.Set))
 		case at < next:
-			return i, bad("ballots[%d].validator: %d comes after %d; sort ballots by the set, one for each validator", i, at, next-1)
+			return i, bad("ballots[%d].validator: %d comes after %d; sort the ballots in the order of the set, with at most one ballot for each validator", i, at, next-1)
 		case b.Signature.Leaf != leaf:
-			return i, bad("ballots[%d].signature.leaf: %d, a vote in this slot, round and phase takes %d; leave it out", i, b.Signature.Leaf, leaf)
+			return i, bad("ballots[%d].signature.leaf: %d, but a vote in this slot, round and phase must use leaf %d; remove this ballot", i, b.Signature.Leaf, leaf)
 		default:
 			next = at + 1
 		}
@@ -173,10 +173,10 @@ func (w *Witness) power() (total, support uint64, overflow bool) {
 func (w *Witness) checkPower() error {
 	total, support, overflow := w.power()
 	if overflow {
-		return bad("set: the power of all passes 2^64-1; scale it down")
+		return bad("set: the total voting power exceeds 2^64-1; scale the powers down")
 	}
 	if !quorum(support, total) {
-		return bad("ballots: they have %d of %d, not more than two thirds; collect more votes", support, total)
+		return bad("ballots: their voting power is %d of %d, which is not more than two thirds; collect more votes", support, total)
 	}
 	return nil
 }

@@ -66,7 +66,8 @@ func DecodeDigest(b []byte) (Digest, error) {
 	for i := range d {
 		e, ok := Field.DecodeCanonical(b[i*field.WordBytes:])
 		if !ok {
-			return Digest{}, fmt.Errorf("%w: word %d is not below the modulus %d; a digest is 8 little-endian 32-bit words below it, as Poseidon2 gives them: map any other hash, such as SHA-256, into that range first", ErrDigest, i, Field.Modulus())
+			return Digest{}, fmt.Errorf("%w: word %d is not below the modulus %d; a digest consists of 8 little-endian 32-bit words below the "+
+				"modulus, like the output of Poseidon2; map any other hash, such as SHA-256, into that range first", ErrDigest, i, Field.Modulus())
 		}
 		d[i] = e
 	}

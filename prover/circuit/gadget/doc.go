@@ -1,24 +1,25 @@
-// Package gadget is what the circuit families share: the tables that hash, walk trees and
-// check ranges, the buses by which a family's own tables use them, and the native
-// functions whose values those tables prove.
+// Package gadget contains the building blocks that the circuit families share: tables for hashing,
+// Merkle trees and range checks, the buses through which a family's own tables use them, and the
+// native functions whose results those tables prove.
 //
-// Three functions of the permutation, never mixed:
+// Three functions are built on the Poseidon2 permutation. They must never be used in place of each
+// other:
 //
-//   - Node, perm(l ‖ r)[0..8], only inside trees of fixed depth every leaf of which is a
-//     Hash proved in the same circuit. Alone it is no one-way function: there is no
-//     feed-forward, so anyone can choose an output and half of an input.
-//   - Hash, an overwrite sponge of rate 8 whose capacity starts as (tag, length, family,
-//     0, 0, 0, 0, 0). Messages of different domains or lengths never share a state.
-//   - one-way, perm(x)[0..8] + x[0..8]: for the signature families, which bring it.
+//   - Node is perm(l ‖ r)[0..8]. It is used only in Merkle trees of fixed depth in which every leaf
+//     is a Hash that is proved in the same circuit. By itself it is not a one-way function: it has
+//     no feed-forward, so anyone can choose an output and half of an input.
+//   - Hash is an overwrite sponge of rate 8 whose capacity starts as (tag, length, family, 0, 0, 0,
+//     0, 0). Messages of different domains or lengths never share a state.
+//   - The one-way function is perm(x)[0..8] + x[0..8]. It is used for signatures, and the signature
+//     packages implement it.
 //
-// Tables: P2 (permutations), Sponge, Forest (whole trees), Range8. Each answers on a bus
-// of bus.go; the doc comment of a table says why it answers only what is true, and what it
-// leaves to the caller; a § beside a constraint names the sentence of docs/circuits
-// (shared.md, pruning.md) that it enforces. The packages below this one bring more tables of
-// the same kind: path for paths and updates of trees, integer for limbs, sums and the order
-// of digests, xmss for signatures.
+// The tables are P2 (permutations), Sponge, Forest (whole Merkle trees) and Range8. Each table
+// serves lookups on a bus that is defined in bus.go. The doc comment of a table explains why the
+// table is sound, and what its caller must check. A § next to a constraint names the sentence in
+// docs/circuits (shared.md, pruning.md) that the constraint enforces. The subpackages add more
+// tables of the same kind: path for Merkle paths and updates, integer for limbs, sums and the order
+// of digests, and xmss for signatures.
 //
-// Called by the family packages beside it. A table is immutable once made. Permutations
-// and Bytes, the recorders that trace generators fill, belong to one goroutine. None is
-// started here.
+// A table is immutable after construction. The recorders Permutations and Bytes, which trace
+// generators fill, are not safe for concurrent use. The package starts no goroutines.
 package gadget

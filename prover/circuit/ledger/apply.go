@@ -51,7 +51,7 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 		}
 		var fits bool
 		if fees, fits = fees.Add(gadget.U128{Lo: t.Fee}); !fits {
-			return nil, bad("segment.carried: with it the fees pass 2^128; take it from the segment before")
+			return nil, bad("segment.carried: the total fees reach 2^128; use the value from the previous segment")
 		}
 		in.Transfers = append(in.Transfers, done)
 	}
@@ -64,7 +64,7 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	}
 	for i := range w.Accounts {
 		if a := &w.Accounts[i]; !b.entries[a.Record.Address].touched && a.Slot+1 != w.Free {
-			return nil, bad("accounts[%d]: no transaction touches slot %d; leave it out", i, a.Slot)
+			return nil, bad("accounts[%d]: no transaction uses slot %d; remove this account", i, a.Slot)
 		}
 	}
 	b.close(in)
@@ -95,28 +95,28 @@ func (b *book) pay(field string, t *Transfer, unsigned error) (tables.Change, er
 	}
 	e := b.entries[t.From]
 	if e == nil {
-		return no("from", "%s has no account here; add it, or leave the transaction out", t.From)
+		return no("from", "%s has no account in the witness; add the account, or remove the transaction", t.From)
 	}
 	r := e.record
 	switch {
 	case r.Nonce == math.MaxUint64 || t.Nonce != r.Nonce+1:
-		return no("nonce", "%d, the account's last was %d; put the sender's transactions in order", t.Nonce, r.Nonce)
+		return no("nonce", "%d, but the account's last nonce was %d; put the sender's transactions in order", t.Nonce, r.Nonce)
 	case t.Leaf < r.NextLeaf:
-		return no("leaf", "%d, the account has used all below %d; sign with a fresh leaf", t.Leaf, r.NextLeaf)
+		return no("leaf", "%d, but the account has used all leaves below %d; sign with an unused leaf", t.Leaf, r.NextLeaf)
 	case t.Tier > r.Tier:
-		return no("tier", "%d, the account's is %d; leave the transaction out", t.Tier, r.Tier)
+		return no("tier", "%d, but the account's tier is %d; remove the transaction", t.Tier, r.Tier)
 	case r.Key == gadget.Digest{} && account.AddressOf(t.Signer) != r.Address:
-		return no("signer", "%s is not the key that the address is made of; sign with that one", t.Signer)
+		return no("signer", "%s is not the key from which the address is derived; sign with the key of the address", t.Signer)
 	case r.Key != gadget.Digest{} && t.Signer != r.Key:
-		return no("signer", "%s, the account's key is %s; sign with that one", t.Signer, r.Key)
+		return no("signer", "%s, but the account's key is %s; sign with the account's key", t.Signer, r.Key)
 	}
 	if unsigned != nil {
-		return no("signature", "%v; sign the transaction anew, with a fresh leaf", unsigned)
+		return no("signature", "%v; sign the transaction again, with an unused leaf", unsigned)
 	}
 	var enough, fits bool
 	cost, fits := t.Amount.Add(gadget.U128{Lo: t.Fee})
 	if r.Balance, enough = r.Balance.Sub(cost); !fits || !enough {
-		return no("amount", "%s and a fee of %d, the account has %s; leave the transaction out", t.Amount, t.Fee, e.record.Balance)
+		return no("amount", "%s plus a fee of %d exceeds the account's balance of %s; remove the transaction", t.Amount, t.Fee, e.record.Balance)
 	}
 	r.Nonce, r.NextLeaf, r.Key = t.Nonce, t.Leaf+1, t.Key
 	return b.replace(e, e.record, r), nil

@@ -47,7 +47,7 @@ func (w *Witness) open(receivers []gadget.Digest) (*book, error) {
 	for i := range w.Accounts {
 		a := &w.Accounts[i]
 		if b.entries[a.Record.Address] != nil {
-			return nil, bad("accounts[%d].address: another has it; take the accounts from one tree", i)
+			return nil, bad("accounts[%d].address: another account has the same address; take all accounts from one tree", i)
 		}
 		e := &entry{slot: a.Slot, record: a.Record}
 		b.entries[a.Record.Address] = e
@@ -70,9 +70,9 @@ func (w *Witness) open(receivers []gadget.Digest) (*book, error) {
 	case n == 0 && w.Free != 0:
 		return nil, bad("free: %d, but every receiver has an account; set it to 0", w.Free)
 	case n > 0 && (w.Free == 0 || len(slots) > 0 && slots[len(slots)-1] >= w.Free):
-		return nil, bad("free: %d, no free slot after those of the accounts; set it to the number of slots taken", w.Free)
+		return nil, bad("free: %d is not a free slot after the slots of the listed accounts; set it to the number of used slots", w.Free)
 	case uint64(w.Free)+uint64(n) > math.MaxUint32+1:
-		return nil, bad("free: %d, %d new accounts do not fit the tree; set it to the number of slots taken", w.Free, n)
+		return nil, bad("free: %d, but %d new accounts do not fit in the tree from there; set it to the number of used slots", w.Free, n)
 	}
 	for i := range len(newcomers) {
 		slots, leaves = append(slots, w.Free+uint32(i)), append(leaves, tree.Empty)
@@ -80,7 +80,7 @@ func (w *Witness) open(receivers []gadget.Digest) (*book, error) {
 	}
 	places := account.Places(slots)
 	if want := tree.Siblings(account.Depth, places); len(w.Siblings) != want {
-		return nil, bad("siblings: %d, the slots ask for %d; open the tree at exactly these", len(w.Siblings), want)
+		return nil, bad("siblings: %d, but the slots need %d; open the tree at exactly these slots", len(w.Siblings), want)
 	}
 	b.leaves = tree.Reopen(account.Depth, places, leaves, w.Siblings)
 	if w.Free > 0 {
@@ -98,9 +98,9 @@ func (b *book) checkFree() error {
 		empty := sibling == tree.EmptyNode(level)
 		switch right := b.free>>level&1 == 0; {
 		case right && !empty:
-			return bad("free: %d, but a slot behind it is taken; set it to the number of slots taken", b.free)
+			return bad("free: %d, but a later slot is in use; set it to the number of used slots", b.free)
 		case !right && left && empty:
-			return bad("free: %d, but the slot before it is free too; set it to the number of slots taken", b.free)
+			return bad("free: %d, but the previous slot is also free; set it to the number of used slots", b.free)
 		case !right:
 			left = false
 		}
@@ -158,14 +158,14 @@ func (b *book) receive(field string, address gadget.Digest, amount gadget.U128) 
 	if e := b.entries[address]; e != nil {
 		record, ok := e.record, false
 		if record.Balance, ok = record.Balance.Add(amount); !ok {
-			return r, bad("%s: the balance of %s would pass 2^128; leave the transaction out", field, address)
+			return r, bad("%s: the balance of %s would reach 2^128; remove the transaction", field, address)
 		}
 		r.Receiver = b.replace(e, e.record, record)
 		return r, nil
 	}
 	at, _ := slices.BinarySearchFunc(b.order, address, gadget.Digest.Compare)
 	if at == 0 || address.Compare(b.entries[b.order[at-1]].record.Next) >= 0 {
-		return r, bad("%s: %s has no account, and its neighbour is missing; add the account with the largest address below it", field, address)
+		return r, bad("%s: %s has no account, and its neighbour is missing from the witness; add the account with the largest address below this address", field, address)
 	}
 	low := b.entries[b.order[at-1]]
 	neighbour := low.record

@@ -115,7 +115,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		text := string(w.AppendJSON(nil))
 		for _, c := range []struct{ name, old, new, says string }{
 			{"format", w.Family.Format, "rpp-witness-pruning-1", "$.format"},
-			{"unknown variant", w.Variant, "block-3", "there are"},
+			{"unknown variant", w.Variant, "block-3", "available: "},
 			{"unknown key", `"free"`, `"colour": 1, "free"`, `unknown key "colour"`},
 			{"account without a slot", `"slot": `, `"place": `, `$.accounts[0]: unknown key "place"`},
 			{"amount as a number", `"amount": "`, `"amount": 5, "x": "`, "$.transactions[0].amount: 5, want a string"},
@@ -131,7 +131,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 				t.Errorf("%s: %s: %v, want an error that says %q", w.Family.Name, c.name, err, c.says)
 			}
 		}
-		if _, err := w.Family.DecodeJSON(make([]byte, ledger.MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "at most") {
+		if _, err := w.Family.DecodeJSON(make([]byte, ledger.MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "but the limit is") {
 			t.Errorf("too many bytes: %v", err)
 		}
 	}
@@ -160,7 +160,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 			{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 			{"sibling of a signature", "sibling 15", func(b []byte) []byte { b[len(b)-1] = 0xff; return b }},
 			{"tier", "tier: 255", func(b []byte) []byte { b[len(b)-last] = 0xff; return b }},
-			{"too long", "at most", func(b []byte) []byte { return make([]byte, ledger.MaxBinaryBytes+1) }},
+			{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, ledger.MaxBinaryBytes+1) }},
 		} {
 			if _, err := w.Family.DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("%s: %s: %v, want an error that says %q", w.Family.Name, c.name, err, c.says)

@@ -1,15 +1,15 @@
-// Package ledger is the core of the families transaction and state: it applies signed
-// transactions to the chain's accounts, and proves that they take one root of all accounts
-// to another. docs/circuits/state.md says what is proven and why nothing else can be.
+// Package ledger is the shared implementation of the transaction and state families. It applies
+// signed transactions to the chain's accounts, and proves that they change one root of the account
+// tree into another. docs/circuits/state.md defines the statement and explains why the circuit is
+// sound.
 //
-// A Family says what its lists are; a Variant is a size of its circuit, with a key of its
-// own. A Witness is a list with those accounts that it touches. Variant.Open takes them
-// from the whole tree; Statement applies the list and gives the public values; Traces gives
-// the traces as well. What the chain's rules don't allow is refused with an error that
-// names the field.
+// A Family defines what a list of transactions represents. A Variant is one size of the family's
+// circuit, and has its own keys. A Witness is a list of transactions with the accounts that they
+// use. Variant.Open extracts those accounts from the whole tree. Statement applies the list and
+// returns the public values, and Traces also returns the traces. A witness that violates the
+// chain's rules is rejected with an error that names the field.
 //
-// Called by the packages transaction and state, which define the two families, and by
-// whoever makes witnesses from blocks. Everything is a function of its arguments: equal
-// witnesses give equal traces. Goroutines that Sample and Traces start end before they
-// return.
+// The packages transaction and state use this package to define the two families. Programs that
+// build witnesses from blocks also use it. All functions are deterministic: equal witnesses give
+// equal traces. The goroutines that Sample and Traces start end before these functions return.
 package ledger

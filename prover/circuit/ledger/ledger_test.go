@@ -208,15 +208,15 @@ func TestRefused(t *testing.T) {
 		spoil      spoil
 	}{
 		{"variant", `variant: the witness is for "block-512"`, nil, func(w *ledger.Witness) { w.Variant = "block-512" }},
-		{"size", "transactions: 5, block-4 takes 4", func(s *scene, a, b *person) {
+		{"size", "transactions: 5, but block-4 supports at most 4", func(s *scene, a, b *person) {
 			for range 4 {
 				s.pay(a, b.address, 1)
 			}
 		}, nil},
 		{"chain", "transactions[1].chain: 8", sent(func(t *ledger.Transfer) { t.Chain++ }), nil},
-		{"nonce replayed", "transactions[1].nonce: 1, the account's last was 1", sent(func(t *ledger.Transfer) { t.Nonce-- }), nil},
+		{"nonce replayed", "transactions[1].nonce: 1, but the account's last nonce was 1", sent(func(t *ledger.Transfer) { t.Nonce-- }), nil},
 		{"nonce ahead", "transactions[1].nonce: 3", sent(func(t *ledger.Transfer) { t.Nonce++ }), nil},
-		{"leaf used", "transactions[1].leaf: 0, the account has used all below 1", sent(func(t *ledger.Transfer) { t.Leaf = 0 }), nil},
+		{"leaf used", "transactions[1].leaf: 0, but the account has used all leaves below 1", sent(func(t *ledger.Transfer) { t.Leaf = 0 }), nil},
 		{"tier", "transactions[1].tier: 2", sent(func(t *ledger.Transfer) { t.Tier = 2 }), nil},
 		{"overspend", "transactions[1].amount: 1000", sent(func(t *ledger.Transfer) { t.Amount.Lo = 1000 }), nil},
 		{"wrap", "transactions[1].amount", sent(func(t *ledger.Transfer) { t.Amount = gadget.U128{Hi: math.MaxUint64, Lo: math.MaxUint64} }), nil},
@@ -224,7 +224,7 @@ func TestRefused(t *testing.T) {
 			a.key = b.key
 			s.pay(a, b.address, 1)
 		}, nil},
-		{"another's first key", "the key that the address is made of", func(s *scene, a, b *person) {
+		{"another's first key", "the key from which the address is derived", func(s *scene, a, b *person) {
 			b.key = a.key
 			s.pay(b, a.address, 1)
 		}, nil},
@@ -252,7 +252,7 @@ func TestRefused(t *testing.T) {
 		{"account twice", "accounts[1].address", nil, func(w *ledger.Witness) { w.Accounts[1].Record = w.Accounts[0].Record }},
 		{"no free slot", "free: 0", nil, func(w *ledger.Witness) { w.Free = 0 }},
 		{"a slot that is taken", "free: 2", nil, func(w *ledger.Witness) { w.Free = 2 }},
-		{"the last slot", "free: 4294967295, 2 new accounts", func(s *scene, a, _ *person) { s.pay(a, s.person(9, 0).address, 1) }, func(w *ledger.Witness) { w.Free = math.MaxUint32 }},
+		{"the last slot", "free: 4294967295, but 2 new accounts", func(s *scene, a, _ *person) { s.pay(a, s.person(9, 0).address, 1) }, func(w *ledger.Witness) { w.Free = math.MaxUint32 }},
 		{"free for nobody", "free: 3, but every receiver", func(s *scene, a, b *person) { s.head.Proposer = a.address }, func(w *ledger.Witness) { w.Free = 3 }},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -81,7 +81,7 @@ func decode(fields []PublicField, values []field.Elem) (p Publics, err error) {
 	}
 	for i, e := range values {
 		if uint32(e) >= gadget.Field.Modulus() {
-			return p, fmt.Errorf("%w: element %d is not reduced", ErrPublics, i)
+			return p, fmt.Errorf("%w: element %d is not below the modulus", ErrPublics, i)
 		}
 	}
 	for _, part := range fields {
@@ -108,7 +108,7 @@ func decode(fields []PublicField, values []field.Elem) (p Publics, err error) {
 			p.Segment.Carried = integer
 		case tables.Last:
 			if p.Segment.Last = limbs[0] != 0; p.Segment.Last && limbs[0] != gadget.Field.One() {
-				return Publics{}, fmt.Errorf("%w: last: neither 0 nor 1", ErrPublics)
+				return Publics{}, fmt.Errorf("%w: last: the value must be 0 or 1", ErrPublics)
 			}
 		case tables.Chain:
 			p.Chain = integer.Lo
@@ -127,7 +127,7 @@ func (v Variant) DecodePublics(values []field.Elem) (Publics, error) {
 	case err != nil:
 		return Publics{}, err
 	case p.Count > uint32(v.Transactions), !v.family.Block && p.Count != uint32(v.Transactions):
-		return Publics{}, fmt.Errorf("%w: count: %d transactions, %s takes %d", ErrPublics, p.Count, v.Name, v.Transactions)
+		return Publics{}, fmt.Errorf("%w: count: %d transactions, but %s supports %d", ErrPublics, p.Count, v.Name, v.Transactions)
 	}
 	return p, nil
 }

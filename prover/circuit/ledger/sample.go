@@ -82,7 +82,7 @@ type drawn struct {
 // draw draws count lists of size transactions.
 func (v Variant) draw(size, count int, seed uint64, chain *uint64) (*drawn, error) {
 	if size < 0 || size > v.Transactions || !v.family.Block && size != v.Transactions {
-		return nil, fmt.Errorf("%w: size: %d transactions, %s takes %d", ErrVariant, size, v.Name, v.Transactions)
+		return nil, fmt.Errorf("%w: size: %d transactions, but %s supports %d", ErrVariant, size, v.Name, v.Transactions)
 	}
 	s := sampler{Stream: witness.NewStream("rpp-sample-"+v.family.Name+"-1", v.Name, size, seed)}
 	if err := s.populate(max(4, min(size/4, sampleSenders))); err != nil {

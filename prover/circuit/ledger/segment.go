@@ -27,7 +27,7 @@ func (w *Witness) pays() bool { return w.Family.Block && (w.Segment == nil || w.
 // A variant that is not for segments takes a block that needs one.
 func (v Variant) OpenBlock(accounts *account.Tree, h Head, transfers []Transfer, each int) (all []*Witness, err error) {
 	if each < 1 || !v.Segment && len(transfers) > each {
-		return nil, fmt.Errorf("%w: %s does not take %d transactions in lists of %d", ErrVariant, v.Name, len(transfers), each)
+		return nil, fmt.Errorf("%w: %s does not support %d transactions in lists of %d", ErrVariant, v.Name, len(transfers), each)
 	}
 	for at := (Segment{}); !at.Last; {
 		n := min(each, len(transfers))

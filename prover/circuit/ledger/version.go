@@ -48,7 +48,8 @@ func (v Variant) Take(w *Witness) (*Witness, error) {
 
 // unshown is the error about a witness that can't be proved with version 2.
 func (w *Witness) unshown() error {
-	return bad("accounts: the one in slot %d is missing, which shows that slot %d is the next free one; open the tree anew, or prove with version 1 of the circuit", w.Free-1, w.Free)
+	return bad("accounts: the account in slot %d is missing, but is needed to show that slot %d is the next free slot; "+
+		"open the tree again, or prove with version 1 of the circuit", w.Free-1, w.Free)
 }
 
 // touches says whether the list changes the account of that address.

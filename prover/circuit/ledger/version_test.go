@@ -57,7 +57,7 @@ func TestFormerWitnesses(t *testing.T) {
 			_, _, err = newest.Traces(w)
 			_, taken := newest.Take(w)
 			for _, err := range []error{err, taken} {
-				if !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), "accounts: the one in slot") {
+				if !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), "accounts: the account in slot") {
 					t.Errorf("%s, %s, version 2: %v", f.Name, form, err)
 				}
 			}

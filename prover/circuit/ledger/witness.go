@@ -57,18 +57,18 @@ const reduce = "an element is not below the modulus; decode digests with gadget.
 // allow its list is for apply to say.
 func (w *Witness) check(v Variant) error {
 	if w.Family != v.family || w.Variant != v.Name {
-		return bad("variant: the witness is for %q, the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
+		return bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	}
 	if n := len(w.Transfers); n > v.Transactions {
-		return bad("transactions: %d, %s takes %d; choose a larger variant", n, v.Name, v.Transactions)
+		return bad("transactions: %d, but %s supports at most %d; choose a larger variant", n, v.Name, v.Transactions)
 	} else if !v.family.Block && n < v.Transactions {
-		return bad("transactions: %d, %s takes exactly %d; add what is missing", n, v.Name, v.Transactions)
+		return bad("transactions: %d, but %s requires exactly %d; add the missing transactions", n, v.Name, v.Transactions)
 	}
 	if !v.family.Block && (w.Height != 0 || w.Proposer != gadget.Digest{}) {
-		return bad("height, proposer: %s is of no block; leave them out", v.Name)
+		return bad("height, proposer: %s does not prove a block; remove these fields", v.Name)
 	}
 	if (w.Segment != nil) != v.Segment {
-		return bad("segment: variants for segments have it, and no others; %s", map[bool]string{true: "add it", false: "leave it out"}[v.Segment])
+		return bad("segment: segment variants require this field, and other variants must not have it; %s", map[bool]string{true: "add it", false: "remove it"}[v.Segment])
 	}
 	if v.Segment && !w.Segment.Prior.Reduced() {
 		return bad("segment.prior: %s", reduce)
@@ -79,7 +79,7 @@ func (w *Witness) check(v Variant) error {
 	for i := range w.Accounts {
 		a := &w.Accounts[i]
 		if i > 0 && a.Slot <= w.Accounts[i-1].Slot {
-			return bad("accounts[%d].slot: %d after %d; sort the accounts by slot, each once", i, a.Slot, w.Accounts[i-1].Slot)
+			return bad("accounts[%d].slot: %d comes after %d; sort the accounts by slot, and list each account once", i, a.Slot, w.Accounts[i-1].Slot)
 		}
 		if err := a.Record.Check(); err != nil {
 			return bad("accounts[%d]: %v; take the record from the tree", i, err)
@@ -101,10 +101,10 @@ func (w *Witness) check(v Variant) error {
 			}
 		}
 		if t.Chain != w.Chain {
-			return bad("transactions[%d].chain: %d, the list is of chain %d; leave the transaction out", i, t.Chain, w.Chain)
+			return bad("transactions[%d].chain: %d, but the witness is for chain %d; remove the transaction", i, t.Chain, w.Chain)
 		}
 		if t.Leaf != t.Signature.Leaf {
-			return bad("transactions[%d].signature.leaf: %d, the transaction names %d; sign it with that leaf", i, t.Signature.Leaf, t.Leaf)
+			return bad("transactions[%d].signature.leaf: %d, but the transaction names leaf %d; sign the transaction with the leaf that it names", i, t.Signature.Leaf, t.Leaf)
 		}
 	}
 	return nil

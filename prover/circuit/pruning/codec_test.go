@@ -104,12 +104,12 @@ func TestJSONIsReadStrictly(t *testing.T) {
 	for _, c := range []struct{ name, old, new, says string }{
 		{"unknown key", `"variant"`, `"colour": 1, "variant"`, `unknown key "colour"`},
 		{"key in capitals", `"parent"`, `"Parent"`, `unknown key "Parent"`},
-		{"key twice", `"variant"`, `"variant": "range-4x16", "variant"`, `"variant" stands twice`},
+		{"key twice", `"variant"`, `"variant": "range-4x16", "variant"`, `"variant" appears twice`},
 		{"key missing", `"variant": "range-4x16",`, ``, `key "variant" is missing`},
 		{"key missing inside", `, "removed": true`, ``, `key "removed" is missing`},
 		{"unknown key inside", `"removed"`, `"fee": 1, "removed"`, `$.blocks[0][0]: unknown key "fee"`},
 		{"format", WitnessFormat, "rpp-witness-pruning-2", "$.format"},
-		{"unknown variant", "range-4x16", "range-3x16", "there are block-16"},
+		{"unknown variant", "range-4x16", "range-3x16", "available: block-16"},
 		{"another variant", "range-4x16", "block-16", "blocks: 4"},
 		{"fraction", "18446744073709551612", "1.0", "plain digits"},
 		{"exponent", "18446744073709551612", "1e3", "plain digits"},
@@ -117,7 +117,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		{"negative zero", "18446744073709551612", "-0", "plain digits"},
 		{"leading zero", "18446744073709551612", "01", "invalid character"},
 		{"too large", "18446744073709551612", "18446744073709551616", "plain digits"},
-		{"past the end", "18446744073709551612", "18446744073709551613", "start the range lower"},
+		{"past the end", "18446744073709551612", "18446744073709551613", "start the range at a lower height"},
 		{"number as text", "18446744073709551612", `"12"`, "want a number"},
 		{"boolean as number", `"removed": true`, `"removed": 1`, "want true or false"},
 		{"null", `"removed": true`, `"removed": null`, "want true or false"},
@@ -126,8 +126,8 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		{"id not reduced", id, "0100007f" + id[8:], "not below the modulus"},
 		{"object for array", `"blocks": [`, `"blocks": {`, "want an array"},
 		{"trailing comma", "\n  ]\n}", "\n  ],\n}", "$"},
-		{"trailing value", "\n  ]\n}\n", "\n  ]\n} 1", "something follows"},
-		{"trailing brace", "\n  ]\n}\n", "\n  ]\n}}", "something follows"},
+		{"trailing value", "\n  ]\n}\n", "\n  ]\n} 1", "unexpected data follows"},
+		{"trailing brace", "\n  ]\n}\n", "\n  ]\n}}", "unexpected data follows"},
 		{"five blocks", "\"blocks\": [", "\"blocks\": [[],[],[],[],", "more than 4 elements"},
 		{"cut short", "\n  ]\n}\n", "", "$"},
 	} {
@@ -144,7 +144,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 	if _, err := DecodeJSON([]byte(spoilt)); err == nil || !strings.Contains(err.Error(), "more than 512 elements") {
 		t.Errorf("a block too long: %v", err)
 	}
-	if _, err := DecodeJSON(make([]byte, MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "at most") {
+	if _, err := DecodeJSON(make([]byte, MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "but the limit is") {
 		t.Errorf("too many bytes: %v", err)
 	}
 }
@@ -166,7 +166,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"magic", "magic", func(b []byte) []byte { b[0] = 'x'; return b }},
 		{"version", "version: 2", func(b []byte) []byte { b[len(binaryHeader.Magic)] = 2; return b }},
 		{"variant", "variant", func(b []byte) []byte { b[name+1] = 'x'; return b }},
-		{"length of the variant", "cut short", func(b []byte) []byte { return append(b[:name], 255) }},
+		{"length of the variant", "is truncated", func(b []byte) []byte { return append(b[:name], 255) }},
 		{"parent", "parent: invalid digest", func(b []byte) []byte {
 			b[blocks-gadget.DigestBytes-1] = 0x7f
 			b[blocks-gadget.DigestBytes-2] = 0xff
@@ -177,11 +177,11 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"number of blocks", "blocks: 65535", func(b []byte) []byte { b[blocks], b[blocks+1] = 0xff, 0xff; return b }},
 		{"fewer blocks", "follow the witness", func(b []byte) []byte { b[blocks] = 3; return b }},
 		{"number of transactions", "transactions: 65535", func(b []byte) []byte { b[blocks+2], b[blocks+3] = 0xff, 0xff; return b }},
-		{"more transactions than bytes", "cut short", func(b []byte) []byte { b[blocks+2], b[blocks+3] = 0, 2; return b }},
+		{"more transactions than bytes", "is truncated", func(b []byte) []byte { b[blocks+2], b[blocks+3] = 0, 2; return b }},
 		{"id", "ids[0]: invalid digest", func(b []byte) []byte { b[blocks+7] = 0xff; return b }},
 		{"bits after the last", "bits are set", func(b []byte) []byte { b[bitmap] |= 0x80; return b }},
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
-		{"too long", "at most", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
+		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
 		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)

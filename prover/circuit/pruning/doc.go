@@ -1,14 +1,14 @@
-// Package pruning is the circuit family that proves a pruning: of the transactions of a
-// block, or of a range of consecutive blocks, some were kept and the others removed, and
-// the removed ones are exactly those whose ids a public digest declares.
-// docs/circuits/pruning.md says what a proof states and why nothing else can be proven;
-// docs/formats/witness-pruning.md is the format of witnesses.
+// Package pruning is the circuit family that proves a pruning: some transactions of a block, or of
+// a range of consecutive blocks, were kept and the others were removed, and a public digest
+// declares exactly the IDs of the removed transactions. docs/circuits/pruning.md defines the
+// statement and explains why the circuit is sound. docs/formats/witness-pruning.md specifies the
+// witness format.
 //
-// A Variant is a size of the circuit, with a key of its own. Circuit makes its tables,
-// Traces its traces from a Witness, Statement the public values by plain hashing, without
-// a trace; Publics is their typed form. Sample makes witnesses that look like a chain's.
+// A Variant is one size of the circuit, and has its own keys. Circuit builds its tables. Traces
+// generates the traces from a Witness. Statement computes the public values by native hashing,
+// without a trace, and Publics is their typed form. Sample generates realistic witnesses.
 //
-// Called by the registry of families (keys, prover, commands) and by tests. Everything is
-// a function of its arguments: equal witnesses give equal traces. Decoded witnesses have
-// passed Check. No goroutines.
+// The registry of families uses this package for keys, proving and commands. All functions are
+// deterministic: equal witnesses give equal traces. A decoded witness has passed Check. No
+// goroutine outlives a call.
 package pruning

@@ -84,7 +84,7 @@ func DecodePublics(values []field.Elem) (Publics, error) {
 	}
 	for i, e := range values {
 		if uint32(e) >= gadget.Field.Modulus() {
-			return p, fmt.Errorf("%w: element %d is not reduced", ErrPublics, i)
+			return p, fmt.Errorf("%w: element %d is not below the modulus", ErrPublics, i)
 		}
 	}
 	digest := func(at int) gadget.Digest { return gadget.Digest(values[at : at+gadget.DigestLen]) }
@@ -116,9 +116,9 @@ func (v Variant) DecodePublics(values []field.Elem) (Publics, error) {
 	case err != nil:
 		return Publics{}, err
 	case p.Kept > most || p.Removed > most-p.Kept:
-		return Publics{}, fmt.Errorf("%w: kept, removed: %d and %d transactions, %s takes %d", ErrPublics, p.Kept, p.Removed, v.Name, most)
+		return Publics{}, fmt.Errorf("%w: kept, removed: %d and %d transactions, but %s supports %d in total", ErrPublics, p.Kept, p.Removed, v.Name, most)
 	case p.To < p.From || p.To-p.From != uint64(v.Blocks-1):
-		return Publics{}, fmt.Errorf("%w: from, to: %d to %d, %s takes %d blocks", ErrPublics, p.From, p.To, v.Name, v.Blocks)
+		return Publics{}, fmt.Errorf("%w: from, to: %d to %d, but %s requires %d blocks", ErrPublics, p.From, p.To, v.Name, v.Blocks)
 	}
 	return p, nil
 }

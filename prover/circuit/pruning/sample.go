@@ -31,13 +31,13 @@ func VariantFor(size int) (Variant, error) {
 			return v, nil
 		}
 	}
-	return Variant{}, fmt.Errorf("%w: size: %d transactions, the largest variant takes %d", ErrVariant, size, maxBlocks*maxTransactions)
+	return Variant{}, fmt.Errorf("%w: size: %d transactions, but the largest variant supports %d", ErrVariant, size, maxBlocks*maxTransactions)
 }
 
 // Sample makes a witness of v with size transactions, spread evenly over its blocks.
 func (v Variant) Sample(size int, seed uint64) (*Witness, error) {
 	if size < 0 || size > v.Blocks*v.Capacity() {
-		return nil, fmt.Errorf("%w: size: %d transactions, %s takes 0 to %d", ErrVariant, size, v.Name, v.Blocks*v.Capacity())
+		return nil, fmt.Errorf("%w: size: %d transactions, but %s supports 0 to %d", ErrVariant, size, v.Name, v.Blocks*v.Capacity())
 	}
 	s := witness.NewStream(sampleDomain, v.Name, size, seed)
 	w := &Witness{

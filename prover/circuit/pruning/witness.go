@@ -39,13 +39,13 @@ func bad(format string, a ...any) error {
 // header.
 func (w *Witness) Check(v Variant) error {
 	if w.Variant != v.Name {
-		return bad("variant: the witness is for %q, the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
+		return bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	}
 	if len(w.Blocks) != v.Blocks {
-		return bad("blocks: %d, %s proves ranges of exactly %d; cut the range or choose another variant", len(w.Blocks), v.Name, v.Blocks)
+		return bad("blocks: %d, but %s proves ranges of exactly %d blocks; change the range or choose another variant", len(w.Blocks), v.Name, v.Blocks)
 	}
 	if w.FirstHeight > math.MaxUint64-uint64(v.Blocks-1) {
-		return bad("first_height: %d and %d blocks pass the largest height 2^64-1; start the range lower", w.FirstHeight, v.Blocks)
+		return bad("first_height: %d plus %d blocks exceeds the maximum height 2^64-1; start the range at a lower height", w.FirstHeight, v.Blocks)
 	}
 	if !w.Parent.Reduced() {
 		return bad("parent: an element is not below the modulus; decode digests with gadget.DecodeDigest")
@@ -55,7 +55,7 @@ func (w *Witness) Check(v Variant) error {
 	}
 	for b, block := range w.Blocks {
 		if len(block) > v.Capacity() {
-			return bad("blocks[%d]: %d transactions, %s takes %d in a block; choose a variant of deeper trees", b, len(block), v.Name, v.Capacity())
+			return bad("blocks[%d]: %d transactions, but %s supports %d per block; choose a variant with deeper trees", b, len(block), v.Name, v.Capacity())
 		}
 		for i := range block {
 			if !block[i].ID.Reduced() {

@@ -1,7 +1,7 @@
-// Package state is the circuit family that proves a block's transition: its transactions,
-// in their order, and the proposer's receipt of their fees take the accounts from one root
-// to another. docs/circuits/state.md says what a proof states and why nothing else can be
-// proven; all code is that of ledger.
+// Package state is the circuit family that proves the state transition of a block: applying the
+// block's transactions in order, and paying their fees to the proposer, changes one root of the
+// account tree into another. docs/circuits/state.md defines the statement and explains why the
+// circuit is sound. Package ledger contains the implementation.
 //
-// Called by the registry of families and by tests.
+// The registry of families and tests use this package.
 package state

@@ -1,6 +1,6 @@
-// Package transaction is the circuit family that proves one transaction: signed by its
-// sender, allowed by the chain's rules, it takes the accounts from one root to another.
-// docs/circuits/transaction.md says what a proof states; all code is that of ledger.
+// Package transaction is the circuit family that proves one transaction: the sender signed it, the
+// chain's rules allow it, and it changes one root of the account tree into another.
+// docs/circuits/transaction.md defines the statement. Package ledger contains the implementation.
 //
-// Called by the registry of families and by tests.
+// The registry of families and tests use this package.
 package transaction

@@ -79,15 +79,15 @@ func TestJSONIsReadStrictly(t *testing.T) {
 	for _, c := range []struct{ name, old, new, says string }{
 		{"unknown key", `"variant"`, `"colour": 1, "variant"`, `unknown key "colour"`},
 		{"key missing", `"variant": "batch-2x3",`, ``, `key "variant" is missing`},
-		{"key twice inside", `"place": 0`, `"place": 0, "place": 0`, `$.windows[0]: key "place" stands twice`},
+		{"key twice inside", `"place": 0`, `"place": 0, "place": 0`, `$.windows[0]: key "place" appears twice`},
 		{"format", WitnessFormat, "rpp-witness-uptime-2", "$.format"},
-		{"unknown variant", "batch-2x3", "batch-3x3", "there are hour-3"},
+		{"unknown variant", "batch-2x3", "batch-3x3", "available: hour-3"},
 		{"another variant", "batch-2x3", "hour-3", "windows: 2"},
 		{"place too large", `"place": 0`, `"place": 65536`, "from 0 to 65535"},
 		{"negative balance", `"balance": `, `"balance": -`, "plain digits"},
 		{"too many heartbeats", heartbeat, strings.Repeat(heartbeat, 15), "more than 15 elements"},
 		{"signature missing", `"signature"`, `"sign"`, `$.windows[0].heartbeats[0]: unknown key "sign"`},
-		{"trailing value", "\n  ]\n}\n", "\n  ]\n} 1", "something follows"},
+		{"trailing value", "\n  ]\n}\n", "\n  ]\n} 1", "unexpected data follows"},
 	} {
 		spoilt := strings.Replace(text, c.old, c.new, 1)
 		if spoilt == text {
@@ -114,9 +114,9 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"number of windows", "windows: 65535", func(b []byte) []byte { b[windows], b[windows+1] = 0xff, 0xff; return b }},
 		{"fewer windows", "follow the witness", func(b []byte) []byte { b[windows] = 1; return b }},
 		{"number of heartbeats", "heartbeats: 16", func(b []byte) []byte { b[heartbeats] = 16; return b }},
-		{"more windows than bytes", "cut short", func(b []byte) []byte { b[windows] = 3; return b }},
+		{"more windows than bytes", "is truncated", func(b []byte) []byte { b[windows] = 3; return b }},
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
-		{"too long", "at most", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
+		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
 		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)

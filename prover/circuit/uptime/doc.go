@@ -1,15 +1,15 @@
-// Package uptime is the circuit family that proves hours of uptime: a validator signed
-// heartbeats, each anchored in a header of the chain, without a gap above the limit, and
-// his record of timetoke is what these hours make of it. docs/circuits/uptime.md says what
-// a proof states and why nothing else can be proven; docs/formats/witness-uptime.md is the
-// format of witnesses.
+// Package uptime is the circuit family that proves hours of uptime: a validator signed heartbeats,
+// each heartbeat is anchored in a header of the chain, no gap between them exceeds the limit, and
+// the validator's timetoke record was updated correctly for these hours. docs/circuits/uptime.md
+// defines the statement and explains why the circuit is sound. docs/formats/witness-uptime.md
+// specifies the witness format.
 //
-// A Variant is a size of the circuit, with a key of its own: for one validator's window, or
-// for a batch of them. Circuit makes its tables, Traces its traces from a Witness,
-// Statement the public values by the chain's own rules, without a trace; Publics is their
-// typed form. Sample makes signed witnesses.
+// A Variant is one size of the circuit, and has its own keys. It covers one validator's window of
+// heartbeats, or a batch of windows. Circuit builds its tables. Traces generates the traces from a
+// Witness. Statement computes the public values by the chain's own rules, without a trace, and
+// Publics is their typed form. Sample generates signed witnesses.
 //
-// Called by the registry of families (keys, prover, commands) and by tests. Everything is
-// a function of its arguments: equal witnesses give equal traces. Decoded witnesses have
-// passed Check. No goroutines.
+// The registry of families uses this package for keys, proving and commands. All functions are
+// deterministic: equal witnesses give equal traces. A decoded witness has passed Check. No
+// goroutine outlives a call.
 package uptime

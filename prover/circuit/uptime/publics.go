@@ -90,7 +90,7 @@ func DecodePublics(v Variant, values []field.Elem) (Publics, error) {
 	}
 	for i, e := range values {
 		if uint32(e) >= gadget.Field.Modulus() {
-			return fail("element %d is not reduced", i)
+			return fail("element %d is not below the modulus", i)
 		}
 	}
 	digest := func(at int) gadget.Digest { return gadget.Digest(values[at : at+gadget.DigestLen]) }
@@ -105,7 +105,7 @@ func DecodePublics(v Variant, values []field.Elem) (Publics, error) {
 		return fail("chain: a limb is not below 2^16")
 	}
 	if p.Epoch >= EpochLimit {
-		return fail("epoch: %d, the last one is %d", p.Epoch, EpochLimit-1)
+		return fail("epoch: %d, but the maximum is %d", p.Epoch, EpochLimit-1)
 	}
 	if v.Batch() {
 		p.Windows = digest(tables.PublicWindows)
@@ -113,13 +113,13 @@ func DecodePublics(v Variant, values []field.Elem) (Publics, error) {
 	}
 	c := Claim{Address: digest(tables.PublicAddress), Key: digest(tables.PublicKey)}
 	if c.Start, ok = timeOf(values[tables.PublicStart]); !ok {
-		return fail("start: no hour before %d", header.Time(header.MaxTime))
+		return fail("start: the hour is after the maximum time, %d", header.Time(header.MaxTime))
 	}
 	if c.End, ok = timeOf(values[tables.PublicEnd]); !ok || c.End <= c.Start {
-		return fail("end: no hour after the start")
+		return fail("end: the hour must be after the start and not after the maximum time")
 	}
 	if hours := gadget.Field.Uint(values[tables.PublicHours]); hours != c.Hours() {
-		return fail("hours: %d, from start to end there are %d", hours, c.Hours())
+		return fail("hours: %d, but there are %d hours from start to end", hours, c.Hours())
 	}
 	p.Claim = c
 	return p, nil

@@ -107,8 +107,8 @@ func TestDecodePublicsRefuses(t *testing.T) {
 		{"not reduced", "element 3", unreduced},
 		{"chain", "chain: a limb", set(places["chain"]+2, 1<<16)},
 		{"epoch", "epoch: 745654", set(places["epoch"], EpochLimit)},
-		{"start", "start: no hour", set(places["start"], 1<<21)},
-		{"end", "end: no hour after", set(places["end"], 5)},
+		{"start", "start: the hour is after", set(places["start"], 1<<21)},
+		{"end", "end: the hour must be after", set(places["end"], 5)},
 		{"hours", "hours: 3", set(places["hours"], 3)},
 	} {
 		if _, err := DecodePublics(v, c.values); !errors.Is(err, ErrPublics) || !strings.Contains(err.Error(), c.says) {

@@ -33,7 +33,7 @@ func VariantFor(size int) (Variant, error) {
 			return v, nil
 		}
 	}
-	return Variant{}, fmt.Errorf("%w: size: %d heartbeats, the largest variant takes %d", ErrVariant, size, variants[len(variants)-1].capacity())
+	return Variant{}, fmt.Errorf("%w: size: %d heartbeats, but the largest variant supports %d", ErrVariant, size, variants[len(variants)-1].capacity())
 }
 
 func (v Variant) capacity() int { return v.Windows * v.Heartbeats }
@@ -54,7 +54,7 @@ func (v Variant) SampleOn(size int, seed uint64, chain *uint64) (*Witness, error
 // SampleChain makes so many witnesses, of which each goes on where the one before ends.
 func (v Variant) SampleChain(size, count int, seed uint64, chain *uint64) (all []*Witness, err error) {
 	if size < 1 || size > v.capacity() {
-		return nil, fmt.Errorf("%w: size: %d heartbeats, %s takes 1 to %d", ErrVariant, size, v.Name, v.capacity())
+		return nil, fmt.Errorf("%w: size: %d heartbeats, but %s supports 1 to %d", ErrVariant, size, v.Name, v.capacity())
 	}
 	windows := (size + v.Heartbeats - 1) / v.Heartbeats
 	headers := size / windows

@@ -66,13 +66,13 @@ type verdict struct {
 func (w *Witness) judge(v Variant) (*verdict, error) {
 	switch n := len(w.Windows); {
 	case w.Variant != v.Name:
-		return nil, bad("variant: the witness is for %q, the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
+		return nil, bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	case w.Epoch >= EpochLimit:
-		return nil, bad("epoch: %d, the last one is %d; name the epoch of the headers", w.Epoch, EpochLimit-1)
+		return nil, bad("epoch: %d, but the maximum is %d; use the epoch of the headers", w.Epoch, EpochLimit-1)
 	case !w.Accumulator.Reduced() || !w.Timetoke.Reduced():
 		return nil, bad("accumulator, timetoke: an element is not below the modulus; decode digests with gadget.DecodeDigest")
 	case n < 1 || n > v.Windows:
-		return nil, bad("windows: %d, %s proves 1 to %d; choose another variant", n, v.Name, v.Windows)
+		return nil, bad("windows: %d, but %s supports 1 to %d; choose another variant", n, v.Name, v.Windows)
 	}
 	result := &verdict{after: w.Timetoke, unsigned: w.unsigned(v)}
 	for i := range w.Windows {
@@ -88,15 +88,16 @@ func (w *Witness) judgeWindow(v Variant, x *Window, result *verdict) error {
 	case !x.Key.Reduced():
 		return errors.New("key: an element is not below the modulus; decode digests with gadget.DecodeDigest")
 	case x.Place >= 1<<timetoke.Depth:
-		return fmt.Errorf("place: %d, the last one is %d; take the record's own", x.Place, 1<<timetoke.Depth-1)
+		return fmt.Errorf("place: %d, but the maximum is %d; use the position of the record in the tree", x.Place, 1<<timetoke.Depth-1)
 	case n < 1 || n > v.Heartbeats:
-		return fmt.Errorf("heartbeats: %d, %s takes 1 to %d; leave out some that gaps allow, or choose another variant", n, v.Name, v.Heartbeats)
+		return fmt.Errorf("heartbeats: %d, but %s supports 1 to %d; remove heartbeats where the gap limit allows it, or choose another variant", n, v.Name, v.Heartbeats)
 	}
 	if err := x.Record.Check(); err != nil {
-		return fmt.Errorf("record: %w; take it from the ledger", err)
+		return fmt.Errorf("record: %w; take the record from the ledger", err)
 	}
 	if !reduced(x.Path[:]) || tree.RootOf(uint64(x.Place), x.Record.Leaf(), x.Path[:]) != result.after {
-		return errors.New("path: it does not lead from the record to the root of the records; take record and path from one ledger, after the windows before this one")
+		return errors.New("path: the Merkle path does not lead from the record to the root of the records; take the record and the " +
+			"path from one ledger, after applying the earlier windows")
 	}
 	proven := x.Record.Proven
 	for i := range x.Heartbeats {
@@ -105,13 +106,13 @@ func (w *Witness) judgeWindow(v Variant, x *Window, result *verdict) error {
 			return fmt.Errorf("heartbeats[%d].%w", i, err)
 		}
 		if err := result.unsigned[h]; err != nil {
-			return fmt.Errorf("heartbeats[%d].signature: %w; take the validator's own, of this header", i, err)
+			return fmt.Errorf("heartbeats[%d].signature: %w; use this validator's signature of this header", i, err)
 		}
 		proven = h.Time
 	}
 	next, hours := x.Record.Credit(proven)
 	if hours == 0 {
-		return fmt.Errorf("heartbeats: from %d to %d no full hour passes; wait for the next one", x.Record.Proven, proven)
+		return fmt.Errorf("heartbeats: no full hour is completed between times %d and %d; wait for the next full hour", x.Record.Proven, proven)
 	}
 	result.after = tree.RootOf(uint64(x.Place), next.Leaf(), x.Path[:])
 	result.claims = append(result.claims, Claim{
@@ -128,17 +129,18 @@ func (w *Witness) judgeHeartbeat(x *Window, h *Heartbeat, proven header.Time) er
 	anchor := header.Anchor{Header: h.Header, Chain: w.Chain, Time: h.Time}
 	switch {
 	case h.Slot >= validator.SlotsPerEpoch:
-		return fmt.Errorf("slot: %d, an epoch has %d; start another window in the next epoch", h.Slot, validator.SlotsPerEpoch)
+		return fmt.Errorf("slot: %d, but an epoch has %d slots; start another window in the next epoch", h.Slot, validator.SlotsPerEpoch)
 	case h.Time < proven || h.Time > header.MaxTime:
-		return fmt.Errorf("time: %d, before %d or past the end; put heartbeats in order, after the record", h.Time, proven)
+		return fmt.Errorf("time: %d is before %d or after the maximum time; sort the heartbeats by time, starting after the record's proven time", h.Time, proven)
 	case h.Time > proven+timetoke.GapMax:
-		return fmt.Errorf("time: %d, more than %d s after %d; the run is over, resume it", h.Time, timetoke.GapMax, proven)
+		return fmt.Errorf("time: %d is more than %d s after %d; the run of uptime has ended, so resume it first", h.Time, timetoke.GapMax, proven)
 	case !h.Header.Reduced():
 		return errors.New("header: an element is not below the modulus; decode digests with gadget.DecodeDigest")
 	case !reduced(h.Path[:]) || tree.RootOf(h.Position(w.Epoch), anchor.Leaf(), h.Path[:]) != w.Accumulator:
-		return errors.New("path: it does not lead from the header to the accumulator; take header, time and path from one accumulator")
+		return errors.New("path: the Merkle path does not lead from the header to the accumulator; take the header, the time and the" +
+			" path from one accumulator")
 	case h.Signature.Leaf != validator.LeafOf(h.Slot, validator.DutyHeartbeat):
-		return fmt.Errorf("signature: leaf %d is not that of a heartbeat in slot %d; sign with leaf %d", h.Signature.Leaf, h.Slot, validator.LeafOf(h.Slot, validator.DutyHeartbeat))
+		return fmt.Errorf("signature: leaf %d is not the leaf for a heartbeat in slot %d; sign with leaf %d", h.Signature.Leaf, h.Slot, validator.LeafOf(h.Slot, validator.DutyHeartbeat))
 	}
 	return nil
 }

@@ -51,16 +51,16 @@ func TestImpossibleWitness(t *testing.T) {
 		{"no heartbeat", "windows[0].heartbeats: 0", func(w *Witness, x *Window, h *Heartbeat) { x.Heartbeats = nil }},
 		{"too many heartbeats", "windows[0].heartbeats: 4", func(w *Witness, x *Window, h *Heartbeat) { x.Heartbeats = append(x.Heartbeats, *h) }},
 		{"balance", "windows[0].record: timetoke: invalid record: balance: 721", func(w *Witness, x *Window, h *Heartbeat) { x.Record.Balance = timetoke.Cap + 1 }},
-		{"another balance", "windows[0].path: it does not lead", func(w *Witness, x *Window, h *Heartbeat) { x.Record.Balance ^= 1 }},
-		{"path", "windows[0].path: it does not lead", func(w *Witness, x *Window, h *Heartbeat) { x.Path[4] = unreduced }},
+		{"another balance", "windows[0].path: the Merkle path does not lead", func(w *Witness, x *Window, h *Heartbeat) { x.Record.Balance ^= 1 }},
+		{"path", "windows[0].path: the Merkle path does not lead", func(w *Witness, x *Window, h *Heartbeat) { x.Path[4] = unreduced }},
 		{"slot", "windows[0].heartbeats[1].slot: 1440", func(w *Witness, x *Window, h *Heartbeat) { h.Slot = validator.SlotsPerEpoch }},
 		{"back in time", "windows[0].heartbeats[1].time", func(w *Witness, x *Window, h *Heartbeat) { h.Time = x.Heartbeats[0].Time - 1 }},
 		{"gap", "more than 900 s", func(w *Witness, x *Window, h *Heartbeat) { h.Time = x.Heartbeats[0].Time + timetoke.GapMax + 1 }},
 		{"header", "heartbeats[1].header: an element", func(w *Witness, x *Window, h *Heartbeat) { h.Header = unreduced }},
-		{"another header", "heartbeats[1].path: it does not lead", func(w *Witness, x *Window, h *Heartbeat) { h.Header[0] ^= 1 }},
+		{"another header", "heartbeats[1].path: the Merkle path does not lead", func(w *Witness, x *Window, h *Heartbeat) { h.Header[0] ^= 1 }},
 		{"leaf", "heartbeats[1].signature: leaf", func(w *Witness, x *Window, h *Heartbeat) { h.Signature.Leaf++ }},
 		{"signature", "heartbeats[1].signature: invalid signature", func(w *Witness, x *Window, h *Heartbeat) { h.Signature.Values[2][0] ^= 1 }},
-		{"no hour", "no full hour passes", func(w *Witness, x *Window, h *Heartbeat) { x.Heartbeats = x.Heartbeats[:2] }},
+		{"no hour", "no full hour is completed", func(w *Witness, x *Window, h *Heartbeat) { x.Heartbeats = x.Heartbeats[:2] }},
 	} {
 		w := sample(t, v, 3)
 		x := &w.Windows[0]

@@ -39,13 +39,13 @@ type Binary struct {
 func OpenBinary(data []byte, limit int, fault error, h *Header) (*Binary, string) {
 	r := &Binary{rest: data, fault: fault}
 	if len(data) > limit {
-		r.Fail("binary: %d bytes, at most %d", len(data), limit)
+		r.Fail("binary: %d bytes, but the limit is %d", len(data), limit)
 	}
 	if magic := r.Take("magic", len(h.Magic)); r.err == nil && string(magic) != h.Magic {
-		r.Fail("magic: %q, want %q; this is no %s witness", magic, h.Magic, h.Family)
+		r.Fail("magic: %q, want %q; this is not a binary %s witness", magic, h.Magic, h.Family)
 	}
 	if version := r.Uint16("version"); r.err == nil && version != h.Version {
-		r.Fail("version: %d, want %d; convert the witness with the release that wrote it", version, h.Version)
+		r.Fail("version: %d, want %d; convert the witness with the software version that wrote it", version, h.Version)
 	}
 	return r, string(r.Take("variant", int(r.Uint8("variant"))))
 }
@@ -71,7 +71,7 @@ func (r *Binary) Failed() bool { return r.err != nil }
 // Take returns the next n bytes, or nil.
 func (r *Binary) Take(field string, n int) []byte {
 	if r.err == nil && n > len(r.rest) {
-		r.Fail("%s: %d bytes, only %d are left; the file is cut short", field, n, len(r.rest))
+		r.Fail("%s: %d bytes are needed, but only %d are left; the file is truncated", field, n, len(r.rest))
 	}
 	if r.err != nil {
 		return nil
@@ -148,7 +148,7 @@ func (r *Binary) digest(field string, b []byte, d *gadget.Digest) {
 func (r *Binary) Count(field string, limit int) int {
 	n := int(r.Uint16(field))
 	if n > limit {
-		r.Fail("%s: %d, no variant takes more than %d", field, n, limit)
+		r.Fail("%s: %d, but no variant supports more than %d", field, n, limit)
 		return 0
 	}
 	return n

@@ -1,13 +1,12 @@
-// Package witness is what the witness files of all families have in common: two encodings,
-// JSON for people and binary, both read strictly, so that a witness has one meaning and
-// one binary form; the variant that a witness names; and the stream of random values from
-// which samples are made.
+// Package witness contains the code that the witness files of all families share. It has strict
+// readers for the two encodings, human-readable JSON and binary, so that a witness has exactly one
+// meaning and one binary form. It also finds the variant that a witness names, and provides the
+// pseudorandom stream from which samples are generated.
 //
-// A family lists its fields and says what they hold; here stands how a file can be
-// malformed. Every error wraps the sentinel that the family gives, names the place and
-// says what to do. Nothing is allocated for an announced length before it is compared
-// with a limit and with what is left.
+// A family lists its fields and their types, and this package detects malformed files. Every error
+// wraps the family's sentinel error, names the location and says how to fix the problem. A declared
+// length is checked against a limit and against the remaining input before any memory is allocated
+// for it.
 //
-// Called by the family packages. Readers and streams belong to one goroutine; none is
-// started here.
+// Readers and streams are not safe for concurrent use. The package starts no goroutines.
 package witness

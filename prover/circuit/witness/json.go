@@ -33,7 +33,7 @@ type Field struct {
 func ReadJSON(data []byte, limit int, fault error, fields func(r *JSON) []Field) error {
 	r := &JSON{fault: fault}
 	if len(data) > limit {
-		return r.Bad("JSON: %d bytes, at most %d; use the binary form", len(data), limit)
+		return r.Bad("JSON: %d bytes, but the limit is %d; use the binary form", len(data), limit)
 	}
 	text, err := plaintext.UTF8(data)
 	if err != nil {
@@ -45,7 +45,7 @@ func ReadJSON(data []byte, limit int, fault error, fields func(r *JSON) []Field)
 		return err
 	}
 	if _, err := r.d.Token(); err != io.EOF {
-		return r.Bad("JSON: something follows the witness; remove it")
+		return r.Bad("JSON: unexpected data follows the witness; remove it")
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (r *JSON) Object(path string, fields []Field) error {
 		case i < 0:
 			return r.Bad("%s: unknown key %s; remove it", path, plaintext.Quote(key))
 		case seen[i]:
-			return r.Bad("%s: key %q stands twice; remove one", path, key)
+			return r.Bad("%s: key %q appears twice; remove the duplicate", path, key)
 		}
 		seen[i] = true
 		if err := fields[i].Read(path + "." + key); err != nil {
@@ -138,7 +138,7 @@ func (r *JSON) Array(path string, limit int, element func(path string) error) er
 	}
 	for i := 0; r.d.More(); i++ {
 		if i == limit {
-			return r.Bad("%s: more than %d elements; no variant takes them", path, limit)
+			return r.Bad("%s: more than %d elements; no variant supports that many", path, limit)
 		}
 		if err := element(fmt.Sprintf("%s[%d]", path, i)); err != nil {
 			return err

@@ -18,5 +18,5 @@ func Variant[V any](variants []V, nameOf func(V) string, name string) (V, error)
 		names = append(names, nameOf(v))
 	}
 	var none V
-	return none, fmt.Errorf("%s; there are %s", plaintext.Quote(name), strings.Join(names, ", "))
+	return none, fmt.Errorf("%s; available: %s", plaintext.Quote(name), strings.Join(names, ", "))
 }

@@ -1,8 +1,9 @@
-// Package asm writes Go assembly for the kernel generators (the internal/gen commands
-// beside the packages that have kernels): text with fixed registers, plus the field
-// arithmetic that several kernels share. It runs at generation time only.
+// Package asm writes Go assembly for the kernel generators, which are the internal/gen commands of
+// the packages that have kernels. It emits instructions with fixed registers, and provides the
+// field arithmetic that several kernels share. It runs only during code generation.
 //
-// A generator emits one file for each instruction set; what both need is written once in
-// terms of File.V (a vector register), Lanes and the arithmetic in field.go. What AVX2 and
-// NEON share is written as a Flow, which chooses order and registers.
+// A generator emits one file for each instruction set. Code that is common to the instruction sets
+// is written once, with File.V (a vector register), Lanes and the arithmetic in field.go. Code that
+// AVX2 and NEON share is written as a Flow, which schedules the instructions and allocates the
+// registers.
 package asm

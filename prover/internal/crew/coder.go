@@ -35,7 +35,7 @@ func sizeOf(visit func(*coder)) int {
 func decode(b []byte, visit func(*coder)) error {
 	c := &coder{mode: reading, b: b}
 	visit(c)
-	c.want(len(c.b) == 0, "bytes follow")
+	c.want(len(c.b) == 0, "unexpected bytes follow the message")
 	return c.err
 }
 
@@ -53,7 +53,7 @@ func (c *coder) next(n int) (b []byte) {
 		c.b = slices.Grow(c.b, n)[:len(c.b)+n]
 		return c.b[len(c.b)-n:]
 	}
-	if c.mode == reading && c.want(n <= len(c.b), "too short") {
+	if c.mode == reading && c.want(n <= len(c.b), "the message is too short") {
 		b, c.b = c.b[:n], c.b[n:]
 	}
 	return b

@@ -1,11 +1,15 @@
-// Package crew shares the steps of one proof among processes, over any byte stream
-// (docs/formats/step.md).
+// Package crew implements a proving group: it distributes the steps of one proof among several
+// processes, over any byte stream (docs/formats/step.md).
 //
-// Every participant has a Seat. The conductor's end of the streams is a Crew, a shard.Runner; a
-// helper's end is Accept and Seat.Serve. No rows travel: every helper expands the witness itself. A
-// helper whose stream fails, or who sends what has not the shape that the job gives, is dropped, and
-// those that are left make its shards. With a Clock, who is idle takes shards from who is late.
-// Whether a result of the right shape is true is not judged here: seats keep journals for that.
+// Every participant has a Seat. The coordinator (called the conductor in identifiers) uses a Crew,
+// which implements shard.Runner. A helper uses Accept and Seat.Serve. Trace rows are never sent,
+// because each helper generates the traces from the witness itself.
 //
-// prover/proving calls it. A member has one goroutine while it owes an answer; none outlives Dismiss.
+// A helper is dropped if its stream fails, or if it sends a result with the wrong shape for the
+// job. The remaining participants then compute its shards. If a Clock is set, idle participants
+// steal shards from late participants. This package does not check whether a well-formed result is
+// correct. Each seat keeps a journal, so that a wrong result can be traced later.
+//
+// Package prover/proving uses this package. Each member has one goroutine while its answer is
+// pending, and no goroutine outlives Dismiss.
 package crew

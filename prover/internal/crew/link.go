@@ -10,7 +10,7 @@ import (
 )
 
 // ErrFrame is wrapped by the error for bytes that are not of the format.
-var ErrFrame = errors.New("crew: malformed frame")
+var ErrFrame = errors.New("proving group: malformed frame")
 
 const headerBytes, digestBytes = 8, 32
 
@@ -87,11 +87,11 @@ func (l *Link) receiveFrame(limit int, visit func(*coder)) (frame, error) {
 	f := make(frame, headerBytes+n+digestBytes)
 	b := f[copy(f, header[:]):]
 	if _, err := io.ReadFull(l.Stream, b); err != nil {
-		return nil, l.fail(fmt.Errorf("%w: cut short: %v", ErrFrame, err))
+		return nil, l.fail(fmt.Errorf("%w: truncated: %v", ErrFrame, err))
 	}
 	l.Received += int64(len(f))
 	if blake3.Sum256(b[:n]) != f.digest() {
-		return nil, l.fail(fmt.Errorf("%w: wrong digest", ErrFrame))
+		return nil, l.fail(fmt.Errorf("%w: checksum mismatch", ErrFrame))
 	}
 	return f, l.fail(decode(b[:n], visit))
 }

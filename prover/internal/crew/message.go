@@ -25,7 +25,7 @@ type Invitation struct {
 func (m *Invitation) visit(c *coder) {
 	begins, chain := magic, binary.LittleEndian.AppendUint64(nil, m.ChainID)
 	c.bytes(begins[:])
-	c.want(begins == magic, "no invitation of version 3")
+	c.want(begins == magic, "the message is not an invitation of protocol version 3")
 	c.bytes(m.Fingerprint[:])
 	if c.bytes(chain); c.mode == reading {
 		m.ChainID = binary.LittleEndian.Uint64(chain)

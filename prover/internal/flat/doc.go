@@ -1,5 +1,7 @@
-// Package flat is the instruction set for machines that give each row a thread of its own: columns are
-// operands, where the processor's interpreters load them into registers.
+// Package flat defines the constraint instruction set for GPUs, which run one thread for each row.
+// Its instructions use columns directly as operands, whereas the CPU interpreters first load
+// columns into registers.
 //
-// prover/air/packet writes it, prover/gpu runs it. Data only, no goroutines.
+// Package prover/air/packet generates these instructions, and prover/gpu runs them. The package
+// contains only data and starts no goroutines.
 package flat

@@ -1,7 +1,6 @@
-// Package guard places the operands of kernels next to memory that cannot be touched, so
-// that a kernel which reads or writes outside of them ends the test. Canaries around an
-// operand only notice what is written.
+// Package guard allocates kernel operands next to inaccessible guard pages, so that a test fails if
+// a kernel reads or writes out of bounds. Canary values around an operand would detect only writes.
 //
-// Called by the tests of the packages that have kernels, by any goroutine. A slice lives
+// The tests of the packages with kernels use it. It is safe for concurrent use. A slice is valid
 // until its test ends.
 package guard

@@ -1,5 +1,5 @@
-// Package parallel spreads calls over the processors.
+// Package parallel distributes function calls over the CPU cores.
 //
-// Called where traces and statements are made of many equal parts. Its goroutines end before
-// the call that started them. What the calls do must not depend on their order.
+// It is used where traces and statements consist of many similar parts. Its goroutines end before
+// the call that started them returns. The result must not depend on the order of the calls.
 package parallel

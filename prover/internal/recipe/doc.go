@@ -1,6 +1,7 @@
-// Package recipe makes the rows of a table from short records: what a row says that no other
-// follows from, such as the input of a permutation. A record is a few per cent of its rows.
+// Package recipe generates the rows of a table from short records. A record contains only the
+// values from which the rest of its rows can be computed, such as the input of a permutation. It is
+// a few per cent of the size of its rows.
 //
-// Called by the gadgets that make traces. Make runs on as many goroutines as there are
-// processors, and none outlives it. Rows are a function of their record alone.
+// The gadgets use this package to generate traces. Make uses one goroutine for each CPU core, and
+// they all end before Make returns. Rows depend only on their own record.
 package recipe

@@ -1,7 +1,7 @@
-// Package slab makes lists of one type in memory that is used again: a verification needs
-// hundreds of thousands of bytes in short lists, and what it leaves to the collector costs
-// as much as some of its hashing.
+// Package slab is an arena allocator for slices of one type. One verification needs hundreds of
+// kilobytes in short slices, and garbage-collecting them would cost as much as a part of its
+// hashing.
 //
-// Called by prover/codec and prover/fri. A Slab belongs to one goroutine. Its lists are
-// good until Reuse, which takes them all back.
+// The packages prover/codec and prover/fri use it. A Slab is not safe for concurrent use. Its
+// slices are valid until the next call of Reuse.
 package slab

@@ -57,10 +57,10 @@ func System(k *key.Verifying, chainID uint64, own ...soundness.Profile) (*system
 		return nil, nil, err
 	}
 	if !slices.Contains(append(soundness.Profiles(), own...), k.Profile) {
-		return nil, nil, fmt.Errorf("%w: %s/%s: parameters: none of this release's profiles has those that the key calls %q", key.ErrMismatch, v.Family, v.Name, k.Profile.Name)
+		return nil, nil, fmt.Errorf("%w: %s/%s: parameters: the key's profile %q does not match any profile of this software version", key.ErrMismatch, v.Family, v.Name, k.Profile.Name)
 	}
 	if !slices.EqualFunc(k.Heights, v.Heights, slices.Equal) {
-		return nil, nil, fmt.Errorf("%w: %s/%s: heights: the key allows %v, the circuit %v", key.ErrMismatch, v.Family, v.Name, k.Heights, v.Heights)
+		return nil, nil, fmt.Errorf("%w: %s/%s: heights: the key allows %v, but the circuit allows %v", key.ErrMismatch, v.Family, v.Name, k.Heights, v.Heights)
 	}
 	s, err := k.System(v.Circuit(), chainID)
 	return s, v, err
@@ -74,7 +74,7 @@ func Proving(k *key.Verifying, c *air.Circuit, chainID uint64, dev device.Device
 	}
 	pk := stark.NewKey(s, dev)
 	if !slices.Equal(s.PrepCap, k.PrepCap) {
-		return nil, fmt.Errorf("%w: preprocessed commitment", key.ErrMismatch)
+		return nil, fmt.Errorf("%w: the preprocessed commitment differs", key.ErrMismatch)
 	}
 	return pk, nil
 }

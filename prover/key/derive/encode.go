@@ -110,7 +110,7 @@ func extension(vk *key.Verifying, s *system.System, b []byte, dev device.Device)
 	}
 	pk.Prep.Tree = dev.Tree(merkle.NewSuite(s.Hash, s.Ext.Base), nil, pk.Prep.LDE, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	if !slices.Equal(pk.Prep.Tree.Top(), s.PrepCap) {
-		return nil, nil, fmt.Errorf("%w: the preprocessed columns are not those of the commitment; derive the key again", ErrProving)
+		return nil, nil, fmt.Errorf("%w: the preprocessed columns do not match the commitment; derive the key again", ErrProving)
 	}
 	return whole(vk, pk, b)
 }

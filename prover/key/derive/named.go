@@ -41,5 +41,5 @@ func Named(family, variant, profile, hash string, fingerprint key.Digest, dev de
 		}
 		own = append(own, vk.Fingerprint().String())
 	}
-	return nil, fmt.Errorf("%w: named is key %s, this release derives %s for %s/%s; use the release that made it", key.ErrMismatch, fingerprint, strings.Join(own, ", "), family, variant)
+	return nil, fmt.Errorf("%w: key %s was requested, but this software version derives %s for %s/%s; use the software version that made the key", key.ErrMismatch, fingerprint, strings.Join(own, ", "), family, variant)
 }

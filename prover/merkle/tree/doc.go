@@ -1,7 +1,8 @@
-// Package tree builds the trees of package merkle, whole or cut into shards: a shard is
-// a complete subtree over a contiguous range of committed rows, and the crown is the top
-// that grows from the shards' digests. Both are the same call, Build, with other bounds.
+// Package tree builds the Merkle trees of package merkle, either whole or divided into shards. A
+// shard is a complete subtree over a contiguous range of committed rows. The crown is the unsharded
+// top of the tree, which is built from the digests of the shards. Build makes both, with different
+// bounds.
 //
-// Called by the prover and by key derivation. It owns no goroutine: the caller passes a
-// For that runs a loop's body over ranges, on as many cores as it likes.
+// The prover and key derivation use this package. It starts no goroutines. The caller passes a For
+// function, which runs a loop body over ranges on any number of CPU cores.
 package tree

@@ -1,6 +1,6 @@
-// Package verifiertest changes valid proofs: as values, by every list and number that they
-// hold, and as bytes. No verifier may accept what comes of it.
+// Package verifiertest mutates valid proofs for tests. It changes every list and number of a
+// decoded proof, and also the encoded bytes. A verifier must reject every mutated proof.
 //
-// Called by the verifier's tests and by those of finished proofs of the families. Places and
-// values are drawn from the caller's source, so that a seed repeats them. No goroutines.
+// The tests of the verifier and of the families' proofs use this package. Positions and values come
+// from the caller's random source, so a seed reproduces them. The package starts no goroutines.
 package verifiertest

@@ -1,7 +1,7 @@
-// Package p2lookups is the benchmark of what the circuit families spend most on: the
-// shared table of permutations, and tables that look their hashes up in it. At 2^15 rows
-// it is the size of a consensus proof.
+// Package p2lookups is a benchmark for the most expensive part of the circuit families: the shared
+// table of Poseidon2 permutations, and the tables that look up their hashes in it. With 2^15 rows,
+// it has the size of a consensus proof.
 //
-// Called by prover/circuit, which lists it with the other benchmarks. Fill follows the
-// rules of package bench for workers.
+// Package prover/circuit lists it with the other benchmarks. Fill uses workers in the way that
+// package bench describes.
 package p2lookups

@@ -1,6 +1,7 @@
-// Package forged makes verifying keys that differ from an honest one in a single part, as a
-// liar would: each describes the built-in circuit otherwise. Whoever judges proofs has to
-// refuse every one of them, whoever sent it.
+// Package forged makes forged verifying keys for tests. Each key differs from a genuine key in a
+// single part, and so describes the built-in circuit incorrectly. All code that verifies proofs
+// must reject each of these keys, regardless of its sender.
 //
-// Called by tests only: of keys, judges, key caches and commands. No goroutines.
+// Only tests use this package: the tests of keys, proof verification, key caches and commands. It
+// starts no goroutines.
 package forged

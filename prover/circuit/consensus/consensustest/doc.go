@@ -1,8 +1,9 @@
-// Package consensustest tries to prove what the consensus circuit must never prove. Each
-// case is a whole set of traces that a competent liar would make: he has the secrets of the
-// validators who are with him, signs anew and recomputes everything from the lie on, so
-// that as little as possible is inconsistent.
+// Package consensustest contains negative test cases for the consensus circuit. Each case is a
+// complete set of traces for a false statement, as a competent attacker would make it. The attacker
+// has the secret keys of the colluding validators, signs again, and recomputes everything that
+// depends on the false value, so that as little as possible is inconsistent.
 //
-// Called by tests only: those beside it, which ask that the constraint check catch every
-// case where it says, and those that try all families in the same ways. No goroutines.
+// Only tests use this package. Its own tests require the constraint check to catch each case at the
+// place that the case names. The tests that cover all families also use it. It starts no
+// goroutines.
 package consensustest

@@ -1,9 +1,10 @@
-// Package integer is arithmetic on integers that stand in the rows of a family's tables, as
-// limbs of 16 bits, least significant first, and the strict order of digests.
+// Package integer implements integer arithmetic and the strict ordering of digests in circuits. An
+// integer is stored in a row of a family's table as 16-bit limbs, least significant limb first.
 //
-// A circuit takes Table, which vouches for limbs four at a time. Its own tables declare
-// integers by U64 and U128 and relate them by a Relation, an exact linear equation: sums,
-// differences, comparisons, quotients. Trace generators do the same on a Recorder.
+// A circuit includes Table, which range-checks four limbs at a time. The circuit's own tables
+// declare integers with U64 and U128, and constrain them with a Relation. A Relation is an exact
+// linear equation, and can express sums, differences, comparisons and quotients. Trace generators
+// make the same calls on a Recorder. The costs are:
 //
 //	value                         columns   messages
 //	U64                           4         1
@@ -12,14 +13,15 @@
 //	Relation with larger carries  0         1 for every 4 limbs
 //	Less of two digests           12        2, of three 3
 //
-// Two messages of a row share a lookup column, if the table's degree is 3.
+// If the table has degree 3, two messages of a row share one lookup column.
 //
-// The alternatives, as sizes of proofs with production parameters beside 2^12 permutations:
-// bytes in the rows themselves, and a table of all 2^16 limbs.
+// There are two alternative designs: storing bytes in the rows themselves, and a table of all 2^16
+// limbs. These are the proof sizes with production parameters, in a circuit that also has 2^12
+// permutations:
 //
-//	                   limbs vouched for   bytes in the rows   all limbs
+//	                   this package        bytes in the rows   all limbs
 //	3 U64 in a row     255 KiB             250 KiB             343 KiB
 //	12 U64 in a row    294 KiB             345 KiB             396 KiB
 //
-// A Recorder belongs to one goroutine; none is started here.
+// A Recorder is not safe for concurrent use. The package starts no goroutines.
 package integer

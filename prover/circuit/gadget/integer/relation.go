@@ -80,7 +80,7 @@ func (r *Relation) carries(limbs []int) []carry {
 		}
 		if c.values > carryMax ||
 			max(high-c.low*base, (c.low+allowed-1)*base-low) >= int64(gadget.Field.Modulus()) {
-			panic("integer: a relation with such weights could not be told from one modulo p")
+			panic("integer: with these weights, the relation could hold modulo p without holding over the integers")
 		}
 		out[i] = c
 		low, high = c.low, c.low+c.values-1

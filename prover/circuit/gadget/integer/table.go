@@ -118,7 +118,7 @@ func (r *Recorder) Rows() int { return len(r.rows) }
 // trace of Range8 comes after it.
 func (r *Recorder) Trace(logHeight int, bytes *gadget.Bytes) (matrix.Matrix, error) {
 	if len(r.rows) > 1<<logHeight {
-		return matrix.Matrix{}, fmt.Errorf("limbs: %d questions do not fit 2^%d rows; use a larger variant", len(r.rows), logHeight)
+		return matrix.Matrix{}, fmt.Errorf("limbs: %d range checks do not fit 2^%d rows; use a larger variant", len(r.rows), logHeight)
 	}
 	m := matrix.GetZero(1<<logHeight, tableWidth)
 	for i := range m.Height() {

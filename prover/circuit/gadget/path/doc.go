@@ -1,20 +1,20 @@
-// Package path proves paths in Merkle trees: that a leaf stands at its place under a
-// root, and that one root becomes another by replacing one leaf.
+// Package path proves Merkle paths in a circuit. It can prove that a leaf is at a given position
+// under a root, and that replacing one leaf changes one root into another.
 //
-// A circuit takes Table, or UpdateTable, which answers both questions; its own tables use
-// Ask and AskUpdate. Traces are made by a Recorder, or an UpdateRecorder: first every
-// table asks, then Trace writes the table and asks gadget's Permutations for its nodes,
-// then these make their own trace.
+// A circuit includes Table, or UpdateTable, which proves both kinds of statement. The circuit's own
+// tables call Ask and AskUpdate. A Recorder or an UpdateRecorder generates the trace. First, every
+// table records its requests. Then Trace writes the path table and requests its nodes from
+// gadget.Permutations. Finally, Permutations generates its own trace.
 //
-// The trees are those of prover/chain/tree. gadget.Node has no feed-forward: by inverting the
-// permutation anyone finds children for any digest, and so nodes without number that have a
-// path to a given root. What makes Node safe here:
+// The trees are those of prover/chain/tree. gadget.Node has no feed-forward. By inverting the
+// permutation, anyone can find children for any digest, and therefore any number of nodes that have
+// a path to a given root. Node is safe here for two reasons:
 //
-//   - the opened leaf is a gadget.Hash that the same circuit proves. So one of those nodes
-//     must be the Hash of some message: a collision between two lists, which takes as many
-//     steps as one of Hash itself, 2^123;
-//   - the depth is fixed by whoever asks. So no node passes for a leaf because its path is
-//     shorter, and none below a leaf because it is longer.
+//   - The opened leaf is a gadget.Hash that the same circuit proves. One of the attacker's nodes
+//     must therefore be the Hash of some message. That is a collision between two lists, which
+//     takes 2^123 steps, like a collision of Hash itself.
+//   - The requesting table fixes the depth. An attacker therefore cannot present an inner node as a
+//     leaf with a shorter path, or a node below a leaf with a longer path.
 //
-// Recorders belong to one goroutine; none is started here.
+// Recorders are not safe for concurrent use. The package starts no goroutines.
 package path

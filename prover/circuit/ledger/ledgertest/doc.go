@@ -1,8 +1,8 @@
-// Package ledgertest tries to prove what the circuits of transaction and state must never
-// prove. Each case is a whole set of traces that a competent liar would make: he owns every
-// key, signs what he likes, keeps a tree of accounts in which his lies are recorded, and
-// computes everything that follows.
+// Package ledgertest contains negative test cases for the transaction and state circuits. Each case
+// is a complete set of traces for a false statement, as a competent attacker would make it. The
+// attacker owns every key, can sign anything, keeps an account tree that contains the false values,
+// and recomputes everything that depends on them.
 //
-// Called by tests only: its own, which ask that the constraint check catch every case, and
-// those that try the circuits of all families. No goroutines.
+// Only tests use this package. Its own tests require the constraint check to catch each case. The
+// tests that cover all families also use it. It starts no goroutines.
 package ledgertest

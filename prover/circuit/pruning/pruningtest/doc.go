@@ -1,8 +1,8 @@
-// Package pruningtest tries to prove what the pruning circuit must never prove. Each case
-// is a whole set of traces that a competent liar would make: everything is recomputed
-// from the lie on, so that as little as possible is inconsistent.
+// Package pruningtest contains negative test cases for the pruning circuit. Each case is a complete
+// set of traces for a false statement, as a competent attacker would make it. Everything that
+// depends on the false value is recomputed, so that as little as possible is inconsistent.
 //
-// Called by tests only: those of package pruning, which ask that the constraint check
-// catch every case, and those that force a prover to prove it all the same and ask that
-// the verifier refuse. No goroutines.
+// Only tests use this package. The tests of package pruning require the constraint check to catch
+// each case. Other tests force the prover to prove each case anyway, and require the verifier to
+// reject the proof. The package starts no goroutines.
 package pruningtest

@@ -1,7 +1,9 @@
-// Package uptimetest tries to prove what the uptime circuit must never prove. Each case is
-// a whole set of traces that a competent liar would make: everything is recomputed and
-// signed anew from the lie on, so that as little as possible is inconsistent.
+// Package uptimetest contains negative test cases for the uptime circuit. Each case is a complete
+// set of traces for a false statement, as a competent attacker would make it. Everything that
+// depends on the false value is recomputed and signed again, so that as little as possible is
+// inconsistent.
 //
-// Called by tests only: those beside it, which ask that the constraint check catch every
-// case where it says, and those that try all families in the same ways. No goroutines.
+// Only tests use this package. Its own tests require the constraint check to catch each case at the
+// place that the case names. The tests that cover all families also use it. It starts no
+// goroutines.
 package uptimetest

@@ -1,8 +1,8 @@
-// Command gen writes the vector kernels of package field: for each instruction set one
-// file of base-field vectors, one of sums over rows and one of extension vectors.
+// Command gen generates the vector kernels of package field. For each instruction set, it writes
+// one file for base-field vectors, one for sums over rows and one for extension-field vectors.
 //
-// The kernels serve both primes: p and p^-1 mod 2^32 are arguments. Register use is
-// stated at each kernel; everything that a kernel may overwrite is its own.
+// The kernels work for both primes, because p and p^-1 mod 2^32 are arguments. The comment on each
+// kernel states which registers it uses. A kernel overwrites only what it owns.
 package main
 
 import (

@@ -18,7 +18,7 @@ var compiled embed.FS
 func ptx(name, text string) (string, error) {
 	b, err := compiled.ReadFile("ptx/" + name + ".ptx")
 	if err == nil && !strings.HasPrefix(string(b), source.Stamp(text)) {
-		err = fmt.Errorf("%s.ptx is of another source: run 'make generate'", name)
+		err = fmt.Errorf("%s.ptx was generated from different source code; run 'make generate'", name)
 	}
 	return string(b), err
 }
@@ -37,7 +37,7 @@ func List() (list []driver.Info, err error) {
 		s = cmp.Or(s, cu.name(&name[0], int32(len(name)), d), cu.memory(&bytes, d), cu.attribute(&ecc, attributeECC, d))
 		list = append(list, driver.Info{Model: driver.Text(name[:]), MemoryBytes: bytes, ECC: ecc != 0, NVIDIA: true})
 	}
-	return list, s.err("asking about a device")
+	return list, s.err("querying a device")
 }
 
 type session struct {
@@ -51,7 +51,7 @@ func Open(index int) (driver.Driver, error) {
 	if err := cu.device(&d.device, int32(index)).err("finding the device"); err != nil {
 		return nil, err
 	}
-	return d, cu.retain(&d.context, d.device).err("making a context")
+	return d, cu.retain(&d.context, d.device).err("creating a context")
 }
 
 // do calls the library in the session's context, which is a property of the thread.

@@ -1,7 +1,7 @@
-// Package cuda is the driver for NVIDIA's cards from Turing (sm_75) on. It needs their driver's library
-// and no toolkit: the kernels are embedded as PTX.
+// Package cuda is the driver for NVIDIA GPUs, from Turing (sm_75) onwards. It needs the NVIDIA
+// driver library but no CUDA toolkit, because the kernels are embedded as PTX.
 //
-// Called by prover/gpu. No goroutines; the library has threads.
+// Package prover/gpu uses it. It starts no goroutines, but the driver library has its own threads.
 package cuda
 
 //go:generate go run ./internal/gen

@@ -1,5 +1,6 @@
-// Package driver is what prover/gpu needs of OpenCL and of CUDA, and the loading of their libraries
-// without cgo. That makes a program need glibc's loader; the build tag nogpu leaves it out.
+// Package driver defines the interface through which prover/gpu uses OpenCL and CUDA, and loads
+// their libraries without cgo. A program that includes this loading code needs glibc's dynamic
+// loader. The build tag nogpu leaves the code out.
 //
-// No goroutines. A Driver belongs to one at a time.
+// The package starts no goroutines. A Driver is not safe for concurrent use.
 package driver

@@ -9,5 +9,5 @@ const Dynamic = false
 
 // Bind fails.
 func Bind(library string, _ map[string]any) error {
-	return fmt.Errorf("a nogpu build can't load %s", library)
+	return fmt.Errorf("a nogpu build cannot load %s", library)
 }

@@ -1,4 +1,6 @@
-// Package opencl is the driver for OpenCL 1.2: the vendor's compiler gets the kernels' text.
+// Package opencl is the driver for OpenCL 1.2. It passes the source code of the kernels to the
+// vendor's compiler.
 //
-// Called by prover/gpu. No goroutines; the library may have threads.
+// Package prover/gpu uses it. It starts no goroutines, but the OpenCL library may have its own
+// threads.
 package opencl

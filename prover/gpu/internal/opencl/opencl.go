@@ -32,7 +32,7 @@ func List() (list []driver.Info, err error) {
 	}
 	for _, id := range devices() {
 		ask := func(what uint32, room int, value pointer) {
-			err = cmp.Or(err, cl.deviceInfo(id, what, room, value, nil).err("asking about a device"))
+			err = cmp.Or(err, cl.deviceInfo(id, what, room, value, nil).err("querying a device"))
 		}
 		number := func(what uint32) (v int64) {
 			ask(what, 8, pointer(&v))
@@ -58,11 +58,11 @@ func Open(index int) (driver.Driver, error) {
 	d := &session{device: devices()[index]}
 	var s status
 	if d.context = cl.context(nil, 1, &d.device, nil, nil, &s); s != 0 {
-		return nil, s.err("making a context")
+		return nil, s.err("creating a context")
 	}
 	if d.queue = cl.queue(d.context, d.device, 0, &s); s != 0 {
 		cl.releaseContext(d.context)
-		return nil, s.err("making a queue")
+		return nil, s.err("creating a command queue")
 	}
 	return d, nil
 }

@@ -1,8 +1,9 @@
-// Package source has the kernels for GPUs, in a subset of OpenCL C 1.2, and puts the prover's own
-// constants before them.
+// Package source contains the source code of the GPU kernels, in a subset of OpenCL C 1.2, and
+// prepends the prover's constants to it.
 //
-// Items of a kernel share nothing: there is no local memory and no barrier, and the one atomic operation
-// is a minimum. So no result depends on the order in which they run. Arguments are buffers and 32-bit words.
+// The work items of a kernel are independent: there is no local memory and no barrier, and the only
+// atomic operation is a minimum. No result therefore depends on the order in which the items run.
+// Kernel arguments are buffers and 32-bit words.
 //
-// Called by prover/gpu and by the generator of PTX. No goroutines.
+// Package prover/gpu and the PTX generator use this package. It starts no goroutines.
 package source

@@ -1,11 +1,11 @@
-// Package op is the instruction set of packet's interpreters: what its compiler, its
-// portable interpreter and the generator of the others agree on.
+// Package op defines the instruction set of the interpreters in package packet. The compiler, the
+// portable interpreter and the generator of the assembly interpreters all use it.
 //
-// An instruction is four 32-bit words: the operation with its flags, the destination, two
-// operands. Operands and destinations are offsets of registers; a register holds one value
-// for every row of a packet. The result of every operation but Load also stays in the
-// accumulator, where the next one may find an operand, so that a value with one reader
-// need not go through memory.
+// An instruction has four 32-bit words: the operation with its flags, the destination and two
+// operands. Operands and destinations are register offsets. A register holds one value for each row
+// of a packet. Every operation except Load also leaves its result in the accumulator. The next
+// operation can use the accumulator as an operand, so a value that is read only once does not have
+// to go through memory.
 //
-// Data only, no goroutines.
+// The package contains only data and starts no goroutines.
 package op

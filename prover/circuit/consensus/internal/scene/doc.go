@@ -1,5 +1,5 @@
-// Package scene makes validators with their secrets and lets them vote.
+// Package scene generates sample validators with their secret keys, and signs their votes.
 //
-// Called by package consensus, for its samples, and by consensustest, whose liars sign as
-// well. Values are immutable. No goroutines.
+// Package consensus uses it for sample witnesses, and consensustest uses it to sign negative test
+// cases. Values are immutable, and the package starts no goroutines.
 package scene

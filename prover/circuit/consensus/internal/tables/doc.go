@@ -1,14 +1,14 @@
-// Package tables is the arithmetisation of the consensus family: its own table vote (one
-// row for each validator of the set, and all public values), the circuit that joins it to
-// the shared tables, and the traces. docs/circuits/consensus.md argues why the circuit
-// proves what the family states; a § beside a constraint names the sentence there that it
+// Package tables contains the constraints and the trace generation of the consensus family. The
+// family's own table, vote, has one row for each validator of the set and holds all public values.
+// The circuit connects this table to the shared tables. docs/circuits/consensus.md explains why the
+// circuit is sound. A § next to a constraint names the sentence of that page that the constraint
 // enforces.
 //
-// Traces are made in three steps, so that tests can lie at each: Fill says what each row of
-// vote is, Bind draws the conclusions (sums, digests, public values), Render writes the
-// tables. Nothing here refuses a lie: the circuit does. Package consensus checks a witness
-// before it comes here.
+// Traces are generated in three steps, so that tests can insert false values at each step. Fill
+// sets the content of each row of vote. Bind computes the derived values (sums, digests and public
+// values). Render writes the tables. These steps do not reject false values, because that is the
+// task of the circuit. Package consensus checks a witness before it calls this package.
 //
-// Called by package consensus and by consensustest, which makes the lies. A Sheet belongs
-// to one goroutine; none is started here.
+// Package consensus and the negative test cases in consensustest use this package. A Sheet, which
+// is the trace builder, is not safe for concurrent use. The package starts no goroutines.
 package tables

@@ -1,12 +1,13 @@
-// Package tables is the arithmetisation of the two ledger families: their own table access,
-// the circuit that joins it to the shared tables, and the traces. docs/circuits/state.md
-// argues why the circuit proves what the families state; a § beside a constraint names the
-// sentence there, or in transaction.md, that it enforces.
+// Package tables contains the constraints and the trace generation of the two ledger families. The
+// families' own table is named access, and the circuit connects it to the shared tables.
+// docs/circuits/state.md explains why the circuit is sound. A § next to a constraint names the
+// sentence of that page, or of transaction.md, that the constraint enforces.
 //
-// Traces are made in three steps, so that tests can lie at each: Fill says what each row of
-// access is, Conclude gives the public values, Render writes the tables. Nothing here
-// refuses a lie: the circuit does. Package ledger checks a witness before it comes here.
+// Traces are generated in three steps, so that tests can insert false values at each step. Fill
+// sets the content of each row of access. Conclude computes the public values. Render writes the
+// tables. These steps do not reject false values, because that is the task of the circuit. Package
+// ledger checks a witness before it calls this package.
 //
-// Called by package ledger and by ledgertest, which makes the lies. A Sheet belongs to one
-// goroutine; none is started here.
+// Package ledger and the negative test cases in ledgertest use this package. A Sheet, which is the
+// trace builder, is not safe for concurrent use. The package starts no goroutines.
 package tables

@@ -1,14 +1,14 @@
-// Package tables is the arithmetisation of the pruning family: its own two tables, chain
-// (one row for each header, and all public values) and slot (one row for each place of a
-// block), the circuit that joins them to the shared tables, and the traces.
-// docs/circuits/pruning.md argues why the circuit proves what the family states; a § beside
-// a constraint names the sentence there that it enforces.
+// Package tables contains the constraints and the trace generation of the pruning family. The
+// family has two tables of its own. The table chain has one row for each header and holds all
+// public values. The table slot has one row for each transaction position in a block. The circuit
+// connects them to the shared tables. docs/circuits/pruning.md explains why the circuit is sound. A
+// § next to a constraint names the sentence of that page that the constraint enforces.
 //
-// Traces are made in three steps, so that tests can lie at each: Fill says what each slot
-// is, Bind draws the conclusions (roots, headers, digests, public values), Render writes
-// the tables. Nothing here refuses a lie: the circuit does. Package pruning checks a
-// witness before it comes here.
+// Traces are generated in three steps, so that tests can insert false values at each step. Fill
+// sets the content of each slot. Bind computes the derived values (roots, headers, digests and
+// public values). Render writes the tables. These steps do not reject false values, because that is
+// the task of the circuit. Package pruning checks a witness before it calls this package.
 //
-// Called by package pruning and by pruningtest, which makes the lies. A Sheet belongs to
-// one goroutine; none is started here.
+// Package pruning and the negative test cases in pruningtest use this package. A Sheet, which is
+// the trace builder, is not safe for concurrent use. The package starts no goroutines.
 package tables

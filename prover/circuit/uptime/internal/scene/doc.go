@@ -1,10 +1,10 @@
-// Package scene makes the part of a chain that a witness of the uptime family is about:
-// headers, validators with their keys, records, and heartbeats signed by them. Samples are
-// such scenes; tests change one and sign it anew.
+// Package scene generates the chain data that an uptime witness refers to: headers, validators with
+// their keys, records, and signed heartbeats. Sample witnesses are built from a Scene. Tests modify
+// a Scene and sign it again.
 //
-// Headers lie in neighbouring slots however far apart in time they are, so that a key
-// needs few genuine leaves and is made quickly.
+// Headers are in consecutive slots, regardless of the time between them. A key then needs only a
+// few real leaves, and is quick to generate.
 //
-// Called by package uptime and by uptimetest. A Scene belongs to one goroutine; none is
-// started here.
+// The packages uptime and uptimetest use this package. A Scene is not safe for concurrent use. The
+// package starts no goroutines.
 package scene

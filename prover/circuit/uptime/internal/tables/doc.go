@@ -1,14 +1,15 @@
-// Package tables is the arithmetisation of the uptime family: its own table, beat (one row
-// for where a window starts and for each heartbeat, and all public values), the circuit
-// that joins it to the shared tables, and the traces. docs/circuits/uptime.md argues why
-// the circuit proves what the family states; a § beside a constraint names the sentence
-// there that it enforces.
+// Package tables contains the constraints and the trace generation of the uptime family. The
+// family's own table, beat, has one row for the start of each window and one row for each
+// heartbeat, and holds all public values. The circuit connects this table to the shared tables.
+// docs/circuits/uptime.md explains why the circuit is sound. A § next to a constraint names the
+// sentence of that page that the constraint enforces.
 //
-// Traces are made in steps, so that tests can lie at each: Fill says what each row is,
-// Settle sets the digits by which numbers are in range, Bind draws the conclusions
-// (digests, roots, public values), Render writes the tables. Nothing here refuses a lie:
-// the circuit does. Package uptime checks a witness before it comes here.
+// Traces are generated in four steps, so that tests can insert false values at each step. Fill sets
+// the content of each row. Settle sets the digits for the range checks. Bind computes the derived
+// values (digests, roots and public values). Render writes the tables. These steps do not reject
+// false values, because that is the task of the circuit. Package uptime checks a witness before it
+// calls this package.
 //
-// Called by package uptime and by uptimetest, which makes the lies. A Sheet belongs to one
-// goroutine; none is started here.
+// Package uptime and the negative test cases in uptimetest use this package. A Sheet, which is the
+// trace builder, is not safe for concurrent use. The package starts no goroutines.
 package tables

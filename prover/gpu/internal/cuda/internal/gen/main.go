@@ -1,4 +1,4 @@
-// Gen compiles the kernels to PTX. Another version of clang would give other text.
+// Command gen compiles the GPU kernels to PTX. Its output depends on the version of clang.
 package main
 
 import (
