@@ -1,6 +1,6 @@
-// Command requirements writes docs/requirements.md: what the runbook promises an operator, row
-// by row, with the test that shows it and that test's own words. 'make generate' runs it; its
-// test fails if a row names a test that is not there, or says nothing.
+// Command requirements writes docs/requirements.md, which lists each requirement of the product
+// with the tests that check it. 'make generate' runs the command. Its test fails if a requirement
+// has no test, or names a test that does not exist.
 package main
 
 //go:generate go run . ../../../docs/requirements.md

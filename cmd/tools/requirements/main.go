@@ -3,11 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -26,91 +24,69 @@ func main() {
 	}
 }
 
-// page is the document; root is where the module lies.
+const introduction = `# Requirements
+
+This page lists what the product guarantees to operators, and the checks that test each guarantee.
+A check is a Go test (its folder, a dot and its name), a script or a make target.
+[Testing](testing.md) explains how to run them, and the [glossary](glossary.md) defines the terms.
+
+Do not edit this page: ` + "`make generate` writes it from `cmd/tools/requirements`.\n"
+
+// page returns the text of the page. The argument is the root folder of the module.
 func page(root string) (string, error) {
 	var b strings.Builder
 	var wrong []error
-	b.WriteString("# What the runbook promises\n\n" +
-		"Each promise with the test that shows it, and what that test says of itself.\n" +
-		"`make generate` writes this page from `cmd/tools/requirements`.\n")
+	b.WriteString(introduction)
 	for _, p := range parts {
-		fmt.Fprintf(&b, "\n## %s\n\n| | promise | shown by |\n|---|---|---|\n", p.title)
+		fmt.Fprintf(&b, "\n## %s\n\n| number | requirement | checked by |\n|---|---|---|\n", p.title)
 		for _, r := range p.rows {
 			var shown []string
-			for _, s := range r.shown {
-				words, err := evidence(root, s)
-				if err != nil {
+			for _, check := range r.shown {
+				if err := find(root, check); err != nil {
 					wrong = append(wrong, fmt.Errorf("row %d: %w", r.number, err))
 				}
-				shown = append(shown, words)
+				shown = append(shown, "`"+check+"`")
 			}
 			if r.notYet != "" {
-				shown = append(shown, "not kept: "+r.notYet)
+				shown = append(shown, "Not met: "+r.notYet+".")
 			}
 			if len(shown) == 0 {
-				wrong = append(wrong, fmt.Errorf("row %d: nothing shows it", r.number))
+				wrong = append(wrong, fmt.Errorf("row %d has no check", r.number))
 			}
-			fmt.Fprintf(&b, "| %d | %s | %s |\n", r.number, r.promise, strings.Join(shown, "<br>"))
+			fmt.Fprintf(&b, "| %d | %s. | %s |\n", r.number, r.promise, strings.Join(shown, "<br>"))
 		}
 	}
 	return b.String(), errors.Join(wrong...)
 }
 
-// evidence describes a test, a script or a gate, in its own words.
-func evidence(root, what string) (string, error) {
-	if target, ok := strings.CutPrefix(what, "make "); ok {
-		b, err := os.ReadFile(filepath.Join(root, "Makefile"))
-		if err != nil {
-			return "", err
-		}
-		for line := range strings.Lines(string(b)) {
-			if words, ok := strings.CutPrefix(line, target+":"); ok {
-				_, help, _ := strings.Cut(words, "## ")
-				return "`" + what + "`: " + strings.TrimSpace(help), nil
-			}
-		}
-		return "", fmt.Errorf("there is no target %s", target)
+var testName = regexp.MustCompile(`^(.*)\.((?:Test|Fuzz)\w*)$`)
+
+// find returns an error if a make target, a test or a script does not exist.
+func find(root, check string) error {
+	if target, ok := strings.CutPrefix(check, "make "); ok {
+		return findLine(filepath.Join(root, "Makefile"), target+":")
 	}
-	dir, name, isTest := strings.Cut(what, ".Test")
-	if !isTest {
-		dir, name, isTest = strings.Cut(what, ".Fuzz")
-		name = "Fuzz" + name
-	} else {
-		name = "Test" + name
+	if m := testName.FindStringSubmatch(check); m != nil {
+		return findLine(filepath.Join(root, m[1], "*_test.go"), "func "+m[2]+"(")
 	}
-	if !isTest {
-		if _, err := os.Stat(filepath.Join(root, what)); err != nil {
-			return "", err
-		}
-		return "`" + what + "`", nil
-	}
-	doc, err := docOf(filepath.Join(root, dir), name)
-	if err != nil {
-		return "", err
-	}
-	return strings.TrimSuffix("`"+dir+"."+name+"`: "+doc, ": "), nil
+	_, err := os.Stat(filepath.Join(root, check))
+	return err
 }
 
-// docOf is the first sentence about a test function in a folder.
-func docOf(dir, name string) (string, error) {
-	files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
+// findLine returns an error unless a file that matches the pattern has a line with the prefix.
+func findLine(pattern, prefix string) error {
+	files, err := filepath.Glob(pattern)
 	if err != nil {
-		return "", err
+		return err
 	}
 	for _, file := range files {
-		f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
+		text, err := os.ReadFile(file)
 		if err != nil {
-			return "", err
+			return err
 		}
-		for _, d := range f.Decls {
-			if fn, ok := d.(*ast.FuncDecl); ok && fn.Name.Name == name {
-				text := strings.Join(strings.Fields(fn.Doc.Text()), " ")
-				if i := strings.Index(text, ". "); i > 0 {
-					text = text[:i+1]
-				}
-				return strings.ReplaceAll(text, "|", `\|`), nil
-			}
+		if strings.Contains("\n"+string(text), "\n"+prefix) {
+			return nil
 		}
 	}
-	return "", fmt.Errorf("there is no %s in %s", name, dir)
+	return fmt.Errorf("no line of %s begins with %q", pattern, prefix)
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Every promise from 1 to 86 is there once, shown by a test that exists; only the promise
-// of proofs of proofs may say "not kept".
+// Each requirement from 1 to 86 is listed once, with a check that exists. Only the requirement
+// of identity proofs and recursive proofs may be marked as not met.
 func TestEveryRowIsShown(t *testing.T) {
 	if _, err := page(filepath.Join("..", "..", "..")); err != nil {
 		t.Error(err)
@@ -25,5 +25,13 @@ func TestEveryRowIsShown(t *testing.T) {
 	}
 	if next != 87 {
 		t.Errorf("the last row is %d", next-1)
+	}
+}
+
+func TestMissingChecksAreFound(t *testing.T) {
+	for _, check := range []string{"make gate-none", "cluster/local.TestNone", "prover/verifier.FuzzNone", "scripts/none.sh"} {
+		if find(filepath.Join("..", "..", ".."), check) == nil {
+			t.Errorf("%s does not exist, but it is accepted", check)
+		}
 	}
 }
