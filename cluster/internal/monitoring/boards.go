@@ -63,8 +63,8 @@ func consensusBoard() Board {
 		File: "consensus_proof_validation", Title: "RPP: proofs", Proof: true,
 		Description: "Proving time, verification time and proof size for a family, and the proofs that failed or were rejected.",
 		Panels: []Panel{
-			{Title: "Prove, p95", Figure: true, Unit: "ms", Limit: 5500, Queries: line(quantile("0.95", prove, chosen, interval), "")},
-			{Title: "Verify, p95", Figure: true, Unit: "ms", Limit: 3200, Queries: line(quantile("0.95", verify, chosen, interval), "")},
+			{Title: "Proving time, p95", Figure: true, Unit: "ms", Limit: 5500, Queries: line(quantile("0.95", prove, chosen, interval), "")},
+			{Title: "Verification time, p95", Figure: true, Unit: "ms", Limit: 3200, Queries: line(quantile("0.95", verify, chosen, interval), "")},
 			{Title: "Proof size, p95", Description: "Estimated from a histogram, to within 13 % between 64 KiB and 1 MiB.", Figure: true, Unit: "bytes", Limit: 512 << 10, Queries: line(quantile("0.95", "rpp_runtime_proof_generation_proof_bytes", chosen, interval), "")},
 			{Title: "Tampered proofs accepted", Figure: true, Unit: "short", Limit: 1, Queries: line("sum(rpp_runtime_proof_generation_tamper_unexpected_total)", "")},
 			{Title: "Proving time", Unit: "ms", Limit: 5500, Queries: percentiles(prove)},
@@ -115,11 +115,11 @@ func clusterBoard() Board {
 				{"rpp_cluster_disk_free_bytes", "{{instance}}"}, {"max(rpp_cluster_disk_reserve_bytes)", "reserve"}}},
 			{Title: "Stored artifacts", Unit: "bytes", Queries: line("rpp_cluster_artifact_bytes", "{{instance}}")},
 			{Title: "Time until certificates expire", Unit: "s", Queries: line("min by (certificate) (rpp_cluster_certificate_end_seconds - time())", "{{certificate}}")},
-			{Title: "Processors", Unit: "short", Description: "Cores in use.", Queries: line(rate("rpp_cluster_cpu_seconds_total", "", "role"), "{{role}}")},
+			{Title: "CPU use", Unit: "short", Description: "Cores in use.", Queries: line(rate("rpp_cluster_cpu_seconds_total", "", "role"), "{{role}}")},
 			{Title: "Device crashes", Unit: "short", Queries: line("sum by (reason) (rpp_cluster_device_crashes_total)", "{{reason}}")},
 			{Title: "Voter receipts", Unit: "ops", Description: "The voters' answers when the leader asks whether a proof may be released.",
 				Queries: line(rate("rpp_cluster_receipts_total", "", "outcome"), "{{outcome}}")},
-			{Title: "Requests", Unit: "reqps", Queries: line(rate("rpp_api_requests_total", "", "code"), "{{code}}")},
+			{Title: "API requests", Unit: "reqps", Queries: line(rate("rpp_api_requests_total", "", "code"), "{{code}}")},
 		},
 	}
 }
