@@ -26,7 +26,7 @@ step() { # arguments: time limit in seconds, name, command
   if ! command -v "$3" > /dev/null; then
     echo "== $2: skipped, because $3 is not installed"
     skipped+=("$2")
-  elif timeout "$1" "${@:3}" > "$log" 2>&1 && ! grep -q 'processor has taken over' "$log"; then
+  elif timeout "$1" "${@:3}" > "$log" 2>&1 && ! grep -qE 'continued on the CPU|a GPU has failed' "$log"; then
     echo "== $2: ok"
     grep -E '^gpu |"(prove_ms|fallbacks)"' "$log" || tail -n 8 "$log"
   else

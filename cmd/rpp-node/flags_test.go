@@ -74,7 +74,7 @@ func TestEveryNumberIsDecimal(t *testing.T) {
 					t.Errorf("%s %s: 010 is %v, %v, want 10", leaf.Path(), v.Name, got, err)
 				}
 				for _, text := range []string{"0x10", "0o17", "0b1", "1_000", "1e3", "ten", "1.5", "99999999999999999999"} {
-					if got, err := set(text); err == nil || !strings.Contains(err.Error(), "want ") {
+					if got, err := set(text); err == nil || !strings.Contains(err.Error(), "expected only decimal digits") && !strings.Contains(err.Error(), "the maximum is ") {
 						t.Errorf("%s %s: %q is taken for %v, %v", leaf.Path(), v.Name, text, got, err)
 					}
 				}
@@ -144,7 +144,7 @@ func TestTokenLifetime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Cluster.Token.Create.Run(nil); err == nil || err.Error() != "--ttl: 169h, want 24h at most" {
+	if err := c.Cluster.Token.Create.Run(nil); err == nil || err.Error() != "--ttl: 169h is too long; the maximum is 24h" {
 		t.Errorf("%v", err)
 	}
 	_, ctx, err := parsed(t, "cluster", "token", "create", "auditor", "--ttl", output.Duration(api.TokenLifetimeMax))
@@ -152,7 +152,7 @@ func TestTokenLifetime(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range ctx.Flags() {
-		if f.Name == "ttl" && !strings.Contains(f.Help, output.Duration(api.TokenLifetimeMax)+" at most") {
+		if f.Name == "ttl" && !strings.Contains(f.Help, "at most "+output.Duration(api.TokenLifetimeMax)) {
 			t.Errorf("--ttl: %s", f.Help)
 		}
 	}

@@ -87,7 +87,7 @@ rpp-node validator proofs submit --family pruning --witness two.json --idempoten
 	_, after, _ := strings.Cut(out, "==== all voters are gone")
 	for _, want := range []string{ // workers get the new gossip key by themselves
 		`(?m)^recovered cluster prod, chain 7, as of .*: 2 jobs, 1 proofs$`,
-		`(?m)^removed for good, with their disks: a, b, c$`,
+		`(?m)^voters removed permanently: a, b, c$`,
 		`(?m)^[0-9a-f]{64} +pruning +witness +acme +two$`,
 		`(?m)^[0-9a-f]{64} +pruning +failed `,
 		`(?m)^[0-9a-f]{64} +pruning +released `,

@@ -18,20 +18,20 @@ import (
 
 // ClusterCmd operates a cluster.
 type ClusterCmd struct {
-	Status     clusterStatusCmd     `cmd:"" help:"Show members, devices, queue, decisions and keys."`
-	Members    clusterMembersCmd    `cmd:"" help:"List nodes."`
+	Status     clusterStatusCmd     `cmd:"" help:"Show the cluster's health, members, devices, job queue, scheduling decisions and keys."`
+	Members    clusterMembersCmd    `cmd:"" help:"List the nodes of the cluster, with their role and health."`
 	Token      tokenCmd             `cmd:"" help:"Create, list and revoke join tokens."`
-	Drain      clusterDrainCmd      `cmd:"" help:"Give a node no more work."`
-	Remove     clusterRemoveCmd     `cmd:"" help:"Take a node out for good: its certificate is revoked."`
-	Transfer   clusterTransferCmd   `cmd:"" help:"Make another voter the leader."`
-	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"End an upgrade: use what every voter can read."`
-	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Refuse superseded circuit versions."`
-	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Have the node that is asked snapshot its state."`
-	Backup     backup.Cmd           `cmd:"" help:"Write the replicated state to a file."`
-	Restore    backup.RestoreCmd    `cmd:"" help:"Replace the replicated state by a backup."`
-	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that gossip is encrypted with."`
-	Quarantine quarantineCmd        `cmd:"" help:"List, add to and lift quarantine."`
-	Control    controlCmd           `cmd:"" name:"dual-control" help:"Have dangerous acts need two people; approve them."`
+	Drain      clusterDrainCmd      `cmd:"" help:"Stop giving new work to a node."`
+	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently, and revoke its certificate."`
+	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
+	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
+	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
+	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
+	Backup     backup.Cmd           `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
+	Restore    backup.RestoreCmd    `cmd:"" help:"Replace the cluster's replicated state with a backup."`
+	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that encrypts gossip, the membership messages between nodes."`
+	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`
+	Control    controlCmd           `cmd:"" name:"dual-control" help:"Require two users to approve dangerous commands, and approve or reject requests."`
 }
 
 type clusterMembersCmd struct{ remote.Flags }
@@ -55,12 +55,14 @@ func (c *clusterMembersCmd) Run(e *cli.Env) error {
 
 type clusterDrainCmd struct {
 	remote.Flags
-	Node string `arg:"" help:"Name or identifier of the node."`
-	Undo bool   `help:"Give it work again."`
+	Node string `arg:"" help:"Name or ID of the node, as shown by 'cluster members'."`
+	Undo bool   `help:"End the drain, so that the node gets work again."`
 }
 
 func (c *clusterDrainCmd) Help() string {
-	return "Examples:\n  rpp-node cluster drain worker-1 --data a\n  rpp-node cluster drain worker-1 --undo --data a"
+	return "A drained node finishes the jobs that it is running and gets no new work. Jobs that wait for it move to " +
+		"other devices. Use this command before you stop a worker for maintenance.\n\nExamples:\n  rpp-node " +
+		"cluster drain worker-1 --data a\n  rpp-node cluster drain worker-1 --undo --data a"
 }
 
 func (c *clusterDrainCmd) Run(e *cli.Env) error {
@@ -72,20 +74,21 @@ func (c *clusterDrainCmd) Run(e *cli.Env) error {
 		if c.Undo {
 			return c.Show(e, resp.Msg, "%s gets work again", c.Node)
 		}
-		return c.Show(e, resp.Msg, "%s gets no more work; %d jobs run there, %d are moved", c.Node, resp.Msg.Running, resp.Msg.Moved)
+		return c.Show(e, resp.Msg, "%s gets no more work; %d jobs are still running there, and %d jobs were moved", c.Node, resp.Msg.Running, resp.Msg.Moved)
 	})
 }
 
 type clusterRemoveCmd struct {
 	remote.Flags
-	Node string   `arg:"" help:"Name or identifier of the node or person. An identifier need not be a member's."`
-	More []string `arg:"" optional:"" help:"Further members to remove."`
+	Node string   `arg:"" help:"Name or ID of the node or user. You can also revoke an ID that is not in the member list."`
+	More []string `arg:"" optional:"" help:"Names or IDs of more members to remove."`
 }
 
 func (c *clusterRemoveCmd) Help() string {
-	return "A removed node comes back only with a new token and a fresh data directory. The unused tokens that a removed\n" +
-		"operator created are revoked, pool tokens included. With --json, one object is printed for each member.\n\n" +
-		"Examples:\n  rpp-node cluster remove voter-3 --data a\n  rpp-node cluster remove worker-1 worker-2 --data a"
+	return "A removed node can join again only with a new token and an empty data directory. Removing an operator " +
+		"also revokes the unused tokens that the operator created, including pool tokens. With --json, the command" +
+		" prints one object for each member.\n\nExamples:\n  rpp-node cluster remove voter-3 --data a\n  rpp-node " +
+		"cluster remove worker-1 worker-2 --data a"
 }
 
 func (c *clusterRemoveCmd) Run(e *cli.Env) error {
@@ -117,7 +120,7 @@ func revokedTokens(ids []string) string {
 
 type clusterTransferCmd struct {
 	remote.Flags
-	Node string `arg:"" optional:"" help:"Voter that is to lead; the most up to date one if none is named."`
+	Node string `arg:"" optional:"" help:"Name of the voter that should become the leader. Default: the voter whose log is most up to date."`
 }
 
 func (c *clusterTransferCmd) Help() string {
@@ -133,7 +136,7 @@ func (c *clusterTransferCmd) Run(e *cli.Env) error {
 		if resp.Msg.Leader, err = c.await(ctx, to); err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s leads", resp.Msg.Leader)
+		return c.Show(e, resp.Msg, "%s is now the leader", resp.Msg.Leader)
 	})
 }
 
@@ -151,7 +154,7 @@ func (c *clusterTransferCmd) await(ctx context.Context, to *node.Caller) (string
 		}
 		select {
 		case <-ctx.Done():
-			return "", fault.New(fault.CodeNoLeader, "leadership was handed over, but nobody says that it was taken: %w", ctx.Err())
+			return "", fault.New(fault.CodeNoLeader, "leadership was handed over, but no voter has confirmed that it is the new leader: %w", ctx.Err())
 		case <-time.After(leaderPause):
 		}
 	}
@@ -163,7 +166,9 @@ const leaderPause = 50 * time.Millisecond
 type clusterSnapshotCmd struct{ remote.Flags }
 
 func (c *clusterSnapshotCmd) Help() string {
-	return "Example:\n  rpp-node cluster snapshot --data a"
+	return "A snapshot is a copy of the replicated state that lets the node discard older entries of the Raft log. To" +
+		" keep a copy outside the cluster, use 'cluster backup' instead.\n\nExample:\n  rpp-node cluster snapshot " +
+		"--data a"
 }
 
 func (c *clusterSnapshotCmd) Run(e *cli.Env) error {
@@ -172,15 +177,16 @@ func (c *clusterSnapshotCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s has a snapshot up to index %d, %d bytes", resp.Msg.Node, resp.Msg.Index, resp.Msg.Bytes)
+		return c.Show(e, resp.Msg, "%s has a snapshot up to log index %d (%d bytes)", resp.Msg.Node, resp.Msg.Index, resp.Msg.Bytes)
 	})
 }
 
 type rotateGossipCmd struct{ remote.Flags }
 
 func (c *rotateGossipCmd) Help() string {
-	return "The new key is installed on every node, then used, then the old one is removed. A node that is down meanwhile\n" +
-		"gets it when it is back.\n\nExample:\n  rpp-node cluster rotate-gossip-key --data a"
+	return "The cluster installs the new key on every node, switches to it, and then removes the old key. A node that" +
+		" is down during the rotation gets the new key when it returns.\n\nExample:\n  rpp-node cluster " +
+		"rotate-gossip-key --data a"
 }
 
 func (c *rotateGossipCmd) Run(e *cli.Env) error {
@@ -195,9 +201,9 @@ func (c *rotateGossipCmd) Run(e *cli.Env) error {
 
 // quarantineCmd is about what was set aside.
 type quarantineCmd struct {
-	List quarantineListCmd `cmd:"" help:"List specs, devices, nodes and tenants that were set aside, and why."`
-	Add  quarantineAddCmd  `cmd:"" help:"Set a witness, a spec, a device or a worker aside."`
-	Lift quarantineLiftCmd `cmd:"" help:"Take one back."`
+	List quarantineListCmd `cmd:"" help:"List everything that is in quarantine, with the reason."`
+	Add  quarantineAddCmd  `cmd:"" help:"Quarantine a witness, a job specification (spec), a device or a worker."`
+	Lift quarantineLiftCmd `cmd:"" help:"Lift a quarantine, so that its subject can be used again."`
 }
 
 type quarantineListCmd struct{ remote.Flags }
@@ -225,9 +231,9 @@ func (c *quarantineListCmd) Run(e *cli.Env) error {
 
 type quarantineLiftCmd struct {
 	remote.Flags
-	Kind    string `arg:"" help:"witness, spec, device, node or tenant." enum:"witness,spec,device,node,tenant"`
-	Subject string `arg:"" help:"As 'quarantine list' shows it."`
-	Tenant  string `help:"Of a spec: whose."`
+	Kind    string `arg:"" help:"Kind of the quarantined subject: witness, spec, device, node or tenant." enum:"witness,spec,device,node,tenant"`
+	Subject string `arg:"" help:"The quarantined subject, as shown by 'cluster quarantine list'."`
+	Tenant  string `help:"Tenant (account) for which the spec is quarantined. Use it only with the kind spec."`
 }
 
 func (c *quarantineLiftCmd) Help() string {
@@ -240,6 +246,6 @@ func (c *quarantineLiftCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s %s is no longer set aside", c.Kind, strings.TrimSpace(c.Subject))
+		return c.Show(e, resp.Msg, "%s %s is no longer in quarantine", c.Kind, strings.TrimSpace(c.Subject))
 	})
 }

@@ -20,11 +20,11 @@ import (
 
 // controlCmd is dual control.
 type controlCmd struct {
-	Show    controlShowCmd    `cmd:"" help:"Show who approves, and what waits for them."`
-	On      controlOnCmd      `cmd:"" help:"Name the people of whom two must want a dangerous act."`
-	Off     controlOffCmd     `cmd:"" help:"Let every operator act alone."`
-	Approve controlApproveCmd `cmd:"" help:"Agree to a request."`
-	Reject  controlRejectCmd  `cmd:"" help:"Refuse a request, or take your own back."`
+	Show    controlShowCmd    `cmd:"" help:"Show the approvers and the open approval requests."`
+	On      controlOnCmd      `cmd:"" help:"Turn dual control on: dangerous commands then need the approval of two of the named users."`
+	Off     controlOffCmd     `cmd:"" help:"Turn dual control off: any operator can then run dangerous commands without approval."`
+	Approve controlApproveCmd `cmd:"" help:"Approve a request to run a dangerous command."`
+	Reject  controlRejectCmd  `cmd:"" help:"Reject a request, or withdraw your own request."`
 }
 
 type controlShowCmd struct{ remote.Flags }
@@ -45,7 +45,7 @@ func (c *controlShowCmd) Run(e *cli.Env) error {
 		}
 		fmt.Fprintf(e.Out, "%s\nyou are %s\n", formatPolicy(m.Approvers), m.Caller)
 		if others := slices.DeleteFunc(m.Candidates, func(name string) bool { return slices.Contains(m.Approvers, name) }); len(others) > 0 {
-			fmt.Fprintf(e.Out, "may be named: %s\n", strings.Join(others, ", "))
+			fmt.Fprintf(e.Out, "users who can be named as approvers: %s\n", strings.Join(others, ", "))
 		}
 		// No table: it would cut the very words that are to be approved.
 		for _, r := range m.Requests {
@@ -59,31 +59,33 @@ func formatPolicy(approvers []string) string {
 	if len(approvers) == 0 {
 		return "dual control is off"
 	}
-	return "dual control is on: two of " + strings.Join(approvers, ", ")
+	return "dual control is on: dangerous commands need the approval of two of " + strings.Join(approvers, ", ")
 }
 
 func formatRequest(r *rppv1.Approval) string {
-	state, consents := "waits", r.Consents
+	state, consents := "is waiting for approval", r.Consents
 	if r.Approved {
 		state = "is approved"
 	}
 	if r.Root {
-		consents = append(slices.Clone(consents), "the root")
+		consents = append(slices.Clone(consents), "the root CA")
 	}
-	return fmt.Sprintf("request %d %s: %q\n  for %s to do once, until %s\n  wanted by %s",
-		r.Id, state, r.Act, r.By, output.Timestamp(r.UntilMs), cmp.Or(strings.Join(consents, ", "), "no approver"))
+	return fmt.Sprintf("request %d %s: %q\n  %s may run it once after approval, until %s\n  approved by %s",
+		r.Id, state, r.Act, r.By, output.Timestamp(r.UntilMs), cmp.Or(strings.Join(consents, ", "), "no approver yet"))
 }
 
 type controlOnCmd struct {
 	remote.Flags
-	Approvers []string `arg:"" name:"approver" help:"Two to 16 operators or auditors, as 'dual-control show' names them."`
+	Approvers []string `arg:"" name:"approver" help:"Names of 2 to 16 operators or auditors who can approve requests, as shown by 'cluster dual-control show'."`
 }
 
 func (c *controlOnCmd) Help() string {
-	return "Dangerous are: rotating keys, restoring, finalising, lifting an incident or a quarantine, tokens for voters and operators, " +
-		"removing a voter, and changing this policy. Such a command opens a request; when it is approved, run the command again. " +
-		"Containment never waits.\n\n" +
-		"Example:\n  rpp-node cluster dual-control on operator-5c1e0a77d2b94f03 auditor-91b7e2c04a6d3f58 --data a"
+	return "These actions then need approval: rotating keys, restoring a backup, finalising an upgrade, lowering the " +
+		"minimum circuit version, lifting an incident or a quarantine, creating a token for a voter or an " +
+		"operator, removing a voter, and changing the dual-control policy. The first time you run such a command, " +
+		"it only opens an approval request. Run the command again after the request is approved. Commands that " +
+		"contain an incident never need approval.\n\nExample:\n  rpp-node cluster dual-control on " +
+		"operator-5c1e0a77d2b94f03 auditor-91b7e2c04a6d3f58 --data a"
 }
 
 func (c *controlOnCmd) Run(e *cli.Env) error { return setApprovers(e, &c.Flags, c.Approvers) }
@@ -91,7 +93,8 @@ func (c *controlOnCmd) Run(e *cli.Env) error { return setApprovers(e, &c.Flags, 
 type controlOffCmd struct{ remote.Flags }
 
 func (c *controlOffCmd) Help() string {
-	return "This needs approval itself.\n\nExample:\n  rpp-node cluster dual-control off --data a"
+	return "Turning dual control off is a dangerous command, so it also needs approval.\n\nExample:\n  rpp-node " +
+		"cluster dual-control off --data a"
 }
 
 func (c *controlOffCmd) Run(e *cli.Env) error { return setApprovers(e, &c.Flags, nil) }
@@ -111,15 +114,16 @@ func setApprovers(e *cli.Env, f *remote.Flags, names []string) error {
 
 type controlApproveCmd struct {
 	remote.Flags
-	Request uint64 `arg:"" help:"Its number, as 'dual-control show' lists it."`
-	Root    string `help:"Sealed root: approve in place of all approvers, when too few of them are left." placeholder:"FILE" type:"path"`
+	Request uint64 `arg:"" help:"Number of the request, as shown by 'cluster dual-control show'."`
+	Root    string `help:"Approve with the root CA key in this file (root.sealed) instead of the approvers. Use it when too few approvers are left." placeholder:"FILE" type:"path"`
 	rootca.PassphraseFlag
 }
 
 func (c *controlApproveCmd) Help() string {
-	return "Read the request with 'dual-control show' first. Nothing happens until who asked runs the command again.\n\n" +
-		"Examples:\n  rpp-node cluster dual-control approve 812 --as me\n" +
-		"  rpp-node cluster dual-control approve 812 --root root.sealed --passphrase-file passphrase --as me"
+	return "Read the request with 'cluster dual-control show' first. Approval does not run the command: the user who " +
+		"made the request must run the command again.\n\nExamples:\n  rpp-node cluster dual-control approve 812 " +
+		"--as me\n  rpp-node cluster dual-control approve 812 --root root.sealed --passphrase-file passphrase --as" +
+		" me"
 }
 
 func (c *controlApproveCmd) Run(e *cli.Env) error {
@@ -150,7 +154,7 @@ func (c *controlApproveCmd) Run(e *cli.Env) error {
 
 type controlRejectCmd struct {
 	remote.Flags
-	Request uint64 `arg:"" help:"Its number, as 'dual-control show' lists it."`
+	Request uint64 `arg:"" help:"Number of the request, as shown by 'cluster dual-control show'."`
 }
 
 func (c *controlRejectCmd) Help() string {
@@ -163,6 +167,6 @@ func (c *controlRejectCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "request %d is void: %q", c.Request, resp.Msg.Request.Act)
+		return c.Show(e, resp.Msg, "request %d is rejected: %q", c.Request, resp.Msg.Request.Act)
 	})
 }

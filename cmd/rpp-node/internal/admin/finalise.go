@@ -14,11 +14,15 @@ import (
 // clusterFinaliseCmd ends an upgrade.
 type clusterFinaliseCmd struct {
 	remote.Flags
-	Force bool `help:"Also while workers are of a release that can't prove the new circuits."`
+	Force bool `help:"Finalise even if some workers run an older version that cannot prove the new circuits."`
 }
 
 func (c *clusterFinaliseCmd) Help() string {
-	return "Run it when every node runs the new release and all is well. Workers of an older one are named, and it is refused; with --force it goes on, and they get only jobs whose circuits they have. Until then voters may go back to the release before; afterwards a voter of that release stops at the first entry of the log that it cannot read.\n\nExample:\n  rpp-node cluster finalise --data a"
+	return "Run this command when every node runs the new version and the cluster works correctly. If some workers " +
+		"still run an older version, the command lists them and fails. With --force it continues, and those " +
+		"workers get only the jobs whose circuits they have.\n\nUntil you finalise, you can roll voters back to " +
+		"the previous version. Afterwards, a voter with the previous version stops at the first entry of the Raft " +
+		"log that it cannot read.\n\nExample:\n  rpp-node cluster finalise --data a"
 }
 
 func (c *clusterFinaliseCmd) Run(e *cli.Env) error {
@@ -28,8 +32,8 @@ func (c *clusterFinaliseCmd) Run(e *cli.Env) error {
 			return err
 		}
 		if r := resp.Msg; r.LogVersion == r.Former {
-			return c.Show(e, r, "version %d of the log is in force; every voter reads it, and none later", r.LogVersion)
+			return c.Show(e, r, "log version %d is already in use; it is the newest version that every voter can read", r.LogVersion)
 		}
-		return c.Show(e, resp.Msg, "version %d of the log is in force", resp.Msg.LogVersion)
+		return c.Show(e, resp.Msg, "log version %d is now in use", resp.Msg.LogVersion)
 	})
 }

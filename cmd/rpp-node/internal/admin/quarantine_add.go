@@ -15,17 +15,19 @@ import (
 
 type quarantineAddCmd struct {
 	remote.Flags
-	Kind    string `arg:"" help:"witness, spec, device or node." enum:"witness,spec,device,node"`
-	Subject string `arg:"" help:"Digest of a witness, identifier of a job, name of a device (worker-1/0) or of a worker."`
-	Tenant  string `help:"Of a spec: whose."`
-	Reason  string `required:"" help:"Why, for those who come later." placeholder:"TEXT"`
+	Kind    string `arg:"" help:"Kind of the subject to quarantine: witness, spec, device or node." enum:"witness,spec,device,node"`
+	Subject string `arg:"" help:"The subject to quarantine: the digest of a witness, the ID of a job, the name of a device (such as worker-1/0) or the name of a worker."`
+	Tenant  string `help:"Tenant (account) for which to quarantine the spec. Use it only with the kind spec."`
+	Reason  string `required:"" help:"Reason for the quarantine. Other operators see it in 'cluster quarantine list'." placeholder:"TEXT"`
 }
 
 func (c *quarantineAddCmd) Help() string {
-	return "What is quarantined stays so until it is lifted, whoever leads and whatever is restarted. A witness is proved for nobody: " +
-		"its jobs end, and new ones are refused. Name the witness by its digest, which 'validator proofs get' shows, or by the ID of a job that has it.\n\n" +
-		"Examples:\n  rpp-node cluster quarantine add witness 5f3a... --reason \"forged ballots\" --data a\n" +
-		"  rpp-node cluster quarantine add node worker-1 --reason \"wrong proofs\" --data a"
+	return "A quarantined device or worker gets no work. A quarantined spec (the description of one job) is refused " +
+		"for one tenant. A quarantined witness is refused for every tenant: its jobs end, and new jobs are " +
+		"refused. Identify a witness by its digest, which 'validator proofs get' shows, or by the ID of a job that" +
+		" uses it.\n\nA quarantine lasts until you lift it, even after restarts and leader changes.\n\nExamples:\n" +
+		"  rpp-node cluster quarantine add witness 5f3a... --reason \"forged ballots\" --data a\n  rpp-node " +
+		"cluster quarantine add node worker-1 --reason \"wrong proofs\" --data a"
 }
 
 func (c *quarantineAddCmd) Run(e *cli.Env) error {
@@ -46,6 +48,6 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 		if resolved := resp.Msg.Subject; resolved != "" && resolved != subject {
 			subject = resolved + " of job " + subject
 		}
-		return c.Show(e, resp.Msg, "%s %s is set aside; %d jobs were ended by it", c.Kind, subject, resp.Msg.Ended)
+		return c.Show(e, resp.Msg, "%s %s is now in quarantine; this ended %d jobs", c.Kind, subject, resp.Msg.Ended)
 	})
 }

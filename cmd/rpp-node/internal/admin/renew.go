@@ -18,10 +18,11 @@ import (
 type RenewCmd struct{ remote.Flags }
 
 func (c *RenewCmd) Help() string {
-	return "Commands that call a cluster do so by themselves, up to 30 days after a certificate's end. On the machine of a\n" +
-		"voter, --data brings its operator back however long ago that was, and makes one if the voter has none: the\n" +
-		"cluster takes the voter's word, and the audit log keeps it.\n\n" +
-		"Examples:\n  rpp-node renew --as me\n  rpp-node renew --data /var/lib/rpp"
+	return "You rarely need this command: every command that calls a cluster renews your certificate automatically, " +
+		"up to 30 days after it has expired.\n\nOn a voter's machine, use --data to renew the certificate of that " +
+		"voter's operator, no matter how long ago it expired. If the voter has no operator, the command creates " +
+		"one. The cluster trusts the voter in this case, and records the action in the audit log.\n\nExamples:\n  " +
+		"rpp-node renew --as me\n  rpp-node renew --data /var/lib/rpp"
 }
 
 // renewResult is what the command prints.
@@ -40,7 +41,7 @@ func (c *RenewCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, renewResult{i.URI(), i.NotAfter})
 	}
-	_, err = fmt.Fprintf(e.Out, "%s is good until %s\n", i.URI(), i.NotAfter.Format(time.RFC3339))
+	_, err = fmt.Fprintf(e.Out, "the certificate of %s is valid until %s\n", i.URI(), i.NotAfter.Format(time.RFC3339))
 	return err
 }
 

@@ -26,19 +26,17 @@ import (
 // clusterStatusCmd shows how a cluster stands.
 type clusterStatusCmd struct {
 	remote.Flags
-	Decisions int `help:"Latest decisions to show." default:"10"`
+	Decisions int `help:"Number of recent scheduling decisions to show. Default: 10." default:"10"`
 	remote.HealthWait
 }
 
 func (c *clusterStatusCmd) Help() string {
-	return "Any node answers for all. The cluster is unhealthy if it refuses every valid job, and degraded if it refuses some or if " +
-		"a part of it does not work. Each problem is shown with the time when it began and its remedy.\n\n" +
-		"With --wait-healthy the command waits until there is a leader, every node that has not " +
-		"been shut down is healthy and holds its keys, and the workers take work.\n\n" +
-		"Examples:\n" +
-		"  rpp-node cluster status --data a\n" +
-		"  rpp-node cluster status --wait-healthy 5m --data a\n" +
-		"  rpp-node cluster status --as me --api b.example.net:7400 --json"
+	return "Any node can report the status of the whole cluster. The cluster is unhealthy if it refuses every valid " +
+		"job. It is degraded if it refuses some valid jobs, or if a part of it does not work. Each problem is " +
+		"shown with the time when it began and how to fix it.\n\nWith --wait-healthy, the command waits until " +
+		"there is a leader, every node that has not been shut down is healthy and has its keys, and the workers " +
+		"accept work.\n\nExamples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
+		"5m --data a\n  rpp-node cluster status --as me --api b.example.net:7400 --json"
 }
 
 func (c *clusterStatusCmd) Run(e *cli.Env) error {
@@ -98,11 +96,11 @@ func (c *clusterStatusCmd) print(e *cli.Env, s *rppv1.StatusResponse) error {
 }
 
 func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
-	_ = output.Line(w, 0, "cluster %s, chain %d: %s; leader %s, term %d, applied %d of %d; told by %s",
+	_ = output.Line(w, 0, "cluster %s, chain %d: %s; leader %s, term %d, applied %d of %d; reported by %s",
 		s.Cluster, s.ChainId, s.Health, cmp.Or(s.Leader, "none"), s.Term, s.AppliedIndex, s.CommitIndex, s.Node)
 	_ = remote.PrintFindings(w, s.Reasons, health.FromMessages(s.Findings))
 	if s.LogVersionReadable > s.LogVersion && s.LogVersion > 0 {
-		_ = output.Line(w, 2, "an upgrade can be finalised: 'rpp-node cluster finalise'")
+		_ = output.Line(w, 2, "an upgrade can be finalised: run 'rpp-node cluster finalise'")
 	}
 	printMinVersion(w, s)
 	fmt.Fprintln(w)
@@ -192,7 +190,8 @@ func shortNumber(x float64) string {
 
 func printQueue(w io.Writer, s *rppv1.StatusResponse) error {
 	q := s.Queue
-	_ = output.Line(w, 0, "queue: %d waiting, %d running, %d assembled, the oldest %s; released %d, failed %d, cancelled %d; steals %d; refused by this leader %d",
+	_ = output.Line(w, 0, "queue: %d waiting, %d running, %d assembled, oldest unproven job %s; released %d, failed %d, cancelled "+
+		"%d; steals %d; refused by this leader %d",
 		q.GetWaiting(), q.GetRunning(), q.GetAssembled(), time.Duration(q.GetOldestUnprovenMs())*time.Millisecond,
 		q.GetReleased(), q.GetFailed(), q.GetCancelled(), q.GetSteals(), q.GetRefused())
 	if len(q.GetClasses()) == 0 {

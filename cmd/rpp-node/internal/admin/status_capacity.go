@@ -14,18 +14,19 @@ import (
 func printCapacity(w io.Writer, s *rppv1.StatusResponse) error {
 	c := s.Capacity
 	if c == nil {
-		return output.Line(w, 0, "capacity: not known; a leader of this release tells it")
+		return output.Line(w, 0, "capacity: unknown; it is reported only by a leader that runs this version")
 	}
-	most := "what more there could be shows with the next proof"
+	most := "the maximum will be known after the next proof"
 	if c.MostPerHour > 0 {
-		most = fmt.Sprintf("%.0f an hour at most, of this mix", c.MostPerHour)
+		most = fmt.Sprintf("at most %.0f an hour with this mix of jobs", c.MostPerHour)
 	}
 	err := output.Line(w, 0, "capacity: %.0f proofs an hour in the last %s, utilisation %.0f %%; %s",
 		c.ProofsPerHour, output.Duration((time.Duration(c.WindowMs) * time.Millisecond).Round(time.Second)), 100*c.Utilisation, most)
 	if err != nil || len(c.Workers) == 0 {
 		return err
 	}
-	_ = output.Line(w, 2, "The total counts released proofs. The rows count, over the same time, the proofs of the workers that take work now, repeated ones included.")
+	_ = output.Line(w, 2, "The total counts released proofs. Each row counts all proofs, including repeats, that a currently active "+
+		"worker made in the same period.")
 	t := output.NewTable(w, "WORKER", "PROOFS/H", "UTILISATION", "AT MOST/H", "ANOTHER SUCH WORKER")
 	for _, k := range c.Workers {
 		most, another := "", ""

@@ -45,9 +45,9 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 	wide := print("")
 	for _, want := range []string{
 		"+3000/h (+100 %) only on another machine",
-		"cluster production, chain 4711: degraded; leader voter-1, term 12, applied 1234567 of 1234570; told by voter-2\n",
+		"cluster production, chain 4711: degraded; leader voter-1, term 12, applied 1234567 of 1234570; reported by voter-2\n",
 		"must stay so?]0;title?\n",
-		"queue: 1234 waiting, 8 running, 3 assembled, the oldest 12m34.321s; released 123456, failed 12, cancelled 345; steals 6789; refused by this leader 0\n",
+		"queue: 1234 waiting, 8 running, 3 assembled, oldest unproven job 12m34.321s; released 123456, failed 12, cancelled 345; steals 6789; refused by this leader 0\n",
 	} {
 		if !strings.Contains(wide, want) {
 			t.Errorf("no %q in\n%s", want, wide)

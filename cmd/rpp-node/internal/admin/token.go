@@ -22,26 +22,25 @@ import (
 
 // tokenCmd is about join tokens.
 type tokenCmd struct {
-	Create tokenCreateCmd `cmd:"" help:"Create a token that lets one node or person join, or a pool of workers."`
-	List   tokenListCmd   `cmd:"" help:"List tokens; their secrets are not kept."`
-	Revoke tokenRevokeCmd `cmd:"" help:"Make a token worthless."`
+	Create tokenCreateCmd `cmd:"" help:"Create a token with which one node, one user or a pool of workers can join the cluster."`
+	List   tokenListCmd   `cmd:"" help:"List the join tokens. Their secrets are not stored, so they cannot be shown."`
+	Revoke tokenRevokeCmd `cmd:"" help:"Revoke a join token, so that it can no longer be used."`
 }
 
 type tokenCreateCmd struct {
 	remote.Flags
-	Role   string        `arg:"" help:"voter, worker, validator, operator or auditor." enum:"voter,worker,validator,operator,auditor"`
-	Tenant string        `help:"Of a validator: whose jobs it submits."`
-	TTL    time.Duration `name:"ttl" help:"How long the token is valid: 24h at most, or 8784h with --pool." default:"10m"`
-	Pool   string        `help:"Make the token reusable by the workers of this pool. The leader removes pool workers that are gone." placeholder:"NAME"`
-	Limit  uint32        `help:"With --pool: how many workers the pool may have at a time." placeholder:"N"`
+	Role   string        `arg:"" help:"Role of the new member: voter or worker for a node; validator, operator or auditor for a user." enum:"voter,worker,validator,operator,auditor"`
+	Tenant string        `help:"Tenant (account) that owns the jobs of the new validator. Required for a validator, and not allowed for other roles."`
+	TTL    time.Duration `name:"ttl" help:"How long the token is valid: at most 24h, or 8784h (366 days) with --pool. Default: 10m." default:"10m"`
+	Pool   string        `help:"Create a reusable token for the worker pool with this name. The leader automatically removes pool workers that are gone. Default: the token works once." placeholder:"NAME"`
+	Limit  uint32        `help:"Maximum number of workers in the pool at any time. Required with --pool." placeholder:"N"`
 }
 
 func (c *tokenCreateCmd) Help() string {
-	return "Prints the token alone, so that a script can take it.\n\n" +
-		"Examples:\n" +
-		"  rpp-node cluster token create voter --data a\n" +
-		"  rpp-node cluster token create validator --tenant acme --ttl 1h --data a\n" +
-		"  rpp-node cluster token create worker --pool spot --limit 50 --ttl 2160h --data a"
+	return "Pass the token to 'rpp-node join', or to the --join flag of 'start' or 'worker'. Standard output contains" +
+		" only the token, so a script can capture it.\n\nExamples:\n  rpp-node cluster token create voter --data " +
+		"a\n  rpp-node cluster token create validator --tenant acme --ttl 1h --data a\n  rpp-node cluster token " +
+		"create worker --pool spot --limit 50 --ttl 2160h --data a"
 }
 
 func (c *tokenCreateCmd) Run(e *cli.Env) error {
@@ -51,9 +50,9 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 	}
 	switch {
 	case c.TTL > ttlMax:
-		return exit.UsageError(fmt.Errorf("--ttl: %s, want %s at most", output.Duration(c.TTL), output.Duration(ttlMax)))
+		return exit.UsageError(fmt.Errorf("--ttl: %s is too long; the maximum is %s", output.Duration(c.TTL), output.Duration(ttlMax)))
 	case (c.Pool == "") != (c.Limit == 0):
-		return exit.UsageError(errors.New("--pool and --limit are used together, as in --pool spot --limit 50"))
+		return exit.UsageError(errors.New("--pool and --limit must be used together, as in --pool spot --limit 50"))
 	}
 	return c.Call(func(ctx context.Context, to *node.Caller) error {
 		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit}))
@@ -61,7 +60,7 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 			return err
 		}
 		if resp.Msg.Pool != c.Pool {
-			return fault.New(fault.CodeNotFinalised, "the leader runs a release without pool tokens")
+			return fault.New(fault.CodeNotFinalised, "the leader runs a version that does not support pool tokens")
 		}
 		if c.Pool != "" {
 			fmt.Fprintf(e.Err, "Up to %d workers of pool %s can join with this token until %s. Removing your identity from the cluster revokes it.\n", c.Limit, c.Pool, output.Timestamp(resp.Msg.ExpiresMs))
@@ -105,11 +104,12 @@ func who(uri string) string {
 
 type tokenRevokeCmd struct {
 	remote.Flags
-	ID string `arg:"" name:"id" help:"As 'token list' shows it."`
+	ID string `arg:"" name:"id" help:"ID of the token, as shown by 'cluster token list'."`
 }
 
 func (c *tokenRevokeCmd) Help() string {
-	return "Workers that have joined with a pool token stay members.\n\nExample:\n  rpp-node cluster token revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
+	return "Workers that have already joined with a pool token remain members.\n\nExample:\n  rpp-node cluster token " +
+		"revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
 }
 
 func (c *tokenRevokeCmd) Run(e *cli.Env) error {
@@ -118,6 +118,6 @@ func (c *tokenRevokeCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "token %s is worthless", c.ID)
+		return c.Show(e, resp.Msg, "token %s is revoked", c.ID)
 	})
 }

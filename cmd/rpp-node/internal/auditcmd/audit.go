@@ -23,20 +23,25 @@ import (
 
 // Cmd is about a node's audit log.
 type Cmd struct {
-	Show   auditShowCmd   `cmd:"" help:"Show the latest records of a node that runs."`
-	Export auditExportCmd `cmd:"" help:"Write the records of a node that runs to a file."`
-	Verify auditVerifyCmd `cmd:"" help:"Check the chain of a node's log, or of an export; exit 1 if a record was changed."`
+	Show   auditShowCmd   `cmd:"" help:"Show the latest audit records of a running node."`
+	Export auditExportCmd `cmd:"" help:"Write the audit records of a running node to a file."`
+	Verify auditVerifyCmd `cmd:"" help:"Verify the hash chain of a node's audit log, or of an exported log. Exits with code 1 if a record was changed."`
 }
 
 type auditVerifyCmd struct {
 	auditSource
-	Anchor string `help:"Record that the log must have: audit_sequence and audit_head of the node in another one's 'cluster members --json'. A voter's is read from its own copy of the replicated log, too." placeholder:"SEQUENCE:HEX"`
-	Export string `help:"File of 'audit export' to check instead." type:"path" placeholder:"FILE"`
+	Anchor string `help:"A record that the log must contain, as SEQUENCE:HASH. Copy the node's audit_sequence and audit_head from 'cluster members --json' on another node. For a voter, the command also reads the anchor from that voter's copy of the Raft log." placeholder:"SEQUENCE:HEX"`
+	Export string `help:"Verify this file, written by 'audit export', instead of a node's log." type:"path" placeholder:"FILE"`
 }
 
 func (c *auditVerifyCmd) Help() string {
-	return "Of a node that runs the log is asked for; of one that is down it is read in the data directory. The chain shows whether a record was changed. Whoever can write to the disk can write the whole log anew: that shows by the anchor only, which every voter has.\n\n" +
-		"Examples:\n  rpp-node audit verify --data a\n  rpp-node audit verify --node voter-2 --as operator\n  rpp-node audit verify --data w1 --anchor 1042:9f2c..."
+	return "If the node is running, the command fetches the audit log from it. If the node is stopped, the command " +
+		"reads the log from the data directory. The verdict is 'sound' if the log is intact, and 'broken' if it is" +
+		" not.\n\nEach record contains the hash of the previous record, so a changed record breaks the chain. " +
+		"However, an attacker who can write to the disk can rewrite the whole log. You can detect that only by " +
+		"comparing the log with its anchor: the latest hash of the log that the cluster has recorded. Every voter " +
+		"stores the anchors.\n\nExamples:\n  rpp-node audit verify --data a\n  rpp-node audit verify --node " +
+		"voter-2 --as operator\n  rpp-node audit verify --data w1 --anchor 1042:9f2c..."
 }
 
 // auditResult is what the command prints.
@@ -59,7 +64,7 @@ func (c *auditVerifyCmd) Run(e *cli.Env) error {
 	}
 	dir := filepath.Join(data, "data")
 	if _, err := os.Stat(dir); err != nil {
-		return exit.UsageError(fmt.Errorf("--data: %s holds no node's store: %w", data, fs.ErrNotExist))
+		return exit.UsageError(fmt.Errorf("--data: %s does not contain a node's store: %w", data, fs.ErrNotExist))
 	}
 	anchors, err := c.anchors(e, data)
 	if err != nil {
@@ -67,7 +72,7 @@ func (c *auditVerifyCmd) Run(e *cli.Env) error {
 	}
 	db, err := store.Open(store.Options{Dir: dir})
 	if err != nil {
-		return fmt.Errorf("%s: %w; if the node runs, stop it first", data, err)
+		return fmt.Errorf("%s: %w; if the node is running, stop it first", data, err)
 	}
 	defer db.Close()
 	log, err := audit.New(db, time.Now)
@@ -81,7 +86,7 @@ func (c *auditVerifyCmd) Run(e *cli.Env) error {
 		case err != nil:
 			return err
 		case !holds:
-			r.Faults = append(r.Faults, fmt.Sprintf("record %d is not the one that was anchored: the log was written anew", a.Sequence))
+			r.Faults = append(r.Faults, fmt.Sprintf("record %d does not match the anchor: the log was rewritten", a.Sequence))
 		}
 		r.Anchor = max(r.Anchor, a.Sequence)
 	}
@@ -106,7 +111,7 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 		if r.Anchor > 0 {
 			fmt.Fprintf(e.Out, "  compared with the anchor, record %d\n", r.Anchor)
 		} else {
-			fmt.Fprintln(e.Out, "  compared with no anchor: see --help")
+			fmt.Fprintln(e.Out, "  not compared with an anchor, so a complete rewrite would not be detected: see --help")
 		}
 		for _, f := range r.Faults {
 			fmt.Fprintln(e.Out, " ", f)
@@ -122,7 +127,7 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 func (c *auditVerifyCmd) anchors(e *cli.Env, data string) (list []audit.Head, err error) {
 	own, err := node.ReadAnchor(identity.OS, data, e.Log)
 	if err != nil && !errors.Is(err, node.ErrNotMember) {
-		return nil, fmt.Errorf("%s: the anchor: %w; if the node runs, stop it first", data, err)
+		return nil, fmt.Errorf("%s: cannot read the anchor: %w; if the node is running, stop it first", data, err)
 	}
 	if own.Sequence > 0 {
 		list = append(list, own)
@@ -140,7 +145,7 @@ func (c *auditVerifyCmd) named() ([]audit.Head, error) {
 	n, err := strconv.ParseUint(sequence, 10, 64)
 	head, hexErr := hex.DecodeString(digest)
 	if err != nil || hexErr != nil || n == 0 || len(head) != 32 {
-		return nil, exit.UsageError(fmt.Errorf("--anchor: %q, want a record's number, a colon and 64 hexadecimal digits", c.Anchor))
+		return nil, exit.UsageError(fmt.Errorf("--anchor: %q is invalid; expected a record number, a colon and 64 hexadecimal digits", c.Anchor))
 	}
 	return []audit.Head{{Sequence: n, Digest: audit.Digest(head)}}, nil
 }

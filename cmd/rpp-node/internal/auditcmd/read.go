@@ -31,7 +31,7 @@ import (
 // auditSource says whose log is read: each node has its own.
 type auditSource struct {
 	remote.Flags
-	Node string `help:"Whose log; without it that of the node of --data, or of whoever answers." placeholder:"NAME"`
+	Node string `help:"Name or ID of the voter whose audit log to read. Default: the node in --data, or else the node that answers." placeholder:"NAME"`
 }
 
 // choose makes the calls go to the node whose log is wanted, and returns what the cluster
@@ -57,12 +57,12 @@ func (f *auditSource) choose(ctx context.Context, to *node.Caller) (*rppv1.Membe
 			continue
 		}
 		if m.Role != identity.Voter.String() {
-			return nil, exit.UsageError(fmt.Errorf("--node: %s is a %s, which people do not call: stop it, and read its log there with --data", m.Name, m.Role))
+			return nil, exit.UsageError(fmt.Errorf("--node: %s is a %s, and users can call only voters: stop the node, and read its log on its machine with --data", m.Name, m.Role))
 		}
 		to.SetAddresses([]string{m.ApiAddress})
 		return m, nil
 	}
-	return nil, fault.New(fault.CodeNoMember, "no node %q", name)
+	return nil, fault.New(fault.CodeNoMember, "the cluster has no node %q", name)
 }
 
 // Read hands over the records, JSON lines, as they come.
@@ -82,8 +82,8 @@ func Read(ctx context.Context, to *node.Caller, req *rppv1.ReadAuditRequest, eac
 
 // Range chooses records by time.
 type Range struct {
-	Since cli.Time `help:"Only what came later: how long ago, or a time." placeholder:"24h|TIME"`
-	Until cli.Time `help:"Only what came earlier." placeholder:"1h|TIME"`
+	Since cli.Time `help:"Include only records after this time: a duration before now (such as 24h) or a timestamp. Default: no limit." placeholder:"24h|TIME"`
+	Until cli.Time `help:"Include only records before this time, in the same format as --since. Default: no limit." placeholder:"1h|TIME"`
 }
 
 func (r *Range) Request() *rppv1.ReadAuditRequest {
@@ -100,12 +100,12 @@ func (r *Range) Request() *rppv1.ReadAuditRequest {
 type auditShowCmd struct {
 	auditSource
 	Range
-	Last uint32 `help:"So many of the newest; 0 shows all." default:"50"`
+	Last uint32 `help:"Number of most recent records to show, or 0 for all. Default: 50." default:"50"`
 }
 
 func (c *auditShowCmd) Help() string {
-	return "Reads the log of a node that runs. With --json each record is a line, as 'audit export' writes it.\n\n" +
-		"Examples:\n  rpp-node audit show --data a\n  rpp-node audit show --since 24h --last 0 --node voter-2 --data a"
+	return "With --json, the command prints one record per line, in the same format as 'audit export'.\n\nExamples:\n" +
+		"  rpp-node audit show --data a\n  rpp-node audit show --since 24h --last 0 --node voter-2 --data a"
 }
 
 func (c *auditShowCmd) Run(e *cli.Env) error {
@@ -157,8 +157,8 @@ func Detail(r audit.Record) string {
 type auditExportCmd struct {
 	auditSource
 	Range
-	Out string `short:"o" required:"" help:"File to write." type:"output"`
-	CSV bool   `name:"csv" help:"For a spreadsheet; without it JSON, a record a line, which 'audit verify --export' checks."`
+	Out string `short:"o" required:"" help:"File to write the records to." type:"output"`
+	CSV bool   `name:"csv" help:"Write CSV for a spreadsheet. Default: JSON with one record per line, which 'audit verify --export' can verify."`
 }
 
 func (c *auditExportCmd) Help() string {
@@ -274,7 +274,7 @@ func (c *auditVerifyCmd) report(e *cli.Env, what string, in io.Reader, anchors [
 		case slices.Contains(seen.held, a):
 			r.Anchor = max(r.Anchor, a.Sequence)
 		case whole || a.Sequence >= seen.first && a.Sequence <= head.Sequence:
-			r.Faults = append(r.Faults, fmt.Sprintf("record %d is not the one that was anchored: the log was written anew", a.Sequence))
+			r.Faults = append(r.Faults, fmt.Sprintf("record %d does not match the anchor: the log was rewritten", a.Sequence))
 		}
 	}
 	r.Records, r.Head = seen.count, hex.EncodeToString(head.Digest[:])

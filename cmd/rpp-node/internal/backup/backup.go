@@ -36,15 +36,16 @@ const (
 // Cmd writes the replicated state to a file.
 type Cmd struct {
 	remote.Flags
-	Out    string `short:"o" help:"File to write." required:"" type:"output"`
-	Proofs bool   `help:"Take the released proofs along, so that 'cluster restore' and 'rpp-node recover' bring them back too."`
+	Out    string `short:"o" help:"File to write the backup to." required:"" type:"output"`
+	Proofs bool   `help:"Include the released proofs, so that 'cluster restore' and 'rpp-node recover' can restore them too."`
 }
 
 func (c *Cmd) Help() string {
-	return "The file holds jobs, members, keys' fingerprints and releases, and with --proofs the proofs; never witnesses or\n" +
-		"private keys. Its digest is checked before it is written. With root.sealed and its passphrase it brings a cluster\n" +
-		"back that has lost every voter ('rpp-node recover').\n\n" +
-		"Examples:\n  rpp-node cluster backup -o cluster.backup --data a\n  rpp-node cluster backup --proofs -o cluster.backup --data a"
+	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
+		"proofs. With --proofs, it also contains the proofs. It never contains witnesses or private keys. The " +
+		"command checks the backup's digest before it writes the file.\n\nIf every voter is lost, 'rpp-node " +
+		"recover' rebuilds the cluster from a backup, root.sealed and its passphrase.\n\nExamples:\n  rpp-node " +
+		"cluster backup -o cluster.backup --data a\n  rpp-node cluster backup --proofs -o cluster.backup --data a"
 }
 
 // backupResult is what backup and restore print.
@@ -71,7 +72,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 			return err
 		}
 		if sum := blake3.Sum256(b); !bytes.Equal(sum[:], digest) {
-			return fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
+			return fault.New(fault.CodeBackup, "the backup does not match its digest: it was damaged in transit")
 		}
 		r := backupResult{File: c.Out, Bytes: len(b), Digest: hex.EncodeToString(digest)}
 		if c.Proofs {
@@ -87,9 +88,9 @@ func (c *Cmd) Run(e *cli.Env) error {
 		}
 		fmt.Fprintf(e.Out, "wrote %s: %d bytes, digest %s\n", r.File, r.Bytes, r.Digest)
 		if c.Proofs {
-			fmt.Fprintf(e.Out, "%d proofs are in it", *r.Proofs)
+			fmt.Fprintf(e.Out, "the backup contains %d proofs", *r.Proofs)
 			if *r.Lacks > 0 {
-				fmt.Fprintf(e.Out, ", %d were not to be had", *r.Lacks)
+				fmt.Fprintf(e.Out, "; %d more were unavailable", *r.Lacks)
 			}
 			fmt.Fprintln(e.Out)
 		}
@@ -153,7 +154,7 @@ func fetchBackup(ctx context.Context, from *node.Caller) (b, digest []byte, err 
 	for stream.Receive() {
 		m := stream.Msg()
 		if len(b)+len(m.Data) > maxBackupBytes {
-			return nil, nil, fault.New(fault.CodeTooBig, "a backup of more than %d bytes", maxBackupBytes)
+			return nil, nil, fault.New(fault.CodeTooBig, "the backup is larger than the limit of %d bytes", maxBackupBytes)
 		}
 		b, digest = append(b, m.Data...), m.Digest
 	}
@@ -161,7 +162,7 @@ func fetchBackup(ctx context.Context, from *node.Caller) (b, digest []byte, err 
 		return nil, nil, err
 	}
 	if len(digest) != backupDigestBytes {
-		return nil, nil, fault.New(fault.CodeUnreachable, "the backup ended early")
+		return nil, nil, fault.New(fault.CodeUnreachable, "the backup stream ended before it was complete")
 	}
 	return b, digest, nil
 }
@@ -169,20 +170,21 @@ func fetchBackup(ctx context.Context, from *node.Caller) (b, digest []byte, err 
 // RestoreCmd puts a backup in place of the replicated state.
 type RestoreCmd struct {
 	remote.Flags
-	File   string `arg:"" help:"File of 'cluster backup'." type:"path"`
-	Digest string `help:"What 'cluster backup' printed. Whoever can write to the file can change it, digest and all, but not this." placeholder:"HEX"`
-	Yes    bool   `help:"Do it: whatever happened after the backup is forgotten."`
+	File   string `arg:"" help:"Backup file, written by 'cluster backup'." type:"path"`
+	Digest string `help:"Restore only if the backup has this digest, which 'cluster backup' printed. This detects tampering, because an attacker can also change the digest that is stored inside the file." placeholder:"HEX"`
+	Yes    bool   `help:"Confirm that everything that happened after the backup will be discarded. The command does nothing without this flag."`
 }
 
 func (c *RestoreCmd) Help() string {
-	return "Proofs that the cluster has deleted come back if the backup was made with --proofs. A job whose proof or witness is\n" +
-		"gone fails with C410-lost and can be submitted again. Members, quarantine and voting keys stay as they are.\n\n" +
-		"Examples:\n  rpp-node cluster restore cluster.backup --yes --data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
+	return "Proofs that the cluster has deleted are restored if the backup was made with --proofs. A job whose proof " +
+		"or witness no longer exists fails with C410-lost, and can be submitted again. The restore does not change" +
+		" members, quarantines or voting keys.\n\nExamples:\n  rpp-node cluster restore cluster.backup --yes " +
+		"--data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
 }
 
 func (c *RestoreCmd) Run(e *cli.Env) error {
 	if !c.Yes {
-		return exit.UsageError(fmt.Errorf("restore forgets whatever happened after the backup: say --yes if that is wanted"))
+		return exit.UsageError(fmt.Errorf("a restore discards everything that happened after the backup: add --yes to confirm"))
 	}
 	f, close, err := Open(c.File)
 	if err != nil {
@@ -191,7 +193,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 	defer close()
 	b := f.Restorable
 	if sum := blake3.Sum256(b); c.Digest != "" && !strings.EqualFold(strings.TrimSpace(c.Digest), hex.EncodeToString(sum[:])) {
-		return fault.New(fault.CodeBackup, "%s is another backup than the one with digest %s: its own is %x", c.File, c.Digest, sum)
+		return fault.New(fault.CodeBackup, "%s is not the expected backup: --digest is %s, but the file's digest is %x", c.File, c.Digest, sum)
 	}
 	return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error { // there may be many proofs
 		digest := blake3.Sum256(b)
@@ -213,7 +215,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 			return output.WriteJSON(e.Out, &r)
 		}
 		if r.Returned > 0 {
-			fmt.Fprintf(e.Out, "%d proofs are back from the backup\n", r.Returned)
+			fmt.Fprintf(e.Out, "%d proofs were restored from the backup\n", r.Returned)
 		}
 		_, err = fmt.Fprintf(e.Out, "restored %s: %d jobs, applied up to index %d\n", r.File, r.Jobs, r.Index)
 		return err
@@ -242,7 +244,7 @@ func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *node.Call
 			count++
 		}
 		if fault.Is(err, fault.CodeVersion) {
-			fmt.Fprintln(e.Err, "warning: the cluster runs an earlier release, which restores no proofs. Restore again after the upgrade.")
+			fmt.Fprintln(e.Err, "warning: the cluster runs an older version that cannot restore proofs. Restore again after the upgrade.")
 			return 0, nil
 		}
 		if err != nil {

@@ -30,5 +30,5 @@ func (b *ByteSize) UnmarshalText(text []byte) error {
 		*b = ByteSize(n * float64(u.bytes))
 		return nil
 	}
-	return fmt.Errorf("%q is not a size; write for example 300MiB or 2GiB", text)
+	return fmt.Errorf("%q is not a valid size; use a value such as 300MiB or 2GiB", text)
 }

@@ -30,7 +30,7 @@ func UseDevice(name string) error {
 			return nil
 		}
 	}
-	return exit.UsageError(fmt.Errorf("--device: %q is not a device of this machine; use one of: cpu, %s, or of 'gpu list'", name, strings.Join(CPUNames(), ", ")))
+	return exit.UsageError(fmt.Errorf("--device: %q is not a device of this machine; use one of: cpu, %s, or a GPU shown by 'gpu list'", name, strings.Join(CPUNames(), ", ")))
 }
 
 // CPUNames are the names of the devices of this machine, slowest first.
@@ -45,7 +45,7 @@ func CPUNames() []string {
 // CPU is the CPU with n workers, or with one for each core if n is 0.
 func CPU(n int) (*device.CPU, error) {
 	if n < 0 || n > 1024 {
-		return nil, exit.UsageError(fmt.Errorf("--threads: %d, want 0 to 1024", n))
+		return nil, exit.UsageError(fmt.Errorf("--threads: %d is out of range; expected 0 to 1024", n))
 	}
 	if n == 0 {
 		n = runtime.GOMAXPROCS(0)
@@ -61,7 +61,7 @@ func (e *Env) OpenGPU(command string) (err error) {
 	case slices.Contains([]string{"prove", "bench run", "bench families"}, command):
 		e.GPU, err = gpus.Open(e.Device)
 	default:
-		err = exit.UsageError(errors.New("--device: a GPU is for prove, bench, bench families, worker and start"))
+		err = exit.UsageError(errors.New("--device: only prove, bench, bench families, worker and start can use a GPU"))
 	}
 	return err
 }
@@ -89,9 +89,9 @@ func (e *Env) GPUUsage() *gpu.Usage {
 	}
 	u := e.GPU.Usage()
 	if u.Fallbacks > 0 {
-		fmt.Fprintf(e.Err, "warning: %s has failed (%s); the processor has taken over\n", e.GPU.Name, u.Failure)
+		fmt.Fprintf(e.Err, "warning: %s has failed (%s); the work continued on the CPU\n", e.GPU.Name, u.Failure)
 	}
 	return &u
 }
 
-var ErrFrugalGPU = exit.UsageError(errors.New("--frugal is for a proof on the processor: leave it or --device out"))
+var ErrFrugalGPU = exit.UsageError(errors.New("--frugal works only on the CPU: omit either --frugal or --device"))

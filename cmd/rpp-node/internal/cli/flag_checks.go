@@ -53,7 +53,7 @@ func ProfileAndHash(profile, hash string) (soundness.Profile, merkle.Kind, error
 	}
 	k, ok := merkle.KindByName(hash)
 	if !ok {
-		return p, 0, exit.UsageError(fmt.Errorf("--hash: %q, want poseidon2 or keccak", hash))
+		return p, 0, exit.UsageError(fmt.Errorf("--hash: unknown hash %q; expected poseidon2 or keccak", hash))
 	}
 	return p, k, nil
 }

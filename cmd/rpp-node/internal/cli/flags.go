@@ -55,11 +55,11 @@ func mapper(what string, set func(v *kong.Value, text string, to reflect.Value) 
 func parseDecimal(text string, max uint64) (uint64, error) {
 	digits := strings.TrimPrefix(strings.TrimSpace(text), "+")
 	if digits == "" || strings.Trim(digits, "0123456789") != "" {
-		return 0, fmt.Errorf("%s: want decimal digits alone, such as 1000", plaintext.Quote(text))
+		return 0, fmt.Errorf("%s: expected only decimal digits, such as 1000", plaintext.Quote(text))
 	}
 	n, err := strconv.ParseUint(digits, 10, 64)
 	if err != nil || n > max {
-		return 0, fmt.Errorf("%s: want %d at most", plaintext.Quote(text), max)
+		return 0, fmt.Errorf("%s: the maximum is %d", plaintext.Quote(text), max)
 	}
 	return n, nil
 }
@@ -67,7 +67,7 @@ func parseDecimal(text string, max uint64) (uint64, error) {
 // notNegative refuses a minus sign.
 func notNegative(text string) error {
 	if strings.HasPrefix(strings.TrimSpace(text), "-") {
-		return fmt.Errorf("%s: want 0 or more", plaintext.Quote(text))
+		return fmt.Errorf("%s: must not be negative", plaintext.Quote(text))
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func ExpandHome(path string) (string, error) {
 	}
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return "", errors.New(`"~" stands for the home directory, and HOME names none: write the path out`)
+		return "", errors.New(`cannot expand "~" because HOME does not name a home directory: use the full path`)
 	}
 	return filepath.Join(home, rest), nil
 }

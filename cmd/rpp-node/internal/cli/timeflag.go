@@ -25,7 +25,7 @@ func (m *Time) UnmarshalText(b []byte) error {
 	for _, layout := range timeLayouts {
 		if at, err := time.Parse(layout, strings.ToUpper(text)); err == nil {
 			if at.Unix() < 0 {
-				return errors.New("lies before 1970")
+				return errors.New("the time is before 1970")
 			}
 			m.Time = at
 			return nil
@@ -42,7 +42,7 @@ func (m *Time) UnmarshalText(b []byte) error {
 		ago = time.Duration(days) * 24 * time.Hour
 	}
 	if err != nil || ago < 0 {
-		return fmt.Errorf("%s: want how long ago, such as 90m or 24h, or a time, such as 2026-03-01T14:05:00Z", plaintext.Quote(text))
+		return fmt.Errorf("%s: expected a duration before now, such as 90m or 24h, or a timestamp, such as 2026-03-01T14:05:00Z", plaintext.Quote(text))
 	}
 	m.Time = time.Now().Add(-ago)
 	return nil

@@ -12,12 +12,12 @@ import (
 
 // GPUCmd looks at the GPUs of this machine.
 type GPUCmd struct {
-	List  gpuListCmd  `cmd:"" help:"List the GPUs of this machine, or say why there is none."`
-	Check gpuCheckCmd `cmd:"" help:"Have a GPU do every step of small proofs beside the processor."`
+	List  gpuListCmd  `cmd:"" help:"List the GPUs of this machine, or explain why no GPU was found."`
+	Check gpuCheckCmd `cmd:"" help:"Test a GPU: run every step of some small proofs on both the GPU and the CPU, and compare the results."`
 }
 
 type gpuListCmd struct {
-	JSON bool `help:"Print as JSON."`
+	JSON bool `help:"Print the result as JSON."`
 }
 
 type gpuList struct {
@@ -42,7 +42,7 @@ func (c *gpuListCmd) Run(e *cli.Env) error {
 	t := output.NewTable(e.Out, "NAME", "MEMORY", "ECC", "MODEL")
 	for _, i := range found {
 		if i.Emulated {
-			i.Model += " (runs on the processor: for tests)"
+			i.Model += " (runs on the CPU, for tests only)"
 		}
 		t.Row(i.Name, output.Bytes(uint64(i.MemoryBytes)), i.ECC, i.Model)
 	}
@@ -50,12 +50,13 @@ func (c *gpuListCmd) Run(e *cli.Env) error {
 }
 
 type gpuCheckCmd struct {
-	Name string `arg:"" help:"As 'gpu list' shows it."`
-	JSON bool   `help:"Print as JSON."`
+	Name string `arg:"" help:"Name of the GPU, as shown by 'gpu list', such as cuda:0."`
+	JSON bool   `help:"Print the result as JSON."`
 }
 
 func (c *gpuCheckCmd) Help() string {
-	return "A worker does the same before it uses a GPU. Exit code 1 says that a result differs.\n\nExample:\n  rpp-node gpu check cuda:0"
+	return "A worker runs the same test before it uses a GPU. The command exits with code 1 if any result " +
+		"differs.\n\nExample:\n  rpp-node gpu check cuda:0"
 }
 
 func (c *gpuCheckCmd) Run(e *cli.Env) error {
@@ -65,7 +66,7 @@ func (c *gpuCheckCmd) Run(e *cli.Env) error {
 	}
 	defer d.Close()
 	if !c.JSON {
-		fmt.Fprintf(e.Err, "checking %s; the first time its kernels are compiled, which may take a minute\n", d.Name)
+		fmt.Fprintf(e.Err, "checking %s; the first check compiles the GPU kernels, which may take a minute\n", d.Name)
 	}
 	if err := d.Check(field.KoalaBear); err != nil {
 		return err
@@ -73,6 +74,6 @@ func (c *gpuCheckCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, &d.Info)
 	}
-	_, err = fmt.Fprintf(e.Out, "%s: %d tasks, each with the processor's result\n", d.Name, d.Usage().Tasks)
+	_, err = fmt.Fprintf(e.Out, "%s: %d tasks, all with the same result as on the CPU\n", d.Name, d.Usage().Tasks)
 	return err
 }

@@ -30,7 +30,7 @@ func ChooseGPUs(d *config.Devices, flag string) error {
 	}
 	for i, typed := range d.GPUs {
 		if d.GPUs[i] = gpu.Name(typed); d.GPUs[i] == "" || slices.Contains(d.GPUs[:i], d.GPUs[i]) {
-			return exit.UsageError(fmt.Errorf("devices.gpus: %.40q: want names such as cuda:0 or opencl:1, each once", typed))
+			return exit.UsageError(fmt.Errorf("devices.gpus: %.40q is invalid or repeated; expected names such as cuda:0 or opencl:1, each listed once", typed))
 		}
 	}
 	return nil
@@ -80,7 +80,7 @@ func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 	}
 	if about.Enabled, about.Reason = len(cards) > 0, strings.Join(reasons, "; "); about.Reason != "" {
 		about.Missing = about.Reason
-		log.Warn("the node runs without a GPU that it was to use", "reason", about.Reason)
+		log.Warn("the node is running without a GPU that it is configured to use", "reason", about.Reason)
 	}
 	return cards, about
 }

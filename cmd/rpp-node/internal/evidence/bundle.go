@@ -38,7 +38,7 @@ const (
 )
 
 // ErrBundle is wrapped by errors about a file that is no sound bundle.
-var ErrBundle = errors.New("no sound evidence bundle")
+var ErrBundle = errors.New("invalid evidence bundle")
 
 // File is one piece.
 type File struct {
@@ -109,7 +109,7 @@ func (m *Manifest) checkFiles() error {
 		case seen[f.Name]:
 			return fmt.Errorf("two entries are named %.100q", f.Name)
 		case f.Bytes > MaxFileBytes:
-			return fmt.Errorf("%.100q has %d bytes, at most %d", f.Name, f.Bytes, MaxFileBytes)
+			return fmt.Errorf("%.100q has %d bytes, but the limit is %d", f.Name, f.Bytes, MaxFileBytes)
 		}
 		seen[f.Name] = true
 	}
@@ -125,7 +125,7 @@ func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, cha
 		return err
 	}
 	if len(m.Files) > maxFiles || len(manifest) > maxManifestBytes || m.spare() < 0 {
-		return fmt.Errorf("a bundle holds at most %d files and %d MiB, with a manifest of %d MiB; collect less", maxFiles, MaxTotalBytes>>20, maxManifestBytes>>20)
+		return fmt.Errorf("a bundle can contain at most %d files and %d MiB, and a manifest of at most %d MiB; collect fewer or smaller files", maxFiles, MaxTotalBytes>>20, maxManifestBytes>>20)
 	}
 	if err := m.checkFiles(); err != nil {
 		return err
@@ -199,7 +199,7 @@ func verify(in *bufio.Reader) (*Manifest, *Signer, error) {
 			return nil, nil, err
 		}
 		if hex.EncodeToString(sum.Sum(nil)) != f.SHA256 || size != int64(f.Bytes) {
-			return nil, nil, fmt.Errorf("%s is not the file that was collected", f.Name)
+			return nil, nil, fmt.Errorf("%s differs from the file that was collected", f.Name)
 		}
 	}
 	return m, who, checkEnd(t, z, in)
@@ -215,7 +215,7 @@ func (m *Manifest) decode(text []byte) error {
 		return err
 	}
 	if head.Format != Format {
-		return fmt.Errorf("format %.40q, this release reads %s", head.Format, Format)
+		return fmt.Errorf("unsupported format %.40q; this version reads %s", head.Format, Format)
 	}
 	if err := json.Unmarshal(text, m); err != nil {
 		return err
@@ -233,7 +233,7 @@ func (*fileCount) UnmarshalJSON(list []byte) error {
 		return err
 	}
 	if len(files) > maxFiles {
-		return fmt.Errorf("%d files, at most %d", len(files), maxFiles)
+		return fmt.Errorf("the bundle has %d files, but the limit is %d", len(files), maxFiles)
 	}
 	return nil
 }
@@ -245,9 +245,9 @@ func copyEntry(to io.Writer, t *tar.Reader, name string, limit int64) (int64, er
 	case err != nil:
 		return 0, fmt.Errorf("%s: %w", name, err)
 	case h.Name != name || h.Typeflag != tar.TypeReg:
-		return 0, fmt.Errorf("%.100q where %s belongs", h.Name, name)
+		return 0, fmt.Errorf("found %.100q where %s was expected", h.Name, name)
 	case h.Size > limit:
-		return 0, fmt.Errorf("%s has %d bytes, at most %d", name, h.Size, limit)
+		return 0, fmt.Errorf("%s has %d bytes, but the limit is %d", name, h.Size, limit)
 	}
 	size, err := io.Copy(to, t)
 	if err != nil {
@@ -273,7 +273,7 @@ func checkEnd(t *tar.Reader, z *gzip.Reader, file *bufio.Reader) error {
 	}
 	_, err = file.ReadByte()
 	if err == nil || len(padding) > maxPaddingBytes || len(bytes.Trim(padding, "\x00")) > 0 {
-		return errors.New("data follows the end of the archive")
+		return errors.New("unexpected data after the end of the archive")
 	}
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -288,7 +288,7 @@ func (m *Manifest) signer(s *seal, signed []byte) (*Signer, error) {
 		return nil, err
 	}
 	if len(chain) < 2 {
-		return nil, errors.New("the seal has no root")
+		return nil, errors.New("the seal contains no root certificate")
 	}
 	root := chain[len(chain)-1]
 	trust := identity.Trust{Cluster: m.Cluster, Roots: []*x509.Certificate{root}, Now: func() time.Time { return time.UnixMilli(m.MadeMS) }}
@@ -298,7 +298,7 @@ func (m *Manifest) signer(s *seal, signed []byte) (*Signer, error) {
 	}
 	key, ok := chain[0].PublicKey.(ed25519.PublicKey)
 	if !ok || !ed25519.Verify(key, signed, s.Signature) {
-		return nil, errors.New("the signature is not that of the manifest")
+		return nil, errors.New("the signature does not match the manifest")
 	}
 	return &Signer{who, sha256.Sum256(root.Raw)}, nil
 }

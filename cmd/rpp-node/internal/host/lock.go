@@ -26,7 +26,7 @@ func CheckNotRunning(data string) error {
 		dir = data
 	}
 	if lock.Pid <= 0 {
-		return fmt.Errorf("the node in %s already runs, in another container or on another machine", dir)
+		return fmt.Errorf("the node in %s is already running, in another container or on another machine", dir)
 	}
-	return fmt.Errorf("the node in %s already runs, pid %d", dir, lock.Pid)
+	return fmt.Errorf("the node in %s is already running, pid %d", dir, lock.Pid)
 }

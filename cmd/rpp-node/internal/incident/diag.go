@@ -24,15 +24,16 @@ import (
 
 // DiagCmd looks for causes.
 type DiagCmd struct {
-	Latency diagLatencyCmd `cmd:"" help:"Show why proofs take long: keys, witnesses, disks, GPUs, slow devices."`
+	Latency diagLatencyCmd `cmd:"" help:"Find out why proofs are slow: check keys, witness sizes, disks, GPUs and device speeds."`
 }
 
 type diagLatencyCmd struct{ remote.Flags }
 
 func (c *diagLatencyCmd) Help() string {
-	return "Asks every voter. The findings come first, the likeliest cause at the top: problems of the cluster's health, such as missing workers " +
-		"or a full disk, then keys that had to be loaded again, devices that are slower than the others, and witnesses that have grown.\n\n" +
-		"Example:\n  rpp-node diag latency --data a"
+	return "The command queries every voter. It prints its findings first, starting with the most likely cause: " +
+		"health problems of the cluster (such as missing workers or a full disk), then keys that had to be " +
+		"reloaded, devices that are slower than the others, and witnesses that have grown.\n\nExample:\n  rpp-node" +
+		" diag latency --data a"
 }
 
 // latencyReport is what the command prints.
@@ -221,12 +222,12 @@ func (r *latencyReport) find() {
 		case n.Error != "":
 			add("%s does not answer: %s", n.Node, n.Error)
 		case n.Evictions > 0:
-			add("%s has dropped keys from memory %.0f times: raise store.key_cache, or preload again", n.Node, n.Evictions)
+			add("%s has evicted keys from memory %.0f times: raise store.key_cache, or preload the keys again", n.Node, n.Evictions)
 		}
 	}
 	for _, d := range r.Devices {
 		if d.Speed > 0 && d.Speed < stragglerSpeed {
-			add("%s has %.0f %% of the median speed: see what else runs there, or drain it", d.Device, 100*d.Speed)
+			add("%s runs at %.0f %% of the median speed: check what else is running on its machine, or drain it", d.Device, 100*d.Speed)
 		}
 	}
 	for _, f := range r.Families {
@@ -241,7 +242,7 @@ func (r *latencyReport) print(e *cli.Env) error {
 		fmt.Fprintln(e.Out, f)
 	}
 	if len(r.Findings) == 0 {
-		fmt.Fprintln(e.Out, "nothing stands out")
+		fmt.Fprintln(e.Out, "no likely cause was found")
 	}
 	fmt.Fprintln(e.Out)
 	t := output.NewTable(e.Out, "FAMILY", "JOBS", "P50 MS", "P95 MS", "WITNESS", "BEFORE")

@@ -30,20 +30,20 @@ import (
 
 // EvidenceCmd is for auditors.
 type EvidenceCmd struct {
-	Collect evidenceCollectCmd `cmd:"" help:"Pack what shows how a cluster is, signed by you."`
-	Verify  evidenceVerifyCmd  `cmd:"" help:"Check a bundle; exit 1 if anything in it was changed."`
+	Collect evidenceCollectCmd `cmd:"" help:"Collect the cluster's status, metrics and audit logs into an archive (a bundle) that is signed with your identity."`
+	Verify  evidenceVerifyCmd  `cmd:"" help:"Verify an evidence bundle. Exits with code 1 if anything in the bundle was changed."`
 }
 
 type evidenceCollectCmd struct {
 	remote.Flags
-	Out   string   `short:"o" required:"" help:"File to write." type:"output"`
-	Paths []string `arg:"" optional:"" name:"path" help:"Files and folders to take along: test logs, summaries, dashboards."`
+	Out   string   `short:"o" required:"" help:"File to write the bundle to, in tar.gz format." type:"output"`
+	Paths []string `arg:"" optional:"" name:"path" help:"Extra files and directories to include, such as test logs, summaries and dashboards."`
 }
 
 func (c *evidenceCollectCmd) Help() string {
-	return "The bundle has the cluster's status, incidents and quarantine, each voter's health, metrics and audit log, and the files that you name, " +
-		"with a manifest of their checksums. It is a tar.gz.\n\n" +
-		"Example:\n  rpp-node evidence collect -o evidence.tar.gz summaries docs/dashboards --data a"
+	return "The bundle is a tar.gz archive. It contains the cluster's status, incidents and quarantines; the health, " +
+		"metrics and audit log of each voter; the files that you name; and a manifest with the checksum of every " +
+		"file.\n\nExample:\n  rpp-node evidence collect -o evidence.tar.gz summaries docs/dashboards --data a"
 }
 
 func (c *evidenceCollectCmd) Run(e *cli.Env) error {
@@ -173,14 +173,16 @@ func freeName(m *evidence.Manifest, name string) string {
 }
 
 type evidenceVerifyCmd struct {
-	File string `arg:"" help:"Bundle to check." type:"path"`
-	Root string `help:"SHA-256 of the root certificate that must stand behind the signature." placeholder:"HEX"`
+	File string `arg:"" help:"Bundle to verify, written by 'evidence collect' or 'incident export'." type:"path"`
+	Root string `help:"SHA-256 digest of the root certificate that the signer's certificate must chain to. Default: accept any root, and print its digest." placeholder:"HEX"`
 	JSON bool   `help:"Print the result as JSON."`
 }
 
 func (c *evidenceVerifyCmd) Help() string {
-	return "Works without a cluster. Whoever has no cluster at hand compares the printed root with the one that its operator tells.\n\n" +
-		"Example:\n  rpp-node evidence verify evidence.tar.gz"
+	return "The command works offline, and prints 'sound' if the bundle is intact. To confirm which cluster the " +
+		"bundle comes from, get the digest of the root certificate from that cluster's operator. Then pass it with" +
+		" --root, or compare it with the digest that the command prints.\n\nExample:\n  rpp-node evidence verify " +
+		"evidence.tar.gz"
 }
 
 func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
@@ -198,7 +200,7 @@ func (c *evidenceVerifyCmd) Run(e *cli.Env) error {
 	}
 	root := fmt.Sprintf("%x", who.Root)
 	if want := strings.ToLower(strings.TrimSpace(c.Root)); want != "" && want != root {
-		return fmt.Errorf("%w: %s: signed under the root %s", exit.ErrRejected, c.File, root)
+		return fmt.Errorf("%w: %s: the bundle was signed under a different root, %s", exit.ErrRejected, c.File, root)
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, map[string]any{"verdict": "sound", "signed_by": who.URI(), "root": root, "manifest": m})

@@ -26,17 +26,19 @@ import (
 
 type incidentExportCmd struct {
 	remote.Flags
-	ID   string   `name:"id" required:"" help:"As 'incident list' shows it." placeholder:"NAME"`
-	From cli.Time `help:"Begin of the time to look at; without it when the incident's proofs begin to be in doubt." placeholder:"24h|TIME"`
-	To   cli.Time `help:"Its end; without it when the incident was lifted, or the present." placeholder:"1h|TIME"`
-	Out  string   `short:"o" required:"" help:"File to write." type:"output"`
-	Logs []string `help:"Log files to take along: their lines of that time." type:"existingfile" placeholder:"FILE,..."`
+	ID   string   `name:"id" required:"" help:"ID of the incident, as shown by 'incident list'." placeholder:"NAME"`
+	From cli.Time `help:"Start of the period to export: a duration before now (such as 24h) or a timestamp. Default: the --since time of the incident." placeholder:"24h|TIME"`
+	To   cli.Time `help:"End of the period, in the same format as --from. Default: the time when the incident was lifted, or now if it is still open." placeholder:"1h|TIME"`
+	Out  string   `short:"o" required:"" help:"File to write the report to. Default: - (standard output)." type:"output"`
+	Logs []string `help:"Log files to include. Only their lines from the exported period are copied." type:"existingfile" placeholder:"FILE,..."`
 }
 
 func (c *incidentExportCmd) Help() string {
-	return "Like 'evidence collect', for one incident: audit lines, jobs and released proofs of its family in that time, its figures minute by minute, health and metrics of every voter as they are now, " +
-		"the lines of the logs that you name, and a report with a post-mortem to fill in.\n\n" +
-		"Example:\n  rpp-node incident export --id ticket-17 --logs /var/log/rpp.log -o ticket-17.tar.gz --data a"
+	return "The command writes a signed bundle like 'evidence collect', but for one incident. For the period of the " +
+		"incident, the bundle contains the audit records, the jobs and released proofs of the affected circuit " +
+		"family, statistics for each minute, and the lines of the log files that you name. It also contains the " +
+		"current health and metrics of every voter, and a report with a post-mortem template.\n\nExample:\n  " +
+		"rpp-node incident export --id ticket-17 --logs /var/log/rpp.log -o ticket-17.tar.gz --data a"
 }
 
 func (c *incidentExportCmd) Run(e *cli.Env) error {
@@ -55,7 +57,7 @@ func (c *incidentExportCmd) Run(e *cli.Env) error {
 			until = time.Now().UnixMilli()
 		}
 		if until < from {
-			return exit.UsageError(fmt.Errorf("--to: lies before --from"))
+			return exit.UsageError(fmt.Errorf("--to must not be earlier than --from"))
 		}
 		m, err := collect(ctx, to, &rppv1.ReadAuditRequest{SinceMs: from, UntilMs: until})
 		if err != nil {
@@ -83,7 +85,7 @@ func (c *incidentExportCmd) Run(e *cli.Env) error {
 				return err
 			}
 			if len(b) == 0 {
-				_ = output.Line(e.Err, 0, "warning: %s has no line from %s to %s", name, output.Timestamp(from), output.Timestamp(until))
+				_ = output.Line(e.Err, 0, "warning: %s has no lines between %s and %s", name, output.Timestamp(from), output.Timestamp(until))
 			}
 			m.Add(fmt.Sprintf("logs/%d.log", len(m.Files)), b)
 		}
@@ -102,7 +104,7 @@ func incident(ctx context.Context, to *node.Caller, id string) (*rppv1.Incident,
 			return i, nil
 		}
 	}
-	return nil, fault.New(fault.CodeNoEntry, "no incident %q: see 'rpp-node incident list'", id)
+	return nil, fault.New(fault.CodeNoEntry, "incident %q was not found: see 'rpp-node incident list'", id)
 }
 
 // jobsOf lists the jobs of a family that were accepted or ended in a time.
@@ -167,13 +169,14 @@ func addTables(m *evidence.Manifest) error {
 
 type incidentReportCmd struct {
 	remote.Flags
-	ID  string `arg:"" name:"id" help:"As 'incident list' shows it."`
-	Out string `short:"o" default:"-" help:"File to write." type:"output"`
+	ID  string `arg:"" name:"id" help:"ID of the incident, as shown by 'incident list'."`
+	Out string `short:"o" default:"-" help:"File to write the report to. Default: - (standard output)." type:"output"`
 }
 
 func (c *incidentReportCmd) Help() string {
-	return "Markdown: how fast the family's proofs were before, during and after, what was found, and a post-mortem to fill in.\n\n" +
-		"Example:\n  rpp-node incident report ticket-17 -o post-mortem.md --data a"
+	return "The report is in Markdown. It shows the proof latency of the affected circuit family before, during and " +
+		"after the incident, and the invalid proofs that were found. It ends with a post-mortem template for you " +
+		"to fill in.\n\nExample:\n  rpp-node incident report ticket-17 -o post-mortem.md --data a"
 }
 
 func (c *incidentReportCmd) Run(e *cli.Env) error {

@@ -17,27 +17,30 @@ import (
 
 // Cmd is for when something false was accepted.
 type Cmd struct {
-	Contain incidentContainCmd `cmd:"" help:"Freeze a family, and verify again what was released of it."`
-	Lift    incidentLiftCmd    `cmd:"" help:"End an incident: its family is taken up again."`
-	List    incidentListCmd    `cmd:"" help:"List incidents, those that are over too."`
-	Export  incidentExportCmd  `cmd:"" help:"Pack what belongs to an incident: audit lines, jobs, proofs, metrics, logs."`
-	Report  incidentReportCmd  `cmd:"" help:"Write its figures, and a post-mortem to fill in."`
+	Contain incidentContainCmd `cmd:"" help:"Open an incident: freeze a circuit family, and verify its released proofs again."`
+	Lift    incidentLiftCmd    `cmd:"" help:"End an incident, so that the cluster proves jobs of the frozen family again."`
+	List    incidentListCmd    `cmd:"" help:"List all incidents, including those that have ended."`
+	Export  incidentExportCmd  `cmd:"" help:"Collect the audit records, jobs, proofs, metrics and logs of an incident into a signed archive."`
+	Report  incidentReportCmd  `cmd:"" help:"Write a report with the statistics of an incident and a post-mortem template."`
 }
 
 type incidentContainCmd struct {
 	remote.Flags
-	Family string   `required:"" help:"Circuit family that is in doubt."`
-	Since  cli.Time `required:"" help:"Proofs released from then on are in doubt: how long ago, or a time." placeholder:"24h|TIME"`
-	ID     string   `name:"id" help:"Name of the incident; the cluster makes one up otherwise. The same again looks further back, and verifies anew." placeholder:"NAME"`
-	Reason string   `help:"Why, for those who come later." placeholder:"TEXT"`
+	Family string   `required:"" help:"Circuit family to freeze, such as consensus."`
+	Since  cli.Time `required:"" help:"Verify again all proofs that were released since this time: a duration before now (such as 24h) or a timestamp." placeholder:"24h|TIME"`
+	ID     string   `name:"id" help:"ID to give the incident. If you reuse the ID of an open incident, the proofs are verified again, and an earlier --since extends the period. Default: a generated ID." placeholder:"NAME"`
+	Reason string   `help:"Reason for the incident, which is recorded for other operators." placeholder:"TEXT"`
 }
 
 func (c *incidentContainCmd) Help() string {
-	return "Within a second no voter accepts or releases anything of the family, and no device begins a proof of it. " +
-		"What was accepted waits until 'rpp-node incident lift'. Then every voter verifies again what was released since; " +
-		"whatever fails is listed with who made it, and is not handed out. Exit 1 if anything does.\n\n" +
-		"Examples:\n  rpp-node incident contain --family consensus --since 24h --data a\n" +
-		"  rpp-node incident contain --family consensus --since 2026-03-01T14:05:00Z --id ticket-17 --reason \"forged quorum\" --data a"
+	return "Use this command if you suspect that the cluster has released an invalid proof. Within a second, the " +
+		"family is frozen: no voter accepts its jobs or releases its proofs, and no device starts one of its " +
+		"proofs. Jobs that were already accepted wait until you run 'rpp-node incident lift'.\n\nEvery voter then " +
+		"verifies again the proofs that were released since the time in --since. The command lists each invalid " +
+		"proof and the device that made it, and the cluster no longer serves that proof. The exit code is 1 if any" +
+		" proof is invalid.\n\nExamples:\n  rpp-node incident contain --family consensus --since 24h --data a\n  " +
+		"rpp-node incident contain --family consensus --since 2026-03-01T14:05:00Z --id ticket-17 --reason " +
+		"\"forged quorum\" --data a"
 }
 
 func (c *incidentContainCmd) Run(e *cli.Env) error {
@@ -54,7 +57,7 @@ func (c *incidentContainCmd) Run(e *cli.Env) error {
 		}
 		suspects, final, err := Recheck(ctx, to, i.Id)
 		if err != nil {
-			return fmt.Errorf("%s stays frozen, but its proofs were not all verified again: run this again with --id %s: %w", i.Family, i.Id, err)
+			return fmt.Errorf("%s stays frozen, but not all of its proofs were verified again: repeat this command with --id %s: %w", i.Family, i.Id, err)
 		}
 		if c.JSON {
 			list := []any{}
@@ -90,7 +93,7 @@ func Recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1
 		return nil, nil, err
 	}
 	if final == nil {
-		return nil, nil, fmt.Errorf("the leader ended early")
+		return nil, nil, fmt.Errorf("the leader's response ended before the verification was complete")
 	}
 	return suspects, final, nil
 }
@@ -98,7 +101,7 @@ func Recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1
 func (c *incidentContainCmd) print(e *cli.Env, i *rppv1.Incident, suspects []*rppv1.Suspect) error {
 	fmt.Fprintf(e.Out, "%d proofs released since %s were verified again: %d invalid\n", i.Proofs, output.Timestamp(i.SinceMs), len(suspects))
 	if i.Unchecked > 0 {
-		fmt.Fprintf(e.Out, "%d could not be verified: no voter has them, or could judge them\n", i.Unchecked)
+		fmt.Fprintf(e.Out, "%d proofs could not be verified: no voter has them or was able to verify them\n", i.Unchecked)
 	}
 	if len(suspects) == 0 {
 		return nil
@@ -112,12 +115,12 @@ func (c *incidentContainCmd) print(e *cli.Env, i *rppv1.Incident, suspects []*rp
 
 type incidentLiftCmd struct {
 	remote.Flags
-	ID string `arg:"" name:"id" help:"As 'incident list' shows it."`
+	ID string `arg:"" name:"id" help:"ID of the incident, as shown by 'incident list'."`
 }
 
 func (c *incidentLiftCmd) Help() string {
-	return "Jobs that waited are proved and released. A family with two incidents is taken up again with the last of them.\n\n" +
-		"Example:\n  rpp-node incident lift ticket-17 --data a"
+	return "The jobs that were waiting are then proved and released. If a family has several open incidents, it stays" +
+		" frozen until all of them are lifted.\n\nExample:\n  rpp-node incident lift ticket-17 --data a"
 }
 
 func (c *incidentLiftCmd) Run(e *cli.Env) error {

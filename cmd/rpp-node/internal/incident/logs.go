@@ -42,14 +42,14 @@ func logExcerpt(name string, from, until int64) ([]byte, error) {
 			out.WriteByte('\n')
 		}
 		if out.Len() > evidence.MaxFileBytes {
-			return nil, exit.UsageError(fmt.Errorf("%s: more than %d MiB of lines in that period; shorten it with --from and --to", name, evidence.MaxFileBytes>>20))
+			return nil, exit.UsageError(fmt.Errorf("%s: the lines in that period exceed %d MiB; shorten the period with --from and --to", name, evidence.MaxFileBytes>>20))
 		}
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	if !timed && len(in.Head) > 0 {
-		return nil, exit.UsageError(fmt.Errorf("%s: no line has a time as a node writes it; name an uncompressed log in the text or JSON format", name))
+		return nil, exit.UsageError(fmt.Errorf("%s: no line has a timestamp in the format that nodes write; name an uncompressed log in the text or JSON format", name))
 	}
 	return out.Bytes(), nil
 }

@@ -17,16 +17,16 @@ func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
 	say("# Incident %s\n", markdown(i.Id))
 	say("| | |\n|---|---|")
 	for _, row := range [][2]string{
-		{"family", i.Family}, {"in doubt since", output.Timestamp(i.SinceMs)}, {"contained", output.Timestamp(i.AtMs) + " by " + i.By}, {"reason", i.Reason},
-		{"verified again", fmt.Sprintf("%d proofs, %d invalid, %d could not be judged", i.Proofs, len(i.Suspects), i.Unchecked)},
+		{"family", i.Family}, {"proofs suspect since", output.Timestamp(i.SinceMs)}, {"contained", output.Timestamp(i.AtMs) + " by " + i.By}, {"reason", i.Reason},
+		{"verified again", fmt.Sprintf("%d proofs, %d invalid, %d could not be verified", i.Proofs, len(i.Suspects), i.Unchecked)},
 		{"lifted", strings.TrimSpace(output.Timestamp(i.LiftedMs) + " " + i.LiftedBy)},
 	} {
 		say("| %s | %s |", row[0], markdown(row[1]))
 	}
 	for _, id := range i.Suspects {
-		say("\nNo proof: job `%x`", id)
+		say("\nInvalid proof: job `%x`", id)
 	}
-	say("\n## Performance\n\nJobs of the family from %s to %s, from acceptance to release.\n", output.Timestamp(from), output.Timestamp(until))
+	say("\n## Performance\n\nThe table covers the family's jobs from %s to %s. Latency is measured from acceptance to release.\n", output.Timestamp(from), output.Timestamp(until))
 	say("| accepted | released | p50 ms | p95 ms | failed |\n|---|---|---|---|---|")
 	end := until + 1
 	if i.LiftedMs != 0 {
@@ -35,7 +35,7 @@ func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
 	for _, phase := range []struct {
 		name        string
 		begin, over int64
-	}{{"before it was contained", 0, i.AtMs}, {"meanwhile", i.AtMs, end}, {"afterwards", end, until + 1}} {
+	}{{"before containment", 0, i.AtMs}, {"during containment", i.AtMs, end}, {"after containment", end, until + 1}} {
 		var released []*rppv1.Job
 		failed := 0
 		for _, j := range jobs {
@@ -57,9 +57,9 @@ func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
 	}
 	say("\n## Post-mortem\n")
 	for _, question := range []string{
-		"What happened, and who noticed it how?", "Who was affected, and for how long?", "What was the cause?",
-		"What was done, in which order? (`audit.csv` has every act)", "What went well, and what was luck?",
-		"Which alert should have fired earlier, or not at all?", "What changes, by whom, until when?",
+		"What happened, and how was it detected?", "Who was affected, and for how long?", "What was the cause?",
+		"What was done, and in which order? (`audit.csv` lists every action.)", "What went well, and what was luck?",
+		"Which alerts should have fired earlier, and which should not have fired?", "What will be changed, by whom, and by when?",
 	} {
 		say("### %s\n\n", question)
 	}

@@ -16,9 +16,9 @@ import (
 )
 
 type keysVerifyCmd struct {
-	Keys     string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
-	Manifest string `help:"Compare the built-in circuits with this manifest instead." type:"path"`
-	JSON     bool   `help:"Print as JSON."`
+	Keys     string `help:"Directory that contains the proving and verifying keys. Default: ./keys." env:"RPP_KEYS" default:"keys" type:"path"`
+	Manifest string `help:"Compare the built-in circuits with this manifest file (see 'keys manifest'), instead of verifying the key directory." type:"path"`
+	JSON     bool   `help:"Print the result as JSON."`
 }
 
 func (c *keysVerifyCmd) Help() string {
@@ -55,7 +55,7 @@ func (c *keysVerifyCmd) Run(e *cli.Env) error {
 				return err
 			}
 			if stale {
-				lines[i].State, lines[i].Detail = "stale", "not the key of this release's circuit; derive it again"
+				lines[i].State, lines[i].Detail = "stale", "the key does not match the circuit of this version; derive it again"
 				wrong++
 			}
 		case keydir.Unknown:
@@ -67,7 +67,7 @@ func (c *keysVerifyCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if wrong > 0 {
-		return fmt.Errorf("%w: %d of %d files are wrong; run 'keys derive' to mend, 'keys gc' to clean up", exit.ErrRejected, wrong, len(infos))
+		return fmt.Errorf("%w: %d of %d files are invalid; run 'keys derive' to repair them, or 'keys gc' to remove them", exit.ErrRejected, wrong, len(infos))
 	}
 	return nil
 }
@@ -115,16 +115,16 @@ func (c *keysVerifyCmd) compare(e *cli.Env, m, old *keyManifest, want []byte) er
 		return err
 	}
 	if !bytes.Equal(got.Bytes(), want) {
-		return fmt.Errorf("%w: %s does not describe this release: %s", exit.ErrRejected, c.Manifest, m.difference(old))
+		return fmt.Errorf("%w: %s does not match this version of rpp-node: %s", exit.ErrRejected, c.Manifest, m.difference(old))
 	}
 	fmt.Fprintf(e.Out, "ok %s: %d keys\n", c.Manifest, len(m.Keys))
 	return nil
 }
 
 type keysGCCmd struct {
-	Keys   string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
-	DryRun bool   `name:"dry-run" help:"Show what would be removed."`
-	JSON   bool   `help:"Print as JSON."`
+	Keys   string `help:"Directory that contains the proving and verifying keys. Default: ./keys." env:"RPP_KEYS" default:"keys" type:"path"`
+	DryRun bool   `name:"dry-run" help:"Show which files would be removed, but do not remove them."`
+	JSON   bool   `help:"Print the result as JSON."`
 }
 
 func (c *keysGCCmd) Help() string {

@@ -33,7 +33,7 @@ func existingKeys(dir string) (*keyDir, error) {
 	info, err := os.Stat(dir)
 	switch {
 	case err != nil:
-		return nil, exit.UsageError(fmt.Errorf("--keys: %w; 'keys derive' makes it", err))
+		return nil, exit.UsageError(fmt.Errorf("--keys: %w; run 'keys derive' to create the directory", err))
 	case !info.IsDir():
 		return nil, exit.UsageError(fmt.Errorf("--keys: %s is not a directory", dir))
 	}
@@ -77,7 +77,7 @@ func (d *keyDir) Verifying(v *circuit.Variant, p soundness.Profile, hash merkle.
 // same refuses another key than vk.
 func same(vk *key.Verifying, fingerprint [32]byte, blob []byte) error {
 	if vk.Fingerprint() != fingerprint || !bytes.Equal(vk.Encode(), blob) {
-		return fmt.Errorf("%w: there is key %x, this release derives %s", key.ErrMismatch, fingerprint, vk.Fingerprint())
+		return fmt.Errorf("%w: the stored key has fingerprint %x, but this version derives %s", key.ErrMismatch, fingerprint, vk.Fingerprint())
 	}
 	return nil
 }

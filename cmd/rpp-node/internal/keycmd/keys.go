@@ -16,14 +16,14 @@ import (
 
 // Cmd works on the key directory, and on the keys of a cluster.
 type Cmd struct {
-	Derive   keysDeriveCmd   `cmd:"" help:"Derive keys and store them; what is there and sound stays."`
-	List     keysListCmd     `cmd:"" help:"List the keys of a cluster, or the files of the key directory."`
-	Show     keysShowCmd     `cmd:"" help:"Show one verifying key and the bits it attains."`
-	Verify   keysVerifyCmd   `cmd:"" help:"Check every key, or the built-in circuits against a manifest; exit 1 if one is wrong."`
-	GC       keysGCCmd       `cmd:"" name:"gc" help:"Remove incomplete, damaged and superseded files."`
-	Manifest keysManifestCmd `cmd:"" help:"Print the checksum manifest of circuits and keys."`
-	Coverage keysCoverageCmd `cmd:"" help:"Show which node of a cluster holds which key."`
-	Rotate   keysRotateCmd   `cmd:"" help:"Start a new epoch of a family's keys in a cluster."`
+	Derive   keysDeriveCmd   `cmd:"" help:"Derive proving and verifying keys from the built-in circuits, and store them. Valid existing keys are kept."`
+	List     keysListCmd     `cmd:"" help:"List the keys of a cluster, or the files in the local key directory."`
+	Show     keysShowCmd     `cmd:"" help:"Show the details of a verifying key, including its bits of security."`
+	Verify   keysVerifyCmd   `cmd:"" help:"Verify every stored key, or compare the built-in circuits with a manifest. Exits with code 1 on a mismatch."`
+	GC       keysGCCmd       `cmd:"" name:"gc" help:"Remove incomplete, damaged and superseded files from the key directory."`
+	Manifest keysManifestCmd `cmd:"" help:"Print a manifest with the checksums of the built-in circuits and their keys."`
+	Coverage keysCoverageCmd `cmd:"" help:"Show which nodes of a cluster have which keys."`
+	Rotate   keysRotateCmd   `cmd:"" help:"Start a new key epoch (generation of keys) for a circuit family in a cluster."`
 }
 
 // combination is one key of one variant.
@@ -93,10 +93,10 @@ func combinationsOf(family, profile string, versions func(f *circuit.Family, var
 }
 
 type keysDeriveCmd struct {
-	Keys    string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
-	Family  string `help:"Circuit family; all if not given."`
-	Profile string `help:"Profile; all if not given." default:"production"`
-	JSON    bool   `help:"Print as JSON."`
+	Keys    string `help:"Directory to store the keys in. Default: ./keys." env:"RPP_KEYS" default:"keys" type:"path"`
+	Family  string `help:"Derive keys only for this circuit family, such as pruning. Default: all families."`
+	Profile string `help:"Derive keys only for this profile (a named set of proof parameters), such as production. Default: all profiles." default:"production"`
+	JSON    bool   `help:"Print the result as JSON."`
 }
 
 func (c *keysDeriveCmd) Help() string {

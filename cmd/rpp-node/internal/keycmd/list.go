@@ -21,16 +21,15 @@ import (
 // keysListCmd lists the key directory, or what a cluster has.
 type keysListCmd struct {
 	remote.Flags
-	Keys    string `help:"Key directory." env:"RPP_KEYS" default:"keys" type:"path"`
-	Cluster bool   `help:"List the cluster's keys; --as, --api and --data ask for the same."`
+	Keys    string `help:"Local key directory to list. Default: ./keys." env:"RPP_KEYS" default:"keys" type:"path"`
+	Cluster bool   `help:"List the keys of the cluster instead of the local key directory. Passing --as, --api or --data has the same effect."`
 }
 
 func (c *keysListCmd) Help() string {
-	return "Of a cluster: the epoch of each family, how many of its keys each node holds, and the keys.\n\n" +
-		"Examples:\n" +
-		"  rpp-node keys list --data /var/lib/rpp\n" +
-		"  rpp-node keys list --as me --json\n" +
-		"  rpp-node keys list --keys /var/lib/rpp/keys --json"
+	return "By default, the command lists the files in the local key directory. For a cluster, it shows the key epoch" +
+		" of each circuit family, how many of the family's keys each node has, and then every key.\n\nExamples:\n" +
+		"  rpp-node keys list --data /var/lib/rpp\n  rpp-node keys list --as me --json\n  rpp-node keys list " +
+		"--keys /var/lib/rpp/keys --json"
 }
 
 // AfterApply looks whether a flag was typed that only a cluster needs. Where an identity comes

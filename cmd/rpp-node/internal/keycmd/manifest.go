@@ -135,9 +135,9 @@ func (m *keyManifest) difference(old *keyManifest) string {
 		o, ok := have[version{k.Name, k.Version}]
 		switch {
 		case !ok:
-			return fmt.Sprintf("%s version %d is not in it", k.Name, k.Version)
+			return fmt.Sprintf("%s version %d is missing from the manifest", k.Name, k.Version)
 		case o.Fingerprint != k.Fingerprint:
-			return fmt.Sprintf("%s has fingerprint %.16s there and %.16s here, with the same version %d: a changed circuit needs a new version", k.Name, o.Fingerprint, k.Fingerprint, k.Version)
+			return fmt.Sprintf("%s has fingerprint %.16s in the manifest but %.16s in this program, and both are version %d: a changed circuit needs a new version", k.Name, o.Fingerprint, k.Fingerprint, k.Version)
 		}
 	}
 	return "entries or checksums differ; run 'make generate'"
@@ -145,7 +145,7 @@ func (m *keyManifest) difference(old *keyManifest) string {
 
 // keysManifestCmd prints the manifest, or updates a file.
 type keysManifestCmd struct {
-	Update string `help:"Write the manifest to this file instead, unless a circuit in it has changed under the same version." type:"output"`
+	Update string `help:"Write the manifest to this file instead of printing it. The command fails if a circuit listed in the file has changed without a new version number." type:"output"`
 }
 
 func (c *keysManifestCmd) Help() string {
@@ -204,7 +204,7 @@ func (m *keyManifest) allowedAfter(old *keyManifest) error {
 		at := slices.IndexFunc(m.Keys, func(k manifestKey) bool { return k.Name == o.Name && k.Version == o.Version })
 		switch {
 		case at < 0:
-			return fmt.Errorf("%w: version %d of %s is gone: keep it in prover/circuit beside the new one", exit.ErrRejected, o.Version, o.Name)
+			return fmt.Errorf("%w: version %d of %s was removed: keep it in prover/circuit next to the new version", exit.ErrRejected, o.Version, o.Name)
 		case m.Keys[at].Fingerprint != o.Fingerprint:
 			return fmt.Errorf("%w: %s has changed but is still version %d: raise the version in prover/circuit", exit.ErrRejected, o.Name, o.Version)
 		}

@@ -44,12 +44,12 @@ func TestEditedManifests(t *testing.T) {
 	}{
 		{
 			func(m *keyManifest) { m.Keys[0].Fingerprint = "00" },
-			`edited\.json does not describe this release: transaction/.* has fingerprint 00 there .* needs a new version`,
+			`edited\.json does not match this version of rpp-node: transaction/.* has fingerprint 00 in the manifest .* needs a new version`,
 			"has changed but is still version 2: raise the version",
 		},
-		{func(m *keyManifest) { m.Keys[0].Version = 9 }, "is not in it", "version 9 of transaction/.* is gone"},
+		{func(m *keyManifest) { m.Keys[0].Version = 9 }, "is missing from the manifest", "version 9 of transaction/.* was removed"},
 		{func(m *keyManifest) { m.Keys[1].Proving.Bytes = 1 }, "entries or checksums differ", ""},
-		{func(m *keyManifest) { m.Keys = nil }, "is not in it", ""},
+		{func(m *keyManifest) { m.Keys = nil }, "is missing from the manifest", ""},
 	} {
 		edited, cmd := read(), &keysManifestCmd{Update: filepath.Join(t.TempDir(), "edited.json")}
 		c.edit(edited)

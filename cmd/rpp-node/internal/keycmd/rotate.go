@@ -21,19 +21,18 @@ import (
 // keysRotateCmd starts a new epoch of a family's keys.
 type keysRotateCmd struct {
 	remote.Flags
-	Family   string         `name:"family" help:"Circuit family." placeholder:"FAMILY"`
-	Grace    *time.Duration `help:"How long jobs and leases of the former epoch still count; 0s ends them at once. Without it limits.key_grace of the leader, an hour by default." placeholder:"DURATION"`
-	Epoch    uint64         `help:"The epoch to begin; the next one by default. If the family is already in that epoch, nothing changes, so the command can be repeated safely." placeholder:"N"`
-	Position string         `arg:"" optional:"" name:"family" help:"The same as --family."`
+	Family   string         `name:"family" help:"Circuit family whose keys to rotate, such as consensus." placeholder:"FAMILY"`
+	Grace    *time.Duration `help:"Grace period during which jobs and leases of the previous epoch stay valid; 0s ends them immediately. Default: the leader's limits.key_grace, which is 1h unless configured." placeholder:"DURATION"`
+	Epoch    uint64         `help:"Number of the epoch to start. If the family is already in this epoch, nothing changes, so you can repeat the command safely. Default: the next epoch." placeholder:"N"`
+	Position string         `arg:"" optional:"" name:"family" help:"Circuit family whose keys to rotate, as an alternative to --family."`
 }
 
 func (c *keysRotateCmd) Help() string {
-	return "A key follows from its circuit, so its fingerprint stays; what changes is the epoch that jobs and leases carry. " +
-		"After the grace those of the former epoch are refused with C606-key-epoch: submit such a job again. " +
-		"Released proofs can be fetched and verified as before.\n\n" +
-		"Examples:\n" +
-		"  rpp-node keys rotate --family consensus --data /var/lib/rpp\n" +
-		"  rpp-node keys rotate --family consensus --grace 0s --as operator --json"
+	return "A key is derived from its circuit, so a rotation does not change the key's fingerprint. It changes only " +
+		"the epoch number that jobs and leases carry. After the grace period, jobs and leases of the previous " +
+		"epoch are refused with C606-key-epoch; submit such jobs again. Released proofs can still be fetched and " +
+		"verified.\n\nExamples:\n  rpp-node keys rotate --family consensus --data /var/lib/rpp\n  rpp-node keys " +
+		"rotate --family consensus --grace 0s --as operator --json"
 }
 
 func (c *keysRotateCmd) Run(e *cli.Env) error {
@@ -42,7 +41,7 @@ func (c *keysRotateCmd) Run(e *cli.Env) error {
 	case family == "":
 		family = c.Position
 	case c.Position != "" && c.Position != family:
-		return exit.UsageError(fmt.Errorf("--family %s, and %s beside it: name one family", family, c.Position))
+		return exit.UsageError(fmt.Errorf("--family is %s, but the argument is %s: name only one family", family, c.Position))
 	}
 	if family == "" {
 		return exit.UsageError(errors.New("name the family with --family"))
@@ -60,11 +59,11 @@ func (c *keysRotateCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		until := "does not count any more"
+		until := "is no longer valid"
 		if m.GraceUntilMs > m.RotatedMs {
-			until = "counts until " + output.Timestamp(m.GraceUntilMs)
+			until = "is valid until " + output.Timestamp(m.GraceUntilMs)
 		}
-		return c.Show(e, m, "%s is in epoch %d; the former one %s", family, m.Epoch, until)
+		return c.Show(e, m, "%s is in epoch %d; the previous epoch %s", family, m.Epoch, until)
 	})
 }
 

@@ -13,8 +13,8 @@ import (
 )
 
 type keysShowCmd struct {
-	File string `arg:"" help:"Verifying key file: of the key directory, or bare." type:"path"`
-	JSON bool   `help:"Print as JSON."`
+	File string `arg:"" help:"Verifying key to show: a file from the key directory, or a bare key file." type:"path"`
+	JSON bool   `help:"Print the result as JSON."`
 }
 
 // keyShown is a verifying key as it is shown.

@@ -27,12 +27,12 @@ const LongTimeout = 10 * time.Minute
 
 // Flags say as whom a command calls a cluster, and where.
 type Flags struct {
-	As   string   `help:"Directory with the identity to call as, made by 'rpp-node join'. Without it the operator of the voter in DATA, which is created on first use." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
-	API  []string `name:"api" help:"Nodes to call; one is enough. Without it those that the identity's directory names." env:"RPP_API" placeholder:"HOST:PORT,..."`
-	Data string   `help:"Data directory of a node on this machine. The default is ./rpp-node if it holds a node, otherwise /var/lib/rpp." env:"RPP_DATA" placeholder:"DIR" type:"path"`
-	JSON bool     `help:"Print the answer as JSON."`
+	As   string   `help:"Directory with your identity (certificate and private key), created by 'rpp-node join'. Default: the operator identity of the voter in --data, which is created on first use." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
+	API  []string `name:"api" help:"API addresses of the nodes to call; one address is enough. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	Data string   `help:"Data directory of a node on this machine. Default: ./rpp-node if it contains a node, otherwise /var/lib/rpp." env:"RPP_DATA" placeholder:"DIR" type:"path"`
+	JSON bool     `help:"Print the result as JSON."`
 
-	Timeout time.Duration `help:"How long to go on trying while nobody answers or leads." default:"30s"`
+	Timeout time.Duration `help:"How long to keep retrying while no node answers or the cluster has no leader. Default: 30s." default:"30s"`
 
 	observer bool // see observing
 }

@@ -14,7 +14,7 @@ const healthPause = 250 * time.Millisecond
 
 // HealthWait is the flag of the commands that can wait for a healthy answer.
 type HealthWait struct {
-	WaitHealthy time.Duration `help:"Ask again until the answer is healthy, for at most this long (such as 5m). The last answer is printed, and the exit code is 0 if it is healthy, 20 if degraded, and 21 if unhealthy." placeholder:"DURATION"`
+	WaitHealthy time.Duration `help:"Wait up to this long (such as 5m) for a healthy result, and print the last result. The exit code is then 0 if healthy, 20 if degraded, and 21 if unhealthy. Default: do not wait." placeholder:"DURATION"`
 }
 
 // Repeat calls try until it returns true, the time to wait is over, or ctx ends. It calls try
@@ -42,7 +42,7 @@ func RequireWorkers(s *rppv1.StatusResponse) {
 		if !expected || slices.ContainsFunc(s.Capacity.Workers, func(w *rppv1.WorkerCapacity) bool { return w.Name == m.Name }) {
 			continue
 		}
-		s.Reasons = append(s.Reasons, m.Name+" does not take work yet")
+		s.Reasons = append(s.Reasons, m.Name+" does not accept work yet")
 		if s.Health == health.Healthy.String() {
 			s.Health = health.Degraded.String()
 		}

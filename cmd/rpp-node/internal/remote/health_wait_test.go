@@ -52,7 +52,7 @@ func TestHealthWaitRequiresWorkers(t *testing.T) {
 		t.Errorf("%s: %q, want healthy", s.Health, s.Reasons)
 	}
 	s.Members = append(s.Members, &rppv1.Member{Name: "starting", Liveness: "alive", Devices: devices})
-	if RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"starting does not take work yet"}) {
+	if RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"starting does not accept work yet"}) {
 		t.Errorf("%s: %q, want degraded by the worker that is starting", s.Health, s.Reasons)
 	}
 }

@@ -77,7 +77,7 @@ func (f *Flags) callLocally(ctx context.Context, with node.Calling) (*node.Calle
 	case missing != nil:
 		return nil, missing
 	case m.Role != identity.Voter.String() && m.Role != identity.Worker.String():
-		return nil, exit.UsageError(fmt.Errorf("%s holds an identity with the role %s and no node: use --as %s", data, m.Role, cli.ShellQuote(data)))
+		return nil, exit.UsageError(fmt.Errorf("%s contains an identity with the role %s, not a node: use --as %s", data, m.Role, cli.ShellQuote(data)))
 	case f.observer:
 		with.Dir = data
 		return node.Call(with)
@@ -96,7 +96,7 @@ func renewBriefly(ctx context.Context, with node.Calling) (*node.Caller, error) 
 
 // NoIdentity is the error of a data directory that holds neither an operator nor a node.
 func (f *Flags) NoIdentity() error {
-	return exit.UsageError(fmt.Errorf("no identity in %s: name one with --as or RPP_IDENTITY, or the data directory of a voter with --data or RPP_DATA", f.IdentityDir()))
+	return exit.UsageError(fmt.Errorf("no identity in %s: name an identity directory with --as or RPP_IDENTITY, or the data directory of a voter with --data or RPP_DATA", f.IdentityDir()))
 }
 
 // admitOperator gives a voter's data directory an operator, as 'rpp-node renew --data' does.
@@ -116,8 +116,8 @@ func admitOperator(ctx context.Context, data string, with node.Calling) (*node.C
 	case fault.Is(err, fault.CodeRevoked):
 		return nil, err
 	case err != nil:
-		return nil, fmt.Errorf("%s has no valid operator identity, and the cluster did not issue one: %w. "+
-			"This needs a quorum: repeat the command, or 'rpp-node renew --data %s', when a majority of voters runs. "+
+		return nil, fmt.Errorf("%s has no valid operator identity, and the cluster did not issue one: %w. Issuing an identity needs a "+
+			"quorum: when a majority of the voters is running, repeat the command or run 'rpp-node renew --data %s'. "+
 			"'rpp-node cluster status' and 'rpp-node cluster members' work without a quorum", data, err, cli.ShellQuote(data))
 	}
 	return node.Call(with)

@@ -22,7 +22,7 @@ import (
 
 // PassphraseFlag says where the passphrase of a sealed root comes from.
 type PassphraseFlag struct {
-	Passphrase string `name:"passphrase-file" help:"File with the passphrase of the sealed root; without it RPP_PASSPHRASE, or it is asked for." placeholder:"FILE" type:"path"`
+	Passphrase string `name:"passphrase-file" help:"File that contains the passphrase of the sealed root (root.sealed). Default: the value of RPP_PASSPHRASE, or else a prompt." placeholder:"FILE" type:"path"`
 }
 
 // MaxPassphraseFile bounds the file: 1024 bytes are a passphrase, in UTF-16 twice as many.

@@ -12,22 +12,23 @@ import (
 
 // Cmd is about a cluster's sealed root.
 type Cmd struct {
-	Show    rootShowCmd    `cmd:"" help:"Show which cluster a sealed root is of, and when it ends."`
-	Sign    rootSignCmd    `cmd:"" help:"Sign the voters' issuers anew."`
-	Replace rootReplaceCmd `cmd:"" help:"Put a new root in place of one that ends."`
+	Show    rootShowCmd    `cmd:"" help:"Show which cluster a sealed root belongs to, and when its certificate expires."`
+	Sign    rootSignCmd    `cmd:"" help:"Use the root CA to renew the voters' intermediate CA certificates (issuers)."`
+	Replace rootReplaceCmd `cmd:"" help:"Replace the root CA certificate with a new one before it expires."`
 }
 
 // rootShowCmd reads a sealed root.
 type rootShowCmd struct {
-	File  string `arg:"" help:"Sealed root, root.sealed of 'rpp-node init'." type:"path"`
-	Check bool   `help:"Try whether the passphrase opens it, too."`
+	File  string `arg:"" help:"The sealed root: the root.sealed file from 'rpp-node init', which contains the encrypted key of the root CA." type:"path"`
+	Check bool   `help:"Also check that the passphrase decrypts the file."`
 	PassphraseFlag
-	JSON bool `help:"Print the answer as JSON."`
+	JSON bool `help:"Print the result as JSON."`
 }
 
 func (c *rootShowCmd) Help() string {
-	return "Takes no passphrase, unless it is to be checked: do that once a year, before it is needed.\n\n" +
-		"Examples:\n  rpp-node root show root.sealed\n  rpp-node root show root.sealed --check --passphrase-file passphrase"
+	return "The command needs the passphrase only with --check. Run that check once a year, so that you know the " +
+		"passphrase works before you need it.\n\nExamples:\n  rpp-node root show root.sealed\n  rpp-node root show" +
+		" root.sealed --check --passphrase-file passphrase"
 }
 
 // rootResult is what is shown of a root.
@@ -62,9 +63,9 @@ func (c *rootShowCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
-	fmt.Fprintf(e.Out, "root of cluster %s, digest %s\nfrom %s until %s%s\n", r.Cluster, r.Digest, r.NotBefore.Format(time.DateOnly), r.NotAfter.Format(time.DateOnly), left(r.NotAfter))
+	fmt.Fprintf(e.Out, "root of cluster %s, digest %s\nvalid from %s until %s%s\n", r.Cluster, r.Digest, r.NotBefore.Format(time.DateOnly), r.NotAfter.Format(time.DateOnly), left(r.NotAfter))
 	if c.Check {
-		fmt.Fprintln(e.Out, "the passphrase opens it")
+		fmt.Fprintln(e.Out, "the passphrase is correct")
 	}
 	return nil
 }
@@ -73,10 +74,10 @@ func (c *rootShowCmd) Run(e *cli.Env) error {
 func left(end time.Time) string {
 	switch days := int(time.Until(end).Hours() / 24); {
 	case time.Until(end) <= 0:
-		return ": it has ended"
+		return " (expired)"
 	case days < 2*365:
-		return fmt.Sprintf(", in %d days", days)
+		return fmt.Sprintf(" (expires in %d days)", days)
 	default:
-		return fmt.Sprintf(", in %d years", days/365)
+		return fmt.Sprintf(" (expires in %d years)", days/365)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // signFlags say how a voter gets what the root has signed.
 type signFlags struct {
 	remote.Flags
-	Directly bool `help:"Sign in DATA itself, the directory of a voter on this machine: for a cluster that cannot be called because every certificate has ended."`
+	Directly bool `help:"Write the certificate directly into the data directory (--data) of a voter on this machine. Use this flag when the cluster cannot be called because all of its certificates have expired."`
 }
 
 // sign has the root sign the issuer of a voter.
@@ -38,17 +38,18 @@ func (f *signFlags) sign(root *identity.CA) (s node.SignedIssuer, err error) {
 
 // rootSignCmd signs issuers anew.
 type rootSignCmd struct {
-	File string `arg:"" help:"Sealed root, root.sealed of 'rpp-node init'." type:"path"`
+	File string `arg:"" help:"The sealed root: the root.sealed file from 'rpp-node init', which contains the encrypted key of the root CA." type:"path"`
 	PassphraseFlag
 	signFlags
 }
 
 func (c *rootSignCmd) Help() string {
-	return "The issuer of the first voter lasts two years, and every certificate of the cluster hangs on it: run this once a\n" +
-		"year, and when 'cluster status' asks for it. The root signs for the voter that leads, and the other voters' issuers\n" +
-		"follow from that one within a day. The root's key is used here and goes nowhere.\n\n" +
-		"Examples:\n  rpp-node root sign root.sealed --as operator --api 10.0.0.1:7400\n" +
-		"  rpp-node root sign root.sealed --directly --data /var/lib/rpp"
+	return "Each voter has an intermediate CA, called its issuer. The issuer of the first voter is valid for two " +
+		"years, and every certificate in the cluster depends on it. Run this command once a year, and whenever " +
+		"'cluster status' asks for it.\n\nThe root signs the leader's issuer, and the issuers of the other voters " +
+		"are renewed from it within a day. The root's private key never leaves this process.\n\nExamples:\n  " +
+		"rpp-node root sign root.sealed --as operator --api 10.0.0.1:7400\n  rpp-node root sign root.sealed " +
+		"--directly --data /var/lib/rpp"
 }
 
 // signResult is what is printed of an issuer that was signed.
@@ -75,30 +76,31 @@ func (c *rootSignCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, &signResult{Cluster: root.Cluster(), Node: s.Node, NotAfter: s.NotAfter})
 	}
-	_, err = fmt.Fprintf(e.Out, "the issuer of %s is good until %s; those of the other voters follow within a day\n", s.Node, s.NotAfter.Format(time.DateOnly))
+	_, err = fmt.Fprintf(e.Out, "the issuer of %s is valid until %s; the issuers of the other voters will be renewed within a day\n", s.Node, s.NotAfter.Format(time.DateOnly))
 	return err
 }
 
 // rootReplaceCmd replaces the root.
 type rootReplaceCmd struct {
-	File string `arg:"" help:"Sealed root that is to be replaced." type:"path"`
-	Out  string `short:"o" help:"File for the new sealed root; it must not be there yet." required:"" type:"path"`
+	File string `arg:"" help:"The current sealed root (root.sealed), which will be replaced." type:"path"`
+	Out  string `short:"o" help:"File to write the new sealed root to. The file must not exist yet." required:"" type:"path"`
 	PassphraseFlag
-	New string `name:"new-passphrase-file" help:"File with a passphrase for the new root; without it the old one's." placeholder:"FILE" type:"path"`
+	New string `name:"new-passphrase-file" help:"File that contains the passphrase for the new root. Default: the passphrase of the old root." placeholder:"FILE" type:"path"`
 	signFlags
 }
 
 func (c *rootReplaceCmd) Help() string {
-	return "A root lasts ten years; 'cluster status' tells a year ahead. The old root signs the new one over, so that whoever\n" +
-		"trusts the old one trusts the new one too. Nodes and people take it up with their next certificates. The old root\n" +
-		"counts until it ends: if it was stolen with its passphrase, found a new cluster.\n" +
-		"If the call fails after the new file was written, go on with 'rpp-node root sign' and the new file.\n\n" +
-		"Example:\n  rpp-node root replace root.sealed -o root-2.sealed --as operator"
+	return "A root certificate is valid for ten years, and 'cluster status' warns one year before it expires. The old" +
+		" root cross-signs the new root, so every member that trusts the old root also trusts the new root. Nodes " +
+		"and users get the new root with their next certificates.\n\nThe old root stays valid until it expires. If" +
+		" it was stolen together with its passphrase, replacing it does not help: create a new cluster.\n\nIf the " +
+		"command fails after it has written the new file, continue with 'rpp-node root sign' and the new " +
+		"file.\n\nExample:\n  rpp-node root replace root.sealed -o root-2.sealed --as operator"
 }
 
 func (c *rootReplaceCmd) Run(e *cli.Env) error {
 	if _, err := os.Lstat(c.Out); !errors.Is(err, fs.ErrNotExist) {
-		return exit.UsageError(fmt.Errorf("-o: %s is there already: a root is never written over", c.Out))
+		return exit.UsageError(fmt.Errorf("-o: %s already exists, and a root is never overwritten", c.Out))
 	}
 	sealed, err := ReadSealedRoot(c.File)
 	if err != nil {
@@ -128,12 +130,13 @@ func (c *rootReplaceCmd) Run(e *cli.Env) error {
 	}
 	s, err := c.sign(next)
 	if err != nil {
-		return fmt.Errorf("%s is written, but the cluster does not have it yet: go on with 'rpp-node root sign %s': %w", c.Out, cli.ShellQuote(c.Out), err)
+		return fmt.Errorf("%s was written, but the cluster does not have the new root yet: continue with 'rpp-node root sign %s': %w", c.Out, cli.ShellQuote(c.Out), err)
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &signResult{Cluster: next.Cluster(), Node: s.Node, NotAfter: s.NotAfter, Root: c.Out})
 	}
-	_, err = fmt.Fprintf(e.Out, "%s takes the place of %s until %s: keep it as safely\nthe issuer of %s is below it; nodes and people follow with their next certificates\n",
+	_, err = fmt.Fprintf(e.Out, "%s replaces %s and is valid until %s: store it as securely as the old root\nthe new root has signed the "+
+		"issuer of %s; nodes and users get the new root with their next certificates\n",
 		c.Out, c.File, next.Root().NotAfter.Format(time.DateOnly), s.Node)
 	return err
 }

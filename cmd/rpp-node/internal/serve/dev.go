@@ -25,19 +25,18 @@ import (
 
 // DevCmd runs a cluster in one process.
 type DevCmd struct {
-	Voters  int    `help:"Voters." default:"3"`
-	Workers int    `help:"Workers." default:"2"`
-	Threads int    `help:"Worker threads of each device; 0 divides all cores among them." default:"0"`
-	Data    string `help:"Directory to keep the cluster in: started again, it goes on there. Without it a temporary one, removed at the end." placeholder:"DIR" type:"path"`
-	JSON    bool   `help:"Print addresses and identities as JSON."`
+	Voters  int    `help:"Number of voters, from 1 to 9. Default: 3." default:"3"`
+	Workers int    `help:"Number of workers, from 0 to 16. Default: 2." default:"2"`
+	Threads int    `help:"Number of threads for each device (proving process). Default: 0, which divides all CPU cores among the devices." default:"0"`
+	Data    string `help:"Directory to store the cluster in, so that a later run continues with the same cluster. Default: a temporary directory that is deleted on exit." placeholder:"DIR" type:"path"`
+	JSON    bool   `help:"Print the addresses and identity directories as JSON."`
 }
 
 func (c *DevCmd) Help() string {
-	return "Everything is as on separate machines (certificates, encrypted gossip, stores, device processes), on free ports\n" +
-		"of loopback. Runs until SIGTERM or SIGINT.\n\n" +
-		"Examples:\n" +
-		"  rpp-node dev\n" +
-		"  rpp-node dev --voters 1 --workers 1 --data devcluster"
+	return "The cluster works as it would on separate machines, with certificates, encrypted gossip, on-disk stores " +
+		"and device processes. It listens on free ports of the loopback interface, and runs until it receives " +
+		"SIGTERM or SIGINT (Ctrl-C).\n\nExamples:\n  rpp-node dev\n  rpp-node dev --voters 1 --workers 1 --data " +
+		"devcluster"
 }
 
 // devResult is what the command prints.
@@ -62,7 +61,7 @@ const devTenant = "dev"
 
 func (c *DevCmd) Run(e *cli.Env) error {
 	if c.Voters < 1 || c.Voters > 9 || c.Workers < 0 || c.Workers > 16 {
-		return exit.UsageError(fmt.Errorf("--voters: %d, want 1 to 9; --workers: %d, want 0 to 16", c.Voters, c.Workers))
+		return exit.UsageError(fmt.Errorf("--voters must be 1 to 9 (got %d), and --workers must be 0 to 16 (got %d)", c.Voters, c.Workers))
 	}
 	dir := c.Data
 	if dir == "" {
@@ -126,14 +125,13 @@ func (c *DevCmd) print(e *cli.Env, r *devResult) error {
 	for _, n := range r.Nodes {
 		fmt.Fprintf(w, "%s\tAPI %s\tstatus http://%s/status/cluster\n", n.Name, n.API, n.HTTP)
 	}
-	fmt.Fprintln(w, "the console, for one browser:", r.Console)
+	fmt.Fprintln(w, "web console (the link works once):", r.Console)
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(e.Out, "the cluster runs; to call it from another terminal:\n"+
-		"  export RPP_API=%s\n"+
-		"  rpp-node cluster status --as %s\n"+
-		"  rpp-node validator proofs submit --as %s --family pruning --witness block.json --wait -o block.proof\n",
+	_, err := fmt.Fprintf(e.Out, "the cluster is running; to use it from another terminal:\n  export RPP_API=%s\n  rpp-node cluster status "+
+		"--as %s\n  rpp-node validator proofs submit --as %s --family pruning --witness block.json --wait -o "+
+		"block.proof\n",
 		strings.Join(r.API, ","), cli.ShellQuote(r.Operator), cli.ShellQuote(r.Validator))
 	return err
 }
@@ -149,7 +147,7 @@ func awaitEnd(ctx context.Context, c *local.Cluster) error {
 				if fault.Is(n.Fault(), fault.CodeRevoked) {
 					return // on purpose: the others go on
 				}
-				faulted <- fmt.Errorf("%s cannot go on: %w", n.Name(), n.Fault())
+				faulted <- fmt.Errorf("%s cannot continue: %w", n.Name(), n.Fault())
 			case <-ctx.Done():
 			}
 		}()

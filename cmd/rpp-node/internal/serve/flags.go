@@ -27,11 +27,11 @@ const PortsBehind = 2
 // nodeFlags say which node a command is about: a configuration, and what the command line
 // puts over it.
 type nodeFlags struct {
-	Data      string `help:"Data directory (rpp-node if nothing names one)." env:"RPP_DATA" placeholder:"DIR" type:"path"`
-	Config    string `help:"Configuration file; without it DATA/config.toml if it is there, else the defaults (docs/configuration.md)." env:"RPP_CONFIG" placeholder:"FILE" type:"path"`
-	Name      string `help:"The node's name; the host's if nothing gives one."`
-	Listen    string `help:"Address of the API; gossip has the port after it, local status pages the one after that." placeholder:"HOST:PORT"`
-	Advertise string `help:"Host that others dial, if it is not the one listened on." placeholder:"HOST"`
+	Data      string `help:"Data directory of the node. Default: node.data in the configuration, or else ./rpp-node." env:"RPP_DATA" placeholder:"DIR" type:"path"`
+	Config    string `help:"Configuration file (see docs/configuration.md). Default: config.toml in the data directory, or the built-in defaults if that file does not exist." env:"RPP_CONFIG" placeholder:"FILE" type:"path"`
+	Name      string `help:"Name of the node. Default: node.name in the configuration, or else the host name."`
+	Listen    string `help:"Address on which the API listens. Gossip uses the next port, and the local status pages use the port after that. Default: the addresses in the configuration, or else 127.0.0.1:7400." placeholder:"HOST:PORT"`
+	Advertise string `help:"Host name or IP address at which other machines reach this node. Default: the advertised address in the configuration, or else the listen address." placeholder:"HOST"`
 }
 
 // load reads the configuration and puts the flags over it.
@@ -63,7 +63,7 @@ func (f *nodeFlags) load() (config.Config, error) {
 	if f.Advertise != "" {
 		host, err := hosts.Host(f.Advertise)
 		if err == nil && hosts.Unspecified(host) {
-			err = fmt.Errorf("%q names no host that others can dial", host)
+			err = fmt.Errorf("%q is not an address that other machines can connect to", host)
 		}
 		if err != nil {
 			return c, exit.UsageError(fmt.Errorf("--advertise: %w", err))
@@ -126,7 +126,7 @@ func listenOn(l *config.Listen, address string) error {
 	host, text, _ := net.SplitHostPort(clean)
 	port, err := strconv.ParseUint(text, 10, 16)
 	if err != nil || port == 0 || port > 65535-PortsBehind {
-		return exit.UsageError(fmt.Errorf("--listen: port %q: want 1 to %d, for the two after it are used as well", text, 65535-PortsBehind))
+		return exit.UsageError(fmt.Errorf("--listen: invalid port %q: expected 1 to %d, because the node also uses the next two ports", text, 65535-PortsBehind))
 	}
 	at := func(host string, port uint64) string { return net.JoinHostPort(host, strconv.FormatUint(port, 10)) }
 	pages := "127.0.0.1" // plain HTTP never leaves the machine

@@ -26,18 +26,20 @@ import (
 // InitCmd founds a cluster.
 type InitCmd struct {
 	nodeFlags
-	Cluster    string   `help:"Identifier of the new cluster: lower-case letters, digits and hyphens." default:"rpp"`
-	ChainID    *uint64  `name:"chain-id" help:"Chain that proofs are bound to; 0 is for development." placeholder:"0"`
-	Floor      *float64 `name:"security-floor" help:"Proven bits below which a job is refused." placeholder:"100"`
-	Passphrase string   `name:"passphrase-file" help:"File with the passphrase that seals the CA's root key; without it RPP_PASSPHRASE, or one is made and printed once." placeholder:"FILE" type:"path"`
+	Cluster    string   `help:"ID of the new cluster, in lower-case letters, digits and hyphens. Default: rpp." default:"rpp"`
+	ChainID    *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. Default: 0, which is for development." placeholder:"0"`
+	Floor      *float64 `name:"security-floor" help:"Minimum proven bits of security. The cluster refuses jobs with fewer bits. Default: 100." placeholder:"100"`
+	Passphrase string   `name:"passphrase-file" help:"File that contains the passphrase with which to encrypt the root CA key. Default: the value of RPP_PASSPHRASE, or else a generated passphrase that is printed once." placeholder:"FILE" type:"path"`
 	JSON       bool     `help:"Print the result as JSON."`
 }
 
 func (c *InitCmd) Help() string {
-	return "Makes in DATA: config.toml, the cluster's CA and gossip key, the identity of the first voter, that of the\n" +
-		"first operator (DATA/operator), and root.sealed, the CA's root key under a passphrase: keep both apart from\n" +
-		"the node; they are needed only after every voter is lost.\n\n" +
-		"config.toml has every key, with a comment: " + strings.Join(configKeys(), ", ") + ".\n\n" +
+	return "The command creates these items in the data directory: config.toml, the cluster's certificate authority " +
+		"(CA) and gossip key, the identity of the first voter, the identity of the first operator (in the " +
+		"subdirectory operator), and root.sealed.\n\nThe file root.sealed contains the private key of the root CA," +
+		" encrypted with a passphrase. Store the file and the passphrase away from the node. The node does not " +
+		"need them, but you do: for 'rpp-node root sign' once a year, and for 'rpp-node recover' if every voter is" +
+		" lost.\n\nThe file config.toml lists every configuration key with a comment: " + strings.Join(configKeys(), ", ") + ".\n\n" +
 		"Examples:\n" +
 		"  rpp-node init --data a --name a --listen 127.0.0.1:7400\n" +
 		"  rpp-node init --data /var/lib/rpp --cluster prod --chain-id 7 --listen 0.0.0.0:7400 --advertise a.example.net"
@@ -113,7 +115,7 @@ func (c *InitCmd) found(e *cli.Env, k config.Config, disk identity.FS, passphras
 			if c.JSON {
 				return output.WriteJSON(e.Out, &r)
 			}
-			_, err = fmt.Fprintf(e.Out, "passphrase of %s, shown only now: %s\n", r.Root, passphrase)
+			_, err = fmt.Fprintf(e.Out, "passphrase of %s (save it now; it is not shown again): %s\n", r.Root, passphrase)
 			return err
 		},
 	})
@@ -125,7 +127,7 @@ func (c *InitCmd) found(e *cli.Env, k config.Config, disk identity.FS, passphras
 	case c.JSON:
 		return output.WriteJSON(e.Out, &r)
 	}
-	_, err = fmt.Fprintf(e.Out, "founded cluster %s; its first voter is %s, its first operator is %s\nnext: rpp-node start --data %s\n", r.Cluster, r.Node, r.Operator, cli.ShellQuote(r.Data))
+	_, err = fmt.Fprintf(e.Out, "created cluster %s; its first voter is %s, and the identity of its first operator is in %s\nnext: rpp-node start --data %s\n", r.Cluster, r.Node, r.Operator, cli.ShellQuote(r.Data))
 	return err
 }
 
@@ -180,7 +182,7 @@ func notMember(data string) error {
 	m, err := node.ReadMembership(identity.OS, data)
 	switch {
 	case err == nil:
-		return exit.UsageError(fmt.Errorf("%s belongs to cluster %s already: name another directory with --data", data, m.Cluster))
+		return exit.UsageError(fmt.Errorf("%s already belongs to cluster %s: name another directory with --data", data, m.Cluster))
 	case errors.Is(err, node.ErrNotMember):
 		return nil
 	}
@@ -201,9 +203,9 @@ func (f *nodeFlags) lacks(k config.Config) string {
 	if _, missing := os.Stat(file); err != nil || !m.Founder || f.Config != "" || !errors.Is(missing, fs.ErrNotExist) {
 		return ""
 	}
-	text := file + " is missing, so defaults count, and the addresses of the command line"
+	text := file + " is missing, so the node uses the default configuration and the addresses from the command line"
 	if _, err := os.Stat(node.RootFile(k.Node.Data)); errors.Is(err, fs.ErrNotExist) {
-		text += fmt.Sprintf("; so is %s: if 'rpp-node init' was interrupted, delete %s and run it again", node.RootFile(k.Node.Data), k.Node.Data)
+		text += fmt.Sprintf("; %s is also missing: if 'rpp-node init' was interrupted, delete %s and run it again", node.RootFile(k.Node.Data), k.Node.Data)
 	}
 	return text
 }

@@ -26,7 +26,7 @@ const joinTimeout = 60 * time.Second
 // JoinCmd joins a cluster.
 type JoinCmd struct {
 	nodeFlags
-	Token string `arg:"" help:"Token of 'rpp-node cluster token create'; - reads it from standard input."`
+	Token string `arg:"" help:"Join token from 'rpp-node cluster token create', or - to read the token from standard input."`
 	JSON  bool   `help:"Print the result as JSON."`
 	entranceFlags
 }
@@ -34,8 +34,8 @@ type JoinCmd struct {
 // entranceFlags name where the voters are reached, besides the addresses that a token or a data
 // directory names.
 type entranceFlags struct {
-	Peers []string `help:"Addresses of voters' APIs, or of a TCP load balancer before them; one is enough. Needed when the voters cannot be reached at their own addresses, or have all moved at once." env:"RPP_PEERS" placeholder:"HOST:PORT,..."`
-	API   []string `name:"api" help:"Like --peers, but used only for joining. A worker or a person keeps the addresses that it joined with." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	Peers []string `help:"API addresses of voters, or of a TCP load balancer in front of them; one address is enough. Use this flag when the voters cannot be reached at their own addresses, or when all of them have moved at once." env:"RPP_PEERS" placeholder:"HOST:PORT,..."`
+	API   []string `name:"api" help:"Like --peers, but used only for joining. A worker or a user keeps the addresses that were used to join." env:"RPP_API" placeholder:"HOST:PORT,..."`
 }
 
 // entrances lists the addresses to join through.
@@ -49,12 +49,11 @@ func (f *entranceFlags) entrances() ([]string, error) {
 }
 
 func (c *JoinCmd) Help() string {
-	return "The token says which cluster, and in which role. A node (voter, worker) gets a data directory that 'start' or\n" +
-		"'worker' runs from; a person (validator, operator, auditor) gets a directory for --as.\n\n" +
-		"Examples:\n" +
-		"  rpp-node join \"$TOKEN\" --data b --name b --listen 127.0.0.1:7410\n" +
-		"  rpp-node join - --data me < token\n" +
-		"  rpp-node join \"$TOKEN\" --data me --api balancer.example.org:443"
+	return "The token determines the cluster and the role. For a node (voter or worker), the command creates a data " +
+		"directory for 'rpp-node start' or 'rpp-node worker'. For a user (validator, operator or auditor), it " +
+		"creates an identity directory, which you pass to other commands with --as. In both cases, --data names " +
+		"the directory.\n\nExamples:\n  rpp-node join \"$TOKEN\" --data b --name b --listen 127.0.0.1:7410\n  " +
+		"rpp-node join - --data me < token\n  rpp-node join \"$TOKEN\" --data me --api balancer.example.org:443"
 }
 
 // tokenFileMax bounds what holds a token: in UTF-16 it takes twice its length.

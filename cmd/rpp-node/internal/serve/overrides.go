@@ -77,7 +77,7 @@ func applyOverrides(c *config.Config) error {
 		err = json.Unmarshal(b, &o)
 	}
 	if err == nil && o.Format != overridesFormat {
-		err = fmt.Errorf("format %q, this release reads %q", o.Format, overridesFormat)
+		err = fmt.Errorf("unsupported format %q; this version reads %q", o.Format, overridesFormat)
 	}
 	if err != nil {
 		return fault.New(fault.CodeIdentityFile, "%s: %w; delete the file, and put the node's addresses into its configuration", file, err)

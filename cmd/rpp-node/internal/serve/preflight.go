@@ -29,15 +29,14 @@ import (
 // PreflightCmd checks what a node needs.
 type PreflightCmd struct {
 	nodeFlags
-	JSON bool `help:"Print the checks as JSON."`
+	JSON bool `help:"Print the results of the checks as JSON."`
 }
 
 func (c *PreflightCmd) Help() string {
-	return "Checks configuration, ports, disk, memory, certificate and clock. Exit 2 if the configuration is wrong, 3 if\n" +
-		"something else is; warnings do not count. Run it while the node is down.\n\n" +
-		"Examples:\n" +
-		"  rpp-node preflight --data a\n" +
-		"  rpp-node preflight --config /etc/rpp-node.toml --json"
+	return "The command checks the configuration, ports, disk, memory, certificate and clock. Run it while the node " +
+		"is stopped. The exit code is 2 if the configuration is invalid, and 3 if another check fails. Warnings do" +
+		" not change the exit code.\n\nExamples:\n  rpp-node preflight --data a\n  rpp-node preflight --config " +
+		"/etc/rpp-node.toml --json"
 }
 
 // Verdicts of a check.
@@ -101,7 +100,7 @@ func (c *PreflightCmd) Run(e *cli.Env) error {
 		}
 	}
 	if len(failed) > 0 {
-		return exit.StartUpError(fmt.Errorf("not ready to start: %s", strings.Join(failed, ", ")))
+		return exit.StartUpError(fmt.Errorf("not ready to start, because these checks failed: %s", strings.Join(failed, ", ")))
 	}
 	return nil
 }
@@ -116,7 +115,7 @@ func checkPorts(k config.Config) (out []check) {
 		}
 		x := check{l.key + " (" + l.network + ")", checkOK, l.address}
 		if err := tryListen(l.network, l.address); err != nil {
-			x.Verdict, x.Detail = checkFail, fmt.Sprintf("%v; stop what has the port, or choose another with %s", err, l.key)
+			x.Verdict, x.Detail = checkFail, fmt.Sprintf("%v; stop the process that uses the port, or choose another port with %s", err, l.key)
 		}
 		out = append(out, x)
 	}
@@ -159,7 +158,7 @@ func checkAdvertised(k config.Config) []check {
 	x := check{"advertised address", checkOK, advertised(k.Listen.API, k.Listen.AdvertiseAPI)}
 	ips, err := hosts.Resolve(context.Background(), host)
 	if err != nil {
-		x.Verdict, x.Detail = checkFail, fmt.Sprintf("%v; others could not find this node: correct the name, --advertise or listen.advertise_gossip", err)
+		x.Verdict, x.Detail = checkFail, fmt.Sprintf("%v; other nodes would not find this node: correct the host name in --advertise or listen.advertise_gossip", err)
 		return []check{x}
 	}
 	for _, text := range k.Cluster.GossipCIDRs {
@@ -168,7 +167,7 @@ func checkAdvertised(k config.Config) []check {
 		}
 	}
 	if len(k.Cluster.GossipCIDRs) > 0 {
-		x.Verdict, x.Detail = checkFail, fmt.Sprintf("%s is %s, which cluster.gossip_cidrs leaves out", host, ips[0])
+		x.Verdict, x.Detail = checkFail, fmt.Sprintf("%s resolves to %s, which is not in cluster.gossip_cidrs", host, ips[0])
 	}
 	return []check{x}
 }
@@ -189,10 +188,10 @@ func checkDisk(k config.Config) []check {
 	}
 	free, total := s.Bavail*uint64(s.Bsize), s.Blocks*uint64(s.Bsize)
 	needed := max(uint64(k.Store.MinFree), uint64(float64(total)*k.Store.MinFreeShare)) + uint64(k.Store.Ballast)
-	x.Detail = fmt.Sprintf("%s of %s are free below %s, %s must stay so", output.Bytes(free), output.Bytes(total), dir, output.Bytes(needed))
+	x.Detail = fmt.Sprintf("%s of %s are free at %s, and %s must stay free", output.Bytes(free), output.Bytes(total), dir, output.Bytes(needed))
 	if free < needed {
 		x.Verdict = checkFail
-		x.Detail += "; free some, or lower store.min_free and store.min_free_share"
+		x.Detail += "; free some disk space, or lower store.min_free and store.min_free_share"
 	}
 	if reason := node.NoFiles(dir); reason != "" {
 		x.Verdict = checkFail
@@ -224,14 +223,14 @@ func checkMemory(k config.Config) []check {
 	s.Count += cards
 	total := host.TotalMemory()
 	wanted := int64(k.Store.Cache) + int64(s.Count)*s.Memory
-	x := check{"memory", checkOK, fmt.Sprintf("%d devices of %s and a cache of %s, of %s", s.Count, output.Bytes(uint64(s.Memory)), k.Store.Cache, output.Bytes(uint64(total)))}
+	x := check{"memory", checkOK, fmt.Sprintf("%d devices with %s each and a cache of %s; the machine has %s", s.Count, output.Bytes(uint64(s.Memory)), k.Store.Cache, output.Bytes(uint64(total)))}
 	switch {
 	case wanted > total:
 		x.Verdict = checkFail
 		x.Detail += "; lower devices.memory or devices.count"
 	case s.Count > 0 && s.Memory < devicePeakBytes:
 		x.Verdict = checkFail
-		x.Detail += fmt.Sprintf("; a device needs %s", output.Bytes(devicePeakBytes))
+		x.Detail += fmt.Sprintf("; a device needs at least %s", output.Bytes(devicePeakBytes))
 	}
 	return []check{x}
 }
@@ -241,11 +240,11 @@ func checkMemory(k config.Config) []check {
 func checkIdentity(k config.Config) []check {
 	m, err := node.ReadMembership(identity.OS, k.Node.Data)
 	if errors.Is(err, node.ErrNotMember) {
-		x := check{"certificate", checkWarn, "none yet: found a cluster with 'rpp-node init' or join one"}
+		x := check{"certificate", checkWarn, "no certificate yet: create a cluster with 'rpp-node init', or join a cluster"}
 		if interrupted(k.Node.Data) {
-			x.Detail = "none yet: 'rpp-node init' or 'join' was interrupted, run it again"
+			x.Detail = "no certificate yet: 'rpp-node init' or 'join' was interrupted; run it again"
 		}
-		return []check{x, {"clock", checkWarn, "nothing to compare with"}}
+		return []check{x, {"clock", checkWarn, "no certificate or other node to compare the clock with"}}
 	}
 	if err != nil {
 		return []check{{"certificate", checkFail, err.Error()}}
@@ -255,32 +254,35 @@ func checkIdentity(k config.Config) []check {
 		return []check{{"certificate", checkFail, err.Error()}}
 	}
 	i, now := c.Identity(), time.Now()
-	x := check{"certificate", checkOK, fmt.Sprintf("%s, until %s", i.URI(), i.NotAfter.Format(time.RFC3339))}
+	x := check{"certificate", checkOK, fmt.Sprintf("%s, valid until %s", i.URI(), i.NotAfter.Format(time.RFC3339))}
 	switch left := i.NotAfter.Sub(now); {
 	case c.Premature(now):
 		x.Verdict = checkWarn
-		x.Detail += fmt.Sprintf("; it is not valid before %s: if this machine's clock is right, it was issued by a clock that was ahead, and the node replaces it by itself when it starts", c.ValidFrom().Format(time.RFC3339))
+		x.Detail += fmt.Sprintf("; it is not valid before %s: if this machine's clock is correct, the issuer's clock was ahead, and the "+
+			"node replaces the certificate automatically when it starts", c.ValidFrom().Format(time.RFC3339))
 	case left <= 0:
 		x.Verdict = checkWarn
-		x.Detail += "; it has ended: the node renews it by itself when it starts"
+		x.Detail += "; it has expired, and the node renews it automatically when it starts"
 	case left < certificateShort:
 		x.Verdict = checkWarn
-		x.Detail += "; it is renewed when the node runs"
+		x.Detail += "; it expires soon, and the node renews it automatically while it runs"
 	}
 	return []check{x, checkClock(k, m, c, now)}
 }
 
 func checkClock(k config.Config, m *node.Membership, c *identity.Credential, now time.Time) check {
 	if founded := c.Roots()[len(c.Roots())-1].NotBefore; now.Before(founded) {
-		return check{"clock", checkFail, fmt.Sprintf("%s is before the cluster's root certificate was created (%s); set the clock, or, if the cluster was founded with a clock that was ahead, found it again",
+		return check{"clock", checkFail, fmt.Sprintf("the current time %s is before the cluster's root certificate was created (%s); correct the clock, or "+
+			"create the cluster again if it was created with a clock that was ahead",
 			now.Format(time.RFC3339), founded.Format(time.RFC3339))}
 	}
 	if c.Premature(now) {
-		return check{"clock", checkWarn, fmt.Sprintf("it says %s, and no node can be asked with a certificate that is not valid yet; if that is the right time, start the node", now.Format(time.RFC3339))}
+		return check{"clock", checkWarn, fmt.Sprintf("the clock shows %s, and cannot be compared with another node because the certificate is not valid yet; if"+
+			" this time is correct, start the node", now.Format(time.RFC3339))}
 	}
 	to, err := node.Call(node.Calling{Dir: k.Node.Data, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 	if err != nil || len(m.Voters) == 0 {
-		return check{"clock", checkWarn, "no other node to compare with"}
+		return check{"clock", checkWarn, "no other node to compare the clock with"}
 	}
 	defer to.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), preflightTimeout)
@@ -292,10 +294,10 @@ func checkClock(k config.Config, m *node.Membership, c *identity.Credential, now
 	}
 	got := time.Now()
 	skew := asked.Add(got.Sub(asked) / 2).Sub(time.UnixMilli(s.NowMs)).Abs()
-	x := check{"clock", checkOK, fmt.Sprintf("%s from that of %s", skew.Round(time.Millisecond), s.Node)}
+	x := check{"clock", checkOK, fmt.Sprintf("differs by %s from the clock of %s", skew.Round(time.Millisecond), s.Node)}
 	if skew > clockSkewMax {
 		x.Verdict = checkFail
-		x.Detail += fmt.Sprintf(", want %s at most: set the clock", clockSkewMax)
+		x.Detail += fmt.Sprintf(", but the limit is %s: correct the clock", clockSkewMax)
 	}
 	return x
 }

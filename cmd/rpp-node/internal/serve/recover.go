@@ -22,22 +22,24 @@ import (
 // RecoverCmd brings a cluster back that has lost every voter.
 type RecoverCmd struct {
 	nodeFlags
-	Backup  string   `help:"File of 'rpp-node cluster backup'." required:"" placeholder:"FILE" type:"path"`
-	Root    string   `help:"The cluster's sealed root, root.sealed of 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
-	ChainID *uint64  `name:"chain-id" help:"Chain that proofs are bound to, if no job in the backup tells it." placeholder:"N"`
-	Floor   *float64 `name:"security-floor" help:"Proven bits below which a job is refused, as 'init' was told." placeholder:"100"`
+	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup'." required:"" placeholder:"FILE" type:"path"`
+	Root    string   `help:"The cluster's sealed root: the root.sealed file from 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
+	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only if no job in the backup contains the chain ID." placeholder:"N"`
+	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Use the same value as for 'rpp-node init'. Default: 100." placeholder:"100"`
 	rootca.PassphraseFlag
 	JSON bool `help:"Print the result as JSON."`
 }
 
 func (c *RecoverCmd) Help() string {
-	return "For the loss of every voter, their disks included; as long as a majority can be started, start that. Makes in DATA\n" +
-		"a voter that goes on as the same cluster: with its name, root, members, keys and jobs. Workers, validators and\n" +
-		"operators in the backup are let in; lost voters and later members are not. Needs no other node, and may be repeated until it ends.\n\n" +
-		"What cannot come back is listed: jobs that were under way, and released proofs that the backup lacks. Submitted\n" +
-		"again, with the same witness and key, they are proved again. Whoever was removed after the backup is a member again.\n\n" +
-		"Example:\n" +
-		"  rpp-node recover --backup cluster.backup --root root.sealed --passphrase-file passphrase --data a --name a --listen 10.0.0.1:7400"
+	return "Use this command only if every voter and its disk are lost. If you can still start a majority of the " +
+		"voters, do that instead.\n\nThe command creates a voter in the data directory. This voter continues the " +
+		"same cluster, with the same name, root CA, members, keys and jobs. The workers, validators and operators " +
+		"in the backup can connect again, including any that were removed after the backup was made. The lost " +
+		"voters, and members that joined after the backup, cannot connect. The command needs no other node. If it " +
+		"is interrupted, run it again.\n\nThe command lists the jobs that it cannot recover: jobs that were in " +
+		"progress, and jobs whose released proof is not in the backup. To have them proved again, submit them " +
+		"again with the same witness and idempotency key.\n\nExample:\n  rpp-node recover --backup cluster.backup " +
+		"--root root.sealed --passphrase-file passphrase --data a --name a --listen 10.0.0.1:7400"
 }
 
 // recoverResult is what the command prints.
@@ -140,13 +142,13 @@ func (r *recoverResult) take(got *node.Recovered) {
 
 func (r *recoverResult) print(w io.Writer) error {
 	fmt.Fprintf(w, "recovered cluster %s, chain %d, as of %s: %d jobs, %d proofs\n", r.Cluster, r.ChainID, r.Backup.Format(time.RFC3339), r.Jobs, r.Proofs)
-	fmt.Fprintf(w, "its voter is %s, its new operator is %s\n", r.Node, r.Operator)
-	fmt.Fprintf(w, "removed for good, with their disks: %s\n", strings.Join(r.Removed, ", "))
+	fmt.Fprintf(w, "its voter is %s, and the identity of its new operator is in %s\n", r.Node, r.Operator)
+	fmt.Fprintf(w, "voters removed permanently: %s\n", strings.Join(r.Removed, ", "))
 	if len(r.Members) > 0 {
-		fmt.Fprintf(w, "members as before: %s\n", strings.Join(r.Members, ", "))
+		fmt.Fprintf(w, "still members: %s\n", strings.Join(r.Members, ", "))
 	}
 	if len(r.Lost) > 0 {
-		fmt.Fprintf(w, "lost, and failed until submitted again: %d of the jobs\n", len(r.Lost))
+		fmt.Fprintf(w, "lost jobs, which stay failed until they are submitted again: %d\n", len(r.Lost))
 		t := output.NewTable(w, "JOB", "FAMILY", "LOST", "TENANT", "KEY")
 		for _, l := range r.Lost {
 			t.Row(l.Job, l.Family, l.Lost, strings.Join(l.Tenants, ","), strings.Join(l.Keys, ","))

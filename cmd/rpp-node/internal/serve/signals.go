@@ -40,23 +40,23 @@ func (s *signals) stop() {
 func (s *signals) await(e *cli.Env, n *node.Node, f *runFlags) error {
 	select {
 	case <-n.Faulted():
-		return fmt.Errorf("the node cannot go on: %w", n.Fault())
+		return fmt.Errorf("the node cannot continue: %w", n.Fault())
 	case <-s.end:
-		fmt.Fprintf(e.Err, "%s: draining; again to end at once\n", n.Name())
+		fmt.Fprintf(e.Err, "%s: draining; send the signal again to exit immediately\n", n.Name())
 	case <-s.reclaim:
-		fmt.Fprintf(e.Err, "%s: the machine goes in %s: handing back what will not be proved by then\n", n.Name(), f.Notice)
+		fmt.Fprintf(e.Err, "%s: the machine will be reclaimed in %s: handing back the jobs that cannot finish by then\n", n.Name(), f.Notice)
 		n.Reclaim(time.Now().Add(f.Notice))
 	}
 	// From here on the node may hang: on a device, on the disk, in its farewell to others.
 	go func() {
 		<-s.end
-		fmt.Fprintf(e.Err, "%s: ends at once\n", n.Name())
+		fmt.Fprintf(e.Err, "%s: exiting immediately\n", n.Name())
 		e.Exit(exit.Runtime)
 	}()
 	ctx, cancel := context.WithTimeout(context.Background(), f.Drain)
 	defer cancel()
 	if n.Drain(ctx) != nil {
-		fmt.Fprintf(e.Err, "%s: devices have not finished within %s; others do their work again\n", n.Name(), f.Drain)
+		fmt.Fprintf(e.Err, "%s: the devices did not finish within %s; other devices will repeat their work\n", n.Name(), f.Drain)
 	}
 	return nil
 }

@@ -30,14 +30,14 @@ import (
 // StartCmd runs a voter.
 type StartCmd struct {
 	runFlags
-	Devices *int `help:"Device processes of this voter; none by default." placeholder:"N" signed:""`
+	Devices *int `help:"Number of CPU devices (proving processes) to run on this voter. Default: 0." placeholder:"N" signed:""`
 }
 
 func (c *StartCmd) Help() string {
-	return "Runs until SIGTERM or SIGINT, which let what runs on its devices finish; a second one ends it at once.\n\n" +
-		"Examples:\n" +
-		"  rpp-node start --data a\n" +
-		"  rpp-node start --data b --name b --listen 127.0.0.1:7410 --join \"$(rpp-node cluster token create voter --data a)\""
+	return "A voter stores the cluster's state, takes part in leader elections and verifies proofs. It runs until it " +
+		"receives SIGTERM or SIGINT, and then lets its devices finish their running jobs. A second signal stops it" +
+		" immediately.\n\nExamples:\n  rpp-node start --data a\n  rpp-node start --data b --name b --listen " +
+		"127.0.0.1:7410 --join \"$(rpp-node cluster token create voter --data a)\""
 }
 
 func (c *StartCmd) Run(e *cli.Env) error { return c.run(e, identity.Voter, c.Devices) }
@@ -45,16 +45,16 @@ func (c *StartCmd) Run(e *cli.Env) error { return c.run(e, identity.Voter, c.Dev
 // WorkerCmd runs a worker.
 type WorkerCmd struct {
 	runFlags
-	Devices *int `help:"Device processes; one by default." placeholder:"N" signed:""`
+	Devices *int `help:"Number of CPU devices (proving processes) to run. Each device makes one proof at a time. Default: 1, or 0 if the worker uses a GPU." placeholder:"N" signed:""`
 }
 
 func (c *WorkerCmd) Help() string {
-	return "Runs until SIGTERM or SIGINT, which let what runs on its devices finish; a second one ends it at once. SIGUSR1\n" +
-		"says that the machine will be taken away soon (a spot instance): what cannot be proved in time is handed back.\n\n" +
-		"Examples:\n" +
-		"  rpp-node worker --data w --name w --listen 127.0.0.1:7430 --join \"$(rpp-node cluster token create worker --data a)\"\n" +
-		"  rpp-node worker --data w --devices 2 --threads 8 --memory 16GiB\n" +
-		"  rpp-node worker --data w --device cuda:0"
+	return "A worker makes proofs for the cluster. It runs until it receives SIGTERM or SIGINT, and then lets its " +
+		"devices finish their running jobs. A second signal stops it immediately.\n\nSIGUSR1 tells the worker that" +
+		" its machine will soon be reclaimed, as happens to a spot instance. The worker then hands back the jobs " +
+		"that it cannot finish in time.\n\nExamples:\n  rpp-node worker --data w --name w --listen 127.0.0.1:7430 " +
+		"--join \"$(rpp-node cluster token create worker --data a)\"\n  rpp-node worker --data w --devices 2 " +
+		"--threads 8 --memory 16GiB\n  rpp-node worker --data w --device cuda:0"
 }
 
 func (c *WorkerCmd) Run(e *cli.Env) error { return c.run(e, identity.Worker, c.Devices) }
@@ -63,13 +63,13 @@ func (c *WorkerCmd) Run(e *cli.Env) error { return c.run(e, identity.Worker, c.D
 type runFlags struct {
 	nodeFlags
 	entranceFlags
-	Join    string        `help:"Token to join with, if the data directory belongs to no cluster yet. A pool worker that the leader has removed joins again with it." env:"RPP_JOIN" placeholder:"TOKEN"`
-	Threads *int          `help:"Worker threads of each device; all cores divided among them by default." placeholder:"N"`
-	Memory  cli.ByteSize  `help:"Most memory of each device, such as 4GiB; three quarters of the machine's divided among them by default."`
-	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for devices to finish when told to stop." default:"1m"`
-	Signal  string        `name:"reclaim-signal" help:"Signal that announces that the machine will be taken away." enum:"USR1,USR2,HUP" default:"USR1"`
-	Notice  time.Duration `name:"reclaim-notice" help:"How long after that signal the machine stays." default:"2m"`
-	JSON    bool          `help:"Print addresses as JSON."`
+	Join    string        `help:"Join token, used if the data directory does not belong to a cluster yet. A pool worker that the leader has removed also uses it to join again." env:"RPP_JOIN" placeholder:"TOKEN"`
+	Threads *int          `help:"Number of threads for each device. Default: all CPU cores, divided among the devices." placeholder:"N"`
+	Memory  cli.ByteSize  `help:"Memory limit of each device, such as 4GiB. Default: three quarters of the machine's memory, divided among the devices."`
+	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for running jobs to finish after a signal to stop. Default: 1m." default:"1m"`
+	Signal  string        `name:"reclaim-signal" help:"Signal that announces that the machine will be reclaimed: USR1, USR2 or HUP. Default: USR1." enum:"USR1,USR2,HUP" default:"USR1"`
+	Notice  time.Duration `name:"reclaim-notice" help:"How long the machine keeps running after the reclaim signal. Default: 2m." default:"2m"`
+	JSON    bool          `help:"Print the node's addresses as JSON."`
 }
 
 func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
@@ -144,7 +144,7 @@ func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error
 			return err
 		}
 		if t.Role != role {
-			return exit.UsageError(fmt.Errorf("--join: the token is for %s, this command runs %s", t.Role.One(), role.One()))
+			return exit.UsageError(fmt.Errorf("--join: the token is for %s, but this command runs %s", t.Role.One(), role.One()))
 		}
 		peers, err := f.entrances()
 		if err != nil {
@@ -159,13 +159,13 @@ func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error
 	case err != nil:
 		return fmt.Errorf("%s: %w", k.Node.Data, err)
 	case m.Role != role.String():
-		return exit.UsageError(fmt.Errorf("%s holds a %s of cluster %s, this command runs a %s", k.Node.Data, m.Role, m.Cluster, role))
+		return exit.UsageError(fmt.Errorf("%s has the role %s in cluster %s, but this command runs a %s", k.Node.Data, m.Role, m.Cluster, role))
 	case f.Join != "":
 		// A service's command line has it for good, so one that has been used is no mistake.
 		if t, err := readToken(f.Join); err == nil && t.Cluster != m.Cluster {
-			return exit.UsageError(fmt.Errorf("--join: the token is for cluster %s, and %s belongs to cluster %s: name another directory with --data", t.Cluster, k.Node.Data, m.Cluster))
+			return exit.UsageError(fmt.Errorf("--join: the token is for cluster %s, but %s belongs to cluster %s: name another directory with --data", t.Cluster, k.Node.Data, m.Cluster))
 		}
-		fmt.Fprintf(e.Err, "--join is not used: %s is node %s of cluster %s already; to join as another node, name a new directory with --data\n", k.Node.Data, m.Name, m.Cluster)
+		fmt.Fprintf(e.Err, "--join is ignored: %s is already node %s of cluster %s; to join as another node, name a new directory with --data\n", k.Node.Data, m.Name, m.Cluster)
 	}
 	return nil
 }
@@ -204,7 +204,7 @@ func runNode(e *cli.Env, k config.Config, f *runFlags) error {
 		_, err = fmt.Fprintf(e.Out, "%s (%s of cluster %s) runs: API %s, gossip %s, status http://%s/status/node\n", a.Node, a.Role, a.Cluster, a.API, a.Gossip, a.HTTP)
 	}
 	if err != nil {
-		e.Log.Warn("nobody reads where the node runs", "error", err) // it serves all the same
+		e.Log.Warn("cannot write the node's addresses to standard output", "error", err) // it serves all the same
 	}
 	return errors.Join(signals.await(e, n, f), n.Close())
 }

@@ -114,7 +114,7 @@ func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1
 	}
 	_, final, err := incident.Recheck(ctx, v.Caller, resp.Msg.Incident.Id)
 	if err != nil {
-		return nil, fault.New(fault.Of(err).Code, "%s is frozen by %s, but its proofs were not all verified again: %v", req.Family, resp.Msg.Incident.Id, err)
+		return nil, fault.New(fault.Of(err).Code, "%s is frozen by incident %s, but not all of its proofs were verified again: %v", req.Family, resp.Msg.Incident.Id, err)
 	}
 	return final, nil
 }
@@ -126,7 +126,7 @@ func (v *viewer) forecast(ctx context.Context, _ *consolev1.Nothing) (*consolev1
 	}
 	s, err := capacity.Simulate(ctx, capacity.Question{Load: r, Rates: r, Chance: capacity.Chance{Seed: 1, Seeds: 9}, Trying: func(string) {}})
 	if err != nil {
-		return &consolev1.Forecast{Notes: []string{"There is no curve yet: " + err.Error()}}, nil
+		return &consolev1.Forecast{Notes: []string{"No forecast is available yet: " + err.Error()}}, nil
 	}
 	f := &consolev1.Forecast{Notes: s.Notes}
 	for _, c := range s.Curves {

@@ -19,7 +19,7 @@ func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRe
 	if m := req.Msg; m.Family == "" {
 		f, err := circuit.FamilyOf(m.Witness)
 		if err != nil {
-			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see what its reader expects", err)
+			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see which format it expects", err)
 		}
 		m.Family = f.Name
 	}
@@ -41,7 +41,7 @@ func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 	if err != nil {
 		return nil, err
 	} else if resp.Msg.Timeline == nil {
-		return nil, fault.New(fault.CodeNotFound, "no voter that can be reached has the timeline")
+		return nil, fault.New(fault.CodeNotFound, "no reachable voter has the timeline of this job")
 	}
 	file, err := validator.ChromeTrace(resp.Msg.Timeline)
 	return &consolev1.Download{Data: file}, err

@@ -29,7 +29,7 @@ func formatPublics(s *rppv1.Spec) ([]*consolev1.Value, error) {
 		return nil, err
 	}
 	named, err := v.Values([][]field.Elem{values})
-	list := []*consolev1.Value{{Name: "In short", Value: sentence}}
+	list := []*consolev1.Value{{Name: "Summary", Value: sentence}}
 	for _, value := range named {
 		list = append(list, &consolev1.Value{Name: value.Name, Value: value.Value})
 	}
