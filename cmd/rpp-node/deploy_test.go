@@ -31,6 +31,7 @@ func TestDeployedCommandsParse(t *testing.T) {
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, "#") || strings.HasPrefix(line, "Description=") {
 				continue
 			}
+			line, _, _ = strings.Cut(line, " #")
 			for _, c := range call.FindAllString(line, -1) {
 				calls[filepath.Base(name)] += parses(t, name, strings.ReplaceAll(c, `"$role"`, "voter"))
 			}

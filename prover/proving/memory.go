@@ -62,10 +62,11 @@ func (o *Options) admit(pk *stark.Key, heights []int) (begin func(stark.Stage), 
 	return Admit(o.footprint(pk, heights), o.MemoryLimit)
 }
 
-// fits refuses a proof that would take more bytes than the limit, 0 for none.
-func fits(f stark.Footprint, limit int64) error {
-	if limit != 0 && mebibytes(f.Peak) > limit>>20 {
-		return &MemoryError{f.Peak, limit}
+// CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares
+// whole mebibytes, as the error prints them. A limit of 0 means no limit.
+func CheckMemory(need, limit int64) error {
+	if limit != 0 && mebibytes(need) > limit>>20 {
+		return &MemoryError{need, limit}
 	}
 	return nil
 }
@@ -78,7 +79,7 @@ func fitsAny(pk *stark.Key, heights [][]int, o *Options) error {
 	}
 	var err error
 	for _, h := range heights {
-		if err = fits(o.footprint(pk, h), o.MemoryLimit); err == nil {
+		if err = CheckMemory(o.footprint(pk, h).Peak, o.MemoryLimit); err == nil {
 			return nil
 		}
 	}
@@ -89,7 +90,7 @@ func fitsAny(pk *stark.Key, heights [][]int, o *Options) error {
 // that does. It returns a function to be told when a stage begins, which has the collector
 // keep the Go heap within what the stage's mappings leave of the limit.
 func Admit(f stark.Footprint, limit int64) (begin func(stark.Stage), err error) {
-	if err := fits(f, limit); err != nil {
+	if err := CheckMemory(f.Peak, limit); err != nil {
 		return nil, err
 	}
 	memory.Keep(0)

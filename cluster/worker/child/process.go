@@ -172,7 +172,10 @@ func (p *process) usage() device.Usage {
 	}
 	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reported, 0)}
 	if r, ok := p.state.SysUsage().(*syscall.Rusage); ok {
-		u.PeakBytes = uint64(r.Maxrss) * maxrssBytes
+		u.PeakBytes = uint64(PeakBytes(r))
 	}
 	return u
 }
+
+// PeakBytes returns the peak resident size of a process, whose unit in r depends on the system.
+func PeakBytes(r *syscall.Rusage) int64 { return int64(r.Maxrss) * maxrssBytes }

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/worker/child"
 	"rpp-node/cmd/rpp-node/internal/host"
 )
 
@@ -41,7 +42,7 @@ func (c *contender) run(cell benchCell) (*benchRun, error) {
 	r.Seconds = took.Seconds()
 	r.CPUSeconds = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
 	if u, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-		if peak := int64(u.Maxrss) * host.MaxrssBytes; peak > host.PeakMemory() {
+		if peak := child.PeakBytes(u); peak > host.PeakMemory() {
 			r.PeakBytes = peak
 		}
 	}

@@ -18,12 +18,13 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// input is an open file whose first bytes are known before the rest is read.
-type input struct {
+// Input is an open file whose first bytes are known before the rest is read.
+type Input struct {
 	io.Reader // from the first byte; it can seek if the file is regular
 	name      string
-	Head      []byte // the first HeadBytes, or all of a shorter file
-	size      int64  // -1 for a pipe or a device
+	Head      []byte      // the first HeadBytes, or all of a shorter file
+	size      int64       // -1 for a pipe or a device
+	at        io.ReaderAt // nil if size is -1
 	Close     func()
 }
 
@@ -32,8 +33,8 @@ const HeadBytes = 4096
 
 // Open opens a file, - being standard input. A file that is not there, is a directory or
 // may not be read is a mistake in the command line; a failing disk is not.
-func Open(name string) (*input, error) {
-	f, in := os.Stdin, &input{name: "standard input", size: -1, Close: func() {}}
+func Open(name string) (*Input, error) {
+	f, in := os.Stdin, &Input{name: "standard input", size: -1, Close: func() {}}
 	if name != "-" {
 		var err error
 		if f, err = os.Open(name); err != nil {
@@ -50,20 +51,22 @@ func Open(name string) (*input, error) {
 		return nil, err
 	}
 	if len(in.Head) < HeadBytes {
-		in.Reader, in.size = bytes.NewReader(in.Head), int64(len(in.Head))
+		whole := bytes.NewReader(in.Head)
+		in.Reader, in.at, in.size = whole, whole, whole.Size()
 		return in, nil
 	}
 	in.Reader = io.MultiReader(bytes.NewReader(in.Head), f)
 	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() >= HeadBytes { // Files of /proc have size 0.
 		if start, err := f.Seek(-HeadBytes, io.SeekCurrent); err == nil {
 			in.Reader, in.size = f, info.Size()-start
+			in.at = io.NewSectionReader(f, start, in.size)
 		}
 	}
 	return in, nil
 }
 
 // ReadAll reads the whole file. It refuses a regular file of more than limit bytes without reading it.
-func (in *input) ReadAll(limit int64) ([]byte, error) {
+func (in *Input) ReadAll(limit int64) ([]byte, error) {
 	var b []byte
 	var err error
 	switch {

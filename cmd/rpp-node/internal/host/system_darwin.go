@@ -12,9 +12,6 @@ const (
 	SetTermios = unix.TIOCSETA
 )
 
-// MaxrssBytes is the unit in which getrusage reports the peak resident size.
-const MaxrssBytes = 1
-
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
 	size, err := unix.SysctlUint64("hw.memsize")

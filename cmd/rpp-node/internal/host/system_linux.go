@@ -12,9 +12,6 @@ const (
 	SetTermios = unix.TCSETS
 )
 
-// MaxrssBytes is the unit in which getrusage reports the peak resident size.
-const MaxrssBytes = 1024
-
 // physicalMemory returns the size of the machine's memory in bytes.
 func physicalMemory() (int64, error) {
 	var info unix.Sysinfo_t

@@ -27,8 +27,8 @@ func readStatement(name string, s *system.System) (*verifier.Statement, error) {
 
 // fitsMachine refuses work that needs more memory than the machine or its container has.
 func fitsMachine(need int64) error {
-	if have := host.TotalMemory(); have > 0 && need > have {
-		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", &proving.MemoryError{Need: need, Limit: have})
+	if err := proving.CheckMemory(need, host.TotalMemory()); err != nil {
+		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", err)
 	}
 	return nil
 }

@@ -11,9 +11,9 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// stages measures the stages of one proof and shows them as they begin: on one line that
+// Stages measures the stages of one proof and shows them as they begin: on one line that
 // is rewritten on a terminal, as plain lines elsewhere.
-type stages struct {
+type Stages struct {
 	Out   io.Writer // nil to measure only
 	notes *terminal.Notes
 	log   *slog.Logger // nil for none
@@ -26,12 +26,12 @@ type stages struct {
 	since time.Time
 }
 
-func NewStages(w io.Writer, label string) *stages {
-	return &stages{Out: w, notes: terminal.NewNotes(w), label: label, Took: map[string]float64{}}
+func NewStages(w io.Writer, label string) *Stages {
+	return &Stages{Out: w, notes: terminal.NewNotes(w), label: label, Took: map[string]float64{}}
 }
 
 // Begin is told when a stage begins.
-func (s *stages) Begin(next stark.Stage) {
+func (s *Stages) Begin(next stark.Stage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
@@ -50,7 +50,7 @@ func (s *stages) Begin(next stark.Stage) {
 }
 
 // show puts the stage on the terminal's line, and for how long it goes on.
-func (s *stages) show(now time.Time) {
+func (s *Stages) show(now time.Time) {
 	switch took := now.Sub(s.since).Truncate(time.Second); {
 	case s.Out == nil || !s.notes.Rewritten() || s.last == "":
 	case s.last == stark.StageDone:
@@ -64,7 +64,7 @@ func (s *stages) show(now time.Time) {
 
 // run shows every second that the stages go on, until it is told to end: then the line is
 // free for others.
-func (s *stages) run() (end func()) {
+func (s *Stages) run() (end func()) {
 	if s.Out == nil || !s.notes.Rewritten() {
 		return func() {}
 	}
@@ -92,7 +92,7 @@ func (s *stages) run() (end func()) {
 }
 
 // total is what all stages took.
-func (s *stages) total() float64 {
+func (s *Stages) total() float64 {
 	t := 0.0
 	for _, ms := range s.Took {
 		t += ms

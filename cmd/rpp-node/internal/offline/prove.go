@@ -108,7 +108,7 @@ type proved struct {
 	*proving.Made
 	sys   *system.System
 	Took  float64
-	Watch *stages
+	Watch *Stages
 }
 
 // Run makes the keys and proves.

@@ -95,7 +95,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	return nil
 }
 
-func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, dev *device.CPU, watch *stages) ([]byte, error) {
+func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, dev *device.CPU, watch *Stages) ([]byte, error) {
 	defer watch.run()()
 	// The prediction needs only the shapes, so a proof that is too large is refused before any work.
 	footprint := proving.CustomFootprint(s, st, dev.Workers(), c.Frugal)

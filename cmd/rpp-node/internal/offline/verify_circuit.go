@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -66,19 +67,24 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	// A file that is not even a proof is rejected below, without the work of a commitment.
-	if _, err := s.Codec().Decode(proof, definition.MaxProofBytes); err == nil {
-		if err := commitToValues(s); err != nil {
-			return fmt.Errorf("%s: %w", c.Circuit, err)
-		}
-	}
+	// Decoding comes first, so that a malformed file is rejected without the work of a commitment.
 	start := time.Now()
-	if err := verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes); err != nil {
+	decoded, err := s.Codec().Decode(proof, definition.MaxProofBytes)
+	if err != nil {
+		// The verifier fails in the same way, and adds the error code.
+		return cmp.Or(verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes), err)
+	}
+	decodeMS := output.MillisSince(start)
+	if err := commitToValues(s); err != nil {
+		return fmt.Errorf("%s: %w", c.Circuit, err)
+	}
+	start = time.Now()
+	if err := verifier.Verify(s, st, decoded); err != nil {
 		return err
 	}
 	r := circuitVerifyResult{
 		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
-		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: output.MillisSince(start), Soundness: report,
+		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: decodeMS + output.MillisSince(start), Soundness: report,
 	}
 	r.PeriodicDigest, r.StartDigest = statementDigests(st)
 	e.Log.Info("verified", "circuit", c.Circuit, "ms", r.VerifyMS, "bytes", r.ProofBytes)

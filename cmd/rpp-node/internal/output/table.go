@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// table prints rows in columns, as wide as they are, or so that they fit the terminal.
-type table struct {
+// Table prints rows in columns, as wide as they are, or so that they fit the terminal.
+type Table struct {
 	w     io.Writer
 	width int // of the terminal; 0 for none
 	heads bool
@@ -31,8 +31,8 @@ const (
 	wrapsWithin = 24 // the narrowest column to wrap text in
 )
 
-func NewTable(w io.Writer, heads ...string) *table {
-	t := &table{w: w, width: terminal.Width(w), heads: len(heads) > 0}
+func NewTable(w io.Writer, heads ...string) *Table {
+	t := &Table{w: w, width: terminal.Width(w), heads: len(heads) > 0}
 	if t.heads {
 		t.Row(Cells(heads)...)
 	}
@@ -40,7 +40,7 @@ func NewTable(w io.Writer, heads ...string) *table {
 }
 
 // Row adds a row. Nothing is printed as a dash, so that columns can be counted.
-func (t *table) Row(cells ...any) { t.rows = append(t.rows, cells) }
+func (t *Table) Row(cells ...any) { t.rows = append(t.rows, cells) }
 
 func Cells(list []string) []any {
 	out := make([]any, len(list))
@@ -52,7 +52,7 @@ func Cells(list []string) []any {
 
 // Flush prints the rows: as they are if they fit, else with short forms, else with the last
 // column wrapped, else with each row on several lines.
-func (t *table) Flush() error {
+func (t *Table) Flush() error {
 	if len(t.rows) == 0 {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (t *table) Flush() error {
 }
 
 // text formats the cells.
-func (t *table) text(short bool) [][]string {
+func (t *Table) text(short bool) [][]string {
 	rows := make([][]string, len(t.rows))
 	for i, cells := range t.rows {
 		for _, c := range cells {
@@ -135,7 +135,7 @@ func line(b *strings.Builder, indent int, cells []string, widths []int) {
 }
 
 // hang writes a row whose last column goes on below itself.
-func (t *table) hang(b *strings.Builder, cells []string, widths []int, before int) {
+func (t *Table) hang(b *strings.Builder, cells []string, widths []int, before int) {
 	cells = slices.Clone(cells)
 	last := len(cells) - 1
 	for n, part := range wrap(cells[last], t.width-before) {
@@ -149,7 +149,7 @@ func (t *table) hang(b *strings.Builder, cells []string, widths []int, before in
 }
 
 // bands writes each row on as many lines as it takes, all rows in the same way.
-func (t *table) bands(b *strings.Builder, rows [][]string, widths []int) {
+func (t *Table) bands(b *strings.Builder, rows [][]string, widths []int) {
 	for _, r := range rows {
 		for from, indent := 0, 0; from < len(r); indent = bandIndent {
 			to := from + 1

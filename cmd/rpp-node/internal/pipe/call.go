@@ -148,8 +148,8 @@ func (c *call) newKey(body []byte) (*proving.Custom, error) {
 
 // fits refuses work that needs more memory than the machine has.
 func (s *Server) fits(need int64) error {
-	if s.MemoryBytes > 0 && need > s.MemoryBytes {
-		return fmt.Errorf("%w: %w", definition.ErrTooLarge, &proving.MemoryError{Need: need, Limit: s.MemoryBytes})
+	if err := proving.CheckMemory(need, s.MemoryBytes); err != nil {
+		return fmt.Errorf("%w: %w", definition.ErrTooLarge, err)
 	}
 	return nil
 }

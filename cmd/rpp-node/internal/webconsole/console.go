@@ -17,20 +17,20 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// Cmd serves the console to one browser of this machine.
-type Cmd struct {
+// ConsoleCmd serves the console to one browser of this machine.
+type ConsoleCmd struct {
 	remote.Flags
 	Port      uint16        `help:"Port on 127.0.0.1; 0 takes a free one." default:"0"`
 	Idle      time.Duration `help:"How long a session lasts while its page is closed or hidden." default:"30m"`
 	NoBrowser bool          `help:"Only print the address."`
 }
 
-func (c *Cmd) Help() string {
+func (c *ConsoleCmd) Help() string {
 	return "The address works once, and your certificate stays in this process. Runs until SIGTERM or SIGINT.\n\n" +
 		"Examples:\n  rpp-node console --as me\n  rpp-node console --data a --port 7499 --no-browser"
 }
 
-func (c *Cmd) Run(e *cli.Env) error {
+func (c *ConsoleCmd) Run(e *cli.Env) error {
 	if c.Idle < 5*time.Second {
 		return exit.UsageError(fmt.Errorf("--idle: %v, want 5s or more", c.Idle))
 	}
@@ -61,7 +61,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 }
 
 // serve returns the first address. Those of later sessions go to standard error.
-func (c *Cmd) serve(ctx context.Context, e *cli.Env) (address string, end func(), err error) {
+func (c *ConsoleCmd) serve(ctx context.Context, e *cli.Env) (address string, end func(), err error) {
 	to, err := c.Open()
 	if err != nil {
 		return "", nil, err
@@ -85,7 +85,7 @@ func (c *Cmd) serve(ctx context.Context, e *cli.Env) (address string, end func()
 
 // ServeLocal serves that of the operator of a cluster in this process.
 func ServeLocal(ctx context.Context, e *cli.Env, dir string, voters []string) (address string, end func(), err error) {
-	c := Cmd{Flags: remote.Flags{Data: filepath.Join(dir, "voter-1"), API: voters, Timeout: 30 * time.Second}, Idle: 30 * time.Minute}
+	c := ConsoleCmd{Flags: remote.Flags{Data: filepath.Join(dir, "voter-1"), API: voters, Timeout: 30 * time.Second}, Idle: 30 * time.Minute}
 	return c.serve(ctx, e)
 }
 
