@@ -13,12 +13,12 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// Client is somebody's access to a cluster.
+// Client calls a cluster with one user's identity. It is safe for concurrent use.
 type Client struct{ caller *node.Caller }
 
-// Open opens the access of an identity, by the directory that 'rpp-node join' made. Addresses
-// are host:port of nodes; without any, those that the directory names are called. A
-// certificate that has ended is renewed, which is possible for 30 days.
+// Open returns a client for the identity in identityDir, a directory that 'rpp-node join' created. Each
+// address is the host:port of a node. If no address is given, the client uses the addresses stored in
+// the directory. Open renews an expired certificate, which is possible for 30 days after expiry.
 func Open(identityDir string, addresses ...string) (*Client, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), renewTimeout)
 	defer cancel()
@@ -34,28 +34,29 @@ func Open(identityDir string, addresses ...string) (*Client, error) {
 
 const renewTimeout = 30 * time.Second
 
-// Close ends the connections.
+// Close closes the client's connections.
 func (c *Client) Close() { c.caller.Close() }
 
-// Request asks for a proof.
+// Request describes the proof to make.
 type Request struct {
 	Family  string
 	Witness []byte // a witness file, JSON or binary
-	// Profile and Hash are production and poseidon2 if they are empty.
+	// Profile names the proof parameters; the default is "production". Hash names the hash function; the
+	// default is "poseidon2".
 	Profile, Hash string
-	// Key names the request: with the same key, it is submitted once, however often it is
-	// sent. Without one, equal requests are one job.
+	// Key is an optional idempotency key. A request with the same key is submitted only once, however often
+	// it is sent. Without a key, equal requests share one job.
 	Key string
 }
 
-// ID names a job.
+// ID identifies a job. It is the digest of the job's spec.
 type ID [32]byte
 
 func (id ID) String() string { return fmt.Sprintf("%x", id[:]) }
 
-// Submit has a job accepted. When it returns, the job survives the loss of any minority of
-// the voters. Submit checks that the identifier stands for this very request, so the proof that
-// Fetch returns for it is the proof of the witness.
+// Submit submits a job and returns its ID. Once Submit succeeds, the job survives the loss of any
+// minority of the voters. Submit checks that the ID belongs to this exact request, so the proof that
+// Fetch returns for the ID is a proof of this witness.
 func (c *Client) Submit(ctx context.Context, r Request) (ID, error) {
 	resp, err := c.caller.Submit(ctx, &rppv1.SubmitRequest{
 		Family: r.Family, Witness: r.Witness, Profile: r.Profile, Hash: r.Hash,
@@ -67,8 +68,8 @@ func (c *Client) Submit(ctx context.Context, r Request) (ID, error) {
 	return ID(resp.Job.Id), nil
 }
 
-// Watch calls see with the job each time that it changes, and returns it when it has ended:
-// released, failed, cancelled or quarantined. see may be nil; its error ends the watching.
+// Watch calls see each time the job changes, and returns the job when it has ended: released, failed,
+// cancelled or quarantined. The function see may be nil. If it returns an error, Watch stops.
 func (c *Client) Watch(ctx context.Context, id ID, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 	if see == nil {
 		see = func(*rppv1.Job) error { return nil }
@@ -76,7 +77,8 @@ func (c *Client) Watch(ctx context.Context, id ID, see func(*rppv1.Job) error) (
 	return c.caller.Watch(ctx, id, see)
 }
 
-// Fetch waits until a job has ended, and returns its proof file, verified.
+// Fetch waits until the job has ended, then downloads, verifies and returns its proof file. If the job
+// ended without a proof, the error is an [*Unproved].
 func (c *Client) Fetch(ctx context.Context, id ID) ([]byte, error) {
 	job, err := c.released(ctx, id)
 	if err != nil {
@@ -93,7 +95,7 @@ func (c *Client) released(ctx context.Context, id ID) (*rppv1.Job, error) {
 	return job, err
 }
 
-// Prove is Submit and Fetch.
+// Prove submits a job, waits for it and returns its verified proof file. It combines Submit and Fetch.
 func (c *Client) Prove(ctx context.Context, r Request) ([]byte, error) {
 	id, err := c.Submit(ctx, r)
 	if err != nil {
@@ -102,8 +104,9 @@ func (c *Client) Prove(ctx context.Context, r Request) ([]byte, error) {
 	return c.Fetch(ctx, id)
 }
 
-// ProveBundle has witnesses proved side by side of which each begins where the one before ends, and returns
-// the file of their bundle, verified. r says all but the witness. A *bundle.ChildError names a child at fault.
+// ProveBundle proves a chain of witnesses in parallel and returns their verified bundle file. Each
+// witness must start from the state where the previous witness ends. All fields of r apply except
+// Witness. If one child proof causes the failure, the error is a *bundle.ChildError that names it.
 func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte) ([]byte, error) {
 	ids, err := c.caller.SubmitBundle(ctx, &rppv1.SubmitRequest{
 		Family: r.Family, Profile: r.Profile, Hash: r.Hash, ChainId: c.caller.Membership.ChainID, IdempotencyKey: r.Key,
@@ -114,10 +117,10 @@ func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte)
 	return c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
 }
 
-// API has every call of the cluster, for what is not here.
+// API returns the underlying API client, for calls that Client does not provide.
 func (c *Client) API() *api.Client { return c.caller.Client }
 
-// Unproved says that a job has ended without a proof.
+// Unproved is the error for a job that ended without a proof.
 type Unproved struct {
 	ID  ID
 	Job *rppv1.Job

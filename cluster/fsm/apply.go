@@ -40,7 +40,7 @@ func Apply(s *State, index uint64, c Command) Result {
 	if err := s.Allows(c); err != nil {
 		return Result{Err: err}
 	}
-	s.tell(h.NowMS)
+	s.advanceClock(h.NowMS)
 	t := &change{State: s, actor: h.Actor, saidMS: h.NowMS}
 	if err := c.apply(t); err != nil {
 		return Result{Err: err}

@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// maxLeapMS is how far one command may move the clock ahead.
-const maxLeapMS = int64(time.Hour / time.Millisecond)
+// maxJumpMS is how far a single command may advance the clock.
+const maxJumpMS = int64(time.Hour / time.Millisecond)
 
-// CheckTime refuses an encoded command that is dated too far ahead of a voter's own clock: a
-// majority of those decides what time it is.
+// CheckTime refuses an encoded command whose timestamp is too far ahead of a voter's own clock. In this
+// way, a majority of the voters' clocks limits the cluster's time.
 func CheckTime(command []byte, now time.Time) error {
 	if len(command) < 10 { // version, kind, time
-		return nil // nobody will read it
+		return nil // too short to decode, so it will be skipped
 	}
 	ahead := int64(binary.LittleEndian.Uint64(command[2:])) - now.UnixMilli()
-	if ahead > maxLeapMS {
+	if ahead > maxJumpMS {
 		return fmt.Errorf("the leader's command has a timestamp %s ahead of this node's clock: check the clocks of both nodes", time.Duration(min(ahead, 1<<43))*time.Millisecond)
 	}
 	return nil
@@ -38,38 +38,38 @@ func CheckRewind(command []byte, now time.Time) error {
 	return nil
 }
 
-// leapKeptMS is how long a leap waits for another command that bears it out.
-const leapKeptMS = int64(24 * time.Hour / time.Millisecond)
+// jumpKeptMS is how long an unconfirmed jump waits for a second command to confirm it.
+const jumpKeptMS = int64(24 * time.Hour / time.Millisecond)
 
-// leap is the latest time that a command has told from beyond maxLeapMS, and what the clock
-// said then; zero if there is none.
-type leap struct {
+// clockJump is an unconfirmed jump of the clock. toMS is the latest timestamp that was more than
+// maxJumpMS ahead, and atMS is the clock at that moment. Both are zero if there is no such jump.
+type clockJump struct {
 	toMS, atMS int64
 }
 
-// tell takes in the time that a command tells. A leap counts as far as two commands have told
-// it: so a single one, of a leader that lies or whose clock is wrong, makes nothing expire and
-// does not stop the clock for those that follow, while a cluster that was off for months has
-// the right time again with its second command.
-func (s *State) tell(nowMS int64) {
+// advanceClock moves the replicated clock to a command's timestamp. A jump of more than maxJumpMS takes
+// effect only as far as two commands confirm it. A single timestamp from a malicious leader or a wrong
+// clock therefore makes nothing expire, and does not stop the clock for later commands. A cluster that
+// was off for months has the right time again after its second command.
+func (s *State) advanceClock(nowMS int64) {
 	if s.CommandVersion() < 2 {
 		s.nowMS = max(s.nowMS, nowMS)
 		return
 	}
-	if nowMS > s.nowMS+maxLeapMS {
-		s.nowMS = max(s.nowMS, min(s.leap.toMS, nowMS))
-		s.leap = leap{max(s.leap.toMS, nowMS), s.nowMS}
+	if nowMS > s.nowMS+maxJumpMS {
+		s.nowMS = max(s.nowMS, min(s.jump.toMS, nowMS))
+		s.jump = clockJump{max(s.jump.toMS, nowMS), s.nowMS}
 	} else {
 		s.nowMS = max(s.nowMS, nowMS)
 	}
-	if s.leap.toMS <= s.nowMS || s.leap.atMS+leapKeptMS < s.nowMS {
-		s.leap = leap{}
+	if s.jump.toMS <= s.nowMS || s.jump.atMS+jumpKeptMS < s.nowMS {
+		s.jump = clockJump{}
 	}
 }
 
-// Leaps says whether a command of that time would move the clock further than one command
-// may. Who proposes it should have the clock told by others first, such as Expire: whatever it
-// dates would be dated by the clock as it stood.
+// Leaps reports whether a command with this timestamp would advance the clock further than a single
+// command may. If so, the proposer should first advance the clock with other commands, such as Expire.
+// Otherwise the records of the command would get the old time.
 func (s *State) Leaps(nowMS int64) bool {
-	return s.CommandVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxLeapMS
+	return s.CommandVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }

@@ -188,7 +188,7 @@ func Encode(c Command) ([]byte, error) {
 func Decode(b []byte) (Command, error) {
 	c, err := decode(b)
 	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion {
-		return nil, f.beyond()
+		return nil, f.checkSupported()
 	}
 	return c, err
 }

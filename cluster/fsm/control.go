@@ -117,9 +117,9 @@ func (t *change) setRequests(list []Request) {
 	t.event(Event{Kind: ControlChanged})
 }
 
-// dropConsents voids what a removed person has asked for and agreed to. The policy goes on naming
-// the key, so that removing approvers never turns dual control off.
-func (t *change) dropConsents(removed NodeID) {
+// dropApprovals cancels the requests and approvals of a removed user. The policy still lists the user's
+// key, so that removing approvers never turns dual control off.
+func (t *change) dropApprovals(removed NodeID) {
 	var list []Request
 	for _, r := range t.control.Requests {
 		if r.By != removed {

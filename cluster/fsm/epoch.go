@@ -65,8 +65,8 @@ func (s *State) OverdueJobs(limit int) (jobs []*Job) {
 	return jobs
 }
 
-// notOver refuses to go on with a job of an epoch that is over.
-func (s *State) notOver(j *Job) *fault.Error {
+// checkEpochActive returns an error if the key epoch of a job has ended.
+func (s *State) checkEpochActive(j *Job) *fault.Error {
 	if s.EpochOver(j.VariantID, j.Epoch) {
 		return fault.New(fault.CodeKeyEpoch, "job %s uses key epoch %d of family %s, which has ended", j.ID, j.Epoch, j.Family)
 	}

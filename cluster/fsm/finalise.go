@@ -82,9 +82,9 @@ func (*Finalise) kind() kind { return kindFinalise }
 
 func (c *Finalise) walk(w *wire.Coder) { w.U32(&c.Version, "version") }
 
-// beyond says that a version is put in force which this release does not read. It must stop
-// the node: from there on the others go by rules that it does not know.
-func (c *Finalise) beyond() error {
+// checkSupported returns an error if the command enables a log version that this program does not
+// support. The node must then stop, because the other nodes follow rules that it does not know.
+func (c *Finalise) checkSupported() error {
 	return fmt.Errorf("%w: the cluster enables log version %d, but this program reads up to version %d", ErrUnknownCommand, c.Version, CommandVersion)
 }
 

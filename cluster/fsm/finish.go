@@ -76,7 +76,7 @@ func (c *FailJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
-	case c.Code == fault.CodeKeyEpoch && t.inForce() >= 2 && t.notOver(j) == nil:
+	case c.Code == fault.CodeKeyEpoch && t.inForce() >= 2 && t.checkEpochActive(j) == nil:
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j

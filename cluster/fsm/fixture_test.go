@@ -80,7 +80,7 @@ func (l *lab) do(c Command) Result {
 // changes.
 func body(s *State) Digest {
 	f := s.Freeze()
-	f.applied, f.nowMS, f.leap = 0, 0, leap{}
+	f.applied, f.nowMS, f.jump = 0, 0, clockJump{}
 	return f.Digest()
 }
 

@@ -62,7 +62,7 @@ func (s *State) checkStructure() error {
 	if !slices.IsSortedFunc(s.voters, compareNodes) || len(slices.Compact(slices.Clone(s.voters))) != len(s.voters) || len(s.voters) > MaxVoters {
 		return fmt.Errorf("voters: not a sorted set of at most %d", MaxVoters)
 	}
-	if l := s.leap; l != (leap{}) && (l.toMS <= s.nowMS || l.atMS > s.nowMS) {
+	if l := s.jump; l != (clockJump{}) && (l.toMS <= s.nowMS || l.atMS > s.nowMS) {
 		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, l.atMS, l.toMS)
 	}
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
@@ -86,7 +86,7 @@ func (s *State) checkJobs() error {
 		accepts = append(accepts, j.AcceptIndex)
 		subscriptions += len(j.Subscriptions)
 	}
-	if hasTwice(accepts) {
+	if hasDuplicate(accepts) {
 		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
 	if subscriptions != len(s.byKey) {
@@ -143,7 +143,7 @@ func (s *State) checkJob(id JobID, j *Job) error {
 	return nil
 }
 
-func hasTwice(list []uint64) bool {
+func hasDuplicate(list []uint64) bool {
 	slices.Sort(list)
 	return len(slices.Compact(list)) != len(list)
 }

@@ -18,7 +18,7 @@ const year = int64(365 * 24 * time.Hour / time.Millisecond)
 // One command of a leader whose clock is far ahead, by a lie or a flat battery: nothing is
 // forgotten, people can join, and time goes on.
 func TestLiarTellsTheTime(t *testing.T) {
-	for _, ahead := range []int64{maxLeapMS + 1, 2 * 24 * 3_600_000, year, 50 * year, 1<<50 - 2*year} {
+	for _, ahead := range []int64{maxJumpMS + 1, 2 * 24 * 3_600_000, year, 50 * year, 1<<50 - 2*year} {
 		l := newLab()
 		now := l.nowMS + year // a cluster that was off
 		at := func(ms int64) Header { return Header{NowMS: ms, Actor: "x"} }
@@ -53,7 +53,7 @@ func TestClockAfterYears(t *testing.T) {
 	l.must(t, submit(0, "a", "k"))
 	l.must(t, release(0, d(9), 0, 1))
 	now := l.nowMS + 7*year
-	if !l.s.Leaps(now) || l.s.Leaps(l.nowMS+maxLeapMS) {
+	if !l.s.Leaps(now) || l.s.Leaps(l.nowMS+maxJumpMS) {
 		t.Error("who proposes cannot tell a leap")
 	}
 	l.must(t, &Expire{Header{NowMS: now}})

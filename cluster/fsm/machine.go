@@ -72,7 +72,7 @@ func (m *Machine) ready(index uint64, c Command) error {
 		return fmt.Errorf("%w: %d after %d", ErrOrder, index, m.state.applied)
 	}
 	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion && m.state.Allows(f) == nil {
-		return fmt.Errorf("entry %d: %w", index, f.beyond())
+		return fmt.Errorf("entry %d: %w", index, f.checkSupported())
 	}
 	return nil
 }

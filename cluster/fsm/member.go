@@ -225,7 +225,7 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
 	delete(t.members, c.NodeID)
-	t.dropConsents(c.NodeID)
+	t.dropApprovals(c.NodeID)
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.event(Event{Kind: MembersChanged})
 	if t.inForce() >= 4 {

@@ -72,4 +72,4 @@ func (s *State) HasWitness(d Digest) bool {
 }
 
 // WitnessQuarantined reports whether the quarantine has an entry for that witness.
-func (s *State) WitnessQuarantined(d Digest) bool { return s.notSetAside(d) != nil }
+func (s *State) WitnessQuarantined(d Digest) bool { return s.checkNotQuarantined(d) != nil }

@@ -71,7 +71,7 @@ func (c *ReleaseJob) apply(t *change) *fault.Error {
 	if err := t.Held(j); err != nil {
 		return err
 	}
-	if err := t.notOver(j); err != nil {
+	if err := t.checkEpochActive(j); err != nil {
 		return err
 	}
 	release := &Release{ProofDigest: c.ProofDigest, ProofBytes: c.ProofBytes, Assembler: c.Assembler, VoterCount: uint32(len(t.voters))}

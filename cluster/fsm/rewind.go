@@ -43,7 +43,7 @@ func (c *Rewind) apply(t *change) *fault.Error {
 	r.keys()
 	r.intakes()
 	r.requests()
-	t.peakMS, t.nowMS, t.leap = t.latestMS(), r.toMS, leap{}
+	t.peakMS, t.nowMS, t.jump = t.latestMS(), r.toMS, clockJump{}
 	return nil
 }
 

@@ -66,7 +66,7 @@ func TestRewind(t *testing.T) {
 	if _, err := frozen.WriteTo(io.Discard); err != nil { // it sorts the records
 		t.Fatal(err)
 	}
-	if s, err := frozen.thaw(); err != nil || s.peakMS != present-minute+2*day {
+	if s, err := frozen.toState(); err != nil || s.peakMS != present-minute+2*day {
 		t.Errorf("the snapshot does not keep the peak: %v", err)
 	}
 }

@@ -23,7 +23,7 @@ type Salvaged struct {
 // Jobs whose bytes are lost end as failed. Submitting them again, under the same key, proves
 // them again.
 func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
-	s.nowMS, s.leap = max(s.nowMS, by.NowMS), leap{}
+	s.nowMS, s.jump = max(s.nowMS, by.NowMS), clockJump{}
 	s.voters = []NodeID{by.Voter}
 	// Nobody has the key that gossip was encrypted with, nor the tokens that were handed out.
 	s.keyring = GossipKeyring{}

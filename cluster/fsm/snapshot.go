@@ -24,7 +24,7 @@ type Frozen struct {
 	cluster    string
 	applied    uint64
 	nowMS      int64
-	leap       leap
+	jump       clockJump
 	peakMS     int64
 	version    uint32 // of the log, and so of the snapshot
 	config     Configuration
@@ -51,7 +51,7 @@ type Frozen struct {
 // Freeze is the state as it is now: a copy of pointers.
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
-		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, leap: s.leap, peakMS: s.peakMS, version: s.CommandVersion(), config: s.config,
+		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.CommandVersion(), config: s.config,
 		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, origin: s.origin, minVersion: s.minVersion,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
@@ -151,7 +151,7 @@ func readSnapshot(r io.Reader, limit int64) (*State, error) {
 	if err := c.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
-	s, err := f.thaw()
+	s, err := f.toState()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
@@ -169,8 +169,8 @@ func (f *Frozen) walk(c *wire.Coder) {
 	c.U64(&f.applied, "applied index")
 	c.Millis(&f.nowMS, "now")
 	if f.version >= 2 {
-		c.Millis(&f.leap.toMS, "leap")
-		c.Millis(&f.leap.atMS, "leap at")
+		c.Millis(&f.jump.toMS, "leap")
+		c.Millis(&f.jump.atMS, "leap at")
 	}
 	f.config.walk(c)
 	wire.List(c, &f.voters, MaxVoters, "voters", func(v *NodeID) { c.Fixed(v[:], "voter") })

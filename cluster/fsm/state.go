@@ -10,7 +10,7 @@ type State struct {
 	cluster string
 	applied uint64
 	nowMS   int64
-	leap    leap
+	jump    clockJump
 	peakMS  int64  // the latest time that a Rewind has left; 0 without one
 	version uint32 // in force; 0 before the first Finalise
 	config  Configuration

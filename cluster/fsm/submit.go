@@ -44,7 +44,7 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeField, "spec: the fields that accompany the spec do not match those of job %s", id)
 	}
 	// A repeated submit finds its job whatever has been closed since.
-	if old != nil && (old.Live() || old.State == Released) && old.wantedUnder(c.Tenant, c.IdempotencyKey) {
+	if old != nil && (old.Live() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey) {
 		t.result.Job, t.result.Existing = old.clone(), true
 		return nil
 	}
@@ -94,7 +94,7 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	if err := t.notFrozen(c.Family); err != nil {
 		return err
 	}
-	if err := t.notSetAside(c.WitnessDigest); err != nil {
+	if err := t.checkNotQuarantined(c.WitnessDigest); err != nil {
 		return err
 	}
 	if err := t.currentEpoch(c.VariantID, c.Fingerprint); err != nil {
@@ -142,7 +142,7 @@ func (j *Job) subscription(tenant, key string) int {
 	return slices.IndexFunc(j.Subscriptions, func(s Subscription) bool { return s.Tenant == tenant && s.Key == key })
 }
 
-func (j *Job) wantedUnder(tenant, key string) bool {
+func (j *Job) hasActiveSubscription(tenant, key string) bool {
 	i := j.subscription(tenant, key)
 	return i >= 0 && j.Subscriptions[i].Interest == Active
 }

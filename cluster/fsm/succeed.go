@@ -18,12 +18,12 @@ func (s *State) Succeed(present *State) *fault.Error {
 	if v := s.CommandVersion(); v > present.CommandVersion() {
 		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.CommandVersion())
 	}
-	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxLeapMS {
-		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxLeapMS)
+	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
+		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
 	s.version, s.origin = present.version, present.origin
 	s.minVersion = max(s.minVersion, present.minVersion)
-	s.nowMS, s.leap = max(s.nowMS, present.nowMS), leap{}
+	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
 	if err := s.succeedMembers(present); err != nil {
 		return err

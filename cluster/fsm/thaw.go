@@ -6,15 +6,15 @@ import (
 	"slices"
 )
 
-// thaw makes a state of what was read, and refuses what no log leads to: records out of
-// order or twice, and whatever CheckInvariants would find but wrong signatures, which take
-// longer to find: see Machine.Restore.
-func (f *Frozen) thaw() (*State, error) {
+// toState builds a State from a decoded snapshot. It refuses a snapshot that no log can produce: records
+// that are out of order or duplicated, and anything that CheckInvariants would find. It does not check
+// signatures, because that takes longer; see Machine.Restore.
+func (f *Frozen) toState() (*State, error) {
 	if !f.sorted() {
 		return nil, errors.New("records are out of order or duplicated")
 	}
 	s := New(f.cluster)
-	s.applied, s.nowMS, s.leap, s.config = f.applied, f.nowMS, f.leap, f.config
+	s.applied, s.nowMS, s.jump, s.config = f.applied, f.nowMS, f.jump, f.config
 	if f.version > 1 {
 		s.version = f.version
 	}

@@ -51,10 +51,10 @@ func (s *State) Held(j *Job) *fault.Error {
 	if err := s.notFrozen(j.Family); err != nil {
 		return err
 	}
-	return s.notSetAside(j.WitnessDigest)
+	return s.checkNotQuarantined(j.WitnessDigest)
 }
 
-func (s *State) notSetAside(witness Digest) *fault.Error {
+func (s *State) checkNotQuarantined(witness Digest) *fault.Error {
 	if len(s.quarantine) == 0 {
 		return nil
 	}

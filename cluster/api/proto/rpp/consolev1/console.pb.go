@@ -4,8 +4,8 @@
 // 	protoc        (unknown)
 // source: rpp/consolev1/console.proto
 
-// What the console's page and the program that serves it say beyond rpp.v1. Both are of one build, so
-// this is no API.
+// Messages that the console's web page exchanges with its server, in addition to those of rpp.v1. The page
+// and the server always come from the same build, so this is not a stable API.
 
 package consolev1
 
@@ -122,13 +122,13 @@ func (x *Problem) GetRemedy() string {
 	return ""
 }
 
-// Viewer is who looks at the page.
+// Viewer describes the user of the page.
 type Viewer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty at a node's door.
+	// Empty in a node's own console.
 	Name   string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Tenant string `protobuf:"bytes,2,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	// What a command line needs to call as the same person.
+	// The command-line flags that are needed to call the cluster as the same user.
 	Flags         string   `protobuf:"bytes,3,opt,name=flags,proto3" json:"flags,omitempty"`
 	Calls         []string `protobuf:"bytes,4,rep,name=calls,proto3" json:"calls,omitempty"`
 	Families      []string `protobuf:"bytes,5,rep,name=families,proto3" json:"families,omitempty"`
@@ -209,10 +209,10 @@ func (x *Viewer) GetWitnessBytes() uint32 {
 	return 0
 }
 
-// Update is an event of the stream: a status, or why there is none.
+// Update is an event of the stream: a status, or the reason why no status is available.
 type Update struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Without what grows with the nodes.
+	// The status without the fields that grow with the number of nodes.
 	Status        *v1.StatusResponse `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`
 	Problem       *Problem           `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
 	Findings      []*Finding         `protobuf:"bytes,3,rep,name=findings,proto3" json:"findings,omitempty"`
@@ -364,7 +364,8 @@ type NodeUpdate struct {
 	State            string                 `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
 	Draining         bool                   `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
 	CertificateEndMs int64                  `protobuf:"varint,6,opt,name=certificate_end_ms,json=certificateEndMs,proto3" json:"certificate_end_ms,omitempty"`
-	// By Viewer.families: ready, the state of a key that is not, or empty without keys.
+	// One entry for each of Viewer.families: "ready", the state of a key that is not ready, or empty if the
+	// family has no keys.
 	Keys           []string        `protobuf:"bytes,7,rep,name=keys,proto3" json:"keys,omitempty"`
 	Devices        []*DeviceUpdate `protobuf:"bytes,8,rep,name=devices,proto3" json:"devices,omitempty"`
 	BusyPercent    uint32          `protobuf:"varint,9,opt,name=busy_percent,json=busyPercent,proto3" json:"busy_percent,omitempty"`
@@ -374,9 +375,10 @@ type NodeUpdate struct {
 	Version        string          `protobuf:"bytes,13,opt,name=version,proto3" json:"version,omitempty"`
 	// Rounded to three digits; 0 if it is not known.
 	DiskFreeBytes float64 `protobuf:"fixed64,14,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
-	// Of a node that is not alive; 0 if it is not known.
+	// When a node that is not alive was last seen; 0 if it is not known.
 	SeenMs int64 `protobuf:"varint,15,opt,name=seen_ms,json=seenMs,proto3" json:"seen_ms,omitempty"`
-	// Whether busy_percent and the rates are known: the node takes work, and a leader answers.
+	// Whether busy_percent and the rates are known. They are known if the node accepts work and a leader
+	// responds.
 	Measured      bool `protobuf:"varint,16,opt,name=measured,proto3" json:"measured,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -644,7 +646,7 @@ func (x *Download) GetData() []byte {
 	return nil
 }
 
-// Statement is a job's public values by their names.
+// Statement lists a job's public values by name.
 type Statement struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Values        []*Value               `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty"`
@@ -804,7 +806,7 @@ func (x *Forecast) GetNotes() []string {
 type Curve struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Kind  string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	// -1 if none is in sight.
+	// -1 if the curve has no knee in the forecast range.
 	Knee          int32    `protobuf:"varint,2,opt,name=knee,proto3" json:"knee,omitempty"`
 	Points        []*Point `protobuf:"bytes,3,rep,name=points,proto3" json:"points,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -941,7 +943,7 @@ func (x *Point) GetAssumed() bool {
 type AuditQuery struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Search string                 `protobuf:"bytes,1,opt,name=search,proto3" json:"search,omitempty"`
-	// Also the records that every job leaves.
+	// Also include the routine records that every job creates.
 	Routine       bool `protobuf:"varint,2,opt,name=routine,proto3" json:"routine,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -994,7 +996,7 @@ func (x *AuditQuery) GetRoutine() bool {
 type AuditLog struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Records []*AuditRecord         `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
-	// Voters that could not be read.
+	// Voters whose audit logs could not be read.
 	Missing       []string `protobuf:"bytes,2,rep,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

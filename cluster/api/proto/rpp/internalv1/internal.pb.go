@@ -27,19 +27,19 @@ type Outcome int32
 const (
 	Outcome_OUTCOME_UNSPECIFIED Outcome = 0
 	Outcome_OUTCOME_PROVED      Outcome = 1
-	// A broken constraint, or a witness that cannot be read.
+	// The witness violates a constraint or cannot be read.
 	Outcome_OUTCOME_INVALID_WITNESS Outcome = 2
-	// The device process ended by itself.
+	// The device process exited unexpectedly.
 	Outcome_OUTCOME_CRASHED       Outcome = 3
 	Outcome_OUTCOME_OUT_OF_MEMORY Outcome = 4
 	Outcome_OUTCOME_TIME_LIMIT    Outcome = 5
-	// The worker would not take it: it does not fit, or the worker drains.
+	// The worker refused the part, because the part does not fit or the worker is draining.
 	Outcome_OUTCOME_DECLINED Outcome = 6
-	// Infrastructure: no witness, no key. Costs no attempt.
+	// An infrastructure failure, such as a missing witness or key. It does not count as an attempt.
 	Outcome_OUTCOME_UNAVAILABLE Outcome = 7
-	// A helper was dismissed by its conductor.
+	// The coordinator has dismissed this helper.
 	Outcome_OUTCOME_HELPED Outcome = 8
-	// A helper has lost its conductor, or never heard of it.
+	// The helper lost its coordinator, or the coordinator never connected.
 	Outcome_OUTCOME_ORPHANED Outcome = 9
 )
 
@@ -152,7 +152,7 @@ func (Order) EnumDescriptor() ([]byte, []int) {
 
 type Piece struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Of the first only: the fence under which the helper's seat was granted.
+	// Only in the first piece: the fence of the helper's grant.
 	Seat          *Fence `protobuf:"bytes,1,opt,name=seat,proto3" json:"seat,omitempty"`
 	Data          []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -249,7 +249,7 @@ func (x *TimelineRequest) GetJob() []byte {
 
 type TimelineResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in docs/formats/timeline.md; empty if there is none.
+	// Encoded as in docs/formats/timeline.md; empty if the voter has no timeline.
 	Timeline      []byte `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -301,9 +301,9 @@ type JoinRequest struct {
 	ApiAddress    string `protobuf:"bytes,4,opt,name=api_address,json=apiAddress,proto3" json:"api_address,omitempty"`
 	GossipAddress string `protobuf:"bytes,5,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	Version       string `protobuf:"bytes,6,opt,name=version,proto3" json:"version,omitempty"`
-	// Of a voter: PKCS #10 of the key with which it will issue certificates.
+	// For a voter: the PKCS #10 request for its intermediate CA key.
 	IssuerCsr []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
-	// The caller has joined before, and asks only whether it is still a member.
+	// The caller has joined before, and only asks whether it is still a member.
 	Standing      bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -402,14 +402,14 @@ type JoinResponse struct {
 	Roots   [][]byte `protobuf:"bytes,2,rep,name=roots,proto3" json:"roots,omitempty"`
 	Cluster string   `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	ChainId uint64   `protobuf:"varint,4,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// Of a voter: the chain of its issuer, whose key is that of issuer_csr.
+	// For a voter: the certificate chain of its intermediate CA, for the key in issuer_csr.
 	IssuerChain [][]byte `protobuf:"bytes,5,rep,name=issuer_chain,json=issuerChain,proto3" json:"issuer_chain,omitempty"`
-	// Of nodes, not of people.
+	// Sent to nodes, but not to users.
 	GossipKeys    [][]byte `protobuf:"bytes,6,rep,name=gossip_keys,json=gossipKeys,proto3" json:"gossip_keys,omitempty"`
 	GossipVersion uint64   `protobuf:"varint,7,opt,name=gossip_version,json=gossipVersion,proto3" json:"gossip_version,omitempty"`
 	Seeds         []string `protobuf:"bytes,8,rep,name=seeds,proto3" json:"seeds,omitempty"`
 	Voters        []string `protobuf:"bytes,9,rep,name=voters,proto3" json:"voters,omitempty"`
-	// Proven bits below which the cluster takes no job.
+	// The minimum proven bits of security that the cluster requires of a job.
 	SecurityFloor float64 `protobuf:"fixed64,10,opt,name=security_floor,json=securityFloor,proto3" json:"security_floor,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -613,7 +613,7 @@ func (x *RenewResponse) GetRoots() [][]byte {
 
 type AdmitOperatorRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// PKCS #10 of the operator's key.
+	// The PKCS #10 request for the operator's key.
 	Csr           []byte `protobuf:"bytes,1,opt,name=csr,proto3" json:"csr,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -710,10 +710,10 @@ func (x *AdmitOperatorResponse) GetRoots() [][]byte {
 
 type RenewIssuerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// PKCS #10 of the issuer's key.
+	// The PKCS #10 request for the intermediate CA key.
 	Csr []byte `protobuf:"bytes,1,opt,name=csr,proto3" json:"csr,omitempty"`
-	// The voter whose issuer it is, if not the caller's: one that the caller lets in, and is too
-	// far below the root to sign for.
+	// The voter that owns the intermediate CA, if that is not the caller. This is set when the caller admits a
+	// new voter, but is too many levels below the root to sign for it.
 	Owner         []byte `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -917,7 +917,7 @@ type ReceiptRequest struct {
 	Job         []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
 	ProofFile   []byte                 `protobuf:"bytes,2,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
 	ProofDigest []byte                 `protobuf:"bytes,3,opt,name=proof_digest,json=proofDigest,proto3" json:"proof_digest,omitempty"`
-	// The caller has applied this index: the voter waits for it, shortly.
+	// The caller has applied this log index. The voter waits briefly until it has also applied it.
 	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -986,7 +986,7 @@ type ReceiptResponse struct {
 	Voter     []byte                 `protobuf:"bytes,1,opt,name=voter,proto3" json:"voter,omitempty"`
 	Signature []byte                 `protobuf:"bytes,2,opt,name=signature,proto3" json:"signature,omitempty"`
 	Build     string                 `protobuf:"bytes,3,opt,name=build,proto3" json:"build,omitempty"`
-	// Set instead if the proof is rejected: the verifier's code.
+	// If the proof is rejected: the verifier's error code. There is then no receipt.
 	Rejected      string `protobuf:"bytes,4,opt,name=rejected,proto3" json:"rejected,omitempty"`
 	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1065,8 +1065,8 @@ type ChunkRequest struct {
 	// For witnesses: the job and the fence of the caller's lease.
 	Job   []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
 	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
-	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset.
-	// A length of 0 asks for the whole chunk, which an older release always sends.
+	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset. A length of 0
+	// asks for the whole chunk. An older version always sends the whole chunk.
 	Length uint32 `protobuf:"varint,5,opt,name=length,proto3" json:"length,omitempty"`
 	// See length.
 	Offset        uint32 `protobuf:"varint,6,opt,name=offset,proto3" json:"offset,omitempty"`
@@ -1151,7 +1151,7 @@ type ChunkResponse struct {
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	Count uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
 	Size  uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`
-	// How many bytes of the chunk follow data.
+	// The number of bytes of the chunk that follow data.
 	Remaining     uint32 `protobuf:"varint,4,opt,name=remaining,proto3" json:"remaining,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1322,25 +1322,25 @@ func (x *GossipKeyResponse) GetDigests() []string {
 
 type ReportRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Keys that the node holds whole, by fingerprint.
+	// The fingerprints of the keys that the node holds completely.
 	Keys          [][]byte `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
 	Version       string   `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
 	DiskFreeBytes uint64   `protobuf:"varint,3,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
 	Health        string   `protobuf:"bytes,4,opt,name=health,proto3" json:"health,omitempty"`
 	Reasons       []string `protobuf:"bytes,5,rep,name=reasons,proto3" json:"reasons,omitempty"`
-	// The newest version of commands that the node executes.
+	// The newest log version that the node supports.
 	CommandVersion uint32 `protobuf:"varint,6,opt,name=command_version,json=commandVersion,proto3" json:"command_version,omitempty"`
-	// The head of the node's audit chain.
+	// The head of the node's audit log.
 	AuditSequence uint64 `protobuf:"varint,7,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,8,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
-	// Where others reach the node: it may have moved since it joined.
+	// The address at which other nodes reach this node. It may have changed since the node joined.
 	ApiAddress    string `protobuf:"bytes,9,opt,name=api_address,json=apiAddress,proto3" json:"api_address,omitempty"`
 	GossipAddress string `protobuf:"bytes,10,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
-	// BLAKE3-256 of the gossip keys that the node has, the one in use first.
+	// The BLAKE3-256 digests of the node's gossip keys, starting with the key in use.
 	GossipKeys [][]byte `protobuf:"bytes,11,rep,name=gossip_keys,json=gossipKeys,proto3" json:"gossip_keys,omitempty"`
-	// Drawn by the process that reports: two processes may run from copies of one disk.
+	// A random ID of the reporting process. It detects two processes that run from copies of one disk.
 	Instance []byte `protobuf:"bytes,12,opt,name=instance,proto3" json:"instance,omitempty"`
-	// The problems that the node has now. They reach the leader sooner this way than by gossip.
+	// The node's current problems. They reach the leader sooner this way than through gossip.
 	Findings []*v1.HealthFinding `protobuf:"bytes,13,rep,name=findings,proto3" json:"findings,omitempty"`
 	// The node is shutting down.
 	Leaving bool `protobuf:"varint,20,opt,name=leaving,proto3" json:"leaving,omitempty"`
@@ -1496,22 +1496,21 @@ func (x *ReportRequest) GetStatus() []byte {
 
 type ReportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What the node should hold.
+	// The keys that the node should hold.
 	Keys []*WantedKey `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
 	// Names and addresses of the voters, the leader first.
 	Voters []*Peer `protobuf:"bytes,2,rep,name=voters,proto3" json:"voters,omitempty"`
-	// Nodes and people that were removed.
+	// Nodes and users that were removed.
 	Revoked []*Revoked `protobuf:"bytes,3,rep,name=revoked,proto3" json:"revoked,omitempty"`
-	// The head of the caller's audit chain that the cluster has agreed on, if there is one.
+	// The head of the caller's audit log that the cluster has recorded, if there is one.
 	AuditSequence uint64 `protobuf:"varint,4,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,5,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
-	// For a node that lacks it: the key that gossip is encrypted with, and its version.
+	// The gossip encryption key and its version, for a node that lacks this key.
 	GossipKey     []byte `protobuf:"bytes,6,opt,name=gossip_key,json=gossipKey,proto3" json:"gossip_key,omitempty"`
 	GossipVersion uint64 `protobuf:"varint,7,opt,name=gossip_version,json=gossipVersion,proto3" json:"gossip_version,omitempty"`
 	// When the cluster last rotated a key; 0 if never.
 	LastKeyRotationMs int64 `protobuf:"varint,8,opt,name=last_key_rotation_ms,json=lastKeyRotationMs,proto3" json:"last_key_rotation_ms,omitempty"`
-	// When keys were last asked to be ready: devices take those that they lack into memory, as far
-	// as there is room.
+	// When preloading was last requested. Devices then load the keys that they lack, as far as memory allows.
 	PreloadedMs int64 `protobuf:"varint,9,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
 	// For a voter: the leader's assessment of the cluster. Absent from an older leader.
 	Assessment *Assessment `protobuf:"bytes,10,opt,name=assessment,proto3" json:"assessment,omitempty"`
@@ -1935,7 +1934,7 @@ func (x *Peer) GetGossipAddress() string {
 	return ""
 }
 
-// Fence orders grants: (term, sequence) only ever grows.
+// Fence orders grants. The pair (term, sequence) always increases.
 type Fence struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -2139,7 +2138,7 @@ func (*WorkerMessage_FragmentAck) isWorkerMessage_Of() {}
 type Fragment struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
-	// How many bytes of the message follow data.
+	// The number of bytes of the message that follow data.
 	Remaining     uint64 `protobuf:"varint,2,opt,name=remaining,proto3" json:"remaining,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2232,15 +2231,16 @@ type Hello struct {
 	Version string                 `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
 	Build   string                 `protobuf:"bytes,2,opt,name=build,proto3" json:"build,omitempty"`
 	Devices []*DeviceOffer         `protobuf:"bytes,3,rep,name=devices,proto3" json:"devices,omitempty"`
-	// What the worker still has from an earlier session.
+	// The parts that the worker still has from an earlier session.
 	Resident []*Resident `protobuf:"bytes,4,rep,name=resident,proto3" json:"resident,omitempty"`
 	Draining bool        `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
-	// The newest version of the log's commands that the worker's release knows, with which its
-	// circuits came. A release that does not say it knows the first.
+	// The newest log version that the worker supports, which also determines the circuits that it has. An older
+	// worker omits this field and supports version 1.
 	CommandVersion uint32 `protobuf:"varint,6,opt,name=command_version,json=commandVersion,proto3" json:"command_version,omitempty"`
-	// The worker conducts and helps with proofs that are split.
+	// The worker can coordinate split proofs and help with them.
 	Shares bool `protobuf:"varint,7,opt,name=shares,proto3" json:"shares,omitempty"`
-	// Resident seats of helpers. A leader that does not know them must not take them for attempts.
+	// The resident parts in which this worker is a helper. They are listed separately, so that a leader that
+	// does not support split proofs does not mistake them for attempts.
 	Helping []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
 	// The worker understands Fragment and FragmentAck.
 	Fragments     bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
@@ -2347,12 +2347,13 @@ type DeviceOffer struct {
 	Kind        string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	Threads     uint32                 `protobuf:"varint,3,opt,name=threads,proto3" json:"threads,omitempty"`
 	MemoryBytes uint64                 `protobuf:"varint,4,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
-	// Cells a second by family, measured or remembered.
+	// Cells per second by family, measured or remembered.
 	Rates map[string]float64 `protobuf:"bytes,5,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// The same by family/variant. They are more than the first release takes in rates.
+	// Cells per second by family/variant. This is a separate field, because the first version accepts too few
+	// entries in rates.
 	VariantRates map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// The device's process cannot be killed, so it takes no work. It is still listed, because names
-	// are checked by position, with one byte of memory so that an older leader finds no job that fits.
+	// The device's process cannot be killed, so the device accepts no work. It is still listed, because names
+	// are checked by position. It reports one byte of memory, so that an older leader finds no job that fits.
 	Stuck         bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2444,9 +2445,9 @@ type Resident struct {
 	Device   string                 `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
 	Started  bool                   `protobuf:"varint,4,opt,name=started,proto3" json:"started,omitempty"`
 	Finished bool                   `protobuf:"varint,5,opt,name=finished,proto3" json:"finished,omitempty"`
-	// That of its grant; 0 from a release that does not say.
+	// The key epoch of the part's grant; 0 from an older worker.
 	Epoch uint64 `protobuf:"varint,6,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// Of its grant.
+	// The proving group of the part's grant.
 	Crew          *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2536,7 +2537,7 @@ type Heartbeat struct {
 	Sequence uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	Devices  []*DeviceState         `protobuf:"bytes,2,rep,name=devices,proto3" json:"devices,omitempty"`
 	Draining bool                   `protobuf:"varint,3,opt,name=draining,proto3" json:"draining,omitempty"`
-	// A reclaim notice (spot instance): the process will be gone by then.
+	// A reclaim notice for a spot instance: the process will have stopped by then.
 	ReclaimMs     int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2605,7 +2606,7 @@ type DeviceState struct {
 	Name    string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Running *Fence                 `protobuf:"bytes,2,opt,name=running,proto3" json:"running,omitempty"`
 	Waiting []*Fence               `protobuf:"bytes,3,rep,name=waiting,proto3" json:"waiting,omitempty"`
-	// Of the running part: its stage, and how long it has run.
+	// The stage of the running part, and how long the part has been running.
 	Stage         string `protobuf:"bytes,4,opt,name=stage,proto3" json:"stage,omitempty"`
 	RunningMs     int64  `protobuf:"varint,5,opt,name=running_ms,json=runningMs,proto3" json:"running_ms,omitempty"`
 	ResidentBytes uint64 `protobuf:"varint,6,opt,name=resident_bytes,json=residentBytes,proto3" json:"resident_bytes,omitempty"`
@@ -2700,11 +2701,11 @@ type PartReport struct {
 	PeakBytes   uint64                 `protobuf:"varint,11,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	Cells       uint64                 `protobuf:"varint,12,opt,name=cells,proto3" json:"cells,omitempty"`
 	StagesMs    map[string]float64     `protobuf:"bytes,13,rep,name=stages_ms,json=stagesMs,proto3" json:"stages_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// That of its grant; 0 from a release that does not say.
+	// The key epoch of the part's grant; 0 from an older worker.
 	Epoch uint64 `protobuf:"varint,14,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// Of a proof that is split.
+	// Set for a split proof.
 	Journal *Journal `protobuf:"bytes,15,opt,name=journal,proto3" json:"journal,omitempty"`
-	// Seats whose workers the conductor could not reach.
+	// The positions in the proving group whose workers the coordinator could not reach.
 	Unreached     []uint32 `protobuf:"varint,16,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2852,13 +2853,14 @@ func (x *PartReport) GetUnreached() []uint32 {
 	return nil
 }
 
-// Journal is what one participant has made of a proof, and as a conductor taken from others.
+// Journal records the results that one participant computed for a proof. A coordinator also records the
+// results that it received from other participants.
 type Journal struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Entries []*JournalEntry        `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	// The witness is good, and the results together are no proof.
+	// The witness is valid, but the combined results do not form a valid proof.
 	Spoiled bool `protobuf:"varint,2,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
-	// Under this lease, and under an earlier conductor.
+	// The rows extended and leaves hashed under this lease, and the rows kept from an earlier coordinator.
 	RowsExtended  uint64 `protobuf:"varint,3,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
 	LeavesHashed  uint64 `protobuf:"varint,4,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
 	RowsKept      uint64 `protobuf:"varint,5,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
@@ -2943,15 +2945,15 @@ type JournalEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Shard uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
-	// Digests of all that the result depends on, and of the result.
+	// The digest of all inputs of the result, and the digest of the result.
 	Step   []byte `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
 	Result []byte `protobuf:"bytes,4,opt,name=result,proto3" json:"result,omitempty"`
-	// The rest is of steps that the participant has conducted.
+	// The remaining fields are set for steps that this participant coordinated.
 	Conducted bool   `protobuf:"varint,5,opt,name=conducted,proto3" json:"conducted,omitempty"`
 	Seat      uint32 `protobuf:"varint,6,opt,name=seat,proto3" json:"seat,omitempty"`
 	// stolen, hedged or inherited.
 	Moved string `protobuf:"bytes,7,opt,name=moved,proto3" json:"moved,omitempty"`
-	// How long before the journal's end it began, and how long it took.
+	// How long before the end of the journal the step began, and how long it took.
 	AgoUs         uint64 `protobuf:"varint,8,opt,name=ago_us,json=agoUs,proto3" json:"ago_us,omitempty"`
 	TookUs        uint64 `protobuf:"varint,9,opt,name=took_us,json=tookUs,proto3" json:"took_us,omitempty"`
 	SentBytes     uint64 `protobuf:"varint,10,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
@@ -3067,11 +3069,11 @@ func (x *JournalEntry) GetReceivedBytes() uint64 {
 	return 0
 }
 
-// Dropped answers Revoke: the part was given up.
+// Dropped answers Revoke: the worker has abandoned the part.
 type Dropped struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Fence *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
-	// It had begun, or was finished already.
+	// The part had already started or finished.
 	Started       bool `protobuf:"varint,2,opt,name=started,proto3" json:"started,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3283,7 +3285,7 @@ func (*LeaderMessage_Fragment) isLeaderMessage_Of() {}
 
 func (*LeaderMessage_FragmentAck) isLeaderMessage_Of() {}
 
-// Welcome answers Hello with what to do about each resident part.
+// Welcome answers Hello, and tells the worker what to do with each resident part.
 type Welcome struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Term        uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -3373,7 +3375,7 @@ type Directive struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Fence *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
 	Order Order                  `protobuf:"varint,2,opt,name=order,proto3,enum=rpp.internal.v1.Order" json:"order,omitempty"`
-	// With KEEP_COMPUTING: the fence under which to report from now on.
+	// With KEEP_COMPUTING: the fence to use in reports from now on.
 	Renewed       *Fence `protobuf:"bytes,3,opt,name=renewed,proto3" json:"renewed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3438,16 +3440,16 @@ type Grant struct {
 	Device        string                 `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
 	Spec          []byte                 `protobuf:"bytes,4,opt,name=spec,proto3" json:"spec,omitempty"`
 	WitnessDigest []byte                 `protobuf:"bytes,5,opt,name=witness_digest,json=witnessDigest,proto3" json:"witness_digest,omitempty"`
-	// Small witnesses come with the grant.
+	// A small witness is included in the grant.
 	Witness     []byte `protobuf:"bytes,6,opt,name=witness,proto3" json:"witness,omitempty"`
 	LeaseMs     int64  `protobuf:"varint,7,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
 	TimeLimitMs int64  `protobuf:"varint,8,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
-	// Nothing else may be resident in the device meanwhile.
+	// The device must have no other resident part at the same time.
 	Alone  bool   `protobuf:"varint,9,opt,name=alone,proto3" json:"alone,omitempty"`
 	Reason string `protobuf:"bytes,10,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Where key and witness can be had.
+	// The nodes from which the key and the witness can be downloaded.
 	Holders []string `protobuf:"bytes,11,rep,name=holders,proto3" json:"holders,omitempty"`
-	// Of the job's keys. Work for an epoch whose grace is over counts for nothing.
+	// The key epoch of the job. Work for an epoch whose grace period has ended is discarded.
 	Epoch uint64 `protobuf:"varint,12,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// Set if the proof is split.
 	Crew          *Crew `protobuf:"bytes,13,opt,name=crew,proto3" json:"crew,omitempty"`
@@ -3576,13 +3578,13 @@ func (x *Grant) GetCrew() *Crew {
 	return nil
 }
 
-// Crew is the devices that share a proof, the conductor first.
+// Crew is a proving group: the devices that share a proof, starting with the coordinator.
 type Crew struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Seats []*Seat                `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
-	// Which of them the grant is for.
+	// The position in the group that this grant is for.
 	Seat uint32 `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`
-	// They have helped a conductor that was lost, and go on from what they have.
+	// The devices have helped a coordinator that failed, and continue with the results that they have.
 	Resumes       bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3711,7 +3713,7 @@ type Revoke struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Fence  *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
 	Reason string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Give the part up only if it has not begun.
+	// Abandon the part only if it has not started.
 	IfUnstarted   bool `protobuf:"varint,3,opt,name=if_unstarted,json=ifUnstarted,proto3" json:"if_unstarted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3768,7 +3770,7 @@ func (x *Revoke) GetIfUnstarted() bool {
 	return false
 }
 
-// Renewal answers a heartbeat: leases in it run on, all others are over.
+// Renewal answers a heartbeat. The listed leases are renewed, and all other leases have ended.
 type Renewal struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Heartbeat     uint64                 `protobuf:"varint,1,opt,name=heartbeat,proto3" json:"heartbeat,omitempty"`
@@ -3829,7 +3831,7 @@ func (x *Renewal) GetFences() []*Fence {
 	return nil
 }
 
-// Taken says that a report has been received and need not be sent again.
+// Taken confirms that a report was received and need not be sent again.
 type Taken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Fence         *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`

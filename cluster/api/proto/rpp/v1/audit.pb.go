@@ -23,14 +23,14 @@ const (
 
 type ReadAuditRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The first record; 0 is the oldest.
+	// The first record to return; 0 means the oldest.
 	From uint64 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
-	// The last record; 0 is the newest.
+	// The last record to return; 0 means the newest.
 	To uint64 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
-	// Records of that time only; 0 does not bound.
+	// Return only records in this period. 0 leaves that end of the period open.
 	SinceMs int64 `protobuf:"varint,3,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	UntilMs int64 `protobuf:"varint,4,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
-	// So many of the newest of them; 0 is all.
+	// Return only this many of the newest matching records; 0 means all.
 	Last          uint32 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -103,9 +103,9 @@ func (x *ReadAuditRequest) GetLast() uint32 {
 
 type ReadAuditResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whose log it is.
+	// The node that the log belongs to.
 	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	// JSON, a record a line, as docs/formats/audit.md has it.
+	// One JSON record per line, as described in docs/formats/audit.md.
 	Lines         []byte `protobuf:"bytes,2,opt,name=lines,proto3" json:"lines,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

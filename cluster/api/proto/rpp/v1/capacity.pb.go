@@ -23,10 +23,10 @@ const (
 
 type ReadLoadRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Lines of that time only; 0 does not bound.
+	// Return only lines in this period. 0 leaves that end of the period open.
 	SinceMs int64 `protobuf:"varint,1,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	UntilMs int64 `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
-	// Only those of the voter that is asked.
+	// Return only the lines of the called voter.
 	Own           bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -85,9 +85,9 @@ func (x *ReadLoadRequest) GetOwn() bool {
 
 type ReadLoadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whole lines of rpp-load-1, as docs/formats/load.md has them, without the first.
+	// Complete lines in the format rpp-load-1 (docs/formats/load.md), without the header line.
 	Lines []byte `protobuf:"bytes,1,opt,name=lines,proto3" json:"lines,omitempty"`
-	// A voter whose lines could not be had, or not all.
+	// A voter whose lines could not be read, or could be read only in part.
 	Missing       string `protobuf:"bytes,2,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -137,16 +137,16 @@ func (x *ReadLoadResponse) GetMissing() string {
 	return ""
 }
 
-// Capacity is what the devices that take work have made lately, and could make.
+// Capacity describes the recent and the maximum throughput of the devices that accept work.
 type Capacity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How far back it looks: a quarter of an hour, or as long as the leader leads.
+	// The measurement window: 15 minutes, or the time since the leader was elected if that is shorter.
 	WindowMs int64 `protobuf:"varint,1,opt,name=window_ms,json=windowMs,proto3" json:"window_ms,omitempty"`
-	// Released.
+	// Released proofs per hour.
 	ProofsPerHour float64 `protobuf:"fixed64,2,opt,name=proofs_per_hour,json=proofsPerHour,proto3" json:"proofs_per_hour,omitempty"`
-	// The share of their time that devices computed, 0 to 1.
+	// The fraction of time that the devices were computing, from 0 to 1.
 	Utilisation float64 `protobuf:"fixed64,3,opt,name=utilisation,proto3" json:"utilisation,omitempty"`
-	// Proofs of the same mix with no device idle; 0 if none was released.
+	// Proofs per hour for the same mix of jobs if no device were idle; 0 if no proof was released.
 	MostPerHour   float64           `protobuf:"fixed64,4,opt,name=most_per_hour,json=mostPerHour,proto3" json:"most_per_hour,omitempty"`
 	Workers       []*WorkerCapacity `protobuf:"bytes,5,rep,name=workers,proto3" json:"workers,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -218,7 +218,7 @@ func (x *Capacity) GetWorkers() []*WorkerCapacity {
 	return nil
 }
 
-// WorkerCapacity is the same of one worker.
+// WorkerCapacity is the capacity of one worker.
 type WorkerCapacity struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -226,9 +226,9 @@ type WorkerCapacity struct {
 	ProofsPerHour float64                `protobuf:"fixed64,3,opt,name=proofs_per_hour,json=proofsPerHour,proto3" json:"proofs_per_hour,omitempty"`
 	Utilisation   float64                `protobuf:"fixed64,4,opt,name=utilisation,proto3" json:"utilisation,omitempty"`
 	MostPerHour   float64                `protobuf:"fixed64,5,opt,name=most_per_hour,json=mostPerHour,proto3" json:"most_per_hour,omitempty"`
-	// What one more such worker would add to most_per_hour, on a machine of its own.
+	// How much one more such worker, on its own machine, would add to most_per_hour.
 	AnotherPerHour float64 `protobuf:"fixed64,6,opt,name=another_per_hour,json=anotherPerHour,proto3" json:"another_per_hour,omitempty"`
-	// More threads want its cores than there are.
+	// More threads compete for the worker's cores than there are cores.
 	SharesCores   bool `protobuf:"varint,7,opt,name=shares_cores,json=sharesCores,proto3" json:"shares_cores,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -313,12 +313,12 @@ func (x *WorkerCapacity) GetSharesCores() bool {
 	return false
 }
 
-// Machine is where a node's devices compute, by its own word.
+// Machine describes the machine that a node's devices run on, as the node reports it.
 type Machine struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Equal for the nodes of a cluster under one running kernel.
+	// The same for all nodes of a cluster that run under one operating system kernel.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// A bit for each core that it may use, the lowest of the first byte for core 0.
+	// A bit mask of the cores that the node may use. The lowest bit of the first byte is core 0.
 	Cores         []byte `protobuf:"bytes,2,opt,name=cores,proto3" json:"cores,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -370,9 +370,9 @@ func (x *Machine) GetCores() []byte {
 
 type HistoryQuery struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only samples that are later than this time.
+	// Return only samples that are later than this time.
 	AfterMs int64 `protobuf:"varint,1,opt,name=after_ms,json=afterMs,proto3" json:"after_ms,omitempty"`
-	// Only what the node that is asked has, without asking the leader first.
+	// Return only the samples that the called node has, without asking the leader first.
 	Own           bool `protobuf:"varint,2,opt,name=own,proto3" json:"own,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -422,7 +422,8 @@ func (x *HistoryQuery) GetOwn() bool {
 	return false
 }
 
-// History is the last hour of the queue, oldest sample first. There is no sample of a time without a leader.
+// History is the last hour of the queue, oldest sample first. There are no samples for times without a
+// leader.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The time between two samples.
@@ -479,13 +480,13 @@ func (x *History) GetSamples() []*HistorySample {
 type HistorySample struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	AtMs  int64                  `protobuf:"varint,1,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	// Jobs at that moment, as in Queue.
+	// The number of jobs at that moment, counted as in Queue.
 	Waiting uint32 `protobuf:"varint,2,opt,name=waiting,proto3" json:"waiting,omitempty"`
 	Running uint32 `protobuf:"varint,3,opt,name=running,proto3" json:"running,omitempty"`
-	// Jobs since the sample before. Refusals are counted as in Queue.
+	// The number of jobs since the previous sample. Refusals are counted as in Queue.
 	Released uint32 `protobuf:"varint,4,opt,name=released,proto3" json:"released,omitempty"`
 	Refused  uint32 `protobuf:"varint,5,opt,name=refused,proto3" json:"refused,omitempty"`
-	// From acceptance to release, of the jobs that were released; 0 if there were none.
+	// The time from acceptance to release, for the released jobs; 0 if there were none.
 	LatencyP50Ms  float64 `protobuf:"fixed64,6,opt,name=latency_p50_ms,json=latencyP50Ms,proto3" json:"latency_p50_ms,omitempty"`
 	LatencyP95Ms  float64 `protobuf:"fixed64,7,opt,name=latency_p95_ms,json=latencyP95Ms,proto3" json:"latency_p95_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -23,7 +23,7 @@ const (
 
 type StatusRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// If it is set, the answer has only cluster, node, now_ms and history.
+	// If this is set, the response contains only cluster, node, now_ms and history.
 	History       *HistoryQuery `protobuf:"bytes,1,opt,name=history,proto3" json:"history,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -70,7 +70,7 @@ type StatusResponse struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Cluster string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	ChainId uint64                 `protobuf:"varint,2,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// Who answered.
+	// The node that responded.
 	Node         string    `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
 	Leader       string    `protobuf:"bytes,4,opt,name=leader,proto3" json:"leader,omitempty"`
 	Term         uint64    `protobuf:"varint,5,opt,name=term,proto3" json:"term,omitempty"`
@@ -82,15 +82,15 @@ type StatusResponse struct {
 	// The latest decisions of the scheduler, newest first.
 	Decisions []*Decision    `protobuf:"bytes,11,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	Keys      []*KeyCoverage `protobuf:"bytes,12,rep,name=keys,proto3" json:"keys,omitempty"`
-	// healthy, degraded or unhealthy, and why.
+	// healthy, degraded or unhealthy, and the reasons.
 	Health  string   `protobuf:"bytes,13,opt,name=health,proto3" json:"health,omitempty"`
 	Reasons []string `protobuf:"bytes,14,rep,name=reasons,proto3" json:"reasons,omitempty"`
 	NowMs   int64    `protobuf:"varint,15,opt,name=now_ms,json=nowMs,proto3" json:"now_ms,omitempty"`
-	// The version of the log that is in force, and the newest that every voter can read. If
-	// they differ, an upgrade waits for Finalise.
+	// The log version in use, and the newest log version that every voter supports. If they differ, an upgrade
+	// is waiting for Finalise.
 	LogVersion         uint32 `protobuf:"varint,16,opt,name=log_version,json=logVersion,proto3" json:"log_version,omitempty"`
 	LogVersionReadable uint32 `protobuf:"varint,17,opt,name=log_version_readable,json=logVersionReadable,proto3" json:"log_version_readable,omitempty"`
-	// Absent while no leader answers.
+	// Absent while no leader responds.
 	Capacity *Capacity `protobuf:"bytes,18,opt,name=capacity,proto3" json:"capacity,omitempty"`
 	// Families that are frozen: their jobs are refused.
 	Frozen []string `protobuf:"bytes,19,rep,name=frozen,proto3" json:"frozen,omitempty"`
@@ -98,11 +98,11 @@ type StatusResponse struct {
 	Findings []*HealthFinding `protobuf:"bytes,20,rep,name=findings,proto3" json:"findings,omitempty"`
 	// When each frozen family was frozen.
 	FrozenSinceMs map[string]int64 `protobuf:"bytes,21,rep,name=frozen_since_ms,json=frozenSinceMs,proto3" json:"frozen_since_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// Absent while no leader answers, and if the leader is of a release that does not report it.
+	// Absent while no leader responds, and if the leader's version does not report it.
 	Admission *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
-	// Present only if the request asked for it, and the node is of a release that keeps a history.
+	// Present only if the request asked for it and the node's version keeps a history.
 	History *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
-	// Superseded circuit versions below this one are refused. Below 2, nothing is refused.
+	// Superseded circuit versions below this version are refused. A value below 2 refuses nothing.
 	MinCircuitVersion uint32 `protobuf:"varint,24,opt,name=min_circuit_version,json=minCircuitVersion,proto3" json:"min_circuit_version,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -395,7 +395,7 @@ func (x *HealthFinding) GetSinceMs() int64 {
 	return 0
 }
 
-// Admission says which valid jobs the leader refuses.
+// Admission describes which valid jobs the leader refuses.
 type Admission struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Every family that the cluster can prove.
@@ -464,9 +464,9 @@ type Refusal struct {
 	// The error code that the submitter gets.
 	Code   string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	// In Admission.closed: the families that are affected.
+	// In Admission.closed: the affected families.
 	Families []string `protobuf:"bytes,3,rep,name=families,proto3" json:"families,omitempty"`
-	// In Admission.recent: how many submissions were refused, and when the first was.
+	// In Admission.recent: the number of refused submissions, and the time of the first refusal.
 	Count         uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
 	SinceMs       int64  `protobuf:"varint,5,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -577,7 +577,7 @@ func (*RequestIssuerRequest) Descriptor() ([]byte, []int) {
 type RequestIssuerResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	// NodeID of the voter that the issuer is for.
+	// The node ID of the voter that the intermediate CA is for.
 	Owner []byte `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
 	// PKCS #10, DER.
 	Csr           []byte `protobuf:"bytes,3,opt,name=csr,proto3" json:"csr,omitempty"`
@@ -638,9 +638,9 @@ func (x *RequestIssuerResponse) GetCsr() []byte {
 
 type TakeIssuerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// DER, the issuer's own certificate first, without the root.
+	// DER certificates, starting with the intermediate CA's own certificate, without the root.
 	Chain [][]byte `protobuf:"bytes,1,rep,name=chain,proto3" json:"chain,omitempty"`
-	// The root that has signed: the one that the cluster trusts, or its successor.
+	// The root certificate that signed the chain: the cluster's current root, or its successor.
 	Root          []byte `protobuf:"bytes,2,opt,name=root,proto3" json:"root,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -841,7 +841,8 @@ func (x *SetMinVersionResponse) GetFormer() uint32 {
 
 type FinaliseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Also while workers, or voters without a vote, are of a release that can't read the version.
+	// Finalise even if some workers or non-voting voters run a version that does not support the new log
+	// version.
 	Force         bool `protobuf:"varint,1,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -887,7 +888,7 @@ func (x *FinaliseRequest) GetForce() bool {
 type FinaliseResponse struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	LogVersion uint32                 `protobuf:"varint,1,opt,name=log_version,json=logVersion,proto3" json:"log_version,omitempty"`
-	// The version before; the same if nothing was to be done.
+	// The previous log version. It equals the new version if nothing changed.
 	Former        uint32 `protobuf:"varint,2,opt,name=former,proto3" json:"former,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1253,20 +1254,21 @@ type Member struct {
 	Reasons       []string  `protobuf:"bytes,15,rep,name=reasons,proto3" json:"reasons,omitempty"`
 	DiskFreeBytes uint64    `protobuf:"varint,16,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
 	Weight        float64   `protobuf:"fixed64,17,opt,name=weight,proto3" json:"weight,omitempty"`
-	// The head of the node's audit chain that the cluster has agreed on: its anchor.
+	// The anchor: the head of the node's audit log that the cluster has recorded.
 	AuditSequence uint64 `protobuf:"varint,18,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,19,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
-	// Of a node with devices.
+	// Set for a node that has devices.
 	Machine *Machine `protobuf:"bytes,20,opt,name=machine,proto3" json:"machine,omitempty"`
-	// By its own word.
+	// When the node's certificate expires, as the node reports it.
 	CertificateEndMs int64 `protobuf:"varint,21,opt,name=certificate_end_ms,json=certificateEndMs,proto3" json:"certificate_end_ms,omitempty"`
 	// The problems that the node reports about itself.
 	Findings []*HealthFinding `protobuf:"bytes,22,rep,name=findings,proto3" json:"findings,omitempty"`
 	// The pool of a worker that joined with a pool token.
 	Pool string `protobuf:"bytes,30,opt,name=pool,proto3" json:"pool,omitempty"`
-	// The worker has a live session with the leader. It is then alive, whatever gossip says.
+	// The worker has a live session with the leader. It then counts as alive, regardless of gossip.
 	Session bool `protobuf:"varint,31,opt,name=session,proto3" json:"session,omitempty"`
-	// The leader cannot connect to the worker (NAT, a firewall), so it takes no part in splits.
+	// The leader cannot connect to the worker (because of NAT or a firewall), so the worker takes no part in
+	// split proofs.
 	OutboundOnly  bool `protobuf:"varint,32,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1489,11 +1491,12 @@ type Device struct {
 	Running     []byte  `protobuf:"bytes,6,opt,name=running,proto3" json:"running,omitempty"`
 	Load        float64 `protobuf:"fixed64,7,opt,name=load,proto3" json:"load,omitempty"`
 	Quarantined bool    `protobuf:"varint,8,opt,name=quarantined,proto3" json:"quarantined,omitempty"`
-	// Cells a second, by family, measured.
+	// Measured cells per second, by family.
 	Rates map[string]float64 `protobuf:"bytes,9,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// The same while every device is busy: less where devices share cores. Of one that takes work.
+	// Cells per second while every device is busy. This is lower if devices share cores. Set for a device that
+	// accepts work.
 	SustainedRates map[string]float64 `protobuf:"bytes,10,rep,name=sustained_rates,json=sustainedRates,proto3" json:"sustained_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// Of what it runs, as predicted.
+	// The predicted remaining time of the running part.
 	LeftMs int64 `protobuf:"varint,11,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
 	// Why the scheduler gives the device no work, such as "draining" or "silent". Empty if it gets work or pauses only briefly.
 	Standing      string `protobuf:"bytes,12,opt,name=standing,proto3" json:"standing,omitempty"`
@@ -1699,14 +1702,14 @@ type CreateTokenRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// voter, worker, validator, operator or auditor.
 	Role string `protobuf:"bytes,1,opt,name=role,proto3" json:"role,omitempty"`
-	// Needed for validators.
+	// Required for validators.
 	Tenant string `protobuf:"bytes,2,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	// 0 means ten minutes.
 	TtlMs int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// Makes a reusable token for the workers of this pool. The leader removes pool workers that
-	// are gone. Such a token may be valid for up to 366 days.
+	// Creates a reusable token for the workers of this pool. The leader removes pool workers that have
+	// disappeared. Such a token may be valid for up to 366 days.
 	Pool string `protobuf:"bytes,4,opt,name=pool,proto3" json:"pool,omitempty"`
-	// The number of workers that the pool may have at a time. Required with pool.
+	// The maximum number of workers in the pool at one time. Required with pool.
 	Limit         uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1779,11 +1782,11 @@ func (x *CreateTokenRequest) GetLimit() uint32 {
 
 type CreateTokenResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Shown once. It names the cluster, its addresses and the digest of its CA.
+	// Shown only once. The token contains the cluster's ID, its addresses and the digest of its CA.
 	Token     string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	Id        string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	ExpiresMs int64  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
-	// The pool of a reusable token. A leader of an earlier release leaves it empty.
+	// The pool of a reusable token. An older leader leaves it empty.
 	Pool          string `protobuf:"bytes,4,opt,name=pool,proto3" json:"pool,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1935,7 +1938,7 @@ type Token struct {
 	ExpiresMs int64                  `protobuf:"varint,4,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
 	SpentBy   string                 `protobuf:"bytes,5,opt,name=spent_by,json=spentBy,proto3" json:"spent_by,omitempty"`
 	CreatedBy string                 `protobuf:"bytes,6,opt,name=created_by,json=createdBy,proto3" json:"created_by,omitempty"`
-	// Of a pool token: its pool, its limit, and the number of workers in the pool now.
+	// For a pool token: its pool, its limit, and the current number of workers in the pool.
 	Pool          string `protobuf:"bytes,7,opt,name=pool,proto3" json:"pool,omitempty"`
 	Limit         uint32 `protobuf:"varint,8,opt,name=limit,proto3" json:"limit,omitempty"`
 	Workers       uint32 `protobuf:"varint,9,opt,name=workers,proto3" json:"workers,omitempty"`
@@ -2268,7 +2271,7 @@ type RemoveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// IDs of the unused tokens that the member had created, which are now revoked.
 	RevokedTokens []string `protobuf:"bytes,1,rep,name=revoked_tokens,json=revokedTokens,proto3" json:"revoked_tokens,omitempty"`
-	// No member had this ID. Its certificates are revoked all the same.
+	// No member had this ID. Its certificates are revoked anyway.
 	NotMember     bool `protobuf:"varint,2,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2320,7 +2323,7 @@ func (x *RemoveResponse) GetNotMember() bool {
 
 type TransferLeadershipRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty: the most up to date voter.
+	// Empty means the voter with the most recent log.
 	Node          string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2718,7 +2721,7 @@ type RestoreProofRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// BLAKE3-256 of the proof file.
 	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Empty to ask whether the proof is stored.
+	// Leave this empty to ask whether the proof is already stored.
 	ProofFile     []byte `protobuf:"bytes,2,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3172,7 +3175,7 @@ func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
 type PreloadRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Families []string               `protobuf:"bytes,1,rep,name=families,proto3" json:"families,omitempty"`
-	// Answer only when every node holds the keys.
+	// Respond only when every node holds the keys.
 	Wait          bool `protobuf:"varint,2,opt,name=wait,proto3" json:"wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3370,12 +3373,12 @@ func (x *CoverageResponse) GetFamilies() []*FamilyKeys {
 	return nil
 }
 
-// FamilyKeys is how the keys of a family stand.
+// FamilyKeys is the state of a family's keys.
 type FamilyKeys struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Family string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
 	Epoch  uint64                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// When the epoch began; 0 for the first.
+	// When the epoch began; 0 for the first epoch.
 	RotatedMs     int64 `protobuf:"varint,3,opt,name=rotated_ms,json=rotatedMs,proto3" json:"rotated_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3444,9 +3447,9 @@ type KeyCoverage struct {
 	// By node name: ready, fetching, missing, corrupt, unknown.
 	Nodes      map[string]string `protobuf:"bytes,8,rep,name=nodes,proto3" json:"nodes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	BlobDigest []byte            `protobuf:"bytes,9,opt,name=blob_digest,json=blobDigest,proto3" json:"blob_digest,omitempty"`
-	// Of the circuit that the key is for.
+	// The version of the circuit that the key is for.
 	Version uint32 `protobuf:"varint,10,opt,name=version,proto3" json:"version,omitempty"`
-	// Of a former epoch: until then its jobs and leases count.
+	// For a key of a previous epoch: its jobs and leases remain valid until this time.
 	GraceUntilMs  int64 `protobuf:"varint,11,opt,name=grace_until_ms,json=graceUntilMs,proto3" json:"grace_until_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3562,8 +3565,7 @@ func (x *KeyCoverage) GetGraceUntilMs() int64 {
 type RotateRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Family string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
-	// How long jobs and leases of the former epoch still count; the cluster's key_grace if it is
-	// not set.
+	// How long jobs and leases of the previous epoch remain valid. The default is the cluster's key_grace.
 	GraceMs *int64 `protobuf:"varint,2,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
 	// The epoch to begin. If the family is in that epoch already, nothing changes, so the call can be
 	// repeated safely. 0 begins the next epoch with every call.
@@ -3685,12 +3687,12 @@ func (x *RotateResponse) GetGraceUntilMs() int64 {
 
 type RegisterValidatorRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Root of the tree of signature keys.
+	// The root of the Merkle tree of signature keys.
 	PublicKey []byte `protobuf:"bytes,1,opt,name=public_key,json=publicKey,proto3" json:"public_key,omitempty"`
 	VrfRoot   []byte `protobuf:"bytes,2,opt,name=vrf_root,json=vrfRoot,proto3" json:"vrf_root,omitempty"`
-	// The chain's present epoch.
+	// The chain's current epoch.
 	Epoch uint64 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// If set, the roots registered before are revoked at once, for this reason.
+	// If this is set, the previously registered roots are revoked immediately, with this reason.
 	RevokeReason string `protobuf:"bytes,4,opt,name=revoke_reason,json=revokeReason,proto3" json:"revoke_reason,omitempty"`
 	// The keys were generated for this call. If they are registered already, the call is a retry.
 	// Without this field, a call with revoke_reason is refused if its keys are registered already.
@@ -3906,7 +3908,7 @@ func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
 
 type ListValidatorsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only the caller's own.
+	// Return only the caller's own keys.
 	Own           bool `protobuf:"varint,1,opt,name=own,proto3" json:"own,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3993,7 +3995,7 @@ func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
 	return nil
 }
 
-// ValidatorKeys is what a validator registered in an epoch.
+// ValidatorKeys contains the keys that a validator registered in an epoch.
 type ValidatorKeys struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	Validator    []byte                 `protobuf:"bytes,1,opt,name=validator,proto3" json:"validator,omitempty"`
@@ -4004,7 +4006,7 @@ type ValidatorKeys struct {
 	Revoked      bool                   `protobuf:"varint,6,opt,name=revoked,proto3" json:"revoked,omitempty"`
 	Reason       string                 `protobuf:"bytes,7,opt,name=reason,proto3" json:"reason,omitempty"`
 	RegisteredMs int64                  `protobuf:"varint,8,opt,name=registered_ms,json=registeredMs,proto3" json:"registered_ms,omitempty"`
-	// The first leaf of the signing key that is not spent.
+	// The first unused leaf of the signing key.
 	NextLeaf      uint32 `protobuf:"varint,9,opt,name=next_leaf,json=nextLeaf,proto3" json:"next_leaf,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -27,9 +27,9 @@ type Approval struct {
 	Act     string                 `protobuf:"bytes,2,opt,name=act,proto3" json:"act,omitempty"`
 	By      string                 `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
 	UntilMs int64                  `protobuf:"varint,4,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
-	// The approvers who want it.
+	// The approvers who have approved the request.
 	Consents []string `protobuf:"bytes,5,rep,name=consents,proto3" json:"consents,omitempty"`
-	// The holder of the sealed root has approved.
+	// The holder of the root key has approved the request.
 	Root          bool `protobuf:"varint,6,opt,name=root,proto3" json:"root,omitempty"`
 	Approved      bool `protobuf:"varint,7,opt,name=approved,proto3" json:"approved,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -153,7 +153,7 @@ func (*GetControlRequest) Descriptor() ([]byte, []int) {
 
 type GetControlResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// None while dual control is off.
+	// Empty while dual control is off.
 	Approvers []string    `protobuf:"bytes,1,rep,name=approvers,proto3" json:"approvers,omitempty"`
 	Requests  []*Approval `protobuf:"bytes,2,rep,name=requests,proto3" json:"requests,omitempty"`
 	// All operators and auditors.
@@ -223,7 +223,7 @@ func (x *GetControlResponse) GetCaller() string {
 
 type SetApproversRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names or identifiers of operators and auditors: none, or 2 to 16.
+	// Names or IDs of operators and auditors: none, or 2 to 16.
 	Approvers     []string `protobuf:"bytes,1,rep,name=approvers,proto3" json:"approvers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -323,8 +323,8 @@ func (x *SetApproversResponse) GetRevokedTokens() []string {
 type ApproveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// In place of all approvers: the root's Ed25519 signature of "rpp-consent-1", a zero byte,
-	// and the request's id, until_ms, by and act as text, a space between them.
+	// Replaces the approval of all approvers. It is the root key's Ed25519 signature of "rpp-consent-1", a zero
+	// byte, and the request's id, until_ms, by and act as text, separated by spaces.
 	RootSignature []byte `protobuf:"bytes,2,opt,name=root_signature,json=rootSignature,proto3" json:"root_signature,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -25,20 +25,20 @@ type Incident struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Id     string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Family string                 `protobuf:"bytes,2,opt,name=family,proto3" json:"family,omitempty"`
-	// Proofs that were released from then on are in doubt.
+	// Proofs that were released from this time on are in doubt.
 	SinceMs int64  `protobuf:"varint,3,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	Reason  string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	By      string `protobuf:"bytes,5,opt,name=by,proto3" json:"by,omitempty"`
 	AtMs    int64  `protobuf:"varint,6,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	// When those proofs were last verified again; 0 if they were not yet.
+	// When those proofs were last rechecked; 0 if they have not been rechecked.
 	CheckedMs int64  `protobuf:"varint,7,opt,name=checked_ms,json=checkedMs,proto3" json:"checked_ms,omitempty"`
 	Proofs    uint32 `protobuf:"varint,8,opt,name=proofs,proto3" json:"proofs,omitempty"`
-	// Proofs that no voter could judge.
+	// Proofs that no voter could verify.
 	Unchecked uint32 `protobuf:"varint,9,opt,name=unchecked,proto3" json:"unchecked,omitempty"`
-	// Jobs whose released file is no proof, the first 1,000.
+	// The first 1,000 jobs whose released proof is invalid.
 	Suspects [][]byte `protobuf:"bytes,10,rep,name=suspects,proto3" json:"suspects,omitempty"`
 	LiftedBy string   `protobuf:"bytes,11,opt,name=lifted_by,json=liftedBy,proto3" json:"lifted_by,omitempty"`
-	// 0 while it lasts.
+	// 0 while the incident is open.
 	LiftedMs      int64 `protobuf:"varint,12,opt,name=lifted_ms,json=liftedMs,proto3" json:"lifted_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -162,7 +162,7 @@ type ContainRequest struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Family  string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
 	SinceMs int64                  `protobuf:"varint,2,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
-	// Empty: the cluster names it.
+	// If this is empty, the cluster chooses the ID.
 	Id            string `protobuf:"bytes,3,opt,name=id,proto3" json:"id,omitempty"`
 	Reason        string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -319,7 +319,7 @@ type RecheckResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Done  uint32                 `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
 	Total uint32                 `protobuf:"varint,2,opt,name=total,proto3" json:"total,omitempty"`
-	// A released file that is no proof: which job's, which voter says so, and why.
+	// An invalid released proof: its job, the voter that rejected it, and the reason.
 	Suspect *Suspect `protobuf:"bytes,3,opt,name=suspect,proto3" json:"suspect,omitempty"`
 	// In the last message only.
 	Incident      *Incident `protobuf:"bytes,4,opt,name=incident,proto3" json:"incident,omitempty"`
@@ -392,7 +392,7 @@ type Suspect struct {
 	Voter       string                 `protobuf:"bytes,3,opt,name=voter,proto3" json:"voter,omitempty"`
 	Code        string                 `protobuf:"bytes,4,opt,name=code,proto3" json:"code,omitempty"`
 	Reason      string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Who made it.
+	// The node that made the proof.
 	Assembler     string `protobuf:"bytes,6,opt,name=assembler,proto3" json:"assembler,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -642,9 +642,9 @@ type QuarantineRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// witness, spec, device or node.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	// A digest in hexadecimal, a device's name, a node's name.
+	// A digest in hexadecimal, a device name or a node name.
 	Subject string `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
-	// Of a spec: whose.
+	// For a spec: the tenant for which it is quarantined.
 	Tenant        string `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	Reason        string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -711,12 +711,12 @@ func (x *QuarantineRequest) GetReason() string {
 
 type QuarantineResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Live jobs that this has ended.
+	// The live jobs that the quarantine has ended.
 	Ended uint32 `protobuf:"varint,1,opt,name=ended,proto3" json:"ended,omitempty"`
 	// What was quarantined. If a witness was named by the identifier of a job, this is the digest of
 	// that job's witness.
 	Subject string `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
-	// Set if the subject matched nothing that the cluster knows. The entry is added all the same.
+	// Set if the subject matched nothing that the cluster knows. The entry is added anyway.
 	Warning       string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -85,8 +85,8 @@ func (JobState) EnumDescriptor() ([]byte, []int) {
 	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{0}
 }
 
-// Spec is what a proof states and under which key: its canonical encoding's BLAKE3-256
-// is the job's identifier.
+// Spec describes the statement of a proof and the key that it uses. The job's ID is the BLAKE3-256 digest
+// of the spec's canonical encoding.
 type Spec struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Family         string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
@@ -95,13 +95,13 @@ type Spec struct {
 	Hash           string                 `protobuf:"bytes,4,opt,name=hash,proto3" json:"hash,omitempty"`
 	ChainId        uint64                 `protobuf:"varint,5,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
 	KeyFingerprint []byte                 `protobuf:"bytes,6,opt,name=key_fingerprint,json=keyFingerprint,proto3" json:"key_fingerprint,omitempty"`
-	// Public values by table, canonical.
+	// The public values by table, in canonical form.
 	Publics       []*Values `protobuf:"bytes,7,rep,name=publics,proto3" json:"publics,omitempty"`
 	WitnessDigest []byte    `protobuf:"bytes,8,opt,name=witness_digest,json=witnessDigest,proto3" json:"witness_digest,omitempty"`
-	// The fields below follow from those above and are not part of the encoding.
-	// The version of the circuit; 0 if the node does not know it.
+	// The version of the circuit; 0 if the node does not know it. This field and the following fields are
+	// derived from the fields above, and are not part of the encoding.
 	Version uint32 `protobuf:"varint,9,opt,name=version,proto3" json:"version,omitempty"`
-	// Not empty if that version is superseded: what its proofs do not guarantee.
+	// If that version is superseded, this describes what its proofs do not guarantee. Otherwise it is empty.
 	Weakness string `protobuf:"bytes,10,opt,name=weakness,proto3" json:"weakness,omitempty"`
 	// The public values by name, in the order in which the family declares them.
 	Statement     []*NamedValue `protobuf:"bytes,11,rep,name=statement,proto3" json:"statement,omitempty"`
@@ -322,16 +322,18 @@ type SubmitRequest struct {
 	Profile string `protobuf:"bytes,3,opt,name=profile,proto3" json:"profile,omitempty"`
 	// Empty means poseidon2.
 	Hash string `protobuf:"bytes,4,opt,name=hash,proto3" json:"hash,omitempty"`
-	// Must be the cluster's.
+	// Must be the cluster's chain ID.
 	ChainId uint64 `protobuf:"varint,5,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// Chosen by the client, at most 128 bytes: a repeated call with the same key finds the
-	// same job. Empty means the job's identifier.
+	// A key of at most 128 bytes that the client chooses. A repeated call with the same key returns the same
+	// job. Empty means the job's ID.
 	IdempotencyKey string `protobuf:"bytes,6,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
-	// Whose job it is; empty means the caller's own tenant. Only operators may name others.
+	// The tenant that owns the job. Empty means the caller's own tenant. Only operators may name another
+	// tenant.
 	Tenant string `protobuf:"bytes,7,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	// Of a child of a bundle: the job before it. One that does not begin where that ends is refused.
+	// For a child of a bundle: the previous job. The job is refused if its start state differs from the end
+	// state of the previous job.
 	Follows []byte `protobuf:"bytes,8,opt,name=follows,proto3" json:"follows,omitempty"`
-	// More children are about to come: no device is taken from them to split this one.
+	// More children will be submitted soon, so the scheduler does not use their devices to split this job.
 	More          bool `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -433,7 +435,7 @@ func (x *SubmitRequest) GetMore() bool {
 type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
-	// The job was known already.
+	// The job already existed.
 	Existing      bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -488,27 +490,27 @@ type Job struct {
 	Id    []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Spec  *Spec                  `protobuf:"bytes,2,opt,name=spec,proto3" json:"spec,omitempty"`
 	State JobState               `protobuf:"varint,3,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
-	// Of failed and quarantined jobs: a stable code, what happened, what to do.
+	// For failed and quarantined jobs: a stable error code, the reason and the remedy.
 	Code       string `protobuf:"bytes,4,opt,name=code,proto3" json:"code,omitempty"`
 	Reason     string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	Remedy     string `protobuf:"bytes,6,opt,name=remedy,proto3" json:"remedy,omitempty"`
 	AcceptedMs int64  `protobuf:"varint,7,opt,name=accepted_ms,json=acceptedMs,proto3" json:"accepted_ms,omitempty"`
 	FinishedMs int64  `protobuf:"varint,8,opt,name=finished_ms,json=finishedMs,proto3" json:"finished_ms,omitempty"`
-	// Of released jobs.
+	// Set for released jobs.
 	ProofDigest []byte     `protobuf:"bytes,9,opt,name=proof_digest,json=proofDigest,proto3" json:"proof_digest,omitempty"`
 	ProofBytes  uint64     `protobuf:"varint,10,opt,name=proof_bytes,json=proofBytes,proto3" json:"proof_bytes,omitempty"`
 	Receipts    []*Receipt `protobuf:"bytes,11,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// Where it runs; once it is released, the node that proved it.
+	// The device that runs the job. After the release, the node that proved it.
 	Device   string `protobuf:"bytes,12,opt,name=device,proto3" json:"device,omitempty"`
 	Attempts uint32 `protobuf:"varint,13,opt,name=attempts,proto3" json:"attempts,omitempty"`
-	// What the scheduler last said about it.
+	// The scheduler's latest decision about the job.
 	Decision     string `protobuf:"bytes,14,opt,name=decision,proto3" json:"decision,omitempty"`
 	WitnessBytes uint64 `protobuf:"varint,15,opt,name=witness_bytes,json=witnessBytes,proto3" json:"witness_bytes,omitempty"`
-	// How often the job was taken up again after it failed or was cancelled.
+	// How many times the job was resubmitted after it had failed or was cancelled.
 	Revived uint32 `protobuf:"varint,16,opt,name=revived,proto3" json:"revived,omitempty"`
-	// Of the keys under which it is proved; 0 if it has none.
+	// The epoch of the keys that the job is proved with; 0 if it has none.
 	KeyEpoch uint64 `protobuf:"varint,17,opt,name=key_epoch,json=keyEpoch,proto3" json:"key_epoch,omitempty"`
-	// Who has asked for it, of the tenants that the caller may see: the first 16. In answers of Get and List.
+	// The first 16 subscriptions of the tenants that the caller may see. Set in the responses of Get and List.
 	Subscriptions []*Subscription `protobuf:"bytes,18,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -722,8 +724,8 @@ func (x *Subscription) GetIdempotencyKey() string {
 	return ""
 }
 
-// Receipt is a voter's signature: it has stored the proof and verified it against its
-// own record of the job.
+// Receipt is a voter's signed statement that it has stored the proof and verified it against its own record
+// of the job.
 type Receipt struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Voter         []byte                 `protobuf:"bytes,1,opt,name=voter,proto3" json:"voter,omitempty"`
@@ -787,10 +789,10 @@ func (x *Receipt) GetBuild() string {
 type GetRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// In place of id.
+	// An alternative to id.
 	IdempotencyKey string `protobuf:"bytes,2,opt,name=idempotency_key,json=idempotencyKey,proto3" json:"idempotency_key,omitempty"`
 	Tenant         string `protobuf:"bytes,3,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	// Asks for the job's timeline too.
+	// Also return the job's timeline.
 	Timeline      bool `protobuf:"varint,4,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -857,7 +859,7 @@ func (x *GetRequest) GetTimeline() bool {
 type GetResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
-	// Missing if no voter that can be reached has it.
+	// Absent if no reachable voter has the timeline.
 	Timeline      *Timeline `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -907,11 +909,12 @@ func (x *GetResponse) GetTimeline() *Timeline {
 	return nil
 }
 
-// Timeline is who did what for a job, and when, as the leader saw it under which it runs or ended.
+// Timeline lists the steps of a job, with their devices and times. It is recorded by the leader under which
+// the job is running or has ended.
 type Timeline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Spans []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
-	// Spans beyond the 4,096 that are kept.
+	// The number of spans that were dropped because only 4,096 are kept.
 	Dropped       uint32 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -965,24 +968,25 @@ type Span struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// queue, lease, step or release.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	// Of a lease: prove, conduct or help. Of a step: which.
+	// For a lease: prove, conduct or help. For a step: the name of the step.
 	Name   string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
-	// Microseconds, since 1970 by the leader's clock.
+	// Unix time in microseconds, by the leader's clock.
 	StartUs    int64 `protobuf:"varint,4,opt,name=start_us,json=startUs,proto3" json:"start_us,omitempty"`
 	DurationUs int64 `protobuf:"varint,5,opt,name=duration_us,json=durationUs,proto3" json:"duration_us,omitempty"`
-	// Of a lease: why it was granted. Of a step: stolen, hedged or inherited, if its shards were.
+	// For a lease: why it was granted. For a step whose shards were moved: stolen, hedged or inherited.
 	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Of a lease: how it ended; empty while it runs.
+	// For a lease: how it ended. Empty while the lease is active.
 	Outcome string `protobuf:"bytes,7,opt,name=outcome,proto3" json:"outcome,omitempty"`
-	// Of a step of a proof that is split: bytes from the conductor to the device, and back.
+	// For a step of a split proof: its shards, and the bytes sent from the coordinator to the device and back.
 	Shards        []uint32 `protobuf:"varint,8,rep,packed,name=shards,proto3" json:"shards,omitempty"`
 	SentBytes     uint64   `protobuf:"varint,9,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
 	ReceivedBytes uint64   `protobuf:"varint,10,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
-	// Of a lease that was reported.
+	// Set for a lease whose result was reported.
 	CpuUs     int64  `protobuf:"varint,11,opt,name=cpu_us,json=cpuUs,proto3" json:"cpu_us,omitempty"`
 	PeakBytes uint64 `protobuf:"varint,12,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
-	// Of one in a proof that is split: made under it, and kept from under a conductor that was lost.
+	// For a lease in a split proof: the rows extended and leaves hashed under this lease, and the rows kept
+	// from a coordinator that failed.
 	RowsExtended  uint64 `protobuf:"varint,13,opt,name=rows_extended,json=rowsExtended,proto3" json:"rows_extended,omitempty"`
 	LeavesHashed  uint64 `protobuf:"varint,14,opt,name=leaves_hashed,json=leavesHashed,proto3" json:"leaves_hashed,omitempty"`
 	RowsKept      uint64 `protobuf:"varint,15,opt,name=rows_kept,json=rowsKept,proto3" json:"rows_kept,omitempty"`
@@ -1180,7 +1184,7 @@ func (x *WatchRequest) GetId() []byte {
 type WatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
-	// Counts the changes of this stream from 1.
+	// Numbers the changes in this stream, starting at 1.
 	Sequence      uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1232,15 +1236,15 @@ func (x *WatchResponse) GetSequence() uint64 {
 
 type ListRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty: the caller's tenant, or all for those who may see all.
+	// Empty means the caller's tenant, or all tenants if the caller may see them all.
 	Tenant string   `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	State  JobState `protobuf:"varint,2,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
 	Family string   `protobuf:"bytes,3,opt,name=family,proto3" json:"family,omitempty"`
 	// At most 1,000; 0 means 100.
 	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
-	// From the last answer.
+	// The page token from the previous response.
 	Page string `protobuf:"bytes,5,opt,name=page,proto3" json:"page,omitempty"`
-	// A part of an idempotency key, or the beginning of an identifier in hexadecimal; in any case.
+	// A part of an idempotency key, or the beginning of a job ID in hexadecimal. The search ignores case.
 	Search        string `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1322,7 +1326,7 @@ type ListResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Jobs     []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
 	NextPage string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
-	// Asks for this page again, without what is accepted meanwhile.
+	// A token that requests this page again, without the jobs that were accepted in the meantime.
 	Page          string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1581,7 +1585,7 @@ func (x *FetchProofResponse) GetDigest() []byte {
 
 type GetBundleRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The children's jobs, in order; at most 256.
+	// The job IDs of the children, in order; at most 256.
 	Ids           [][]byte `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1626,10 +1630,11 @@ func (x *GetBundleRequest) GetIds() [][]byte {
 
 type GetBundleResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Released when all children are; that of the first that has ended without a proof; else accepted.
+	// Released if all children are released. If a child has ended without a proof, the state of the first such
+	// child. Otherwise accepted.
 	State    JobState `protobuf:"varint,1,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`
 	Children []*Job   `protobuf:"bytes,2,rep,name=children,proto3" json:"children,omitempty"`
-	// The root or fold at which the chain begins, and the one at which it ends.
+	// The root or fold at which the chain begins, and the root or fold at which it ends.
 	Before        []byte `protobuf:"bytes,3,opt,name=before,proto3" json:"before,omitempty"`
 	After         []byte `protobuf:"bytes,4,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1696,9 +1701,9 @@ func (x *GetBundleResponse) GetAfter() []byte {
 
 type VerifyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A proof file or a bundle, at most 5 MiB. Send a larger bundle child by child.
+	// A proof file or a bundle, at most 5 MiB. Send a larger bundle one child at a time.
 	ProofFile []byte `protobuf:"bytes,1,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
-	// Refuses superseded circuit versions below this one. The cluster's own minimum applies too.
+	// Refuse superseded circuit versions below this version. The cluster's own minimum also applies.
 	MinVersion uint32 `protobuf:"varint,2,opt,name=min_version,json=minVersion,proto3" json:"min_version,omitempty"`
 	// The file is a child of a bundle whose links the caller checks, so it may be a segment of a block.
 	BundleChild   bool `protobuf:"varint,3,opt,name=bundle_child,json=bundleChild,proto3" json:"bundle_child,omitempty"`
@@ -1760,16 +1765,16 @@ func (x *VerifyRequest) GetBundleChild() bool {
 type VerifyResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Accepted bool                   `protobuf:"varint,1,opt,name=accepted,proto3" json:"accepted,omitempty"`
-	// Of a rejection.
+	// If the proof is rejected: the error code.
 	Code       string  `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
 	Reason     string  `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
 	Spec       *Spec   `protobuf:"bytes,4,opt,name=spec,proto3" json:"spec,omitempty"`
 	VerifyMs   float64 `protobuf:"fixed64,5,opt,name=verify_ms,json=verifyMs,proto3" json:"verify_ms,omitempty"`
 	ProvenBits float64 `protobuf:"fixed64,6,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
-	// Of a bundle: the children that were accepted, up to the first that is rejected. The bundle has no spec,
-	// and its proven bits are those of its weakest child.
+	// For a bundle: the accepted children, up to the first rejected child. A bundle has no spec, and its proven
+	// bits are those of its weakest child.
 	Children []*VerifiedChild `protobuf:"bytes,7,rep,name=children,proto3" json:"children,omitempty"`
-	// Of an accepted bundle: the root or fold at which it begins, and the one at which it ends.
+	// For an accepted bundle: the root or fold at which it begins, and the root or fold at which it ends.
 	Before        []byte `protobuf:"bytes,8,opt,name=before,proto3" json:"before,omitempty"`
 	After         []byte `protobuf:"bytes,9,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1929,14 +1934,14 @@ func (x *VerifiedChild) GetProvenBits() float64 {
 	return 0
 }
 
-// ErrorDetail goes with every error.
+// ErrorDetail accompanies every error.
 type ErrorDetail struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Stable, such as C301-queue-full.
+	// A stable error code, such as C301-queue-full.
 	Code         string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
 	Remedy       string `protobuf:"bytes,2,opt,name=remedy,proto3" json:"remedy,omitempty"`
 	RetryAfterMs int64  `protobuf:"varint,3,opt,name=retry_after_ms,json=retryAfterMs,proto3" json:"retry_after_ms,omitempty"`
-	// With C501-no-leader, from a node that may not pass the call on: whom to ask.
+	// With C501-no-leader from a node that cannot forward the call: the address of the leader.
 	Leader        string `protobuf:"bytes,4,opt,name=leader,proto3" json:"leader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

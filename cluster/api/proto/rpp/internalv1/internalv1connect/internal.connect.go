@@ -139,26 +139,27 @@ func (UnimplementedJoinServiceHandler) Join(context.Context, *connect.Request[in
 
 // PeerServiceClient is a client for the rpp.internal.v1.PeerService service.
 type PeerServiceClient interface {
-	// Renew exchanges a certificate that is about to expire, or has.
+	// Renew replaces a certificate that is about to expire or has expired.
 	Renew(context.Context, *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error)
-	// AdmitOperator issues an operator's certificate on a voter's word: whoever may read a
-	// voter's key is let in whatever has ended. The leader only.
+	// AdmitOperator issues an operator's certificate at a voter's request. Anyone who can read a voter's
+	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
+	// call.
 	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
-	// RenewIssuer signs the key with which the caller, a voter, issues certificates.
+	// RenewIssuer signs the intermediate CA key of the calling voter.
 	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
-	// StoreWitness stores and syncs a witness before its job is proposed. Voters only.
+	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
+	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
-	// Receipt stores and syncs a proof, verifies it against the voter's own record of the
-	// job, and signs.
+	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
+	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact that the caller may have: of a witness only
-	// with a lease, of a key always.
+	// Chunk reads one chunk of an artifact. Reading a witness requires a lease; reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
-	// InstallGossipKey is one step of a rotation.
+	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
-	// Report tells the leader what this node holds and how it is.
+	// Report sends the leader this node's status and the list of keys that it holds.
 	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
-	// Timeline reads what a voter has stored of a job that ended while it led.
+	// Timeline returns the timeline of a job that ended while this voter was the leader.
 	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
 }
 
@@ -290,26 +291,27 @@ func (c *peerServiceClient) Timeline(ctx context.Context, req *connect.Request[i
 
 // PeerServiceHandler is an implementation of the rpp.internal.v1.PeerService service.
 type PeerServiceHandler interface {
-	// Renew exchanges a certificate that is about to expire, or has.
+	// Renew replaces a certificate that is about to expire or has expired.
 	Renew(context.Context, *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error)
-	// AdmitOperator issues an operator's certificate on a voter's word: whoever may read a
-	// voter's key is let in whatever has ended. The leader only.
+	// AdmitOperator issues an operator's certificate at a voter's request. Anyone who can read a voter's
+	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
+	// call.
 	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
-	// RenewIssuer signs the key with which the caller, a voter, issues certificates.
+	// RenewIssuer signs the intermediate CA key of the calling voter.
 	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
-	// StoreWitness stores and syncs a witness before its job is proposed. Voters only.
+	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
+	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
-	// Receipt stores and syncs a proof, verifies it against the voter's own record of the
-	// job, and signs.
+	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
+	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact that the caller may have: of a witness only
-	// with a lease, of a key always.
+	// Chunk reads one chunk of an artifact. Reading a witness requires a lease; reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
-	// InstallGossipKey is one step of a rotation.
+	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
-	// Report tells the leader what this node holds and how it is.
+	// Report sends the leader this node's status and the list of keys that it holds.
 	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
-	// Timeline reads what a voter has stored of a job that ended while it led.
+	// Timeline returns the timeline of a job that ended while this voter was the leader.
 	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
 }
 
@@ -511,8 +513,8 @@ func (UnimplementedWorkerServiceHandler) Session(context.Context, *connect.BidiS
 
 // ShardServiceClient is a client for the rpp.internal.v1.ShardService service.
 type ShardServiceClient interface {
-	// Conduct is opened by the conductor. The helper answers the first piece with an empty one
-	// if its own grant names the caller; all later pieces are the devices' (docs/formats/step.md).
+	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
+	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	Conduct(context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 }
 
@@ -548,8 +550,8 @@ func (c *shardServiceClient) Conduct(ctx context.Context) *connect.BidiStreamFor
 
 // ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.
 type ShardServiceHandler interface {
-	// Conduct is opened by the conductor. The helper answers the first piece with an empty one
-	// if its own grant names the caller; all later pieces are the devices' (docs/formats/step.md).
+	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
+	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error
 }
 

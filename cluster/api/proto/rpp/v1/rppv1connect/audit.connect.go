@@ -39,7 +39,7 @@ const (
 
 // AuditServiceClient is a client for the rpp.v1.AuditService service.
 type AuditServiceClient interface {
-	// ReadAudit sends the records of the node that is asked, the oldest first.
+	// ReadAudit streams the records of the called node, oldest first.
 	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest]) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error)
 }
 
@@ -75,7 +75,7 @@ func (c *auditServiceClient) ReadAudit(ctx context.Context, req *connect.Request
 
 // AuditServiceHandler is an implementation of the rpp.v1.AuditService service.
 type AuditServiceHandler interface {
-	// ReadAudit sends the records of the node that is asked, the oldest first.
+	// ReadAudit streams the records of the called node, oldest first.
 	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest], *connect.ServerStream[v1.ReadAuditResponse]) error
 }
 

@@ -40,7 +40,7 @@ const (
 
 // CapacityServiceClient is a client for the rpp.v1.CapacityService service.
 type CapacityServiceClient interface {
-	// ReadLoad sends what the voters have recorded while they led, voter by voter.
+	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
 	ReadLoad(context.Context, *connect.Request[v1.ReadLoadRequest]) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error)
 }
 
@@ -76,7 +76,7 @@ func (c *capacityServiceClient) ReadLoad(ctx context.Context, req *connect.Reque
 
 // CapacityServiceHandler is an implementation of the rpp.v1.CapacityService service.
 type CapacityServiceHandler interface {
-	// ReadLoad sends what the voters have recorded while they led, voter by voter.
+	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
 	ReadLoad(context.Context, *connect.Request[v1.ReadLoadRequest], *connect.ServerStream[v1.ReadLoadResponse]) error
 }
 

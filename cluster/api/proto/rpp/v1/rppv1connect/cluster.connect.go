@@ -107,29 +107,29 @@ type ClusterServiceClient interface {
 	CreateToken(context.Context, *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error)
 	ListTokens(context.Context, *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error)
 	RevokeToken(context.Context, *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error)
-	// Drain stops a node from getting new work; undo takes that back.
+	// Drain stops a node from getting new work. The field undo reverses this.
 	Drain(context.Context, *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error)
-	// Remove revokes a node's certificate for good and takes it out of the voters.
+	// Remove permanently revokes a node's certificate and removes the node from the voters.
 	Remove(context.Context, *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error)
 	TransferLeadership(context.Context, *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error)
 	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
-	// Backup streams the replicated state, with its digest last.
+	// Backup streams the replicated state, followed by its digest.
 	Backup(context.Context, *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error)
-	// Restore replaces the replicated state. The first message names the digest.
+	// Restore replaces the replicated state. The first message contains the digest.
 	Restore(context.Context) *connect.ClientStreamForClient[v1.RestoreRequest, v1.RestoreResponse]
-	// RestoreProof stores a proof of a backup on the leader. Call it for each proof before Restore.
+	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
 	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
-	// RotateGossipKey installs a new gossip key everywhere, uses it, removes the old one.
+	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
 	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
 	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
 	LiftQuarantine(context.Context, *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error)
-	// Finalise puts the newest version of the log in force that every voter can read. Releases
-	// that do not know it can no longer be voters.
+	// Finalise enables the newest log version that every voter supports. Software versions that do not support
+	// it can then no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// RequestIssuer has the leader ask for a certificate of the key with which it issues
-	// others. Whoever holds the root signs it, and TakeIssuer hands it over.
+	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
+	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
 	TakeIssuer(context.Context, *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error)
 }
@@ -392,29 +392,29 @@ type ClusterServiceHandler interface {
 	CreateToken(context.Context, *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error)
 	ListTokens(context.Context, *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error)
 	RevokeToken(context.Context, *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error)
-	// Drain stops a node from getting new work; undo takes that back.
+	// Drain stops a node from getting new work. The field undo reverses this.
 	Drain(context.Context, *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error)
-	// Remove revokes a node's certificate for good and takes it out of the voters.
+	// Remove permanently revokes a node's certificate and removes the node from the voters.
 	Remove(context.Context, *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error)
 	TransferLeadership(context.Context, *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error)
 	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
-	// Backup streams the replicated state, with its digest last.
+	// Backup streams the replicated state, followed by its digest.
 	Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error
-	// Restore replaces the replicated state. The first message names the digest.
+	// Restore replaces the replicated state. The first message contains the digest.
 	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error)
-	// RestoreProof stores a proof of a backup on the leader. Call it for each proof before Restore.
+	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
 	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
-	// RotateGossipKey installs a new gossip key everywhere, uses it, removes the old one.
+	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
 	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
 	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
 	LiftQuarantine(context.Context, *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error)
-	// Finalise puts the newest version of the log in force that every voter can read. Releases
-	// that do not know it can no longer be voters.
+	// Finalise enables the newest log version that every voter supports. Software versions that do not support
+	// it can then no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// RequestIssuer has the leader ask for a certificate of the key with which it issues
-	// others. Whoever holds the root signs it, and TakeIssuer hands it over.
+	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
+	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
 	TakeIssuer(context.Context, *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error)
 }
@@ -672,16 +672,16 @@ func (UnimplementedClusterServiceHandler) TakeIssuer(context.Context, *connect.R
 
 // KeyServiceClient is a client for the rpp.v1.KeyService service.
 type KeyServiceClient interface {
-	// Preload makes every node hold the keys of the named families, all if none is named.
+	// Preload makes every node download the keys of the named families, or of all families if none is named.
 	Preload(context.Context, *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error)
 	Coverage(context.Context, *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error)
 	// Rotate starts a new epoch of a family's keys.
 	Rotate(context.Context, *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error)
-	// RegisterValidator registers the caller's keys as a validator of the chain. They serve from
-	// two epochs later on, until later ones do.
+	// RegisterValidator registers the caller's keys as a validator of the chain. The keys become valid two
+	// epochs later, and stay valid until newer keys replace them.
 	RegisterValidator(context.Context, *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error)
-	// SpendLeaf marks a leaf of the caller's signing key as spent, and all below it, before it
-	// signs. It succeeds once.
+	// SpendLeaf marks a leaf of the caller's signing key, and all earlier leaves, as used. Call it before
+	// signing. It succeeds only once for a leaf.
 	SpendLeaf(context.Context, *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error)
 	ListValidators(context.Context, *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error)
 }
@@ -780,16 +780,16 @@ func (c *keyServiceClient) ListValidators(ctx context.Context, req *connect.Requ
 
 // KeyServiceHandler is an implementation of the rpp.v1.KeyService service.
 type KeyServiceHandler interface {
-	// Preload makes every node hold the keys of the named families, all if none is named.
+	// Preload makes every node download the keys of the named families, or of all families if none is named.
 	Preload(context.Context, *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error)
 	Coverage(context.Context, *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error)
 	// Rotate starts a new epoch of a family's keys.
 	Rotate(context.Context, *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error)
-	// RegisterValidator registers the caller's keys as a validator of the chain. They serve from
-	// two epochs later on, until later ones do.
+	// RegisterValidator registers the caller's keys as a validator of the chain. The keys become valid two
+	// epochs later, and stay valid until newer keys replace them.
 	RegisterValidator(context.Context, *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error)
-	// SpendLeaf marks a leaf of the caller's signing key as spent, and all below it, before it
-	// signs. It succeeds once.
+	// SpendLeaf marks a leaf of the caller's signing key, and all earlier leaves, as used. Call it before
+	// signing. It succeeds only once for a leaf.
 	SpendLeaf(context.Context, *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error)
 	ListValidators(context.Context, *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error)
 }

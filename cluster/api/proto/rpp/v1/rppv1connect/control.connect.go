@@ -48,10 +48,10 @@ const (
 // ControlServiceClient is a client for the rpp.v1.ControlService service.
 type ControlServiceClient interface {
 	GetControl(context.Context, *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error)
-	// SetApprovers turns dual control on, or off with none. It is a dangerous call itself.
+	// SetApprovers turns dual control on, or turns it off if the list is empty. It is itself a dangerous call.
 	SetApprovers(context.Context, *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error)
 	Approve(context.Context, *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error)
-	// Reject ends a request: for approvers, and for who asked.
+	// Reject closes a request. Approvers and the requester may call it.
 	Reject(context.Context, *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error)
 }
 
@@ -125,10 +125,10 @@ func (c *controlServiceClient) Reject(ctx context.Context, req *connect.Request[
 // ControlServiceHandler is an implementation of the rpp.v1.ControlService service.
 type ControlServiceHandler interface {
 	GetControl(context.Context, *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error)
-	// SetApprovers turns dual control on, or off with none. It is a dangerous call itself.
+	// SetApprovers turns dual control on, or turns it off if the list is empty. It is itself a dangerous call.
 	SetApprovers(context.Context, *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error)
 	Approve(context.Context, *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error)
-	// Reject ends a request: for approvers, and for who asked.
+	// Reject closes a request. Approvers and the requester may call it.
 	Reject(context.Context, *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error)
 }
 

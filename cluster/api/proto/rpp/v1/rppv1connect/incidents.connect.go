@@ -49,16 +49,16 @@ const (
 
 // IncidentServiceClient is a client for the rpp.v1.IncidentService service.
 type IncidentServiceClient interface {
-	// Contain freezes a family: nothing of it is accepted, proved or released until the
-	// incident is lifted.
+	// Contain freezes a family. No job of the family is accepted, proved or released until the incident is
+	// lifted.
 	Contain(context.Context, *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error)
-	// Recheck has every voter verify again what was released since the incident began, tells
-	// how far it is, and ends with the incident as the cluster keeps it.
+	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
+	// its progress, and ends with the incident as the cluster has recorded it.
 	Recheck(context.Context, *connect.Request[v1.RecheckRequest]) (*connect.ServerStreamForClient[v1.RecheckResponse], error)
 	ListIncidents(context.Context, *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error)
-	// Lift ends an incident. Its family is taken up again unless another one holds it.
+	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
 	Lift(context.Context, *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error)
-	// Quarantine keeps a witness, a spec, a device or a node from being used.
+	// Quarantine prevents a witness, a spec, a device or a node from being used.
 	Quarantine(context.Context, *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error)
 }
 
@@ -143,16 +143,16 @@ func (c *incidentServiceClient) Quarantine(ctx context.Context, req *connect.Req
 
 // IncidentServiceHandler is an implementation of the rpp.v1.IncidentService service.
 type IncidentServiceHandler interface {
-	// Contain freezes a family: nothing of it is accepted, proved or released until the
-	// incident is lifted.
+	// Contain freezes a family. No job of the family is accepted, proved or released until the incident is
+	// lifted.
 	Contain(context.Context, *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error)
-	// Recheck has every voter verify again what was released since the incident began, tells
-	// how far it is, and ends with the incident as the cluster keeps it.
+	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
+	// its progress, and ends with the incident as the cluster has recorded it.
 	Recheck(context.Context, *connect.Request[v1.RecheckRequest], *connect.ServerStream[v1.RecheckResponse]) error
 	ListIncidents(context.Context, *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error)
-	// Lift ends an incident. Its family is taken up again unless another one holds it.
+	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
 	Lift(context.Context, *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error)
-	// Quarantine keeps a witness, a spec, a device or a node from being used.
+	// Quarantine prevents a witness, a spec, a device or a node from being used.
 	Quarantine(context.Context, *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error)
 }
 

@@ -53,20 +53,21 @@ const (
 
 // JobServiceClient is a client for the rpp.v1.JobService service.
 type JobServiceClient interface {
-	// Submit asks for a proof. When it answers, the job survives the loss of any minority
-	// of voters. Equal specs share one proof.
+	// Submit requests a proof. Once it succeeds, the job survives the loss of any minority of the voters. Equal
+	// specs share one proof.
 	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
-	// Watch sends the job's present state, then every change, and ends after a final one.
+	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	Watch(context.Context, *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error)
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
-	// Cancel takes the tenant's subscription back; the last one cancels the job.
+	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
-	// FetchProof returns a released proof: a proof file as 'rpp-node verify' reads it.
+	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
-	// Verify verifies a proof file on the node that is asked.
+	// Verify verifies a proof file on the called node.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
-	// GetBundle has a voter check, by its own records, that jobs are one chain, and says how far they are.
+	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
+	// progress.
 	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
 }
 
@@ -190,20 +191,21 @@ func (c *jobServiceClient) GetBundle(ctx context.Context, req *connect.Request[v
 
 // JobServiceHandler is an implementation of the rpp.v1.JobService service.
 type JobServiceHandler interface {
-	// Submit asks for a proof. When it answers, the job survives the loss of any minority
-	// of voters. Equal specs share one proof.
+	// Submit requests a proof. Once it succeeds, the job survives the loss of any minority of the voters. Equal
+	// specs share one proof.
 	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
-	// Watch sends the job's present state, then every change, and ends after a final one.
+	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
-	// Cancel takes the tenant's subscription back; the last one cancels the job.
+	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
-	// FetchProof returns a released proof: a proof file as 'rpp-node verify' reads it.
+	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
-	// Verify verifies a proof file on the node that is asked.
+	// Verify verifies a proof file on the called node.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
-	// GetBundle has a voter check, by its own records, that jobs are one chain, and says how far they are.
+	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
+	// progress.
 	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
 }
 
