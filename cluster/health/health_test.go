@@ -60,7 +60,7 @@ type fixture struct {
 func newFixture(authorise Authorise) *fixture {
 	f := &fixture{clock: newClock(), station: &station{}, monitor: &Monitor{}}
 	m := metrics.New(metrics.Options{})
-	f.tracker = NewTracker(f.now, DefaultBudgets(), m)
+	f.tracker = NewTracker(f.now, Budgets{ProverErrorRate: 0.05, VerifierErrorRate: 0.02, VerifierLatency: 8 * time.Second}, m)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(m)
 	f.handler = Handler(Sources{Name: "v1", Now: f.now, Monitor: f.monitor, Tracker: f.tracker, Node: f.station, Cluster: f.station, Metrics: registry}, authorise)

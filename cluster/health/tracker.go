@@ -17,11 +17,6 @@ type Budgets struct {
 	ProverLatency time.Duration
 }
 
-// DefaultBudgets are those of the runbook.
-func DefaultBudgets() Budgets {
-	return Budgets{ProverErrorRate: 0.05, VerifierErrorRate: 0.02, VerifierLatency: 8 * time.Second}
-}
-
 // Outcomes is told what a Tracker is told, with the time: the metrics, usually.
 type Outcomes interface {
 	Proved(at time.Time, family string, took time.Duration, bytes int)

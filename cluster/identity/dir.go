@@ -98,26 +98,6 @@ func (d *Dir) Load(cluster string) (*Credential, error) {
 	return NewCredential(cluster, key, chain, roots)
 }
 
-// Cluster says which cluster the certificate in the directory is of, for those that have
-// not been told.
-func (d *Dir) Cluster() (string, error) {
-	chain, err := d.certificates(fileChain, maxChainCount)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", ErrNotJoined
-	}
-	if err != nil {
-		return "", err
-	}
-	if len(chain[0].URIs) != 1 {
-		return "", d.damaged(fileChain, errors.New("not a node certificate"))
-	}
-	n, err := parseName(chain[0].URIs[0].String())
-	if err != nil {
-		return "", d.damaged(fileChain, err)
-	}
-	return n.cluster, nil
-}
-
 // SaveIssuer makes a voter's issuer durable.
 func (d *Dir) SaveIssuer(ca *CA) error {
 	if key, err := d.key(fileIssuerKey); err != nil || !key.Equal(ca.key) {

@@ -68,9 +68,6 @@ func TestDirKeepsWhatWasSaved(t *testing.T) {
 		if _, err := dir.Load("alpha"); !errors.Is(err, identity.ErrNotJoined) {
 			t.Fatalf("before joining: %v", err)
 		}
-		if _, err := dir.Cluster(); !errors.Is(err, identity.ErrNotJoined) {
-			t.Fatalf("before joining: %v", err)
-		}
 		key := must(dir.Key(seeded(2)))(t)
 		if again := must(dir.Key(seeded(3)))(t); !again.Equal(key) {
 			t.Fatal("the key changed between two attempts to join")
@@ -83,9 +80,6 @@ func TestDirKeepsWhatWasSaved(t *testing.T) {
 		back := must(dir.Load("alpha"))(t)
 		if back.Identity() != cred.Identity() || !back.Key().Equal(key) {
 			t.Errorf("saved %s, loaded %s", cred, back)
-		}
-		if got := must(dir.Cluster())(t); got != "alpha" {
-			t.Errorf("cluster %s", got)
 		}
 		if _, err := dir.Load("beta"); !fault.Is(err, fault.CodeWrongCluster) {
 			t.Errorf("loaded into another cluster: %v", err)

@@ -20,14 +20,6 @@ type TokenID [16]byte
 
 func (id TokenID) String() string { return hex.EncodeToString(id[:]) }
 
-// ParseTokenID reads what String prints.
-func ParseTokenID(s string) (id TokenID, err error) {
-	if !parseHex(id[:], s) {
-		return TokenID{}, fault.New(fault.CodeField, "token ID: must have 32 lower-case hexadecimal digits")
-	}
-	return id, nil
-}
-
 // Token lets its holder join a cluster once. Role and expiry only tell the holder what to
 // expect: what counts is what the cluster has recorded under the ID, next to SecretHash.
 type Token struct {

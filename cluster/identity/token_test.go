@@ -38,9 +38,6 @@ func TestTokenRoundTripAndGolden(t *testing.T) {
 		!back.Expires.Equal(tok.Expires) || !slices.Equal(back.Seeds, tok.Seeds) || back.Root != tok.Root {
 		t.Errorf("%+v came back as %+v", tok, back)
 	}
-	if must(identity.ParseTokenID(tok.ID.String()))(t) != tok.ID {
-		t.Error("the ID changed")
-	}
 	if !back.Matches(tok.SecretHash()) {
 		t.Error("the secret does not match its hash")
 	}

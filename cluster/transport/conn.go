@@ -64,11 +64,6 @@ func ConnContext(ctx context.Context, c net.Conn) context.Context {
 	return ctx
 }
 
-// WithPeer is the context of a call by that identity.
-func WithPeer(ctx context.Context, id identity.Identity) context.Context {
-	return context.WithValue(ctx, peerKey{}, calling{Identity: id})
-}
-
 // PeerOf says who is calling. A caller that was not verified, on whatever port, is
 // Anonymous, and so is one whose certificate has ended, be it while the connection stood.
 func PeerOf(ctx context.Context) identity.Identity {

@@ -53,7 +53,7 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 	if size > MaxBytes {
 		return nil, fmt.Errorf("%w: the definition has %d bytes, but the limit is %d", ErrTooLarge, size, int64(MaxBytes))
 	}
-	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+wordBytes)
+	head, err := readHead(file, size, definitionMagic, MaxBodyBytes+field.WordBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +164,7 @@ func (r *reader) body() (*system.System, error) {
 func ValuesBytes(s *system.System) (n int64) {
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
-		n += wordBytes * int64(t.PrepWidth) * int64(t.PrepHeight())
+		n += field.WordBytes * int64(t.PrepWidth) * int64(t.PrepHeight())
 	}
 	return n
 }

@@ -1,6 +1,10 @@
 package definition
 
-import "errors"
+import (
+	"errors"
+
+	"rpp-node/prover/field"
+)
 
 // The limits of the files. Those of a circuit's parts are air.PackedLimits.
 const (
@@ -14,7 +18,7 @@ const (
 	MaxChunks = 1 << 16
 
 	// MaxBytes bounds a whole definition file.
-	MaxBytes = MaxBodyBytes + wordBytes + MaxValuesBytes
+	MaxBytes = MaxBodyBytes + field.WordBytes + MaxValuesBytes
 
 	// maxConstants bounds one list of round constants.
 	maxConstants = 1 << 12

@@ -55,7 +55,7 @@ func ReadStatement(file io.ReaderAt, size int64, s *system.System) (*verifier.St
 	}
 	st.Start.Sponge = r.elems(f, "the sponge state", poseidon2.MaxWidth)
 	st.Start.Input = append([]byte(nil), r.bytes("the challenger's input", MaxStatementBytes)...)
-	st.Start.Output = append([]byte(nil), r.bytes("the challenger's output", wordBytes*poseidon2.MaxWidth)...)
+	st.Start.Output = append([]byte(nil), r.bytes("the challenger's output", field.WordBytes*poseidon2.MaxWidth)...)
 	if err := r.end(); err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func (r *reader) tableCount(file string, s *system.System) {
 }
 
 func (r *reader) periodic(f *field.Field, t *air.Table, limits *air.Limits) (columns [][]field.Elem) {
-	n := r.count("the periodic columns", limits.Width, wordBytes)
+	n := r.count("the periodic columns", limits.Width, field.WordBytes)
 	if r.err == nil && n != t.Periodic {
 		r.fail(ErrMismatch, "table %q has %d periodic columns in the statement, but %d in the definition", t.Name, n, t.Periodic)
 	}

@@ -17,10 +17,10 @@ const (
 
 // The fewest bytes that the items of a table's lists take.
 const (
-	tableBytes   = 11 * wordBytes
-	nodeBytes    = 3 * wordBytes
-	lookupBytes  = 4 * wordBytes
-	messageBytes = 3 * wordBytes
+	tableBytes   = 11 * field.WordBytes
+	nodeBytes    = 3 * field.WordBytes
+	lookupBytes  = 4 * field.WordBytes
+	messageBytes = 3 * field.WordBytes
 )
 
 // operands is how many of a node's two numbers an operation uses.
@@ -124,7 +124,7 @@ func (r *reader) node() air.Node {
 func (r *reader) nodeID(what string) air.NodeID { return air.NodeID(r.choice(what, math.MaxInt32)) }
 
 func (r *reader) nodeIDs(what string, most int) []air.NodeID {
-	ids := make([]air.NodeID, r.count(what, most, wordBytes))
+	ids := make([]air.NodeID, r.count(what, most, field.WordBytes))
 	for i := range ids {
 		ids[i] = r.nodeID(what)
 	}

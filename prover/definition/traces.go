@@ -17,7 +17,7 @@ const (
 	// padded to the next, can be mapped into memory by itself.
 	Alignment = 1 << 16
 	// placeBytes is the size of a table's entry in the header.
-	placeBytes = 2*wordBytes + 8
+	placeBytes = 2*field.WordBytes + 8
 	// pieceWords words are read and checked at a time, while they are in the cache.
 	pieceWords = 1 << 16
 )
@@ -30,7 +30,7 @@ func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
 	for _, t := range traces {
 		w.words(bits.Len(uint(t.Height()))-1, t.Width)
 		w.b = binary.LittleEndian.AppendUint64(w.b, uint64(offset))
-		offset += wordBytes * len(t.Values)
+		offset += field.WordBytes * len(t.Values)
 	}
 	_, err := dst.Write(w.b)
 	for i := 0; i < len(traces) && err == nil; i++ {
@@ -85,7 +85,7 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 	if f.Size > MaxTracesBytes {
 		return nil, fmt.Errorf("%w: the traces have %d bytes, but the limit is %d", ErrTooLarge, f.Size, int64(MaxTracesBytes))
 	}
-	headerBytes := magicBytes + wordBytes + placeBytes*len(logHeights)
+	headerBytes := magicBytes + field.WordBytes + placeBytes*len(logHeights)
 	head, err := readHead(f.Data, f.Size, tracesMagic, headerBytes)
 	if err != nil {
 		return nil, err
@@ -105,10 +105,10 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 		case r.err != nil:
 		case logHeight != uint32(h) || width != uint32(t.Width):
 			r.fail(ErrMismatch, "table %q has 2^%d rows of %d columns in the traces, but 2^%d of %d in the statement and the definition", t.Name, logHeight, width, h, t.Width)
-		case offset%wordBytes != 0 || offset < end || offset-end >= Alignment:
+		case offset%field.WordBytes != 0 || offset < end || offset-end >= Alignment:
 			r.fail(ErrFile, "table %q has offset %d, want a multiple of 4 from %d to %d", t.Name, offset, end, end+Alignment-1)
 		}
-		offsets, end = append(offsets, int64(offset)), offset+uint64(wordBytes*t.Width)<<h
+		offsets, end = append(offsets, int64(offset)), offset+uint64(field.WordBytes*t.Width)<<h
 	}
 	switch size := uint64(f.Size); {
 	case size < end:
@@ -122,7 +122,7 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 // buffer returns the matrix for a table that lies between offset and next, and whether the
 // matrix is a mapping of the file.
 func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m matrix.Matrix, mapped bool) {
-	padded := (int64(wordBytes*height*width) + Alignment - 1) &^ (Alignment - 1)
+	padded := (int64(field.WordBytes*height*width) + Alignment - 1) &^ (Alignment - 1)
 	if f.Map != nil && offset%Alignment == 0 && offset+padded <= next {
 		if words := f.Map(offset, height*width, capacity*width); words != nil {
 			return matrix.Over(words, width), true
@@ -137,7 +137,7 @@ func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, eac
 	each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
 		for at := from * pieceWords; at < min(to*pieceWords, len(words)); at += pieceWords {
 			piece := words[at:min(at+pieceWords, len(words))]
-			if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(wordBytes*at)); n < wordBytes*len(piece) {
+			if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(field.WordBytes*at)); n < field.WordBytes*len(piece) {
 				first.Do(func() { err = failure })
 				return
 			}

@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	wordBytes = 4
 	// version is that of all three formats.
 	version = 1
 	// A file begins with one of these names and the version.
@@ -75,7 +74,7 @@ func (r *reader) take(what string, n int) []byte {
 }
 
 func (r *reader) word(what string) uint32 {
-	if b := r.take(what, wordBytes); b != nil {
+	if b := r.take(what, field.WordBytes); b != nil {
 		return binary.LittleEndian.Uint32(b)
 	}
 	return 0
@@ -123,12 +122,12 @@ func (r *reader) name(what string) string {
 
 // elems reads a list of at most so many elements of f. An empty list is nil.
 func (r *reader) elems(f *field.Field, what string, most int) []field.Elem {
-	n := r.count(what, most, wordBytes)
+	n := r.count(what, most, field.WordBytes)
 	if n == 0 {
 		return nil
 	}
 	out := make([]field.Elem, n)
-	copy(asBytes(out), r.take(what, n*wordBytes))
+	copy(asBytes(out), r.take(what, n*field.WordBytes))
 	if !reduced(f, out) {
 		r.fail(ErrFile, "%s: a word is not below the modulus %d", what, f.Modulus())
 	}
@@ -145,7 +144,7 @@ func (r *reader) end() error {
 
 // asBytes lends elements as the bytes of their words. Every supported processor is little-endian.
 func asBytes(v []field.Elem) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), wordBytes*len(v))
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), field.WordBytes*len(v))
 }
 
 // reduced reports whether every word is below the modulus. Whole traces pass through here.
@@ -161,7 +160,7 @@ func reduced(f *field.Field, v []field.Elem) bool {
 		y, z := binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])
 		seen |= (w | x | y | z) | (w + gap) | (x + gap) | (y + gap) | (z + gap)
 	}
-	for _, e := range v[len(v)-len(b)/wordBytes:] {
+	for _, e := range v[len(v)-len(b)/field.WordBytes:] {
 		seen |= uint64(e) | (uint64(e) + gap)
 	}
 	return seen&(1<<63|1<<31) == 0

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 )
@@ -77,47 +78,44 @@ func Decode(b []byte) (*Verifying, error) {
 	if len(b) > MaxBytes {
 		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrKey, len(b), MaxBytes)
 	}
-	d := reader{b: b}
-	if string(d.take(len(magic), "magic")) != magic {
+	d := wire.NewReader(b, ErrKey)
+	if string(d.Take(len(magic), "magic")) != magic {
 		return nil, fmt.Errorf("%w: magic: not a verifying key of version 1", ErrKey)
 	}
 	k := &Verifying{}
-	k.Family, k.Variant = d.text("family"), d.text("variant")
-	k.Version, k.Proof = d.u32("version"), d.u32("proof version")
-	k.Field = d.text("field")
-	k.Profile = d.profile()
-	k.Hash = merkle.Kind(d.u8("hash"))
-	copy(k.HashDigest[:], d.take(len(k.HashDigest), "hash digest"))
-	for range d.count("tables", air.MaxTables) {
-		t := Table{Name: d.text("table name")}
-		t.Width = d.count("width", air.MaxWidth)
-		t.Publics = d.count("publics", air.MaxPublics)
-		t.PrepWidth = d.count("preprocessed width", air.MaxWidth)
-		t.MainNext, t.PrepNext = d.flag("main_next"), d.flag("preprocessed_next")
-		t.Degree = d.count("degree", 1<<10)
-		copy(t.Constraints[:], d.take(len(t.Constraints), "constraints digest"))
+	k.Family, k.Variant = readName(d, "family"), readName(d, "variant")
+	k.Version, k.Proof = d.U32("version"), d.U32("proof version")
+	k.Field = readName(d, "field")
+	k.Profile = readProfile(d)
+	k.Hash = merkle.Kind(d.U8("hash"))
+	copy(k.HashDigest[:], d.Take(len(k.HashDigest), "hash digest"))
+	for range d.Count("tables", air.MaxTables) {
+		t := Table{Name: readName(d, "table name")}
+		t.Width = d.Count("width", air.MaxWidth)
+		t.Publics = d.Count("publics", air.MaxPublics)
+		t.PrepWidth = d.Count("preprocessed width", air.MaxWidth)
+		t.MainNext, t.PrepNext = d.Bool("main_next"), d.Bool("preprocessed_next")
+		t.Degree = d.Count("degree", 1<<10)
+		copy(t.Constraints[:], d.Take(len(t.Constraints), "constraints digest"))
 		k.Tables = append(k.Tables, t)
 	}
-	for range d.count("buses", maxBuses) {
-		k.Buses = append(k.Buses, d.longText("bus"))
+	for range d.Count("buses", maxBuses) {
+		k.Buses = append(k.Buses, string(d.Bytes("bus", 4*maxName)))
 	}
-	for range d.count("heights", maxHeightSets) {
+	for range d.Count("heights", maxHeightSets) {
 		var h []int
 		for range k.Tables {
-			v := int(d.u8("heights"))
+			v := int(d.U8("heights"))
 			if v > air.MaxLogHeight {
-				d.fail("heights", "above 2^24")
+				d.Fail("heights", "above 2^24")
 			}
 			h = append(h, v)
 		}
 		k.Heights = append(k.Heights, h)
 	}
-	d.prepCap(k)
-	if d.err == nil && len(d.b) > 0 {
-		d.fail("end", "unexpected bytes follow the key")
-	}
-	if d.err != nil {
-		return nil, d.err
+	readPrepCap(d, k)
+	if err := d.End("key"); err != nil {
+		return nil, err
 	}
 	if err := k.check(); err != nil {
 		return nil, err
@@ -145,73 +143,23 @@ func (k *Verifying) check() error {
 	return nil
 }
 
-// reader keeps the first error.
-type reader struct {
-	b   []byte
-	err error
-}
+func readName(d *wire.Reader, what string) string { return string(d.Bytes(what, maxName)) }
 
-func (d *reader) fail(what, why string) {
-	if d.err == nil {
-		d.err = fmt.Errorf("%w: %s: %s", ErrKey, what, why)
-	}
-	d.b = nil
-}
-
-func (d *reader) take(n int, what string) []byte {
-	if len(d.b) < n {
-		d.fail(what, "input ends early")
-		return make([]byte, n)
-	}
-	v := d.b[:n]
-	d.b = d.b[n:]
-	return v
-}
-
-func (d *reader) u8(what string) byte { return d.take(1, what)[0] }
-
-func (d *reader) u32(what string) uint32 { return binary.LittleEndian.Uint32(d.take(4, what)) }
-
-func (d *reader) flag(what string) bool {
-	v := d.u8(what)
-	if v > 1 {
-		d.fail(what, "neither 0 nor 1")
-	}
-	return v == 1
-}
-
-func (d *reader) count(what string, limit int) int {
-	v := d.u32(what)
-	if v > uint32(limit) {
-		d.fail(what, fmt.Sprintf("%d, but the limit is %d", v, limit))
-		return 0
-	}
-	return int(v)
-}
-
-func (d *reader) text(what string) string {
-	return string(d.take(d.count(what, maxName), what))
-}
-
-func (d *reader) longText(what string) string {
-	return string(d.take(d.count(what, 4*maxName), what))
-}
-
-func (d *reader) profile() (p soundness.Profile) {
-	p.Name = d.text("profile")
+func readProfile(d *wire.Reader) (p soundness.Profile) {
+	p.Name = readName(d, "profile")
 	for _, v := range []*int{&p.Degree, &p.LogBlowup, &p.NumQueries, &p.QueryPoWBits, &p.CommitPoWBits, &p.MaxLogArity, &p.CapHeight, &p.LogFinalPolyLen} {
-		*v = d.count("profile", 1<<20)
+		*v = d.Count("profile", 1<<20)
 	}
 	return p
 }
 
-func (d *reader) prepCap(k *Verifying) {
-	for range d.count("preprocessed commitment", 1<<fri.MaxCapHeight) {
+func readPrepCap(d *wire.Reader, k *Verifying) {
+	for range d.Count("preprocessed commitment", 1<<fri.MaxCapHeight) {
 		var g merkle.Digest
 		for i := range g {
-			g[i] = d.u32("preprocessed commitment")
+			g[i] = d.U32("preprocessed commitment")
 			if f := field.ByName(k.Field); k.Hash == merkle.Poseidon2 && f != nil && g[i] >= f.Modulus() {
-				d.fail("preprocessed commitment", "word not below the modulus")
+				d.Fail("preprocessed commitment", "word not below the modulus")
 			}
 		}
 		k.PrepCap = append(k.PrepCap, g)

@@ -36,13 +36,9 @@ func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights
 		Suite:    s.Suite(),
 		Folds:    s.Folds(),
 		Rounds:   s.Rounds(logHeights),
+		Arities:  s.Arities(logHeights),
 		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
 	}
-	var heights []int
-	for _, h := range logHeights {
-		heights = append(heights, h+s.FRI.LogBlowup)
-	}
-	j.Arities = s.FRI.Schedule(heights)
 	for k, a := range j.Arities {
 		if h := j.LogCodeword(k); h <= max(plan.LogGather, j.logCrown) || a > h-plan.LogShards {
 			break

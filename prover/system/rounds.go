@@ -62,19 +62,24 @@ func (s *System) Rounds(logHeights []int) []Round {
 	return rounds
 }
 
+// Arities returns the log2 arities of the FRI folding rounds for traces of the given log2 heights.
+func (s *System) Arities(logHeights []int) []int {
+	committed := make([]int, len(logHeights))
+	for i, h := range logHeights {
+		committed[i] = h + s.FRI.LogBlowup
+	}
+	return s.FRI.Schedule(committed)
+}
+
 // LeastProofBytes is the size of the values that a proof opens, which are most of a large proof.
 func (s *System) LeastProofBytes(logHeights []int) int64 {
 	var columns, siblings int64
-	var committed []int
 	for _, r := range s.Rounds(logHeights) {
 		for _, m := range r.Mats {
 			columns += int64(m.Width)
 		}
 	}
-	for _, h := range logHeights {
-		committed = append(committed, h+s.FRI.LogBlowup)
-	}
-	for _, a := range s.FRI.Schedule(committed) {
+	for _, a := range s.Arities(logHeights) {
 		siblings += 1<<a - 1
 	}
 	d := int64(s.Ext.D)

@@ -13,7 +13,7 @@
 //     quarantined under another name. Files that this package did not name are never modified.
 //   - Lengths are checked against limits and against the file size before any memory is allocated.
 //
-// The caller supplies the directory as an FS: OS for a real directory, or Mem for tests. A Dir is
+// The caller supplies the directory as an FS: OS is the FS of a real directory. A Dir is
 // safe for concurrent use and starts no goroutines. If several callers request the same key at the
 // same time, the first caller derives it and the others wait.
 package keydir

@@ -75,10 +75,6 @@ func (h *Host) make() (err error) {
 	return bringUp("eth0", netip.PrefixFrom(h.addr, 24))
 }
 
-// Name is the host's name, Addr its address.
-func (h *Host) Name() string     { return h.name }
-func (h *Host) Addr() netip.Addr { return h.addr }
-
 // Address is a port of the host, as host:port.
 func (h *Host) Address(port uint16) string { return netip.AddrPortFrom(h.addr, port).String() }
 

@@ -120,12 +120,8 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 
 // grindingTries is the expected number of witnesses that a proof tries.
 func grindingTries(s *system.System, logHeights []int) float64 {
-	var committed []int
-	for _, h := range logHeights {
-		committed = append(committed, h+s.FRI.LogBlowup)
-	}
 	p := s.Protocol()
-	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.FRI.Schedule(committed))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
+	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.Arities(logHeights))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
 	if s.Circuit.HasLookups() {
 		bits = append(bits, p.LookupPoWBits)
 	}
