@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/intern"
 )
 
 // Builder makes one table. Equal nodes are shared and constants folded by upstream's
@@ -14,8 +15,8 @@ import (
 type Builder struct {
 	f     *field.Field
 	table Table
-	index map[Node]NodeID
-	guard []Expr // factors of every assertion made inside When
+	index intern.Index[Node] // of table.Nodes
+	guard []Expr             // factors of every assertion made inside When
 }
 
 // Expr is a node of a builder's graph.
@@ -29,7 +30,6 @@ func NewBuilder(f *field.Field, name string, width, publics int) *Builder {
 	return &Builder{
 		f:     f,
 		table: Table{Name: name, Width: width, Publics: publics, MaxDegree: NoDegreeHint},
-		index: map[Node]NodeID{},
 	}
 }
 
@@ -41,10 +41,9 @@ func Extend(f *field.Field, t *Table, columns, publics int) *Builder {
 	b.table.PrepWidth, b.table.Prep = t.PrepWidth, t.Prep
 	b.table.MainNext, b.table.PrepNext, b.table.Periodic = t.MainNext, t.PrepNext, t.Periodic
 	b.table.Nodes = slices.Clone(t.Nodes)
+	b.index.Reserve(len(t.Nodes))
 	for i, n := range t.Nodes {
-		if _, ok := b.index[n]; !ok {
-			b.index[n] = NodeID(i)
-		}
+		b.index.Add(t.Nodes[:i], n, n.hash())
 	}
 	return b
 }
@@ -70,14 +69,14 @@ func (b *Builder) SetMaxDegree(d int) { b.table.MaxDegree = d }
 func (b *Builder) Table() Table { return b.table }
 
 func (b *Builder) node(n Node) Expr {
-	if id, ok := b.index[n]; ok {
-		return Expr{b, id}
+	id := b.index.Add(b.table.Nodes, n, n.hash())
+	if id == len(b.table.Nodes) {
+		b.table.Nodes = append(b.table.Nodes, n)
 	}
-	id := NodeID(len(b.table.Nodes))
-	b.table.Nodes = append(b.table.Nodes, n)
-	b.index[n] = id
-	return Expr{b, id}
+	return Expr{b, NodeID(id)}
 }
+
+func (n Node) hash() uint32 { return intern.Hash(int32(n.Op), n.A, n.B, int32(n.Value)) }
 
 // Main is main column col of this row.
 func (b *Builder) Main(col int) Expr { return b.column(OpMain, 0, col, b.table.Width) }

@@ -115,9 +115,9 @@ func (w *witness) walk(constraints bool, visit func(*message)) error {
 
 func (w *witness) walkTable(table int, constraints bool, visit func(*message)) error {
 	t, trace := &w.Tables[table], w.traces[table]
-	m := Compile(w.Field, t, constraints, t.LookupNodes()).NewMachine(w.publics[table], checkBlock)
 	h := trace.Height()
-	in := NewBlock(t, checkBlock)
+	m := Compile(w.Field, t, constraints, t.LookupNodes()).NewMachine(w.publics[table], min(h, checkBlock))
+	in := NewBlock(t, min(h, checkBlock))
 	for from := 0; from < h; from += checkBlock {
 		if w.stop != nil {
 			if err := w.stop(); err != nil {

@@ -73,6 +73,7 @@ type compiler struct {
 	scalar  []int32 // index of a uniform node among the scalars
 	virtual []int32 // vector index of a node before register allocation
 	next    int32
+	vectors int // needed operations whose result differs from row to row
 }
 
 func (c *compiler) markNeeded(constraints bool, pinned []NodeID) {
@@ -111,6 +112,8 @@ func (c *compiler) markNeeded(constraints bool, pinned []NodeID) {
 		if c.uniform[i] && c.needed[i] {
 			c.scalar[i] = int32(len(c.p.uniform))
 			c.p.uniform = append(c.p.uniform, NodeID(i))
+		} else if c.needed[i] && !n.Op.Leaf() {
+			c.vectors++
 		}
 	}
 }
@@ -119,11 +122,13 @@ func (c *compiler) markNeeded(constraints bool, pinned []NodeID) {
 func (c *compiler) emit(constraints bool) {
 	t := c.p.table
 	asserted := map[NodeID][]int32{}
+	isAsserted := make([]bool, len(t.Nodes)) // saves a map lookup for most nodes
 	if constraints {
 		for k, id := range t.Constraints {
-			asserted[id] = append(asserted[id], int32(k))
+			asserted[id], isAsserted[id] = append(asserted[id], int32(k)), true
 		}
 	}
+	c.p.instrs = make([]instr, 0, c.vectors+len(asserted))
 	c.virtual = make([]int32, len(t.Nodes))
 	c.next = int32(t.sources())
 	push := func(op vop, a, b int32) int32 {
@@ -139,7 +144,7 @@ func (c *compiler) emit(constraints bool) {
 		id := NodeID(i)
 		switch {
 		case c.uniform[i]:
-			if len(asserted[id]) > 0 || c.pinned[id] {
+			if isAsserted[id] || c.pinned[id] {
 				c.virtual[i] = push(vBroadcast, c.scalar[i], 0)
 			}
 		case n.Op.Leaf():
@@ -147,17 +152,19 @@ func (c *compiler) emit(constraints bool) {
 		case n.Op == OpNeg:
 			c.virtual[i] = push(vNeg, c.virtual[n.A], 0)
 		case c.uniform[n.B]:
-			op := map[Op]vop{OpAdd: vAddS, OpSub: vSubS, OpMul: vMulS}[n.Op]
+			op := [...]vop{OpAdd: vAddS, OpSub: vSubS, OpMul: vMulS}[n.Op]
 			c.virtual[i] = push(op, c.virtual[n.A], c.scalar[n.B])
 		case c.uniform[n.A]:
-			op := map[Op]vop{OpAdd: vAddS, OpSub: vRSubS, OpMul: vMulS}[n.Op]
+			op := [...]vop{OpAdd: vAddS, OpSub: vRSubS, OpMul: vMulS}[n.Op]
 			c.virtual[i] = push(op, c.virtual[n.B], c.scalar[n.A])
 		default:
-			op := map[Op]vop{OpAdd: vAdd, OpSub: vSub, OpMul: vMul}[n.Op]
+			op := [...]vop{OpAdd: vAdd, OpSub: vSub, OpMul: vMul}[n.Op]
 			c.virtual[i] = push(op, c.virtual[n.A], c.virtual[n.B])
 		}
-		for _, k := range asserted[id] {
-			c.p.instrs = append(c.p.instrs, instr{vEmit, -1, c.virtual[i], k})
+		if isAsserted[id] {
+			for _, k := range asserted[id] {
+				c.p.instrs = append(c.p.instrs, instr{vEmit, -1, c.virtual[i], k})
+			}
 		}
 	}
 }

@@ -88,11 +88,10 @@ type level struct {
 
 // checkTokens walks the tokens and applies the rules.
 func checkTokens(b []byte, root string) error {
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
+	token := tokens(b)
 	var stack []level
 	for {
-		tok, err := d.Token()
+		tok, err := token()
 		if err == io.EOF {
 			return nil
 		}

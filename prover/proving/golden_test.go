@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/kernels"
 	"rpp-node/prover/key/derive"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 )
@@ -26,6 +27,10 @@ func TestProofsAreFixed(t *testing.T) {
 	if err != nil && !*update {
 		t.Fatal(err)
 	}
+	// The proofs reuse each other's buffers, as in a worker's device, which saves page faults.
+	memory.Keep(1 << 30)
+	defer memory.Trim()
+	defer memory.Keep(0)
 	on := uint64(chain)
 	golden := strings.Split(strings.TrimSpace(string(b)), "\n")
 	var lines []string

@@ -4,6 +4,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet/internal/op"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/intern"
 )
 
 // value is one vector of the graph: a leaf, or an operation on earlier values.
@@ -40,7 +41,7 @@ type node struct {
 type graph struct {
 	f       *field.Field
 	values  []value
-	index   map[value]int32
+	index   intern.Index[value] // of values
 	scalars []scalar
 	same    map[scalar]int32
 	outputs []int32
@@ -52,7 +53,7 @@ func source(matrix, offset int) int32 { return int32(2*matrix + offset) }
 // newGraph reads the nodes that the constraints of t need. widths are the matrices that
 // its main columns lie in, from left to right.
 func newGraph(f *field.Field, t *air.Table, widths []int) *graph {
-	g := &graph{f: f, index: make(map[value]int32, len(t.Nodes)), same: map[scalar]int32{}}
+	g := &graph{f: f, same: map[scalar]int32{}}
 	nodes := make([]node, len(t.Nodes))
 	for i, needed := range neededNodes(t) {
 		if needed {
@@ -185,13 +186,11 @@ func (g *graph) is(s int32, v int64) bool {
 
 // value returns the number of a value, the same for equal ones.
 func (g *graph) value(v value) int32 {
-	if id, ok := g.index[v]; ok {
-		return id
+	id := g.index.Add(g.values, v, intern.Hash(int32(v.kind), v.a, v.b, v.s))
+	if id == len(g.values) {
+		g.values = append(g.values, v)
 	}
-	id := int32(len(g.values))
-	g.values = append(g.values, v)
-	g.index[v] = id
-	return id
+	return int32(id)
 }
 
 func (g *graph) unary(o op.Op, a int32) int32 { return g.value(value{kind: kind(o), a: a}) }

@@ -95,11 +95,6 @@ func secretOf(seed [32]byte, base uint32, w Window) gadget.Digest {
 	return gadget.Hash(gadget.SignatureSecret, elems)
 }
 
-// start is the secret with which a chain begins.
-func (k *Key) start(leaf uint32, chain int) gadget.Digest {
-	return Step(k.secret, label(gadget.SignatureSecret, leaf, chain))
-}
-
 // Public is the key that verifiers know: the root of the tree.
 func (k *Key) Public() gadget.Digest { return k.public }
 
@@ -127,14 +122,29 @@ func (k *Key) Sign(leaf uint32, message gadget.Digest) (*Signature, error) {
 	}
 	salt, steps := k.encode(leaf, message)
 	s := &Signature{Leaf: leaf, Salt: salt, Path: k.path(int(leaf - k.base))}
-	for c := range s.Values {
-		value := k.start(leaf, c)
-		for p := range Steps - steps[c] {
-			value = Step(value, Label(leaf, c*(Steps+1)+int(p)))
-		}
-		s.Values[c] = value
+	for first := 0; first < Chains; first += poseidon2.Lanes {
+		k.reveal(s, &steps, first, min(poseidon2.Lanes, Chains-first))
 	}
 	return s, nil
+}
+
+// reveal computes the signature's values of n chains, beginning with chain first, in parallel lanes.
+func (k *Key) reveal(s *Signature, steps *[Chains]uint8, first, n int) {
+	var values, labels lanes
+	for j := range n {
+		values.setDigest(0, j, k.secret)
+		labels.setDigest(gadget.DigestLen, j, label(gadget.SignatureSecret, s.Leaf, first+j))
+	}
+	for p := range Steps + 1 {
+		values.step(&labels) // The first step derives the start of each chain.
+		for j := range n {
+			c := first + j
+			if p == Steps-int(steps[c]) {
+				s.Values[c] = values.digest(j)
+			}
+			labels.setDigest(gadget.DigestLen, j, Label(s.Leaf, c*(Steps+1)+p))
+		}
+	}
 }
 
 // encode looks for a salt with which message has an encoding: one after another from one
@@ -154,6 +164,9 @@ func (k *Key) encode(leaf uint32, message gadget.Digest) (Salt, [Chains]uint8) {
 		out.permute()
 		f.AddVec(out[:half], out[:half], tries[:half])
 		for j := range last {
+			if !out.encodable(j) {
+				continue
+			}
 			if steps, ok := Encode(out.digest(j)); ok {
 				salt[SaltLen-1] = last[j]
 				return salt, steps

@@ -35,6 +35,24 @@ func (l *lanes) digest(j int) (d gadget.Digest) {
 	return d
 }
 
+// setDigest writes d to state j, beginning at element at.
+func (l *lanes) setDigest(at, j int, d gadget.Digest) {
+	for i, v := range d {
+		l[(at+i)*poseidon2.Lanes+j] = v
+	}
+}
+
+// encodable reports whether Encode accepts the digest of state j. A signer tests thousands of
+// digests, so this function avoids copies and unpredictable branches.
+func (l *lanes) encodable(j int) bool {
+	total := 0
+	for w := range Words {
+		v := gadget.Field.Uint(l[w*poseidon2.Lanes+j])
+		total += digitSum(v) + int(v>>wordBits)*(Revealed+1)
+	}
+	return total == Revealed
+}
+
 func (l *lanes) permute() { perm16.PermuteLanes(l[:]) }
 
 // step is Step of every state's digest under its label.

@@ -1,6 +1,8 @@
 package bench
 
 import (
+	"sync"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2"
@@ -27,8 +29,8 @@ import (
 type Permutation struct {
 	perm      *poseidon2.Perm
 	registers int
-	values    *air.Program // its constraint k is the value of column W + k
-	internal  []field.Elem // the partial rounds' constants
+	values    func() *air.Program // its constraint k is the value of column W + k; compiled on first use
+	internal  []field.Elem        // the partial rounds' constants
 }
 
 // NewPermutation lays out the instance of that field and width.
@@ -44,10 +46,12 @@ func NewPermutation(f *field.Field, width int) *Permutation {
 	for r := range p.perm.PartialRounds() {
 		p.internal = append(p.internal, p.perm.InternalConstant(r))
 	}
-	b := air.NewBuilder(f, "poseidon2 values", width, 0)
-	p.walk(b, mainColumns(b, 0, width), valueColumns{b})
-	t := b.Table()
-	p.values = air.Compile(f, &t, true, nil)
+	p.values = sync.OnceValue(func() *air.Program {
+		b := air.NewBuilder(f, "poseidon2 values", width, 0)
+		p.walk(b, mainColumns(b, 0, width), valueColumns{b})
+		t := b.Table()
+		return air.Compile(f, &t, true, nil)
+	})
 	return p
 }
 

@@ -137,7 +137,7 @@ const programBlock = 128
 func (f *filler) programRows(m matrix.Matrix, at int) {
 	w := f.p.perm.Width()
 	if f.run == nil {
-		f.run, f.input = f.p.values.NewMachine(nil, programBlock), matrix.New(w, programBlock)
+		f.run, f.input = f.p.values().NewMachine(nil, programBlock), matrix.New(w, programBlock)
 	}
 	in := make([][]field.Elem, w)
 	for from := 0; from < m.Height(); from += programBlock {

@@ -3,6 +3,7 @@ package circuittest_test
 import (
 	"fmt"
 	"maps"
+	"sync"
 	"testing"
 
 	"rpp-node/prover/air"
@@ -20,7 +21,7 @@ var negative = map[string]func() []circuittest.Case{}
 // register adds a family's negative cases and its entries for the map redundant. Each family
 // calls it from its own file family_NAME_test.go.
 func register(family string, cases func() []circuittest.Case, redundantConstraints map[string]string) {
-	negative[family] = cases
+	negative[family] = sync.OnceValue(cases) // Several tests read them, and no test changes them.
 	maps.Copy(redundant, redundantConstraints)
 }
 

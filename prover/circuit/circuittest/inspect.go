@@ -1,6 +1,8 @@
 package circuittest
 
 import (
+	"slices"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -43,8 +45,8 @@ func Inspect(c *air.Circuit, traces []matrix.Matrix, publics [][]field.Elem) *Fi
 		var message []byte
 		eachBlock(c.Field, t, traces[i], publics[i], func(e *evaluator, from, n int) {
 			for k, values := range e.broken {
-				for r, v := range values[:n] {
-					if _, known := x.Broken[Place{i, k}]; v != 0 && !known {
+				if r := slices.IndexFunc(values[:n], func(v field.Elem) bool { return v != 0 }); r >= 0 {
+					if _, known := x.Broken[Place{i, k}]; !known {
 						x.Broken[Place{i, k}] = from + r
 					}
 				}

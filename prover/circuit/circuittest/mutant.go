@@ -1,7 +1,9 @@
 package circuittest
 
 import (
+	"bytes"
 	"fmt"
+	"strconv"
 
 	"github.com/zeebo/blake3"
 
@@ -47,7 +49,7 @@ func (m Mutant) Describe(c *air.Circuit) string {
 // family, and families that share a table, give the same thing the same key.
 func (m Mutant) Key(c *air.Circuit) string {
 	t := &c.Tables[m.Table]
-	h := blake3.New()
+	h := &bytes.Buffer{}
 	number := map[air.NodeID]int32{}
 	var write func(id air.NodeID) int32
 	write = func(id air.NodeID) int32 {
@@ -61,7 +63,7 @@ func (m Mutant) Key(c *air.Circuit) string {
 		case air.OpNeg:
 			n.A = write(air.NodeID(n.A))
 		}
-		fmt.Fprintln(h, n)
+		h.Write(appendNode(h.AvailableBuffer(), n))
 		number[id] = int32(len(number))
 		return number[id]
 	}
@@ -77,7 +79,17 @@ func (m Mutant) Key(c *air.Circuit) string {
 	} else {
 		fmt.Fprintln(h, write(t.Constraints[m.Number]))
 	}
-	return fmt.Sprintf("%s %x", t.Name, h.Sum(nil)[:8])
+	digest := blake3.Sum256(h.Bytes())
+	return fmt.Sprintf("%s %x", t.Name, digest[:8])
+}
+
+// appendNode appends the line that fmt.Println prints for a node, without the cost of reflection.
+func appendNode(b []byte, n air.Node) []byte {
+	b = append(b, '{')
+	for _, v := range [...]int64{int64(n.Op), int64(n.A), int64(n.B), int64(n.Value)} {
+		b = append(strconv.AppendInt(b, v, 10), ' ')
+	}
+	return append(b[:len(b)-1], '}', '\n')
 }
 
 // Kills lists the mutants that accept what the circuit refuses: those that lack the one
