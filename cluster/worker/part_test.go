@@ -264,7 +264,7 @@ func TestAlone(t *testing.T) {
 		c.grant(alone)
 		c.quiet(t)
 		c.grant(grant(4))
-		if got := c.report(t, fence(4), declinedOut); !strings.Contains(got.Reason, "alone") {
+		if got := c.report(t, fence(4), declinedOut); !strings.Contains(got.Reason, "exclusive use") {
 			t.Errorf("reason %q", got.Reason)
 		}
 		time.Sleep(2 * time.Second)
