@@ -28,12 +28,26 @@ func compressedKB(t *testing.T) int {
 	return out.Len()/1000 + 1
 }
 
-// TestConsoleGate runs web/gate, and judges its figures: times at full size only, where nothing else is to run.
+// cost is a measurement, together with a reference from the same run.
+type cost struct{ measured, reference float64 }
+
+func (c cost) ratio() float64 { return c.measured / c.reference }
+
+const (
+	// leaderLimitMS follows from the election timeout and from the interval of the page's updates.
+	leaderLimitMS = 3000
+	sizeLimitKB   = 150
+	// The limits of the ratios. web/gate/budgets.mts describes the references.
+	paintLimit, updateLimit, idleLimit = 3.0, 0.4, 1.25
+)
+
+// TestConsoleGate runs web/gate and checks its figures. It checks times only at full size, because
+// a smaller run has too few samples.
 func TestConsoleGate(t *testing.T) {
 	testenv.Gate(t, "gate-console")
 	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), "chromium"))
 	if err != nil {
-		t.Fatalf("%v: install it, or name it in CHROMIUM", err)
+		testenv.SkipMissing(t, "chromium is not installed, and CHROMIUM names no browser")
 	}
 	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{"Job/List": Answer(crowdList)}}
 	WithHistory(crowdHistory)(&door)
@@ -50,14 +64,18 @@ func TestConsoleGate(t *testing.T) {
 	before, figures, _ := strings.Cut(string(said), "\nfigures ")
 	t.Log(before)
 	var views, faults, leader int
-	var paint, update, idle float64
-	if _, err := fmt.Sscan(figures, &views, &faults, &leader, &paint, &update, &idle); err != nil {
+	var paint, update, idle cost
+	if _, err := fmt.Sscan(figures, &views, &faults, &leader, &paint.measured, &paint.reference, &update.measured, &update.reference, &idle.measured, &idle.reference); err != nil {
 		t.Fatal(err)
 	}
 	size := compressedKB(t)
-	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f\n", views, faults, leader, size, paint, update, idle)
-	inTime := leader <= 3000 && paint < 300 && update <= 8 && idle < 1
-	if views != 6 || faults > 0 || size >= 150 || cmp.Or(os.Getenv("SCALE"), "1") == "1" && !inTime {
-		t.Error("want 6 views, no fault, and at most 3000 ms, 150 KB, 300 ms, 8 ms, 1 %")
+	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f first_paint_ratio=%.2f update_ratio=%.2f idle_ratio=%.2f\n",
+		views, faults, leader, size, paint.measured, update.measured, idle.measured, paint.ratio(), update.ratio(), idle.ratio())
+	if views != 6 || faults > 0 || size >= sizeLimitKB {
+		t.Errorf("want 6 views, no fault, and less than %d KB", sizeLimitKB)
+	}
+	inTime := leader <= leaderLimitMS && paint.ratio() <= paintLimit && update.ratio() <= updateLimit && idle.ratio() <= idleLimit
+	if testenv.FullSize(t) && !inTime {
+		t.Errorf("want at most leader_ms=%d first_paint_ratio=%v update_ratio=%v idle_ratio=%v", leaderLimitMS, paintLimit, updateLimit, idleLimit)
 	}
 }

@@ -1,8 +1,10 @@
-// Package local runs a whole cluster in one process: voters and workers, each a node with
-// a data directory, certificates, ports and stores of its own, on loopback. Nothing about
-// the nodes is special: they found, join and speak as nodes on separate machines do, so
-// there is no second, insecure path. 'rpp-node dev', the demo and tests use it.
+// Package local runs a whole cluster of voters and workers in one process, on the loopback
+// interface. 'rpp-node dev', the demo and tests use it.
 //
-// A Cluster owns its nodes and their goroutines; Close ends them. Kill ends one node
-// without a farewell, and Restart starts it again from its directory.
+// Each node has its own data directory, certificates, ports and stores. The nodes create the
+// cluster, join it and communicate exactly as nodes on separate machines do, so there is no
+// second, insecure code path.
+//
+// A Cluster owns its nodes and their goroutines, and Close stops them all. Kill stops one node
+// without notifying the other nodes. Restart starts a node again from its data directory.
 package local

@@ -338,9 +338,9 @@ func deviceCPU(t *testing.T, workers []int) (total time.Duration) {
 	return total
 }
 
-// TestThroughputGate judges what a cluster of three voters and two one-core workers adds to a
-// job: the voters' processor time, and the latency when it has nothing else to do. It prints as
-// well how long two local provers take for the same jobs, on the same cores in the same run.
+// TestThroughputGate checks what a cluster of three voters and two one-core workers adds to a job:
+// the voters' CPU time, and the latency of an idle cluster. Both limits are relative to the cost
+// of a proof in the same run. It also prints how long two local provers need for the same jobs.
 func TestThroughputGate(t *testing.T) {
 	testenv.Gate(t, "gate-throughput")
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
@@ -393,24 +393,25 @@ func TestThroughputGate(t *testing.T) {
 		inCluster = append(inCluster, time.Since(began)-(p+vt))
 	}
 	added, check := median(inCluster), median(verify)
-	bound := 15*time.Millisecond + 2*check
+	bound, cpuBound := time.Duration(overheadShare*float64(median(alone))), overheadShare*perJob(devices, n)
 	fmt.Printf("throughput jobs=%d ratio=%.3f local_ms=%d cluster_ms=%d voters_cpu_ms_per_job=%.2f devices_cpu_ms_per_job=%.2f verify_p50_ms=%.2f added_p50_ms=%.2f added_bound_ms=%.2f local_p50_ms=%.1f family=%s voters_cpu_bound_ms=%.0f resting_cpu_ms_per_s=%.1f\n",
 		n, float64(local)/float64(cluster), local.Milliseconds(), cluster.Milliseconds(), job, perJob(devices, n),
 		check.Seconds()*1000, added.Seconds()*1000, bound.Seconds()*1000, median(alone).Seconds()*1000,
-		gateFamily(), jobCPU[gateFamily()], resting*1000)
+		gateFamily(), cpuBound, resting*1000)
 	if !testenv.FullSize(t) {
 		return // too few jobs to judge speed by
 	}
-	if most := jobCPU[gateFamily()]; most > 0 && job > most {
-		t.Errorf("voters spend %.1f ms of processor time on a job, want at most %.0f", job, most)
+	if job > cpuBound {
+		t.Errorf("the voters use %.1f ms of CPU time for a job, want at most %.1f", job, cpuBound)
 	}
 	if added > bound {
 		t.Errorf("an idle cluster adds %v, want at most %v", added, bound)
 	}
 }
 
-// jobCPU is what voters may spend on a job of a family, in ms of processor time.
-var jobCPU = map[string]float64{"pruning": 18, "consensus": 40}
+// overheadShare limits the voters' CPU time for a job, as a share of the devices' CPU time. It
+// also limits the added latency, as a share of the time of a local proof and its verification.
+const overheadShare = 0.25
 
 // rest returns how much of a core this process takes while the cluster has no jobs: members
 // hear of each other all the time. That is part of the voters' time for a job.

@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/help"
+	"rpp-node/prover/testenv"
 )
 
 func TestCandidates(t *testing.T) {
@@ -65,16 +66,17 @@ func TestCompletionScripts(t *testing.T) {
 		"fish": `source (rpp-node completion fish | psub); complete -C 'rpp-node cluster token cr'`,
 		"zsh":  `autoload -U compinit; compinit -D -d ` + dir + `/dump; source <(rpp-node completion zsh); words=(rpp-node cluster token cr); CURRENT=4; _describe() { print -l -- $found }; _rpp-node`,
 	} {
-		if _, err := exec.LookPath(shell); err != nil {
-			t.Logf("%s is not here", shell)
-			continue
-		}
-		cmd := exec.Command(shell, "-c", ask)
-		cmd.Dir = dir
-		cmd.Env = append(cmd.Environ(), "PATH="+filepath.Dir(program)+":/usr/bin:/bin", "HOME="+dir)
-		out, err := cmd.CombinedOutput()
-		if err != nil || !slices.Contains(strings.FieldsFunc(string(out), func(r rune) bool { return strings.ContainsRune("\t\n :", r) }), "create") {
-			t.Errorf("%s: %v\n%s", shell, err, out)
-		}
+		t.Run(shell, func(t *testing.T) {
+			if _, err := exec.LookPath(shell); err != nil {
+				testenv.SkipMissing(t, "%s is not installed", shell)
+			}
+			cmd := exec.Command(shell, "-c", ask)
+			cmd.Dir = dir
+			cmd.Env = append(cmd.Environ(), "PATH="+filepath.Dir(program)+":/usr/bin:/bin", "HOME="+dir)
+			out, err := cmd.CombinedOutput()
+			if err != nil || !slices.Contains(strings.FieldsFunc(string(out), func(r rune) bool { return strings.ContainsRune("\t\n :", r) }), "create") {
+				t.Errorf("%s: %v\n%s", shell, err, out)
+			}
+		})
 	}
 }

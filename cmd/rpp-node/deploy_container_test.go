@@ -7,13 +7,17 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/prover/testenv"
 )
 
 // The entry point of the image founds a cluster once, joins with a pool token, brings a removed
 // worker back, and passes signals on.
 func TestContainerEntryPoint(t *testing.T) {
 	t.Parallel()
-	if testing.Short() || runtime.GOOS != "linux" {
+	if runtime.GOOS != "linux" {
+		testenv.SkipMissing(t, "needs Linux")
+	}
+	if testing.Short() {
 		t.Skip("starts a cluster with a worker")
 	}
 	entry, err := filepath.Abs(filepath.Join(deployDir, "container", "rpp-container"))

@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/prover/testenv"
 )
 
 // deployed returns a value of a YAML file below deploy as text, or "" if no document has it. In
@@ -83,7 +84,7 @@ func TestManifestsSurviveOperation(t *testing.T) {
 // The adapter's query asks for at most one worker for each waiting job.
 func TestAutoscalingQuery(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is not installed")
+		testenv.SkipMissing(t, "promtool is not installed")
 	}
 	query := deployed(t, "kubernetes/monitoring/adapter-rules.yml", "externalRules.0.metricsQuery")
 	target := deployed(t, "kubernetes/autoscaling.yaml", "spec.metrics.0.external.target.averageValue")

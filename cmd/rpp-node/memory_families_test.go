@@ -22,6 +22,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/testenv"
 )
 
 // jobsWithinTheLimit are proved one after the other by a device that may take exactly what is
@@ -48,7 +49,7 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 		variants := slices.Concat(f.Variants, f.Former)
 		for i := range variants {
 			v := &variants[i]
-			if v.Name == "segment-512" && os.Getenv("SCALE") != "1" {
+			if v.Name == "segment-512" && !testenv.FullSize(t) {
 				continue // it has the shapes of block-512
 			}
 			witness, err := f.SampleOf(circuit.SampleOptions{Variant: v.Name, Size: v.Capacity, Seed: 1})

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/bench"
+	"rpp-node/prover/testenv"
 )
 
 // TestMemoryGate runs benchmarks, from the consensus-sized one up, as processes of their
@@ -18,10 +19,8 @@ import (
 // limit below the prediction is refused before work starts; at the prediction the proof is
 // made within it. Families do the same with the memory that a cluster admits a job with.
 func TestMemoryGate(t *testing.T) {
-	if os.Getenv("GATE") == "" {
-		t.Skip("a gate: make gate-memory")
-	}
-	small := os.Getenv("SCALE") != "1"
+	testenv.Gate(t, "gate-memory")
+	small := !testenv.FullSize(t)
 	bin := filepath.Join(t.TempDir(), "rpp-node")
 	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

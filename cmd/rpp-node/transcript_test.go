@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
+	"rpp-node/prover/testenv"
 )
 
 var updateTranscripts = flag.Bool("update-transcripts", false, "rewrite the output shown in docs/tutorial.md and docs/witnesses.md")
@@ -35,7 +36,7 @@ func TestWitnessGuide(t *testing.T) {
 	t.Run("python", func(t *testing.T) {
 		python, err := exec.LookPath("python3")
 		if err != nil {
-			t.Skip("python3 is not installed")
+			testenv.SkipMissing(t, "python3 is not installed")
 		}
 		out, err := exec.CommandContext(t.Context(), python, "-I", "-c", fencedBlock(t, page, "python")).CombinedOutput()
 		if err != nil || string(out) != witness {

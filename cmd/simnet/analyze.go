@@ -31,7 +31,7 @@ func (c *analyzeCmd) Help() string {
 		"  simnet analyze --strict --max-consensus-verify-p95 10 summary.json"
 }
 
-// defaultLimits are those of the acceptance criteria.
+// defaultLimits are the limits that docs/simnet.md lists under "Judging a run".
 var defaultLimits = summary.Limits{
 	ProveP95MS: 5500, VerifyP95MS: 3200, ProofP95Bytes: 512 << 10, PropagationP95: 500, ResumeLatencyMS: 5000, CPUPercent: 320, MemoryMiB: 3500,
 }

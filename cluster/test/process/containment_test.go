@@ -8,30 +8,36 @@ import (
 	"time"
 )
 
-// containedWithin is how soon after an operator has typed 'incident contain' a family releases
-// nothing more.
-const containedWithin = time.Second
+// containedWithin limits the time from typing 'incident contain' until the family is frozen. The
+// unit is the duration of an ordinary command under the same load.
+const containedWithin = 4
 
-// contain freezes a family while clients submit, and says how long that took. The bound is the
-// cluster's, not that of a machine which is busy with something else: the best of three times
-// counts.
-func (o *operator) contain() (best time.Duration, err error) {
-	for try := 1; try <= 3; try++ {
-		took, err := o.containOnce(fmt.Sprint("drill-", try))
-		if err != nil {
-			return 0, err
-		}
-		if best == 0 || took < best {
-			best = took
-		}
-		if best <= containedWithin {
-			return best, nil
-		}
-	}
-	return best, fmt.Errorf("want %v at most", containedWithin)
+// containment is the result of one try.
+type containment struct {
+	took     time.Duration // until the family was frozen
+	ordinary time.Duration // of a command that lists one job
 }
 
-func (o *operator) containOnce(id string) (took time.Duration, err error) {
+func (c containment) String() string {
+	return fmt.Sprintf("%v/%v", c.took, c.ordinary.Round(time.Millisecond))
+}
+
+// contain freezes a family while clients submit. One stall of the machine must not fail the gate,
+// so it tries up to three times. It returns all tries.
+func (o *operator) contain() (tries []containment, err error) {
+	for try := 1; try <= 3; try++ {
+		c, err := o.containOnce(fmt.Sprint("drill-", try))
+		if err != nil {
+			return tries, err
+		}
+		if tries = append(tries, c); c.took <= containedWithin*c.ordinary {
+			return tries, nil
+		}
+	}
+	return tries, fmt.Errorf("want at most %d times the duration of an ordinary command", containedWithin)
+}
+
+func (o *operator) containOnce(id string) (c containment, err error) {
 	began := time.Now().UnixMilli()
 	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json && "+
 		"rpp-node validator proofs submit --family pruning --witness drill.json --as me", began)
@@ -41,8 +47,13 @@ func (o *operator) containOnce(id string) (took time.Duration, err error) {
 		over <- o.does("i=0; until "+submit+"; do sleep 0.1; done; while "+submit+"; do :; done", nil)
 	}()
 	if _, err := o.released(began, false); err != nil {
-		return 0, err
+		return c, err
 	}
+	asked := time.Now()
+	if err := o.does("rpp-node validator proofs list --family pruning --limit 1 --json --as me", nil); err != nil {
+		return c, err
+	}
+	c.ordinary = time.Since(asked)
 	var contained struct {
 		Incident struct {
 			AtMS int64 `json:"at_ms"`
@@ -50,25 +61,26 @@ func (o *operator) containOnce(id string) (took time.Duration, err error) {
 	}
 	since, typed := time.UnixMilli(began).UTC().Format(time.RFC3339), time.Now().UnixMilli()
 	if err := o.does("rpp-node incident contain --family pruning --since "+since+" --id "+id+" --json --data /var/lib/rpp", &contained); err != nil {
-		return 0, err
+		return c, err
 	}
 	if err := <-over; err != nil {
-		return 0, err
+		return c, err
 	}
 	lifted := time.Now().UnixMilli()
 	if err := o.does("rpp-node incident lift "+id+" --data /var/lib/rpp", nil); err != nil {
-		return 0, err
+		return c, err
 	}
 	all, err := o.released(began, true) // what waited goes on
 	if err != nil {
-		return 0, err
+		return c, err
 	}
 	for _, at := range all {
 		if at > contained.Incident.AtMS && at < lifted {
-			return 0, fmt.Errorf("a proof was released %d ms after its family was frozen", at-contained.Incident.AtMS)
+			return c, fmt.Errorf("a proof was released %d ms after its family was frozen", at-contained.Incident.AtMS)
 		}
 	}
-	return time.Duration(contained.Incident.AtMS-typed) * time.Millisecond, nil
+	c.took = time.Duration(contained.Incident.AtMS-typed) * time.Millisecond
+	return c, nil
 }
 
 // released waits until a pruning job that was accepted from then on is released, or all of them,

@@ -1,11 +1,13 @@
-// Package process tests clusters of real processes: the program that users run, three
-// voters and four workers, each on a host of its own behind a switch that delays, loses and
-// withholds (netlab), with a data directory on a disk of its own, making real proofs. It
-// kills and stops processes, cuts networks, fills disks, flips bits, and slows machines
-// down, while clients submit; then it heals everything and asks whether every promise was
-// kept. docs/testing.md says what runs when. The package has tests only.
+// Package process tests clusters of real rpp-node processes under faults. It contains only tests.
+// docs/testing.md lists the scenarios, and says when each of them runs.
 //
-// The tests need root, Linux, network namespaces and TAP devices, and are skipped without.
-// They run in a process tree and a set of mounts of their own (sandbox_test.go), so that
-// nothing is left behind however they end.
+// A cluster has three voters and four workers, which make real proofs. Each node has its own disk
+// and its own network namespace. A switch in user space (package netlab) connects the nodes, and
+// can delay, drop or block frames. While clients submit jobs, the tests kill and pause processes,
+// partition the network, fill disks, flip bits and throttle CPUs. They then remove all faults and
+// check that the cluster has kept its guarantees.
+//
+// The tests need root, Linux, network namespaces and TAP devices. Without these, they are reported
+// as skipped. They run in their own PID and mount namespaces (sandbox_test.go), so they leave no
+// processes or mounts behind, even if they are killed.
 package process

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/test/process/netlab"
+	"rpp-node/prover/testenv"
 )
 
 // machine is where an operator types: a host with folders of its own at /var/lib and /root.
@@ -69,7 +70,7 @@ func (m *machine) shell(ctx context.Context, line string) *exec.Cmd {
 		m.dir, where, line)
 	own := slices.DeleteFunc(os.Environ(), func(v string) bool { // tests that it runs are no gates, and have a sandbox of their own
 		name, _, _ := strings.Cut(v, "=")
-		return name == "GATE" || name == "SCALE" || name == insideEnv
+		return name == "GATE" || name == "SCALE" || name == testenv.SkipsVariable || name == insideEnv
 	})
 	cmd.Env = append(own,
 		"PATH="+filepath.Join(m.dir, "bin")+":"+os.Getenv("PATH"),

@@ -60,10 +60,10 @@ func TestRunbookGate(t *testing.T) {
 		t.Logf("%s, on %s: %v: %s", s.section, s.machine, time.Since(start).Round(time.Millisecond), s.command)
 	}
 	closeOne()
-	if took, err := o.contain(); err != nil {
-		t.Errorf("'incident contain' under load took %v: %v", took, err)
+	if tries, err := o.contain(); err != nil {
+		t.Errorf("'incident contain' under load, tries %v: %v", tries, err)
 	} else {
-		fmt.Printf("runbook contained_after=%v\n", took)
+		fmt.Printf("runbook contained_after=%v tries=%s\n", tries[len(tries)-1].took, strings.ReplaceAll(strings.Trim(fmt.Sprint(tries), "[]"), " ", ","))
 	}
 	fmt.Printf("runbook commands=%d failed=%d incidents=%d resolved=%d\n", o.commands, o.failed, began, resolved)
 	if began != len(incidents) || resolved != began || o.failed > 0 || o.commands < 20 {

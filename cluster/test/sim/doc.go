@@ -1,20 +1,27 @@
-// Package sim runs a whole cluster in one goroutine, from one seed, bit by bit the same
-// every time. It is layer L0 of the tests (docs/testing.md).
+// Package sim is a deterministic simulator of a whole cluster. It runs in one goroutine, and the
+// same seed always gives exactly the same run. It is the lowest of the three layers of cluster
+// tests (docs/testing.md).
 //
-// What decides is the product's own: the leader (cluster/internal/leaderstate, with scheduler), the
-// workers (cluster/internal/workerstate), the messages between them, submits and receipts
-// (cluster/release), and cluster/fsm. What surrounds it is a model: a log that is replicated as
-// Raft does it, a network that delays, drops, doubles and cuts, disks that lose what was not
-// synced or that hang, clocks that disagree and jump, processes that stop and die, workers that are
-// replaced, devices that are slow, wrong or crash, clients that try again.
+// All decisions are made by the product's own code: the leader (cluster/internal/leaderstate and
+// scheduler), the workers (cluster/internal/workerstate), the messages between them, submissions
+// and receipts (cluster/release), and the replicated state (cluster/fsm). The rest is a model:
 //
-// A run has two phases. In the first, faults are injected, in a mix that the seed draws;
-// never more copies are destroyed than the design tolerates. In the second a core is
-// healed, and every accepted job must come to its end. An oracle watches all the time.
+//   - a log that is replicated in the manner of Raft;
+//   - a network that delays, drops and duplicates messages, and has partitions;
+//   - disks that hang, or lose data that was not synced;
+//   - clocks that disagree and jump;
+//   - processes that pause or die, and workers that are replaced;
+//   - devices that are slow, return wrong results or crash;
+//   - clients that retry.
 //
-// Tests call it (and nothing else): Run for a seed. Pieces that are injected can be wrapped
-// (Seams), which is how bugs are planted that the oracle must catch.
+// A run has two phases. The first phase injects a mix of faults that the seed selects. It never
+// destroys more replicas than the design tolerates. The second phase repairs enough nodes for the
+// cluster to work, and every accepted job must then end. An oracle checks the cluster's behaviour
+// in both phases.
 //
-// What always holds: no goroutine, no clock, no order of a map, no randomness but the
-// seed's. Times are durations since the start of the run.
+// Only tests use the package. They call Run with a seed. Seams lets a test wrap a component, to
+// plant a bug that the oracle must detect.
+//
+// The package starts no goroutines, reads no clock, does not depend on the iteration order of
+// maps, and takes all randomness from the seed. A time is the duration since the start of the run.
 package sim

@@ -1,25 +1,69 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { desk, go, open, shot } from "./browser.mjs";
+import type { Page } from "playwright-core";
+import { browser, desk, drawn, go, open, shot } from "./browser.mjs";
 import { ticks } from "./cluster.mjs";
 
-const full = (process.env.SCALE ?? "1") === "1";
+// Every cost is measured together with a reference in the same run. The gate limits their ratio.
 
-/** The median first paint of new tabs; and script, style and layout of a mean update, in the view where that is most. */
-export async function underLoad(address: string) {
-  const paints: number[] = [], updates: Record<string, number> = {};
-  for (let i = 0; i < (full ? 5 : 1); i++) {
-    const page = await open(address);
-    const paint = await page.waitForFunction(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime);
-    paints.push((await paint.jsonValue())!);
-    await page.close();
-  }
-  const page = await open(address), tools = await page.context().newCDPSession(page);
-  let count = 0;
-  tools.on("Network.eventSourceMessageReceived", () => count++);
-  await tools.send("Network.enable");
+const full = (process.env.SCALE ?? "1") === "1";
+const median = (list: number[]) => [...list].sort((a, b) => a - b)[list.length >> 1]!;
+
+/** Opens the reference page: a plain table of 1,000 cells, which the script `fill` replaces. */
+async function openReference(): Promise<Page> {
+  const page = await browser.newPage({ viewport: desk });
+  page.setDefaultTimeout(60e3);
+  const html = `<!doctype html><table></table><script>
+    let n = 0;
+    const cells = () => Array.from({ length: 10 }, () => "<td>" + n++).join("");
+    const fill = () => { document.querySelector("table").innerHTML = Array.from({ length: 100 }, () => "<tr>" + cells()).join(""); };
+    fill();
+  </script>`;
+  await page.goto(`data:text/html,${encodeURIComponent(html)}`);
+  return page;
+}
+
+/** Returns the time to the first paint of a new page in milliseconds, and closes the page. */
+async function firstPaint(page: Page) {
+  const paint = await page.waitForFunction(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime);
+  const ms = (await paint.jsonValue())!;
+  await page.close();
+  return ms;
+}
+
+/** Starts measuring a page. `spent` returns its CPU time for script, style and layout in milliseconds. */
+async function meter(page: Page) {
+  const tools = await page.context().newCDPSession(page);
   await tools.send("Performance.enable", { timeDomain: "threadTicks" });
   const spent = async () => (await tools.send("Performance.getMetrics")).metrics
     .filter((m) => /^(Script|Layout|RecalcStyle)Duration$/.test(m.name)).reduce((sum, m) => sum + 1e3 * m.value, 0);
+  return { tools, spent };
+}
+
+/** Returns the mean CPU time for replacing the table of the reference page. */
+async function referenceUpdate() {
+  const page = await openReference(), { spent } = await meter(page), count = 10;
+  await drawn(page);
+  const before = await spent();
+  for (let i = 0; i < count; i++) {
+    await page.evaluate("fill()");
+    await drawn(page);
+  }
+  const ms = ((await spent()) - before) / count;
+  await page.close();
+  return ms;
+}
+
+/** Returns the median first paint of new tabs, and the mean CPU time of an update in the most expensive view. */
+export async function underLoad(address: string) {
+  const paints: number[] = [], referencePaints: number[] = [], updates: Record<string, number> = {};
+  for (let i = 0; i < (full ? 5 : 1); i++) {
+    paints.push(await firstPaint(await open(address)));
+    referencePaints.push(await firstPaint(await openReference()));
+  }
+  const page = await open(address), { tools, spent } = await meter(page);
+  let count = 0;
+  tools.on("Network.eventSourceMessageReceived", () => count++);
+  await tools.send("Network.enable");
   for (const view of ["Now", "Cluster", "Jobs", "Capacity"]) {
     await page.setViewportSize(desk);
     await go(page, view);
@@ -30,24 +74,21 @@ export async function underLoad(address: string) {
     await shot(page, `load-${view.toLowerCase()}`);
   }
   await page.close();
-  console.log("ms of an update:", updates, "of first paints:", paints);
-  return { paint: paints.sort((a, b) => a - b)[paints.length >> 1]!, update: Math.max(...Object.values(updates)) };
+  console.log("ms of an update:", updates, "of first paints:", paints, "of the reference's first paints:", referencePaints);
+  return [median(paints), median(referencePaints), Math.max(...Object.values(updates)), await referenceUpdate()];
 }
 
-/** Per cent of a core that all nodes use more while a page is open. */
-export async function idleCost(address: string) {
-  const seconds = full ? 15 : 3, rounds = full ? 2 : 1;
+/** Returns the CPU use of all idle nodes in per cent of a core: with an open page, and without. */
+export async function idleUse(address: string) {
+  const seconds = full ? 15 : 1.5;
   const used = async () => {
     const before = ticks();
     await sleep(1e3 * seconds);
-    return (ticks() - before) / seconds / rounds;
+    return (ticks() - before) / seconds / 2;
   };
-  let more = 0;
-  for (let i = 0; i < rounds; i++) {
-    more -= await used();
-    const page = await open(address);
-    more += await used();
-    await page.close();
-  }
-  return more;
+  // The page is open in the middle, so a steady drift affects both figures equally.
+  const first = await used(), page = await open(address);
+  const withPage = (await used()) + (await used());
+  await page.close();
+  return [withPage, first + (await used())];
 }

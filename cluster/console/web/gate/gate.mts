@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, shot } from "./browser.mjs";
-import { idleCost, underLoad } from "./budgets.mjs";
+import { idleUse, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
 
 const markup = `<img src=x onerror="document.title='owned'">`;
@@ -38,7 +38,7 @@ async function download(page: Page, button: string): Promise<string> {
   return join(folder, file.suggestedFilename());
 }
 
-const { paint, update } = await underLoad(process.env.SIMULATED!);
+const costs = await underLoad(process.env.SIMULATED!);
 await found();
 operator("validator", "proofs", "preload", "--wait");
 
@@ -53,7 +53,7 @@ for (const end = Date.now() + 120e3; ; await sleep(500)) {
   }
 }
 const foreign = /"id": "(\w{64})"/.exec(submit(2))![1]!;
-const idle = await idleCost(pageOf("voter-2"));
+const idle = await idleUse(pageOf("voter-2"));
 const acme = await consoleOf("--as", "acme");
 const own = await drop(acme, witness("consensus", 1), markup);
 await figure(acme).getByText("released").waitFor();
@@ -189,5 +189,5 @@ await shot(op, "no-quorum-now");
 
 await browser.close();
 console.log(faults.join("\n"));
-console.log(`figures ${seen.size} ${faults.length} ${failover} ${paint} ${update} ${idle}`);
+console.log(`figures ${seen.size} ${faults.length} ${failover} ${[...costs, ...idle].join(" ")}`);
 process.exit();

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/prover/testenv"
 )
 
 var sampleCell = benchCell{Circuit: "poseidon2", LogRows: 15, Tree: "keccak", Threads: 2, Field: "koalabear", DFT: upstreamDFTs[0]}
@@ -98,7 +99,7 @@ func TestChildPeak(t *testing.T) {
 		t.Fatalf("the peak is %d bytes after %d were touched", peak, large)
 	}
 	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
-		t.Skipf("no peak can be reset here: %v", err)
+		testenv.SkipMissing(t, "the peak memory cannot be reset: %v", err)
 	}
 	child := func(path string, args ...string) int64 {
 		t.Helper()

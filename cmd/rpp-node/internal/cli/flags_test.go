@@ -4,6 +4,8 @@ import (
 	"os/user"
 	"path/filepath"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 func TestQuoted(t *testing.T) {
@@ -20,7 +22,7 @@ func TestQuoted(t *testing.T) {
 func TestHomeOfOthers(t *testing.T) {
 	me, err := user.Current()
 	if err != nil || me.Username == "" || me.HomeDir == "" {
-		t.Skip("this system does not say who runs the test")
+		testenv.SkipMissing(t, "the current user has no name or no home directory")
 	}
 	for typed, want := range map[string]string{
 		"~" + me.Username: me.HomeDir, "~" + me.Username + "/a/b": filepath.Join(me.HomeDir, "a", "b"), "~nobody-of-that-name/a": "~nobody-of-that-name/a",

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 // Outputs go into what lies at their path: only a file is replaced.
@@ -69,14 +71,15 @@ func TestWriteFile(t *testing.T) {
 		t.Errorf("the reader of the pipe got %q", text)
 	}
 
-	if err := syscall.Mknod(at("null"), syscall.S_IFCHR|0o666, 1<<8|3); err != nil {
-		t.Logf("no device of our own: %v", err)
-	} else {
+	t.Run("device", func(t *testing.T) {
+		if err := syscall.Mknod(at("null"), syscall.S_IFCHR|0o666, 1<<8|3); err != nil {
+			testenv.SkipMissing(t, "cannot create a device file: %v", err)
+		}
 		write("null", "gone")
 		if info, err := os.Stat(at("null")); err != nil || info.Mode()&os.ModeCharDevice == 0 {
 			t.Errorf("the device is %v, %v", info.Mode(), err)
 		}
-	}
+	})
 
 	must(os.Symlink("loop", at("loop")))
 	for name, want := range map[string]error{"far": nil, "loop": syscall.ELOOP, "none/file": os.ErrNotExist} {
