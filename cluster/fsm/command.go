@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // What is wrong with an entry that Decode refuses.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Configuration is what the whole cluster must agree on to decide alike.

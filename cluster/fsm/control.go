@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // ConsentsNeeded is how many approvers must want a dangerous act.

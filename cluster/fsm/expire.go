@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Expire is the leader's tick: it forgets what is over by the command's time. Of finished

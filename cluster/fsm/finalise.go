@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // CommandVersion is the version in force: of the commands that may be proposed, of the

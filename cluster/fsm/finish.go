@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // CancelJob withdraws a tenant's subscription: the one with that key, or all of the

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Incident is what an operator has contained: a family that releases nothing until the

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // JobState is where a job stands. The numbers are those of the API, which knows of more

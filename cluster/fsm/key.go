@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Family is a circuit family: the epoch of its keys, and whether it may be used.

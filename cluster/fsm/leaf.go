@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // maxLeaf is the end of the numbers that leaves of a signing key have.

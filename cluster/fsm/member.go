@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Member is a node, or a person, that has joined.

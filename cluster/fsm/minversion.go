@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // MinCircuitVersion is the version below which the cluster refuses superseded circuits.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // maxRoots bounds the recorded root keys.

@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // A pool is a group of workers that join with a reusable token and that the leader removes

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // QuarantineKind is what is quarantined. Only an operator quarantines a witness: other specs

@@ -6,7 +6,7 @@ import (
 	"sort"
 	"strings"
 
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Cluster is the cluster's name.

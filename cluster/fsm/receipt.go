@@ -4,7 +4,7 @@ import (
 	"crypto/ed25519"
 	"encoding/binary"
 
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // receiptDomain separates what a node signs here from what it signs anywhere else.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // ReleaseJob makes a proof visible. It carries the receipts of a quorum of voters, and the

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // maxAheadMS is how far the state's clock may be ahead of the leader's before it is set back.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // ErrSnapshot is wrapped by every error of ReadSnapshot that is not of the reader.

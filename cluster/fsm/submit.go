@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // SubmitJob asks for a proof. Its witness is stored on a quorum of voters before it is

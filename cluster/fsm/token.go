@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Token lets one node or person join, or the workers of a pool. Only the digest of its secret is known here.

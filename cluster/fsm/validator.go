@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // Validator is a validator of the chain with the roots of its index-based VRF.

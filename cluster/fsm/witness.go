@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm/internal/wire"
+	"rpp-node/cluster/internal/wire"
 )
 
 // QuarantineWitness has no job prove that witness, whoever asks, until it is lifted: live

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"rpp-node/cluster/internal/wire"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/spec"
@@ -14,7 +15,7 @@ import (
 // decode reads a payload. It accepts exactly what encode writes. Large parts of the
 // message alias b.
 func decode(k Kind, b []byte) (Message, error) {
-	r := reader{b: b}
+	r := reader{wire.NewReader(b)}
 	var m Message
 	switch k {
 	case KindLoad, KindSpare:
@@ -30,7 +31,7 @@ func decode(k Kind, b []byte) (Message, error) {
 		if k == KindSeat {
 			t.Role, t.Links = Role(r.u8()), r.u8()
 			role := t.Role &^ Resumes
-			r.bad = r.bad || role != Conducts && (role != Helps || t.Links != 1)
+			r.require(role == Conducts || role == Helps && t.Links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		t.Witness = r.rest(circuit.MaxWitnessBytes)
@@ -58,38 +59,31 @@ func decode(k Kind, b []byte) (Message, error) {
 	case KindFailed:
 		f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}
 		f.Reason = string(r.take(r.count(uint32(r.u16()), MaxReasonBytes)))
-		if f.Outcome < InvalidWitness || f.Outcome > Unavailable && f.Outcome != Orphaned {
-			r.bad = true
-		}
+		r.require(f.Outcome >= InvalidWitness && (f.Outcome <= Unavailable || f.Outcome == Orphaned))
 		m = f
 	case KindMeasured:
 		m = &Measured{Usage: r.usage()}
 	default:
 		return nil, fmt.Errorf("%w: kind %d", ErrFrame, k)
 	}
-	if r.bad || len(r.b) > 0 {
+	if r.End(); r.Err() != nil {
 		return nil, fmt.Errorf("%w: kind %d: malformed or non-canonical encoding", ErrFrame, k)
 	}
 	return m, nil
 }
 
-// reader takes fields off b. After a field that is missing or out of range it is bad and
-// answers zeros.
-type reader struct {
-	b   []byte
-	bad bool
-}
+// reader adds the field types of frames to a wire.Coder. After a field that is missing or out of
+// range, it returns zeros.
+type reader struct{ *wire.Coder }
 
-var zeros [32]byte
+func (r *reader) take(n int) []byte { return r.Take(n, "field") }
 
-func (r *reader) take(n int) []byte {
-	if n > len(r.b) {
-		r.bad, r.b = true, nil
-		return zeros[:min(n, len(zeros))]
+// require fails the frame unless ok is true, and returns ok.
+func (r *reader) require(ok bool) bool {
+	if !ok {
+		r.Fail("field", "out of range")
 	}
-	v := r.b[:n:n]
-	r.b = r.b[n:]
-	return v
+	return ok
 }
 
 func (r *reader) u8() byte    { return r.take(1)[0] }
@@ -98,8 +92,7 @@ func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.take(4)) }
 func (r *reader) u64() uint64 { return binary.LittleEndian.Uint64(r.take(8)) }
 
 func (r *reader) count(v uint32, limit int) int {
-	if uint64(v) > uint64(limit) {
-		r.bad = true
+	if !r.require(uint64(v) <= uint64(limit)) {
 		return 0
 	}
 	return int(v)
@@ -107,11 +100,8 @@ func (r *reader) count(v uint32, limit int) int {
 
 // rest is what remains.
 func (r *reader) rest(limit int) []byte {
-	if len(r.b) > limit {
-		r.bad = true
-		return nil
-	}
-	return r.take(len(r.b))
+	r.require(r.Left() <= limit)
+	return r.take(r.Left())
 }
 
 func (r *reader) heldKey() (k HeldKey) {
@@ -124,8 +114,7 @@ func (r *reader) name() string { return string(r.take(r.count(uint32(r.u8()), Ma
 
 func (r *reader) duration() time.Duration {
 	v := r.u64()
-	if v > math.MaxInt64 {
-		r.bad = true
+	if !r.require(v <= math.MaxInt64) {
 		return 0
 	}
 	return time.Duration(v)

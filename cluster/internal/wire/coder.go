@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/zeebo/blake3"
@@ -161,6 +162,13 @@ func (c *Coder) take(n int, what string) []byte {
 	c.pos += n
 	return v
 }
+
+// Take returns the next n bytes of a reader from memory without copying them. After an error it
+// returns n zeros if n is at most 64, and nil otherwise.
+func (c *Coder) Take(n int, what string) []byte { return slices.Clip(c.take(n, what)) }
+
+// Left returns the number of bytes that a reader from memory has not read yet.
+func (c *Coder) Left() int { return len(c.buf) - c.pos }
 
 // fill makes n bytes available in the buffer of a stream.
 func (c *Coder) fill(n int) error {

@@ -9,4 +9,6 @@
 //
 // A Coder keeps its first error. After an error, reads return zeros and writes do nothing. A
 // Coder is not safe for concurrent use.
+//
+// The worker's device protocol has a format of its own, and uses a Coder only to read its frames.
 package wire
