@@ -36,6 +36,7 @@ import (
 )
 
 //go:generate go run . keys manifest --update ../../docs/keys-manifest.json
+//go:generate go run . man --markdown ../../docs/cli.md
 
 // commands is the table of contents of the command line.
 type commands struct {

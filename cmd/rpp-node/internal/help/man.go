@@ -18,8 +18,9 @@ import (
 
 // ManCmd prints manual pages, made from what the parser knows.
 type ManCmd struct {
-	Command []string `arg:"" optional:"" help:"Command whose page to print; that of the program if none is named."`
-	All     string   `help:"Write the pages of all commands into this directory instead, which is made if need be." placeholder:"DIR" type:"path"`
+	Command  []string `arg:"" optional:"" help:"Command whose page to print; that of the program if none is named."`
+	All      string   `help:"Write the pages of all commands into this directory instead, which is made if need be." placeholder:"DIR" type:"path"`
+	Markdown string   `help:"Write the reference of all commands to this Markdown file instead." placeholder:"FILE" type:"output"`
 }
 
 func (c *ManCmd) Help() string {
@@ -30,6 +31,12 @@ func (c *ManCmd) Help() string {
 
 func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 	at := app.Model.Node
+	if c.Markdown != "" {
+		if len(c.Command) > 0 || c.All != "" {
+			return exit.UsageError(fmt.Errorf("--markdown describes every command, so it cannot be combined with a command or with --all"))
+		}
+		return fileio.Write(c.Markdown, reference(at))
+	}
 	if c.All != "" {
 		if len(c.Command) > 0 {
 			return exit.UsageError(fmt.Errorf("--all writes every page: name no command with it"))

@@ -1,0 +1,202 @@
+package help
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+const referenceIntroduction = `# Command reference
+
+<!-- Generated from the program's help by 'make generate'. Do not edit. -->
+
+This page lists every command with its flags, defaults and examples. Each command prints the same text
+with the flag --help. [Errors](errors.md) explains the exit codes and the error codes.
+`
+
+// sharedFlagCommands is how many commands must have a flag for it to be described only once.
+const sharedFlagCommands = 10
+
+// reference returns one Markdown page that describes every visible command.
+func reference(root *kong.Node) []byte {
+	var b bytes.Buffer
+	b.WriteString(referenceIntroduction)
+	writeIndex(&b, root)
+	b.WriteString("\n## Global flags\n\nEvery command accepts these flags.\n\n")
+	for _, f := range visibleFlags(root) {
+		b.WriteString(flagItem(f))
+	}
+	commands := visibleCommands(root)
+	shared := sharedFlags(commands)
+	b.WriteString("\n## Shared flags\n\nMany commands accept these flags. The section of each command names the shared flags that it accepts.\n\n")
+	for _, name := range slices.Sorted(maps.Keys(shared)) {
+		b.WriteString(shared[name])
+	}
+	for _, c := range commands {
+		writeCommand(&b, c, shared)
+	}
+	return b.Bytes()
+}
+
+// visibleCommands lists the commands below a command, each before its own subcommands.
+func visibleCommands(at *kong.Node) (list []*kong.Node) {
+	for _, c := range visibleChildren(at) {
+		list = append(append(list, c), visibleCommands(c)...)
+	}
+	return list
+}
+
+func visibleChildren(at *kong.Node) []*kong.Node {
+	return slices.DeleteFunc(slices.Clone(at.Children), func(c *kong.Node) bool { return c.Hidden })
+}
+
+func visibleFlags(at *kong.Node) []*kong.Flag {
+	return slices.DeleteFunc(slices.Clone(at.Flags), func(f *kong.Flag) bool { return f.Hidden })
+}
+
+// sharedFlags returns the list items of the flags that many commands have in the same form, by name.
+func sharedFlags(commands []*kong.Node) map[string]string {
+	shared, count := map[string]string{}, map[string]int{}
+	for _, c := range commands {
+		for _, f := range visibleFlags(c) {
+			item := flagItem(f)
+			if count[item]++; count[item] >= max(sharedFlagCommands, count[shared[f.Name]]) {
+				shared[f.Name] = item
+			}
+		}
+	}
+	return shared
+}
+
+// writeIndex lists the top-level commands under the headings of their groups.
+func writeIndex(w io.Writer, root *kong.Node) {
+	title := ""
+	for _, c := range visibleChildren(root) {
+		if c.Group != nil && c.Group.Title != title {
+			title = c.Group.Title
+			fmt.Fprintf(w, "\n**%s**\n\n", title)
+		}
+		fmt.Fprint(w, commandItem(c))
+	}
+}
+
+// commandItem is a list item with a link to the section of a command.
+func commandItem(c *kong.Node) string {
+	return fmt.Sprintf("- [`%s`](#%s): %s\n", c.Name, pageName(c), markdown(c.Help))
+}
+
+func writeCommand(w io.Writer, c *kong.Node, shared map[string]string) {
+	fmt.Fprintf(w, "\n%s %s\n\n%s\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c), markdown(c.Help))
+	if len(c.Aliases) > 0 {
+		fmt.Fprintf(w, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))
+	}
+	if c.Parent.DefaultCmd == c {
+		fmt.Fprintf(w, "\n`%s` without a subcommand runs this command.\n", CommandLine(c.Parent))
+	}
+	if len(c.Children) == 0 {
+		usage := CommandLine(c) + " " + strings.TrimSpace(strings.TrimPrefix(c.Summary(), c.Path()))
+		fmt.Fprintf(w, "\nUsage: `%s`\n", strings.TrimSpace(usage))
+	}
+	var items, names []string
+	for _, child := range visibleChildren(c) {
+		items = append(items, commandItem(child))
+	}
+	for _, p := range c.Positional {
+		items = append(items, valueItem(p.Summary(), p))
+	}
+	for _, f := range visibleFlags(c) {
+		if item := flagItem(f); item == shared[f.Name] {
+			names = append(names, "`--"+f.Name+"`")
+		} else {
+			items = append(items, item)
+		}
+	}
+	if len(names) > 0 {
+		items = append(items, "- [Shared flags](#shared-flags): "+strings.Join(names, ", ")+".\n")
+	}
+	if len(items) > 0 {
+		fmt.Fprintf(w, "\n%s", strings.Join(items, ""))
+	}
+	writeDetail(w, c.Detail)
+}
+
+func flagItem(f *kong.Flag) string {
+	name := "--" + f.Name
+	if f.Short != 0 {
+		name = fmt.Sprintf("-%c, %s", f.Short, name)
+	}
+	switch {
+	case f.IsBool():
+	case f.PlaceHolder != "":
+		name += "=" + f.PlaceHolder
+	default: // The parser would show the default here.
+		name += "=" + strings.ToUpper(f.Name)
+	}
+	return valueItem(name, f.Value)
+}
+
+// valueItem is the list item of a flag or an argument.
+func valueItem(name string, v *kong.Value) string {
+	item := fmt.Sprintf("- `%s`: %s", name, markdown(v.Help))
+	if v.Required && v.Flag != nil {
+		item += " Required."
+	}
+	if values := slices.DeleteFunc(v.EnumSlice(), func(s string) bool { return s == "" }); len(values) > 0 {
+		item += " Values: `" + strings.Join(values, "`, `") + "`."
+	}
+	if v.Default != "" && !strings.Contains(v.Help, "Default:") {
+		item += " Default: `" + v.Default + "`."
+	}
+	if len(v.Tag.Envs) > 0 {
+		item += " Environment: `" + strings.Join(v.Tag.Envs, "`, `") + "`."
+	}
+	return item + "\n"
+}
+
+// writeDetail writes the long help of a command. Indented lines become a block of code.
+func writeDetail(w io.Writer, text string) {
+	var block []string
+	indented := false
+	flush := func() {
+		switch {
+		case len(block) == 0:
+		case indented:
+			fmt.Fprintf(w, "\n```text\n%s\n```\n", strings.Join(block, "\n"))
+		default:
+			fmt.Fprintf(w, "\n%s\n", markdown(strings.Join(block, "\n")))
+		}
+		block = nil
+	}
+	for line := range strings.SplitSeq(text, "\n") {
+		line, indent := strings.CutPrefix(line, "  ")
+		if line == "" || indent != indented {
+			flush()
+		}
+		if indented = indent; line != "" {
+			block = append(block, line)
+		}
+	}
+	flush()
+}
+
+var (
+	quotedCommand   = regexp.MustCompile(`'rpp-node [^']*'`)
+	markdownEscapes = strings.NewReplacer(`\`, `\\`, "*", `\*`, "<", `\<`, "[", `\[`, "`", "\\`", "~", `\~`, "$", `\$`)
+)
+
+// markdown escapes help text, and formats the commands that it quotes as code.
+func markdown(text string) string {
+	var b strings.Builder
+	end := 0
+	for _, at := range quotedCommand.FindAllStringIndex(text, -1) {
+		b.WriteString(markdownEscapes.Replace(text[end:at[0]]) + "`" + text[at[0]+1:at[1]-1] + "`")
+		end = at[1]
+	}
+	return b.String() + markdownEscapes.Replace(text[end:])
+}

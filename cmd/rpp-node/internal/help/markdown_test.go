@@ -1,0 +1,53 @@
+package help
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+)
+
+type copyCmd struct {
+	From   string `arg:"" help:"File to copy, such as <a>*."`
+	Mode   string `enum:"fast,safe" default:"safe" env:"MODE" help:"See 'rpp-node man <command>'."`
+	To     string `short:"o" required:"" placeholder:"FILE" help:"Copy to write."`
+	JSON   bool   `help:"Print what was copied."`
+	Secret bool   `hidden:""`
+}
+
+func (copyCmd) Help() string { return "It keeps the mode.\n\nExample:\n  tool copy a -o b" }
+
+func TestReference(t *testing.T) {
+	type listCmd struct {
+		JSON bool `help:"Print as JSON."`
+	}
+	options := []kong.Option{kong.Name("tool")}
+	for i := range sharedFlagCommands {
+		options = append(options, kong.DynamicCommand(fmt.Sprint("list", i), "List files.", "", &listCmd{}))
+	}
+	parser, err := kong.New(&struct {
+		Copy   copyCmd  `cmd:"" help:"Copy a file."`
+		Secret struct{} `cmd:"" hidden:""`
+	}{}, options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := string(reference(parser.Model.Node))
+	for text, want := range map[string]int{
+		"- [`copy`](#tool-copy): Copy a file.\n":        1,
+		"\n## tool copy\n":                              1,
+		"- `<from>`: File to copy, such as \\<a>\\*.\n": 1,
+		"- `--mode=MODE`: See `rpp-node man <command>`. Values: `fast`, `safe`. Default: `safe`. Environment: `MODE`.\n": 1,
+		"- `-o, --to=FILE`: Copy to write. Required.\n":                                                                  1,
+		"\nIt keeps the mode.\n\nExample:\n\n```text\ntool copy a -o b\n```\n":                                           1,
+		"- `--json`: Print what was copied.\n":                                                                           1,
+		"- `--json`: Print as JSON.\n":                                                                                   1,
+		"(#shared-flags): `--json`.\n":                                                                                   sharedFlagCommands,
+		"secret":                                                                                                         0,
+	} {
+		if got := strings.Count(page, text); got != want {
+			t.Errorf("the page has %q %d times, want %d:\n%s", text, got, want, page)
+		}
+	}
+}
