@@ -6,7 +6,10 @@
 # the skipped tests. The exit code is 0 only if no test has failed.
 set -euo pipefail
 
-unit=(./prover/... ./scheduler/... ./store/...) integration=(./cmd/... ./cluster/...)
+unit=(./prover/... ./scheduler/... ./store/...)
+# go test starts packages in the given order. The first two take the longest and spend much of
+# that time waiting. If they started last, they would run alone and leave CPUs idle.
+integration=(./cluster/local ./cmd/rpp-node ./cluster/... ./cmd/...)
 packages=() logs=logs
 usage() { echo "test: $1" >&2; sed -n '3p' "$0" | cut -c5- >&2; exit 2; }
 while [ $# -gt 0 ]; do
@@ -15,7 +18,7 @@ while [ $# -gt 0 ]; do
   esac
   case $1 in
     --unit) packages+=("${unit[@]}") ;;
-    --integration) packages+=("${integration[@]}") ;;
+    --integration) packages=("${integration[@]}" "${packages[@]}") ;;
     --backend | --logs)
       [ -n "${2:-}" ] || usage "$1 needs a value"
       if [ "$1" = --logs ]; then logs=$2; elif [ "$2" != plonky3 ]; then usage "--backend $2: the only backend is plonky3"; fi
@@ -24,7 +27,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[ ${#packages[@]} -gt 0 ] || packages=("${unit[@]}" "${integration[@]}")
+[ ${#packages[@]} -gt 0 ] || packages=("${integration[@]}" "${unit[@]}")
 mkdir -p "$logs"
 log=$(realpath -- "$logs")/test.log
 

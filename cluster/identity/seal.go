@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/chacha20poly1305"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity/internal/sealcost"
 )
 
 // The sealed root: the certificate in clear, the key under a passphrase. Its bytes are
@@ -32,11 +33,8 @@ const (
 	sealLanesMax     = 16
 )
 
-// sealCost is what guessing a passphrase costs: Argon2id, as RFC 9106, section 4,
-// recommends it for machines that cannot spare 2 GiB.
+// sealCost holds the Argon2id parameters, which set the cost of guessing a passphrase.
 type sealCost struct{ passes, memoryKiB, lanes uint32 }
-
-var sealCostDefault = sealCost{passes: 3, memoryKiB: 64 << 10, lanes: 4}
 
 // Seal encrypts the root for the operator to keep. Nobody else needs it: it only makes
 // the issuers of voters.
@@ -47,7 +45,7 @@ func (ca *CA) Seal(passphrase []byte) ([]byte, error) {
 	if len(passphrase) < minPassphraseBytes || len(passphrase) > maxPassphraseBytes {
 		return nil, fault.New(fault.CodeField, "passphrase: has %d bytes, but must have %d to %d", len(passphrase), minPassphraseBytes, maxPassphraseBytes)
 	}
-	return ca.seal(passphrase, sealCostDefault)
+	return ca.seal(passphrase, sealCost{sealcost.Passes, sealcost.MemoryKiB, sealcost.Lanes})
 }
 
 func (ca *CA) seal(passphrase []byte, cost sealCost) ([]byte, error) {

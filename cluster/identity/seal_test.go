@@ -42,7 +42,7 @@ func TestSealedRootOpensAndSigns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Cluster() != "alpha" || s.cost != sealCostDefault {
+	if s.Cluster() != "alpha" || s.cost != (sealCost{passes: 3, memoryKiB: 64 << 10, lanes: 4}) {
 		t.Errorf("sealed for %s at cost %+v", s.Cluster(), s.cost)
 	}
 	if _, err := s.Open([]byte("Correct horse battery staple"), sealNow, nil); !fault.Is(err, fault.CodePassphrase) {

@@ -54,6 +54,7 @@ func scriptParams() testscript.Params {
 			env.Setenv("VECTORS", filepath.Join(root, "prover", "testdata", "vectors", "batch2"))
 			env.Setenv("CIRCUITS", filepath.Join(root, "prover", "definition", "testdata"))
 			env.Setenv("DOCS", filepath.Join(root, "docs"))
+			env.Setenv("GOGC", os.Getenv("GOGC")) // as the child processes of other tests inherit it
 			env.Values[processesKey{}] = processes{}
 			return err
 		},

@@ -113,7 +113,7 @@ var timeImporters = []exception{
 // testOnly packages may be imported by tests and by each other, never by the
 // product.
 var testOnly = []string{
-	"cluster/test/bubble", "cluster/test/poll", "prover/testenv",
+	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/poll", "prover/testenv",
 	"cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/internal/guard", "prover/internal/vectors", "prover/verifier/verifiertest",
