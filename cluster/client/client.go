@@ -8,13 +8,13 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 )
 
 // Client calls a cluster with one user's identity. It is safe for concurrent use.
-type Client struct{ caller *node.Caller }
+type Client struct{ caller *caller.Caller }
 
 // Open returns a client for the identity in identityDir, a directory that 'rpp-node join' created. Each
 // address is the host:port of a node. If no address is given, the client uses the addresses stored in
@@ -22,7 +22,7 @@ type Client struct{ caller *node.Caller }
 func Open(identityDir string, addresses ...string) (*Client, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), renewTimeout)
 	defer cancel()
-	c, err := node.CallRenewed(ctx, node.Calling{
+	c, err := caller.OpenRenewed(ctx, caller.Options{
 		Dir: identityDir, Addresses: addresses, Patient: true,
 		Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})

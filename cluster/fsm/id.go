@@ -59,3 +59,6 @@ func (r Role) String() string {
 	}
 	return "unknown"
 }
+
+// DigestOf returns the BLAKE3 digest of an artifact or a key.
+func DigestOf(b []byte) Digest { return blake3.Sum256(b) }

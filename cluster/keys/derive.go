@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
 	"rpp-node/prover/key"
@@ -122,6 +123,6 @@ func Wanted(f *circuit.Family, commands uint32) []fsm.VariantID {
 
 // What a submission that names neither gets.
 const (
-	DefaultProfile = "production"
-	DefaultHash    = "poseidon2"
+	DefaultProfile = jobspec.DefaultProfile
+	DefaultHash    = jobspec.DefaultHash
 )

@@ -17,7 +17,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
@@ -97,10 +100,10 @@ func (c *Cluster) name() (members []string, err error) {
 	all := func(kind string, wanted int) (count int, err error) {
 		for ; ; count++ {
 			name := fmt.Sprintf("%s-%d", kind, count+1)
-			switch _, err := node.ReadMembership(identity.OS, filepath.Join(c.opt.Dir, name)); {
+			switch _, err := datadir.ReadMembership(identity.OS, filepath.Join(c.opt.Dir, name)); {
 			case err == nil:
 				members = append(members, name)
-			case !errors.Is(err, node.ErrNotMember):
+			case !errors.Is(err, datadir.ErrNotMember):
 				return count, fmt.Errorf("%s: %w", name, err)
 			case count >= wanted:
 				return count, nil
@@ -188,7 +191,7 @@ func (c *Cluster) found(first string) error {
 		return err
 	}
 	var err error
-	c.sealed, err = node.Found(node.Founding{
+	c.sealed, err = bootstrap.Found(bootstrap.Founding{
 		Config: k, Cluster: c.opt.Cluster, Passphrase: passphrase, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader,
 	})
 	return err
@@ -324,7 +327,7 @@ func (c *Cluster) join(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	_, err = node.Join(ctx, node.Joining{
+	_, err = bootstrap.Join(ctx, bootstrap.Joining{
 		Token: t, Data: k.Node.Data, Name: name, APIAddress: k.Listen.API, GossipAddress: k.Listen.Gossip,
 		Version: c.opt.Version, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
@@ -332,20 +335,20 @@ func (c *Cluster) join(ctx context.Context, name string) error {
 }
 
 // Operator calls the cluster as its first operator.
-func (c *Cluster) Operator() (*node.Caller, error) {
-	return c.caller(node.OperatorDir(filepath.Join(c.opt.Dir, c.names[0])))
+func (c *Cluster) Operator() (*caller.Caller, error) {
+	return c.caller(datadir.OperatorDir(filepath.Join(c.opt.Dir, c.names[0])))
 }
 
-func (c *Cluster) caller(dir string) (*node.Caller, error) {
-	return node.Call(node.Calling{
+func (c *Cluster) caller(dir string) (*caller.Caller, error) {
+	return caller.Open(caller.Options{
 		Dir: dir, Addresses: c.Addresses(), Patient: true, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
 }
 
 // Validator has a validator of a tenant join, unless it has, and calls the cluster as it.
-func (c *Cluster) Validator(ctx context.Context, tenant string) (*node.Caller, error) {
+func (c *Cluster) Validator(ctx context.Context, tenant string) (*caller.Caller, error) {
 	dir := filepath.Join(c.opt.Dir, "validator-"+tenant)
-	if _, err := node.ReadMembership(identity.OS, dir); !errors.Is(err, node.ErrNotMember) {
+	if _, err := datadir.ReadMembership(identity.OS, dir); !errors.Is(err, datadir.ErrNotMember) {
 		if err != nil {
 			return nil, err
 		}
@@ -355,7 +358,7 @@ func (c *Cluster) Validator(ctx context.Context, tenant string) (*node.Caller, e
 	if err != nil {
 		return nil, err
 	}
-	_, err = node.Join(ctx, node.Joining{
+	_, err = bootstrap.Join(ctx, bootstrap.Joining{
 		Token: t, Data: dir, Version: c.opt.Version, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 )
 
@@ -84,7 +84,7 @@ func (w *world) loaded(ctx context.Context, t *testing.T, jobs int, disturb func
 
 // insist submits until the cluster has taken the job. An answer that leaves open whether it
 // has is a reason to ask again: the job is known by its spec.
-func insist(ctx context.Context, v *node.Caller, b []byte) ([]byte, error) {
+func insist(ctx context.Context, v *caller.Caller, b []byte) ([]byte, error) {
 	for {
 		resp, err := submit(ctx, v, b, "")
 		if err == nil {

@@ -21,7 +21,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
 	"rpp-node/prover/key/derive"
@@ -261,7 +261,7 @@ func witnesses(t *testing.T, seeds []uint64) [][]byte {
 }
 
 // release submits a witness and waits for its release.
-func release(ctx context.Context, v *node.Caller, witness []byte) error {
+func release(ctx context.Context, v *caller.Caller, witness []byte) error {
 	resp, err := v.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: gateFamily(), Witness: witness}))
 	if err != nil {
 		return api.FromError(err)
@@ -274,7 +274,7 @@ func release(ctx context.Context, v *node.Caller, witness []byte) error {
 }
 
 // throughput submits all witnesses, some at a time, and returns when all are released.
-func throughput(ctx context.Context, t *testing.T, v *node.Caller, all [][]byte) time.Duration {
+func throughput(ctx context.Context, t *testing.T, v *caller.Caller, all [][]byte) time.Duration {
 	t.Helper()
 	next := make(chan []byte, len(all))
 	for _, w := range all {

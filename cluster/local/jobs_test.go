@@ -15,15 +15,15 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
 
 // cancelJob takes a tenant's subscription back.
-func cancelJob(ctx context.Context, c *node.Caller, id []byte) (*rppv1.Job, error) {
+func cancelJob(ctx context.Context, c *caller.Caller, id []byte) (*rppv1.Job, error) {
 	resp, err := c.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
 	if err != nil {
 		return nil, api.FromError(err)

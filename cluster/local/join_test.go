@@ -16,9 +16,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
@@ -40,16 +41,16 @@ func (w *world) newToken(ctx context.Context, t *testing.T, req *rppv1.CreateTok
 var newcomers atomic.Int32
 
 // joining is a newcomer with a directory and an address of its own.
-func joining(t *testing.T, k identity.Token, name string) node.Joining {
+func joining(t *testing.T, k identity.Token, name string) bootstrap.Joining {
 	address := fmt.Sprintf("127.0.0.1:%d", newcomers.Add(1))
-	return node.Joining{
+	return bootstrap.Joining{
 		Token: k, Data: filepath.Join(t.TempDir(), "data"), Name: name, APIAddress: address, GossipAddress: address,
 		Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	}
 }
 
-func joinFault(ctx context.Context, j node.Joining) error {
-	_, err := node.Join(ctx, j)
+func joinFault(ctx context.Context, j bootstrap.Joining) error {
+	_, err := bootstrap.Join(ctx, j)
 	return err
 }
 
@@ -67,7 +68,7 @@ func TestTokenRace(t *testing.T) {
 	k, _ := w.newToken(ctx, t, &rppv1.CreateTokenRequest{Role: "worker"})
 	const newcomers = 100
 	outcomes := make([]error, newcomers)
-	all := make([]node.Joining, newcomers)
+	all := make([]bootstrap.Joining, newcomers)
 	for i := range all {
 		all[i] = joining(t, k, fmt.Sprintf("racer-%d", i))
 	}
@@ -76,7 +77,7 @@ func TestTokenRace(t *testing.T) {
 		race.Go(func() { outcomes[i] = joinFault(ctx, j) })
 	}
 	race.Wait()
-	var winner *node.Joining
+	var winner *bootstrap.Joining
 	for i, err := range outcomes {
 		if err == nil {
 			if winner != nil {
@@ -86,7 +87,7 @@ func TestTokenRace(t *testing.T) {
 			continue
 		}
 		wantCode(t, all[i].Name, err, fault.CodeTokenSpent)
-		if _, err := node.ReadMembership(identity.OS, all[i].Data); err != node.ErrNotMember {
+		if _, err := datadir.ReadMembership(identity.OS, all[i].Data); err != datadir.ErrNotMember {
 			t.Errorf("%s has a membership: %v", all[i].Name, err)
 		}
 	}
@@ -124,7 +125,7 @@ func TestRefusedNewcomers(t *testing.T) {
 	time.Sleep(350 * time.Millisecond)
 
 	for name, c := range map[string]struct {
-		j     node.Joining
+		j     bootstrap.Joining
 		codes []fault.Code
 	}{
 		"expired by its own clock":       {joining(t, short, "late"), []fault.Code{fault.CodeTokenExpired}},

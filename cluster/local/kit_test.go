@@ -19,10 +19,11 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
@@ -34,11 +35,11 @@ type world struct {
 	*Cluster
 	rules rules
 	log   journal
-	op    *node.Caller
+	op    *caller.Caller
 
 	mu      sync.Mutex
-	callers map[string]*node.Caller // guarded by mu; validators by tenant
-	nonce   atomic.Uint64           // of samples: each world proves its own
+	callers map[string]*caller.Caller // guarded by mu; validators by tenant
+	nonce   atomic.Uint64             // of samples: each world proves its own
 }
 
 // rules say how devices misbehave. The zero value has them behave.
@@ -109,7 +110,7 @@ var worlds atomic.Uint64
 
 // newWorld starts a cluster whose devices obey rules.
 func newWorld(ctx context.Context, dir string, voters, workers int, change ...func(*Options)) (*world, error) {
-	w := &world{callers: map[string]*node.Caller{}}
+	w := &world{callers: map[string]*caller.Caller{}}
 	w.nonce.Store(worlds.Add(1) << 32)
 	if os.Getenv("RPP_TEST_LOG") != "" {
 		w.log.also = os.Stderr
@@ -235,7 +236,7 @@ func closeShared() {
 }
 
 // validator is a tenant's access.
-func (w *world) validator(ctx context.Context, t *testing.T, tenant string) *node.Caller {
+func (w *world) validator(ctx context.Context, t *testing.T, tenant string) *caller.Caller {
 	t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -256,7 +257,7 @@ func (w *world) witness(t *testing.T) []byte {
 	return witnesses(t, []uint64{w.nonce.Add(1)})[0]
 }
 
-func submit(ctx context.Context, c *node.Caller, witness []byte, key string) (*rppv1.SubmitResponse, error) {
+func submit(ctx context.Context, c *caller.Caller, witness []byte, key string) (*rppv1.SubmitResponse, error) {
 	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key}))
 	if err != nil {
 		return nil, api.FromError(err)
@@ -265,12 +266,12 @@ func submit(ctx context.Context, c *node.Caller, witness []byte, key string) (*r
 }
 
 // watch waits for a job's end.
-func watch(ctx context.Context, c *node.Caller, id []byte) (*rppv1.Job, error) {
+func watch(ctx context.Context, c *caller.Caller, id []byte) (*rppv1.Job, error) {
 	return c.Watch(ctx, [32]byte(id), func(*rppv1.Job) error { return nil })
 }
 
 // proofOf submits a witness and returns the released proof.
-func proofOf(ctx context.Context, c *node.Caller, witness []byte) (*rppv1.Job, []byte, error) {
+func proofOf(ctx context.Context, c *caller.Caller, witness []byte) (*rppv1.Job, []byte, error) {
 	resp, err := submit(ctx, c, witness, "")
 	if err != nil {
 		return nil, nil, err
@@ -279,7 +280,7 @@ func proofOf(ctx context.Context, c *node.Caller, witness []byte) (*rppv1.Job, [
 }
 
 // finish waits for a job's release and fetches its proof.
-func finish(ctx context.Context, c *node.Caller, id []byte) (*rppv1.Job, []byte, error) {
+func finish(ctx context.Context, c *caller.Caller, id []byte) (*rppv1.Job, []byte, error) {
 	j, err := watch(ctx, c, id)
 	if err != nil {
 		return nil, nil, err
@@ -333,9 +334,9 @@ func (w *world) leaderName(ctx context.Context, t *testing.T) string {
 }
 
 // callAt calls one node as whoever the directory belongs to, without patience.
-func (w *world) callAt(t *testing.T, dir string, addresses ...string) *node.Caller {
+func (w *world) callAt(t *testing.T, dir string, addresses ...string) *caller.Caller {
 	t.Helper()
-	c, err := node.Call(node.Calling{
+	c, err := caller.Open(caller.Options{
 		Dir: dir, Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.New(rand.NewSource(1)), Dial: transport.TCP,
 	})
 	if err != nil {
@@ -346,7 +347,7 @@ func (w *world) callAt(t *testing.T, dir string, addresses ...string) *node.Call
 }
 
 func (w *world) operatorDir() string {
-	return node.OperatorDir(filepath.Join(w.opt.Dir, w.names[0]))
+	return datadir.OperatorDir(filepath.Join(w.opt.Dir, w.names[0]))
 }
 
 func (w *world) validatorDir(tenant string) string {

@@ -7,14 +7,14 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 )
 
 // Two tenants share a job and see no key of each other's, by asking or by searching. A page can be had again.
 func TestListShowsOwnKeys(t *testing.T) {
 	ctx, w := shared(t)
 	one, other, both := w.validator(ctx, t, "lister"), w.validator(ctx, t, "neighbour"), w.witness(t)
-	submit := func(c *node.Caller, witness []byte, key string) {
+	submit := func(c *caller.Caller, witness []byte, key string) {
 		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key}))
 		if err == nil {
 			_, err = watch(ctx, c, resp.Msg.Job.Id)

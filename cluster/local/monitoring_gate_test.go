@@ -12,10 +12,10 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
@@ -30,7 +30,7 @@ const pace = monitoring.Pace(30)
 type watched struct {
 	*life
 	prometheus *prometheus
-	caller     *node.Caller
+	caller     *caller.Caller
 	full       bool // the worker's disk has little head-room
 }
 
@@ -84,7 +84,7 @@ func newWatched(t *testing.T) *watched {
 	w.settled()
 	// The voter shows its new certificate a moment after that is on disk.
 	poll.Until(w.ctx, t, "the operator is let in again", 20*time.Second, func() error {
-		_, err := node.Readmit(w.ctx, w.data("voter-1"), w.calling(""))
+		_, err := caller.Readmit(w.ctx, w.data("voter-1"), w.calling(""))
 		return err
 	})
 	w.end()
@@ -213,7 +213,7 @@ func (w *watched) proverFails() {
 // familyIsFrozen has an incident freeze a family, whose next job is refused.
 func (w *watched) familyIsFrozen() {
 	w.t.Helper()
-	w.asOperator("freezing the family", func(ctx context.Context, o *node.Caller) error {
+	w.asOperator("freezing the family", func(ctx context.Context, o *caller.Caller) error {
 		_, err := o.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Id: "drill", Family: "consensus", SinceMs: w.now().UnixMilli(), Reason: "a drill"}))
 		return err
 	})
@@ -221,7 +221,7 @@ func (w *watched) familyIsFrozen() {
 		w.t.Fatal("a job of a frozen family was accepted")
 	}
 	w.prometheus.fires(w.ctx, w.t, "RppFamilyFrozen", "RppSubmissionsRefused")
-	w.asOperator("lifting the incident", func(ctx context.Context, o *node.Caller) error {
+	w.asOperator("lifting the incident", func(ctx context.Context, o *caller.Caller) error {
 		_, err := o.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: "drill"}))
 		return err
 	})
@@ -252,8 +252,8 @@ func (w *watched) workerIsGone() {
 // the other, and follow it when they are back.
 func (w *watched) votersAreGone() {
 	w.t.Helper()
-	w.asOperator("signing the issuer", func(ctx context.Context, o *node.Caller) error {
-		_, err := node.SignIssuer(ctx, o, w.root)
+	w.asOperator("signing the issuer", func(ctx context.Context, o *caller.Caller) error {
+		_, err := caller.SignIssuer(ctx, o, w.root)
 		return err
 	})
 	leader := w.leaderName(w.ctx, w.t)

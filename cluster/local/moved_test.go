@@ -14,9 +14,10 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
@@ -39,7 +40,7 @@ func TestAllVotersMove(t *testing.T) {
 	before := c.Addresses()
 	home := filepath.Join(c.opt.Dir, "voter-1")
 	named := func() []string {
-		m, err := node.ReadMembership(identity.OS, node.OperatorDir(home))
+		m, err := datadir.ReadMembership(identity.OS, datadir.OperatorDir(home))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,8 +96,8 @@ func TestAllVotersMove(t *testing.T) {
 	c.Kill("voter-1")
 	var mu sync.Mutex
 	var dialled []string // guarded by mu
-	o, err := node.Call(node.Calling{
-		Dir: node.OperatorDir(home), Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
+	o, err := caller.Open(caller.Options{
+		Dir: datadir.OperatorDir(home), Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) {
 			mu.Lock()
 			dialled = append(dialled, address)

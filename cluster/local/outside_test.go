@@ -17,8 +17,10 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 )
@@ -52,19 +54,19 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		}
 	})
 	cluster.Store(w.Cluster)
-	join := func(role identity.Role, tenant string, j node.Joining) {
+	join := func(role identity.Role, tenant string, j bootstrap.Joining) {
 		t.Helper()
 		var err error
 		if j.Token, err = w.token(ctx, role, tenant); err == nil {
 			j.Version, j.Disk, j.Now, j.Rand, j.Dial, j.Peers = "test", identity.OS, time.Now, rand.Reader, outside, []string{balancer}
-			_, err = node.Join(ctx, j)
+			_, err = bootstrap.Join(ctx, j)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	home := filepath.Join(w.opt.Dir, name)
-	join(identity.Worker, "", node.Joining{Data: home, Name: name, APIAddress: ports.API, GossipAddress: ports.Gossip})
+	join(identity.Worker, "", bootstrap.Joining{Data: home, Name: name, APIAddress: ports.API, GossipAddress: ports.Gossip})
 	// The worker advertises gossip at its API port, where no gossip is answered.
 	ports.AdvertiseGossip = ports.API
 	b, _ := json.Marshal(ports)
@@ -77,8 +79,8 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 	defer w.Kill(name)
 
 	me := w.validatorDir("acme")
-	join(identity.Validator, "acme", node.Joining{Data: me})
-	validator, err := node.Call(node.Calling{Dir: me, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: outside})
+	join(identity.Validator, "acme", bootstrap.Joining{Data: me})
+	validator, err := caller.Open(caller.Options{Dir: me, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: outside})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +133,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		if _, err := validator.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{})); err != nil {
 			return err
 		}
-		m, err := node.ReadMembership(identity.OS, me)
+		m, err := datadir.ReadMembership(identity.OS, me)
 		if err == nil && !slices.Equal(slices.Sorted(slices.Values(m.Voters)), slices.Sorted(slices.Values(w.Addresses()))) {
 			err = fmt.Errorf("%v, want %v", m.Voters, w.Addresses())
 		}

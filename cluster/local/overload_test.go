@@ -18,10 +18,10 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 )
 
@@ -206,7 +206,7 @@ func overloaded(ctx context.Context, t *testing.T, w *world) (calm, crowded time
 
 // persist submits until the cluster takes the job, and waits for its release. The time is
 // that of the job, from the call that was answered well.
-func persist(ctx context.Context, c *node.Caller, b []byte) (took time.Duration, refused int, err error) {
+func persist(ctx context.Context, c *caller.Caller, b []byte) (took time.Duration, refused int, err error) {
 	for {
 		began := time.Now()
 		resp, err := submit(ctx, c, b, "")

@@ -13,9 +13,9 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 )
 
@@ -111,7 +111,7 @@ func TestPoolOfWorkers(t *testing.T) {
 // Neither a removed operator nor a token from before dual control lets anybody in.
 func TestTokensEndWithTheirAuthority(t *testing.T) {
 	ctx, w := start(t, 1, 0)
-	var people []*node.Caller
+	var people []*caller.Caller
 	for range 3 {
 		k, _ := w.newToken(ctx, t, &rppv1.CreateTokenRequest{Role: "operator"})
 		j := joining(t, k, "")

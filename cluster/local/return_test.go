@@ -9,9 +9,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 )
 
 // After a hundred days without power every certificate has ended. The nodes come back by
@@ -26,14 +27,14 @@ func TestBackAfterAHundredDays(t *testing.T) {
 	home, away := l.data("voter-1"), l.data("voter-2")
 	l.off(100 * day)
 	l.settled()
-	if _, err := node.Renew(l.ctx, l.calling(node.OperatorDir(home))); !errors.Is(err, node.ErrEnded) {
+	if _, err := caller.Renew(l.ctx, l.calling(datadir.OperatorDir(home))); !errors.Is(err, caller.ErrExpired) {
 		t.Errorf("the operator's certificate ended 93 days ago: %v", err)
 	}
-	if _, err := node.Readmit(l.ctx, l.data("worker-1"), l.calling("")); err == nil {
+	if _, err := caller.Readmit(l.ctx, l.data("worker-1"), l.calling("")); err == nil {
 		t.Error("a worker's directory makes operators")
 	}
 	members := func(dir string) error {
-		c, err := node.Call(l.calling(dir))
+		c, err := caller.Open(l.calling(dir))
 		if err != nil {
 			return err
 		}
@@ -42,22 +43,22 @@ func TestBackAfterAHundredDays(t *testing.T) {
 		return err
 	}
 	for _, data := range []string{home, away} { // one had an operator, the other gets one
-		i, err := node.Readmit(l.ctx, data, l.calling(""))
+		i, err := caller.Readmit(l.ctx, data, l.calling(""))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := members(node.OperatorDir(data)); err != nil || i.Role != identity.Operator {
+		if err := members(datadir.OperatorDir(data)); err != nil || i.Role != identity.Operator {
 			t.Errorf("%s: %v is let in: %v", data, i, err)
 		}
 	}
 	if count := l.audited(t, l.leading().Name(), "operator.admit"); count != 2 {
 		t.Errorf("the audit log has %d operators, want 2", count)
 	}
-	c, err := identity.OpenDir(identity.OS, filepath.Join(node.OperatorDir(away), "identity")).Load("test")
+	c, err := identity.OpenDir(identity.OS, filepath.Join(datadir.OperatorDir(away), "identity")).Load("test")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, err := node.Call(l.calling(node.OperatorDir(home)))
+	o, err := caller.Open(l.calling(datadir.OperatorDir(home)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +66,7 @@ func TestBackAfterAHundredDays(t *testing.T) {
 	if _, err := o.Cluster.Remove(l.ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: c.Identity().ID.String()})); err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if _, err := node.Readmit(l.ctx, away, l.calling("")); !fault.Is(err, fault.CodeRevoked) {
+	if _, err := caller.Readmit(l.ctx, away, l.calling("")); !fault.Is(err, fault.CodeRevoked) {
 		t.Errorf("an operator who was removed: %v", err)
 	}
 }

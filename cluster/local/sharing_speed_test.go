@@ -17,8 +17,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/worker"
 	proverdevice "rpp-node/prover/device"
 	"rpp-node/prover/key/derive"
@@ -150,7 +150,7 @@ func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Co
 }
 
 // timeBlock times a block from its acceptance to its release. So many devices must take part.
-func timeBlock(ctx context.Context, t *testing.T, c *node.Caller, witness []byte, devices int) (k took) {
+func timeBlock(ctx context.Context, t *testing.T, c *caller.Caller, witness []byte, devices int) (k took) {
 	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
 	if err != nil {
 		t.Fatal(err)

@@ -12,9 +12,9 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
@@ -38,7 +38,7 @@ func chainOf(t *testing.T, family string, count int, seed uint64) (all [][]byte)
 }
 
 // spansOf are those of one kind in a job's timeline.
-func spansOf(ctx context.Context, t *testing.T, c *node.Caller, id []byte, kind string) []*rppv1.Span {
+func spansOf(ctx context.Context, t *testing.T, c *caller.Caller, id []byte, kind string) []*rppv1.Span {
 	t.Helper()
 	resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
 	if err != nil {
@@ -59,7 +59,7 @@ func TestBundleAndTimeline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	get := func(c *node.Caller, ids ...[]byte) (*connect.Response[rppv1.GetBundleResponse], error) {
+	get := func(c *caller.Caller, ids ...[]byte) (*connect.Response[rppv1.GetBundleResponse], error) {
 		return c.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
 	}
 	proved, err1 := proof.VerifyBundle(file, 0)

@@ -14,15 +14,16 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/circuit"
 )
 
 // prove has a job proved and released.
-func prove(ctx context.Context, t *testing.T, v *node.Caller, seed uint64) *rppv1.Job {
+func prove(ctx context.Context, t *testing.T, v *caller.Caller, seed uint64) *rppv1.Job {
 	t.Helper()
 	f, err := circuit.ByName("pruning")
 	if err != nil {
@@ -47,8 +48,8 @@ func prove(ctx context.Context, t *testing.T, v *node.Caller, seed uint64) *rppv
 }
 
 // callAt calls single nodes.
-func callAt(dir string, addresses ...string) (*node.Caller, error) {
-	return node.Call(node.Calling{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+func callAt(dir string, addresses ...string) (*caller.Caller, error) {
+	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 }
 
 // TestVotersComeAndGo: a voter that was away, and comes back at other addresses, serves what
@@ -90,7 +91,7 @@ func TestVotersComeAndGo(t *testing.T) {
 	}
 	defer o.Close()
 	poll.Until(ctx, t, "the proof from the voter that was away", poll.DefaultLimit, func() error {
-		one, err := callAt(node.OperatorDir(filepath.Join(c.opt.Dir, "voter-1")), c.Node(away).APIAddress())
+		one, err := callAt(datadir.OperatorDir(filepath.Join(c.opt.Dir, "voter-1")), c.Node(away).APIAddress())
 		if err != nil {
 			return err
 		}

@@ -16,10 +16,12 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
 )
@@ -69,7 +71,7 @@ func (l *life) jump(d time.Duration) { l.ahead.Add(int64(d)) }
 // before are kept as ghosts.
 func (l *life) awake(d time.Duration) {
 	l.operator().Close()
-	l.haunt("the operator", node.OperatorDir(l.data(l.voters()[0])), false)
+	l.haunt("the operator", datadir.OperatorDir(l.data(l.voters()[0])), false)
 	l.haunt(l.names[0], l.data(l.names[0]), false)
 	l.haunt(l.names[len(l.names)-1], l.data(l.names[len(l.names)-1]), false)
 	if dir := l.tenants["acme"]; dir != "" {
@@ -115,7 +117,7 @@ func (l *life) forgotten() {
 		l.Kill(name)
 	}
 	l.jump(forgottenFor)
-	if _, err := node.SignIssuerIn(l.data(l.voters()[0]), l.root, node.Config{Disk: identity.OS, Now: l.now, Rand: rand.Reader}); err != nil {
+	if _, err := bootstrap.SignIssuerIn(l.data(l.voters()[0]), l.root, identity.OS, l.now, rand.Reader); err != nil {
 		l.lockedOut("everybody", err)
 		l.t.FailNow()
 	}
@@ -145,7 +147,7 @@ func (l *life) memberLeaves(d time.Duration) {
 
 // lead has another node lead than the one that leaves.
 func (l *life) lead(name string) {
-	l.asOperator("moving the leadership", func(ctx context.Context, o *node.Caller) error {
+	l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error {
 		if n := l.leading(); n == nil || n.Name() != name {
 			return nil
 		}
@@ -156,7 +158,7 @@ func (l *life) lead(name string) {
 
 // remove takes a node out.
 func (l *life) remove(name string) {
-	l.asOperator("removing "+name, func(ctx context.Context, o *node.Caller) error {
+	l.asOperator("removing "+name, func(ctx context.Context, o *caller.Caller) error {
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
 		return err
 	})
@@ -179,7 +181,7 @@ func (l *life) disaster() {
 		l.t.Fatal(err)
 	}
 	var saved bytes.Buffer
-	l.asOperator("making a backup", func(ctx context.Context, o *node.Caller) error {
+	l.asOperator("making a backup", func(ctx context.Context, o *caller.Caller) error {
 		saved.Reset()
 		stream, err := o.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
 		if err != nil {
@@ -215,8 +217,8 @@ func (l *life) disaster() {
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	if _, err := node.Recover(node.Recovery{
-		Founding: node.Founding{Config: k, Disk: identity.OS, Now: l.now, Rand: rand.Reader},
+	if _, err := bootstrap.Recover(bootstrap.Recovery{
+		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: l.now, Rand: rand.Reader},
 		Root:     l.root, Backup: file, ChainID: &k.Cluster.ChainID, Log: slog.New(slog.DiscardHandler),
 		Keep: func(config.Config) error { return nil },
 	}); err != nil {
@@ -260,8 +262,8 @@ func (l *life) tend() {
 // sign has the root's holder sign the leader's issuer. The other voters follow within a day. A
 // worker that renewed its certificate with one of them before that learns a new root a day later.
 func (l *life) sign() {
-	l.asOperator("signing the issuers anew", func(ctx context.Context, o *node.Caller) error {
-		_, err := node.SignIssuer(ctx, o, l.root)
+	l.asOperator("signing the issuers anew", func(ctx context.Context, o *caller.Caller) error {
+		_, err := caller.SignIssuer(ctx, o, l.root)
 		return err
 	})
 	l.jump(25 * time.Hour)

@@ -17,9 +17,12 @@ import (
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
@@ -95,39 +98,39 @@ func (l *life) voters() (list []string) {
 	return list
 }
 
-func (l *life) calling(dir string) node.Calling {
+func (l *life) calling(dir string) caller.Options {
 	var addresses []string
 	for _, name := range l.voters() {
 		if n := l.Node(name); n != nil {
 			addresses = append(addresses, n.APIAddress())
 		}
 	}
-	return node.Calling{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: transport.TCP}
+	return caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: transport.TCP}
 }
 
 // person calls as whoever is in a directory, as the commands do: a certificate that has ended
 // is renewed first.
-func (l *life) person(dir string) (*node.Caller, error) {
-	c, err := node.Call(l.calling(dir))
-	if errors.Is(err, node.ErrEnded) {
+func (l *life) person(dir string) (*caller.Caller, error) {
+	c, err := caller.Open(l.calling(dir))
+	if errors.Is(err, caller.ErrExpired) {
 		ctx, cancel := context.WithTimeout(l.ctx, 20*time.Second)
 		defer cancel()
-		if _, err = node.Renew(ctx, l.calling(dir)); err == nil {
-			c, err = node.Call(l.calling(dir))
+		if _, err = caller.Renew(ctx, l.calling(dir)); err == nil {
+			c, err = caller.Open(l.calling(dir))
 		}
 	}
 	return c, err
 }
 
 // operator is the operator of a voter's machine, brought back by the voter if need be.
-func (l *life) operator() *node.Caller {
+func (l *life) operator() *caller.Caller {
 	home := l.data(l.voters()[0])
-	c, err := l.person(node.OperatorDir(home))
+	c, err := l.person(datadir.OperatorDir(home))
 	if err != nil {
 		ctx, cancel := context.WithTimeout(l.ctx, 20*time.Second)
 		defer cancel()
-		if _, err = node.Readmit(ctx, home, l.calling("")); err == nil {
-			c, err = l.person(node.OperatorDir(home))
+		if _, err = caller.Readmit(ctx, home, l.calling("")); err == nil {
+			c, err = l.person(datadir.OperatorDir(home))
 		}
 	}
 	if err != nil {
@@ -138,7 +141,7 @@ func (l *life) operator() *node.Caller {
 }
 
 // asOperator makes a call that has to succeed, within what an election takes.
-func (l *life) asOperator(what string, do func(context.Context, *node.Caller) error) {
+func (l *life) asOperator(what string, do func(context.Context, *caller.Caller) error) {
 	l.t.Helper()
 	o := l.operator()
 	defer o.Close()
@@ -159,7 +162,7 @@ func (l *life) asOperator(what string, do func(context.Context, *node.Caller) er
 }
 
 func (l *life) token(role, tenant string) (k identity.Token) {
-	l.asOperator("making a token", func(ctx context.Context, o *node.Caller) error {
+	l.asOperator("making a token", func(ctx context.Context, o *caller.Caller) error {
 		resp, err := o.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: role, Tenant: tenant}))
 		if err == nil {
 			k, err = identity.ParseToken(resp.Msg.Token)
@@ -172,7 +175,7 @@ func (l *life) token(role, tenant string) (k identity.Token) {
 // joinAs joins with a fresh token.
 func (l *life) joinAs(role, tenant, name, dir string) {
 	l.t.Helper()
-	j := node.Joining{
+	j := bootstrap.Joining{
 		Token: l.token(role, tenant), Data: dir, Name: name, Version: "test", Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: transport.TCP,
 	}
 	if name != "" {
@@ -182,7 +185,7 @@ func (l *life) joinAs(role, tenant, name, dir string) {
 		}
 		j.APIAddress, j.GossipAddress = k.Listen.API, k.Listen.Gossip
 	}
-	if _, err := node.Join(l.ctx, j); err != nil {
+	if _, err := bootstrap.Join(l.ctx, j); err != nil {
 		l.lockedOut("newcomer "+name+tenant, err)
 	}
 }
@@ -210,11 +213,11 @@ func (l *life) start(names ...string) {
 }
 
 // validator calls for a tenant. One that was away for too long joins again, with a token.
-func (l *life) validator(tenant string) *node.Caller {
+func (l *life) validator(tenant string) *caller.Caller {
 	if dir := l.tenants[tenant]; dir != "" {
 		if c, err := l.person(dir); err == nil {
 			return c
-		} else if !errors.Is(err, node.ErrEnded) {
+		} else if !errors.Is(err, caller.ErrExpired) {
 			l.lockedOut("the validator of "+tenant, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -29,7 +30,7 @@ func newFounder(t *testing.T) *founder {
 	f.config.Node.Name, f.config.Node.Data = "alone", filepath.Join(t.TempDir(), "data")
 	f.config.Listen = config.Listen{API: "127.0.0.1:0", Gossip: "127.0.0.1:0"}
 	f.config.Store.Ballast, f.config.Store.Cache = 1<<20, 8<<20
-	_, err := Found(Founding{
+	_, err := bootstrap.Found(bootstrap.Founding{
 		Config: f.config, Cluster: "test", Passphrase: []byte("of a test's cluster"), Disk: identity.OS, Now: f.now, Rand: rand.Reader,
 	})
 	if err != nil {
@@ -62,7 +63,7 @@ func leading(t *testing.T, n *Node) {
 	t.Helper()
 	for range 1000 {
 		known := false
-		n.machine.View(func(s *fsm.State) { _, known = s.Member(n.id) })
+		n.machine.View(func(s *fsm.State) { _, known = s.Member(n.self.ID) })
 		if n.Leading() && known {
 			return
 		}
@@ -82,14 +83,14 @@ func TestCollectionKnowsWhatTheLogKnows(t *testing.T) {
 	n := f.open(t)
 	leading(t, n)
 	stored := func(witness string) fsm.Digest {
-		d := digestOf([]byte(witness))
-		if err := n.storeWitness(d, []byte(witness)); err != nil {
+		d := fsm.DigestOf([]byte(witness))
+		if err := n.replica.StoreWitness(d, []byte(witness)); err != nil {
 			t.Fatal(err)
 		}
 		return d
 	}
 	needed, left := stored("of a job that waits"), stored("of a job that was never accepted")
-	_, err := n.proposeAs(t.Context(), "test", &fsm.SubmitJob{
+	_, err := n.commit.ProposeAs(t.Context(), "test", &fsm.SubmitJob{
 		Tenant: "acme", IdempotencyKey: "one",
 		Statement: fsm.Statement{Spec: []byte("a spec"), VariantID: fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}, WitnessDigest: needed, WitnessBytes: 19},
 	})
@@ -100,17 +101,17 @@ func TestCollectionKnowsWhatTheLogKnows(t *testing.T) {
 
 	f.ahead.Store(int64(3 * time.Hour)) // pins are over
 	n = f.open(t)
-	if err := n.collect(context.Background(), f.now()); err != nil {
+	if err := n.services.expiry.Collect(context.Background(), f.now()); err != nil {
 		t.Fatal(err)
 	}
 	leading(t, n)
-	if err := n.collect(context.Background(), f.now()); err != nil {
+	if err := n.services.expiry.Collect(context.Background(), f.now()); err != nil {
 		t.Fatal(err)
 	}
-	if have, err := n.artifacts.Has(artifact.Digest(needed)); err != nil || !have {
+	if have, err := n.stores.Artifacts.Has(artifact.Digest(needed)); err != nil || !have {
 		t.Errorf("the witness of a live job is there: %v, %v", have, err)
 	}
-	if have, err := n.artifacts.Has(artifact.Digest(left)); err != nil || have {
+	if have, err := n.stores.Artifacts.Has(artifact.Digest(left)); err != nil || have {
 		t.Errorf("a witness that nobody needs is there: %v, %v", have, err)
 	}
 }

@@ -1,15 +1,26 @@
-// Package node puts a node together: identity, stores, state machine, Raft, gossip, leader,
-// keys, API, worker and pages, each made by its own package and joined here. It is what
-// the contracts of the API stand on: a file of its own for each service.
+// Package node assembles a running node from its parts and starts them in order. Open starts a
+// voter or a worker from a data directory that package bootstrap has prepared. A voter also runs
+// Raft, the replicated state machine and the leader's logic.
 //
-// Commands call Found (the first node of a cluster), Join (every other) and Open (either,
-// from its data directory, from then on). The same Open makes voters and workers: a voter
-// has Raft, the state machine and the leader besides.
+// This package has only the wiring and the start order. Each part has its own type, owns its locks,
+// and declares in its deps.go the methods that it needs from other parts. No part imports this
+// package. From the lowest layer to the highest, the parts are:
 //
-// Goroutines: those of the packages below, and one each for the loops in Open's list; all
-// have ended when Close returns, in the reverse order of their start.
+//	self, telemetry, storage   the node's settings, its metrics and its Pebble stores
+//	view                       what the node knows about the cluster
+//	pki, peers, discovery      certificates, connections to other nodes, and finding those nodes
+//	commit, auditlog           the replicated log, and the node's own audit log
+//	replica, verify, receipts  artifacts, verification of proofs, and the voters' signatures
+//	devices                    the CPUs and GPUs that prove
+//	access, members, keyring   tokens and approvals, membership, and the gossip key
+//	keyservice, jobs           proving keys and jobs
+//	incidents, backups         incident response, backup and restore
+//	expiry, capacity           deletion of expired data, and the recorded load
+//	status, reports, reporting health, and each node's report to the leader
 //
-// What always holds: a voter's answer to StoreWitness and Receipt is given after its disk
-// has synced; a receipt is signed after the verifier has accepted; secrets lie in files of
-// mode 0600 and in nothing that is logged.
+// The parts are in the folder internal. Only commit, replica and receipts are in cluster/internal,
+// because the virtual-time tests run them too.
+//
+// Close stops the parts in the reverse order of their start, and returns when all of their
+// goroutines have ended.
 package node

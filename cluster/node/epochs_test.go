@@ -20,15 +20,15 @@ func TestCommittedRotationSucceeds(t *testing.T) {
 	family := id.Family
 	n := newFounder(t).open(t)
 	leading(t, n)
-	if _, err := n.ensureKey(t.Context(), id); err != nil {
+	if _, err := n.services.keys.EnsureKey(t.Context(), id); err != nil {
 		t.Fatal(err)
 	}
 	failure := make(chan error, 1)
 	go func() {
-		_, err := keyService{n}.Rotate(t.Context(), api.Caller{}, &rppv1.RotateRequest{Family: family})
+		_, err := n.services.keys.Rotate(t.Context(), api.Caller{}, &rppv1.RotateRequest{Family: family})
 		failure <- err
 	}()
-	for n.familyOf(family).Epoch < 2 && len(failure) == 0 {
+	for n.services.keys.FamilyOf(family).Epoch < 2 && len(failure) == 0 {
 		time.Sleep(time.Millisecond)
 	}
 	if err := n.raft.Close(); err != nil {

@@ -13,10 +13,12 @@ import (
 
 	"connectrpc.com/connect"
 
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/store/artifact"
 )
 
@@ -44,7 +46,7 @@ func (h *holder) at(t *testing.T, n *Node, role identity.Role) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	chain, err := n.issuer.Load().Issue(csr, identity.Grant{Role: role})
+	chain, err := n.identity.Issuer().Issue(csr, identity.Grant{Role: role})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,11 +75,11 @@ func TestNextHolderIsAsked(t *testing.T) {
 	t.Cleanup(func() { n.Kill() })
 	// believe has the node take these addresses for the other voters'.
 	believe := func(list ...string) {
-		var all told
+		var all view.Told
 		for _, a := range list {
-			all.voters = append(all.voters, &internalv1.Peer{ApiAddress: a})
+			all.Voters = append(all.Voters, &internalv1.Peer{ApiAddress: a})
 		}
-		n.known.Store(&all)
+		n.view.Learn(&all)
 	}
 	file := bytes.Repeat([]byte("a proof "), 1000)
 	wrong := bytes.Clone(file)
@@ -103,31 +105,31 @@ func TestNextHolderIsAsked(t *testing.T) {
 			liar := &holder{serve: lie}
 			bad := liar.at(t, n, identity.Voter)
 			believe(bad, good)
-			d := digestOf(file)
-			if err := n.fetch(t.Context(), artifact.Witness, d); err != nil {
+			d := fsm.DigestOf(file)
+			if err := n.replica.Fetch(t.Context(), artifact.Witness, d); err != nil {
 				t.Fatal(err)
 			}
 			if liar.asked == 0 {
 				t.Error("the liar was not asked: this shows nothing")
 			}
-			if got, err := n.artifacts.Get(artifact.Digest(d)); err != nil || !bytes.Equal(got, file) {
+			if got, err := n.stores.Artifacts.Get(artifact.Digest(d)); err != nil || !bytes.Equal(got, file) {
 				t.Errorf("it holds %d bytes: %v", len(got), err)
 			}
-			if err := n.artifacts.DropWitness(artifact.Digest(d)); err != nil {
+			if err := n.stores.Artifacts.DropWitness(artifact.Digest(d)); err != nil {
 				t.Fatal(err)
 			}
 		})
 	}
 	t.Run("all lie", func(t *testing.T) {
 		believe((&holder{serve: answer(wrong, 1, len(file))}).at(t, n, identity.Voter))
-		if err := n.fetch(t.Context(), artifact.Proof, digestOf(file)); !fault.Is(err, fault.CodeCorrupt) {
+		if err := n.replica.Fetch(t.Context(), artifact.Proof, fsm.DigestOf(file)); !fault.Is(err, fault.CodeCorrupt) {
 			t.Errorf("%v, want %s", err, fault.CodeCorrupt)
 		}
 	})
 	t.Run("a worker where a voter was", func(t *testing.T) {
 		worker := &holder{serve: answer(file, 1, len(file))}
 		believe(worker.at(t, n, identity.Worker))
-		if err := n.fetch(t.Context(), artifact.Proof, digestOf(file)); err == nil || worker.asked > 0 {
+		if err := n.replica.Fetch(t.Context(), artifact.Proof, fsm.DigestOf(file)); err == nil || worker.asked > 0 {
 			t.Errorf("a worker was asked %d times for a proof: %v", worker.asked, err)
 		}
 	})

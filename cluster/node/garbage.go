@@ -18,7 +18,7 @@ var garbageRoom = sync.OnceValue(func() []byte { return make([]byte, garbageByte
 
 // openGarbageRoom leaves workers as they are: their memory is for their devices.
 func (n *Node) openGarbageRoom() error {
-	if n.role == identity.Voter {
+	if n.self.Role == identity.Voter {
 		garbageRoom()
 	}
 	return nil

@@ -1,9 +1,8 @@
 package node
 
 import (
-	"runtime"
-	"runtime/metrics"
-	"testing"
+"runtime/metrics"
+"testing"
 )
 
 func TestVoterHasRoomForGarbage(t *testing.T) {

@@ -16,6 +16,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -146,7 +148,7 @@ func TestLeaderLies(t *testing.T) {
 		if other == liar {
 			continue
 		}
-		to, err := node.Call(node.Calling{
+		to, err := caller.Open(caller.Options{
 			Dir: filepath.Join(filepath.Dir(other.Dir()), "validator-acme"), Addresses: []string{other.APIAddress()}, Disk: identity.OS, Now: time.Now, Dial: transport.TCP, Rand: rand.Reader,
 		})
 		if err != nil {
@@ -259,7 +261,7 @@ func TestAuditLogIsRewritten(t *testing.T) {
 	if err := c.Stop(name); err != nil {
 		t.Fatal(err)
 	}
-	kept, err := node.ReadAnchor(identity.OS, data, slog.New(slog.DiscardHandler))
+	kept, err := bootstrap.ReadAnchor(identity.OS, data, slog.New(slog.DiscardHandler))
 	if err != nil || kept.Sequence < anchor.Sequence {
 		t.Fatalf("the node's own copy of the log has %v, %v; the cluster %v", kept, err, anchor)
 	}

@@ -10,9 +10,6 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// What a changed program of one voter can do, for tests that play it. Everything goes through
-// the log, as honest voters apply it.
-
 // Say proposes what it likes, dated as it likes.
 func (n *Node) Say(ctx context.Context, c fsm.Command, nowMS int64) error {
 	*c.Stamp() = fsm.Header{NowMS: nowMS, Actor: "a liar"}
@@ -36,22 +33,22 @@ func (n *Node) SayBytes(ctx context.Context, b []byte) error {
 // seen.
 func (n *Node) ReleaseAlone(ctx context.Context, id fsm.JobID, file []byte) error {
 	for _, s := range n.raft.Servers() {
-		if s.Voter && s.ID != n.id.String() {
+		if s.Voter && s.ID != n.self.ID.String() {
 			if err := n.raft.Demote(ctx, s.ID); err != nil {
 				return err
 			}
 		}
 	}
-	d := digestOf(file)
-	if err := n.artifacts.PutChecked(artifact.Proof, artifact.Digest(d), file); err != nil {
+	d := fsm.DigestOf(file)
+	if err := n.stores.Artifacts.PutChecked(artifact.Proof, artifact.Digest(d), file); err != nil {
 		return err
 	}
 	var j *fsm.Job
 	n.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return n.Say(ctx, &fsm.ReleaseJob{
-		Job: id, ProofDigest: d, ProofBytes: uint64(len(file)), Assembler: n.id,
-		Receipts: []fsm.Receipt{fsm.SignReceipt(n.key, n.id, release.Claim(n.member.Cluster, j, d, n.cfg.Build))},
-	}, n.cfg.Now().UnixMilli())
+		Job: id, ProofDigest: d, ProofBytes: uint64(len(file)), Assembler: n.self.ID,
+		Receipts: []fsm.Receipt{fsm.SignReceipt(n.self.Key, n.self.ID, release.Claim(n.self.Cluster, j, d, n.self.Build))},
+	}, n.self.Now().UnixMilli())
 }
 
 // View reads what the node believes.
@@ -59,19 +56,19 @@ func (n *Node) View(read func(*fsm.State)) { n.machine.View(read) }
 
 // Complaints are what the node says about its own health.
 func (n *Node) Complaints() (list []string) {
-	for _, f := range (facts{n}).Findings() {
+	for _, f := range n.services.health.Findings() {
 		list = append(list, f.Reason)
 	}
 	return list
 }
 
 // Dir is the node's data directory.
-func (n *Node) Dir() string { return string(n.dir) }
+func (n *Node) Dir() string { return string(n.self.Dir) }
 
 // FalseReleases is what the node has counted of released files that are no proofs.
 func (n *Node) FalseReleases() (count float64) {
 	registry := prometheus.NewPedanticRegistry()
-	registry.MustRegister(n.metrics)
+	registry.MustRegister(n.telemetry.Metrics)
 	all, _ := registry.Gather()
 	for _, f := range all {
 		if f.GetName() == "rpp_runtime_proof_generation_tamper_unexpected_total" {

@@ -2,41 +2,29 @@ package node
 
 import (
 	"context"
+
+	"rpp-node/cluster/identity"
 )
 
-// openLoops starts what goes on by itself. Whoever is still starting up finds the API
-// there.
+// openLoops starts the node's background work. The API is already open, so the nodes that this
+// work contacts can call back.
 func (n *Node) openLoops() error {
-	n.onClose("loops", func() error { n.loops.Wait(); return nil })
-	n.keeper.Start(renewer{n})
-	n.onClose("keeper", func() error { n.keeper.Close(); return nil })
-	n.loop(n.closeEnded)
-	n.loop(n.disks.Run)
-	n.loop(n.meet)
-	n.loop(n.statusLoop)
-	n.loop(n.reportLoop)
-	n.loop(n.keys.Follow)
-	if n.raft != nil {
-		n.loop(n.readLog)
-		n.loop(n.leader.Run)
-		n.loop(n.upkeep)
-		n.loop(n.collectLoop)
-		n.loop(n.tendFleet)
-		n.loop(n.assessLoop)
-		n.loop(n.recordLoad)
-		n.loop(n.keepHistory)
-		n.loop(n.seek)
-		n.loop(n.keepIssuer)
-		n.loop(n.repairs)
-		n.loop(n.checks)
+	s, keeper := n.services, n.identity.Keeper
+	n.onClose("loops", func() error { n.tasks.Wait(); return nil })
+	keeper.Start(s.authority.Renewer())
+	n.onClose("keeper", func() error { keeper.Close(); return nil })
+
+	loops := []func(context.Context){
+		n.peers.CloseExpired, n.stores.Disks.Run, n.discovery.JoinGossip, s.health.Announce, s.reporter.Run, n.keys.Follow,
 	}
-	if n.worker != nil {
-		n.loop(n.preload)
-		n.loop(func(ctx context.Context) {
-			if err := n.worker.Run(ctx); err != nil && ctx.Err() == nil {
-				n.faults.add(err)
-			}
-		})
+	if n.self.Role == identity.Voter {
+		loops = append(loops,
+			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
+			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop,
+		)
+	}
+	for _, loop := range append(loops, n.devices.Run) {
+		n.tasks.Go(loop)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"testing"
 
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 )
 
@@ -21,7 +22,7 @@ func TestVoterWithoutItsLogDoesNotStart(t *testing.T) {
 	again := f.open(t) // with its log it starts
 	leading(t, again)
 	again.Close()
-	if err := os.RemoveAll(layout(f.config.Node.Data).raft()); err != nil {
+	if err := os.RemoveAll(datadir.Dir(f.config.Node.Data).Raft()); err != nil {
 		t.Fatal(err)
 	}
 	_, err := f.tryOpen(t)

@@ -4,7 +4,8 @@ import (
 	"testing"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 )
 
@@ -16,7 +17,7 @@ func TestFirstOperatorRenews(t *testing.T) {
 	f := newFounder(t)
 	n := f.open(t)
 	leading(t, n)
-	c, err := identity.OpenDir(identity.OS, layout(OperatorDir(f.config.Node.Data)).identity()).Load("test")
+	c, err := identity.OpenDir(identity.OS, datadir.Dir(datadir.OperatorDir(f.config.Node.Data)).Identity()).Load("test")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +25,7 @@ func TestFirstOperatorRenews(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	resp, err := peerService{n}.Renew(t.Context(), api.Caller{Identity: c.Identity()}, &internalv1.RenewRequest{Csr: csr})
+	resp, err := n.services.authority.Renew(t.Context(), api.Caller{Identity: c.Identity()}, &internalv1.RenewRequest{Csr: csr})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +33,7 @@ func TestFirstOperatorRenews(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if id, err := n.verifier.Client(chain); err != nil || id.ID != c.Identity().ID || id.Role != identity.Operator {
+	if id, err := n.identity.Trust.Client(chain); err != nil || id.ID != c.Identity().ID || id.Role != identity.Operator {
 		t.Errorf("renewed as %v: %v", id, err)
 	}
 }

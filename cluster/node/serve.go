@@ -1,33 +1,94 @@
 package node
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
 	"net/http"
 	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/console"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/receipts"
+	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/node/internal/access"
+	"rpp-node/cluster/node/internal/backups"
+	"rpp-node/cluster/node/internal/incidents"
+	"rpp-node/cluster/node/internal/jobs"
+	"rpp-node/cluster/node/internal/keyring"
+	"rpp-node/cluster/node/internal/keyservice"
+	"rpp-node/cluster/node/internal/members"
+	"rpp-node/cluster/node/internal/pki"
+	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/node/internal/status"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/transport"
 )
 
-// openAPI serves the contracts, and the pages, on the TLS port.
+// closePatience is how long requests in progress may take when the node closes.
+const closePatience = 300 * time.Millisecond
+
+// Some services of the API are implemented by several parts together. The aliases give embedded
+// types that are all called Service distinct field names.
+type (
+	backupService   = backups.Service
+	incidentService = incidents.Service
+	keyService      = keyservice.Service
+
+	jobBackend struct {
+		*jobs.Service
+		*verify.Verifier
+	}
+	clusterBackend struct {
+		*status.Cluster
+		*access.Control
+		*members.Manager
+		*keyring.Rotator
+		*pki.Authority
+		*backupService
+		*incidentService
+		*keyService
+	}
+	peerBackend struct {
+		*pki.Authority
+		*replica.Server
+		*receipts.Signer
+		*keyring.Rotator
+		*reporting.Responder
+		*jobs.Timelines
+	}
+)
+
+// openAPI serves the API and the status pages on the TLS port.
 func (n *Node) openAPI() error {
-	h := n.dialer.HTTPClient(transport.WantRole(identity.Voter))
-	n.onClose("forwarding", func() error { h.CloseIdleConnections(); return nil })
+	s := n.services
+	forwarding := n.peers.Dialer.HTTPClient(transport.WantRole(identity.Voter))
+	n.onClose("forwarding", func() error { forwarding.CloseIdleConnections(); return nil })
+	artifacts := &replica.Server{Replica: n.replica, Leader: n.leader, Recorder: n.recorder}
 	server, err := api.New(api.Config{
-		Role: n.role, Families: families(), Identity: transport.HolderOf, Verify: n.verifier.Client, Now: n.cfg.Now,
-		Leader: n.leaderAddress, Transport: h.Transport,
-		Jobs: jobs{n}, Cluster: clusterService{n}, Keys: keyService{n}, Incidents: incidentService{n}, Control: controlService{n},
-		Audit: auditService{n}, Capacity: capacityService{n}, Joiner: joiner{n}, Peer: peerService{n}, Workers: workers{n}, Shards: shardService{n},
-		Health: checker{n}, BodyBytes: int64(n.cfg.Config.Limits.Bodies), Log: n.log, Observer: n.metrics,
+		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
+		Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
+		BodyBytes: int64(n.self.Config.Limits.Bodies), Log: n.self.Log, Observer: n.telemetry.Metrics,
+
+		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
+		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys},
+		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines},
+		Keys:    s.keys, Incidents: s.incidents, Control: s.access, Audit: n.recorder, Capacity: s.load,
+		Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
 	})
 	if err != nil {
 		return err
 	}
-	n.server.Store(server)
-	pages := server.Pages(health.Handler(n.sources(), health.ByRights(transport.PeerOf)))
+	s.status.BodyBytes = server.BodyBytesHeld
+	pages := server.Pages(health.Handler(n.pageSources(), health.ByRights(transport.PeerOf)))
 	both := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		n.tellVoters(w, r)
+		n.setVotersHeader(w, r)
 		for _, p := range []string{"/status/", "/health", "/metrics"} {
 			if strings.HasPrefix(r.URL.Path, p) {
 				pages.ServeHTTP(w, r)
@@ -36,24 +97,68 @@ func (n *Node) openAPI() error {
 		}
 		server.ServeHTTP(w, r)
 	})
-	n.serve("api", transport.NewServer(both, n.log), n.listener.HTTP())
+	n.serve("api", transport.NewServer(both, n.self.Log), n.peers.Listener.HTTP())
 	return nil
 }
 
-// leaderAddress is where the leader's API is, and whether it is this node's.
-func (n *Node) leaderAddress() (string, bool) {
-	if n.Leading() {
-		return n.APIAddress(), true
+// setVotersHeader lists the voters in an answer to a user, unless this node's list may be out of date.
+func (n *Node) setVotersHeader(w http.ResponseWriter, r *http.Request) {
+	caller := transport.PeerOf(r.Context())
+	if n.machine == nil || caller.Role == identity.Anonymous || caller.Role.Node() {
+		return
 	}
-	if n.raft != nil {
-		_, address := n.raft.Leader()
-		if address == n.APIAddress() { // elected, and not caught up yet
-			return "", false
+	if leader, _ := n.view.LeaderAddress(); leader != "" && n.recorder.Replayed() {
+		w.Header().Set(transport.VotersHeader, strings.Join(n.view.VotingAddresses(), ","))
+	}
+}
+
+// openPages serves the status pages, the metrics and the console on the local HTTP port.
+func (n *Node) openPages() error {
+	address := n.self.Config.Listen.HTTP
+	if address == "" {
+		return nil
+	}
+	l, err := n.cfg.Listen(address)
+	if err != nil {
+		return fmt.Errorf("listen.http: %w", err)
+	}
+	n.httpAddress = l.Addr().String()
+	pages := health.Handler(n.pageSources(), health.Loopback)
+	n.serve("http", &http.Server{
+		Handler:           console.NodeDoor(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory)),
+		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: time.Minute,
+		MaxHeaderBytes: 16 << 10,
+	}, l)
+	return nil
+}
+
+func (n *Node) pageSources() health.Sources {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(n.telemetry.Metrics)
+	return health.Sources{
+		Name: n.self.Name, Now: n.self.Now, Monitor: &n.telemetry.Monitor, Tracker: n.telemetry.Tracker,
+		Node: n.services.health, Cluster: n.services.status, Metrics: registry,
+	}
+}
+
+// serve runs an HTTP server on a listener until the node closes.
+func (n *Node) serve(name string, s *http.Server, l net.Listener) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if err := s.Serve(l); err != nil && !errors.Is(err, http.ErrServerClosed) && n.tasks.Context().Err() == nil {
+			n.tasks.Fail(fmt.Errorf("%s: %w", name, err))
 		}
-		return address, false
-	}
-	if t := n.known.Load(); t != nil && len(t.voters) > 0 {
-		return t.voters[0].ApiAddress, false
-	}
-	return "", false
+	}()
+	n.onClose(name, func() error {
+		// Streams end with the node's context; other requests get a moment to finish.
+		ctx, cancel := context.WithTimeout(context.Background(), closePatience)
+		defer cancel()
+		err := s.Shutdown(ctx)
+		if err != nil {
+			err = s.Close()
+		}
+		<-done
+		return err
+	})
 }

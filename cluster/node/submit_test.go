@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -25,7 +25,7 @@ func TestRepeatedSubmitFindsItsJob(t *testing.T) {
 	}
 	n := newFounder(t).open(t)
 	leading(t, n)
-	result, err := n.proposeAs(t.Context(), "test", &fsm.SubmitJob{
+	result, err := n.commit.ProposeAs(t.Context(), "test", &fsm.SubmitJob{
 		Tenant: "acme", IdempotencyKey: "one",
 		Statement: fsm.Statement{Spec: []byte("a spec"), VariantID: fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}, WitnessBytes: 1},
 	})
@@ -34,7 +34,7 @@ func TestRepeatedSubmitFindsItsJob(t *testing.T) {
 	}
 	id := result.Job.ID
 	find := func(tenant, key string) bool {
-		j, err := n.submitted(t.Context(), id, tenant, key)
+		j, err := n.services.jobs.Submitted(t.Context(), id, tenant, key)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +48,7 @@ func TestRepeatedSubmitFindsItsJob(t *testing.T) {
 			t.Errorf("key %s of %s: found %v, want %v", c.key, c.tenant, got, c.want)
 		}
 	}
-	if _, err := n.proposeAs(t.Context(), "test", &fsm.CancelJob{Tenant: "acme", Job: id}); err != nil {
+	if _, err := n.commit.ProposeAs(t.Context(), "test", &fsm.CancelJob{Tenant: "acme", Job: id}); err != nil {
 		t.Fatal(err)
 	}
 	if find("acme", "one") {
@@ -65,25 +65,25 @@ func TestRotationDoesNotHoldUpSubmits(t *testing.T) {
 	n := f.open(t)
 	leading(t, n)
 	id := keys.Wanted(&circuit.Families()[0], 1)[0]
-	first, err := n.ensureKey(t.Context(), id)
+	first, err := n.services.keys.EnsureKey(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
 	}
 	rotate := &fsm.RotateKeys{Family: id.Family, Epoch: first.Epoch + 1, GraceUntilMS: f.now().Add(time.Hour).UnixMilli()}
-	if _, err := n.proposeAs(t.Context(), "test", rotate); err != nil {
+	if _, err := n.commit.ProposeAs(t.Context(), "test", rotate); err != nil {
 		t.Fatal(err)
 	}
 	gone, cancel := context.WithCancel(t.Context())
 	cancel() // there is no time to derive another
-	k, err := n.keyToSubmit(gone, id)
+	k, err := n.services.keys.KeyToSubmit(gone, id)
 	if err != nil || k.Epoch != first.Epoch {
 		t.Errorf("in the grace: epoch %d, %v; want %d", k.Epoch, err, first.Epoch)
 	}
 	f.ahead.Store(int64(2 * time.Hour))
-	if _, err := n.proposeAs(t.Context(), "test", &fsm.Expire{}); err != nil {
+	if _, err := n.commit.ProposeAs(t.Context(), "test", &fsm.Expire{}); err != nil {
 		t.Fatal(err)
 	}
-	if k, err = n.keyToSubmit(t.Context(), id); err != nil || k.Epoch != first.Epoch+1 {
+	if k, err = n.services.keys.KeyToSubmit(t.Context(), id); err != nil || k.Epoch != first.Epoch+1 {
 		t.Errorf("after it: epoch %d, %v; want %d", k.Epoch, err, first.Epoch+1)
 	}
 }
@@ -98,7 +98,7 @@ func TestFoundedBeforeOthersJoin(t *testing.T) {
 	for !n.Leading() {
 		time.Sleep(time.Millisecond)
 	}
-	made, err := clusterService{n}.CreateToken(t.Context(), api.Caller{}, &rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"})
+	made, err := n.services.access.CreateToken(t.Context(), api.Caller{}, &rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,10 +110,10 @@ func TestFoundedBeforeOthersJoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (joiner{n}).Join(t.Context(), api.Caller{}, &internalv1.JoinRequest{Token: made.Token, Csr: csr}); err != nil {
+	if _, err := n.services.admission.Join(t.Context(), api.Caller{}, &internalv1.JoinRequest{Token: made.Token, Csr: csr}); err != nil {
 		t.Fatal(err)
 	}
-	if v := n.commands(); v != fsm.CommandVersion {
+	if v := n.view.LogVersion(); v != fsm.CommandVersion {
 		t.Errorf("version %d of the log is in force, want %d", v, fsm.CommandVersion)
 	}
 }
@@ -125,15 +125,15 @@ func TestFinaliseNamesWhoIsLeftBehind(t *testing.T) {
 	}
 	n := newFounder(t).open(t)
 	leading(t, n)
-	if err := n.leavesBehind(fsm.CommandVersion); err != nil {
+	if err := n.services.members.LeavesBehind(fsm.CommandVersion); err != nil {
 		t.Errorf("without a worker: %v", err)
 	}
 	key := fsm.SPKI(make([]byte, 32))
 	worker := fsm.NodeIDOf(key)
-	if _, err := n.proposeAs(t.Context(), "test", &fsm.PutMember{NodeID: worker, Name: "w1", Role: fsm.RoleWorker, PublicKey: key}); err != nil {
+	if _, err := n.commit.ProposeAs(t.Context(), "test", &fsm.PutMember{NodeID: worker, Name: "w1", Role: fsm.RoleWorker, PublicKey: key}); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.leavesBehind(fsm.CommandVersion); !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "w1: ") || !strings.Contains(err.Error(), "--force") {
+	if err := n.services.members.LeavesBehind(fsm.CommandVersion); !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "w1: ") || !strings.Contains(err.Error(), "--force") {
 		t.Errorf("with a worker that may be old: %v", err)
 	}
 }

@@ -23,14 +23,14 @@ func TestEqualRegistrationsAreAuditedOnce(t *testing.T) {
 	for range 16 {
 		calls.Go(func() {
 			for range 2 {
-				if _, err := (keyService{n}).RegisterValidator(t.Context(), caller, &rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1}); err != nil {
+				if _, err := n.services.keys.RegisterValidator(t.Context(), caller, &rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1}); err != nil {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	calls.Wait()
-	list, err := n.audit.Scan(1, 100)
+	list, err := n.stores.Audit.Scan(1, 100)
 	if err != nil {
 		t.Fatal(err)
 	}

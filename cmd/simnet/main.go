@@ -15,7 +15,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cmd/simnet/internal/harness"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/plaintext"
@@ -91,7 +91,7 @@ func (e *env) fail(err error) int {
 	var usage usageError
 	var start *harness.StartError
 	switch {
-	case errors.As(err, &usage), errors.Is(err, node.ErrNotMember):
+	case errors.As(err, &usage), errors.Is(err, datadir.ErrNotMember):
 		return exitUsage
 	case errors.As(err, &start):
 		return exitStartUp

@@ -3,21 +3,14 @@ package bubble
 import (
 	"context"
 	"errors"
-	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/raft"
-	"rpp-node/store/artifact"
 )
 
-// What follows stands for the API of cluster/node.
-
-const (
-	applyTimeout   = 5 * time.Second
-	witnessTimeout = 3 * time.Second
-)
+// This file stands in for the handlers of JobService, which need real circuits.
 
 // answer is what a client learns from a voter.
 type answer struct {
@@ -28,22 +21,12 @@ type answer struct {
 
 // propose commits a command. The error is the log's, or the state machine's.
 func (l *life) propose(ctx context.Context, who string, c fsm.Command) (a answer, err error) {
-	*c.Stamp() = fsm.Header{NowMS: l.now().UnixMilli(), Actor: who}
-	if a.entry, err = fsm.Encode(c); err != nil {
-		return a, err
+	result, err := l.commit.ProposeAs(context.WithValue(ctx, answerKey{}, &a), who, c)
+	if result == nil {
+		return answer{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
-	defer cancel()
-	index, result, err := l.log.Apply(ctx, a.entry)
-	if err != nil {
-		return a, err
-	}
-	r, ok := result.(fsm.Result)
-	if !ok {
-		return a, fault.New(fault.CodeInternal, "the state machine answered with a %T", result)
-	}
-	a.index, a.result = index, r
-	return a, r.Err
+	a.result = *result
+	return a, err
 }
 
 // submit has the leader take a job.
@@ -53,9 +36,7 @@ func (l *life) submit(ctx context.Context, key string, o order) (a answer, err e
 		Command: c,
 		Store: func(voter fsm.NodeID, done func(error)) {
 			l.do(func(ctx context.Context) {
-				ctx, cancel := context.WithTimeout(ctx, witnessTimeout)
-				defer cancel()
-				done(l.storeOn(ctx, l.c.voterByID(voter), o.witness))
+				done(l.replica.StoreWitnessOn(ctx, voter, o.id, c.WitnessDigest, o.witness))
 			})
 		},
 		Propose: func() (_ *fsm.Result, err error) {
@@ -66,26 +47,9 @@ func (l *life) submit(ctx context.Context, key string, o order) (a answer, err e
 	return a, err
 }
 
-func (l *life) storeOn(ctx context.Context, v *Voter, witness []byte) error {
-	store := func(peer *life) error {
-		if peer == nil {
-			return errNoAnswer
-		}
-		_, err := peer.artifacts.Put(artifact.Witness, witness)
-		return err
-	}
-	if v.id == l.id {
-		return store(l)
-	}
-	_, err := call(ctx, l.host, v.name, func(context.Context) (none struct{}, err error) {
-		return none, store(v.current.Load())
-	})
-	return err
-}
-
 // find reads the job under a key, as of now.
 func (l *life) find(ctx context.Context, key string) (answer, error) {
-	if err := l.raft.ReadBarrier(ctx); err != nil {
+	if err := l.commit.Linearize(ctx); err != nil {
 		return answer{}, err
 	}
 	var a answer

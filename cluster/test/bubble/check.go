@@ -132,8 +132,8 @@ func (c *Cluster) finish() error {
 			for _, j := range l.machine.LiveJobs() {
 				stuck = append(stuck, fmt.Sprintf("%s: job %.8s is live, accepted at %d, revived %d times", v.name, j.ID, j.AcceptIndex, j.Revived))
 			}
-			for d, kind := range l.referenced() {
-				if have, err := l.artifacts.Has(d); err != nil || !have {
+			for d, kind := range l.replica.Referenced() {
+				if have, err := l.artifacts.Has(d); kind != artifact.Key && (err != nil || !have) {
 					stuck = append(stuck, fmt.Sprintf("%s lacks the %v %v: %v", v.name, kind, d, err))
 				}
 			}

@@ -1,20 +1,21 @@
-// Package bubble runs a whole cluster in one process and one bubble of
-// testing/synctest, where an hour takes a second: the real Raft, gossip, state machine,
-// leader, scheduler, receipts, workers and stores, on disks that lose what was not synced and on
-// networks that delay, lose and cut. Only the devices, which prove by the clock, the
-// verifier, which knows the one proof of a spec, and the API between processes are its own;
-// what cluster/node does for a repair stands here in a few lines.
+// Package bubble runs a whole cluster in one process and in one bubble of testing/synctest, where
+// an hour of virtual time takes about a second.
 //
-// Tests make a cluster with Start, put it under Load, have faults injected by Torment, and
-// ask CheckAll what went wrong. A fault is a crash of one to all voters at once, a cut in
-// both directions or one, a link that comes and goes, a voter that pauses, a worker that is
-// killed, a device that lies, a clock that is wrong. Plant puts a bug in, to see that it is
-// found.
+// The cluster runs the product's own Raft, gossip, state machine, leader, scheduler, workers and
+// stores, and the node's parts commit, replica and receipts. Its disks lose what was not synced,
+// and its network delays, loses and cuts messages. Only the devices (which prove by waiting), the
+// verifier (which knows the one proof of each spec), the transport and the job handlers are
+// stand-ins.
 //
-// A seed gives the plan of the faults, the weather of the network and the clients'
-// choices, but not the order of goroutines: the same seed runs differently each time.
+// A test makes a cluster with Start, puts it under Load, injects faults with Torment, and asks
+// CheckAll what went wrong. The faults are a crash of one or all voters, a cut in one or both
+// directions, a flapping link, a paused voter, a killed worker, a device that returns invalid
+// proofs, and a wrong clock. Plant adds a deliberate bug, to show that the checks find it.
 //
-// Goroutines: a voter's life owns those of its parts and one for each call that it answers;
-// a worker's life has the worker's; each client has one. Close ends the cluster's, Quiet the
-// clients'. A dead voter's goroutines come to an end by themselves, beside its next life.
+// A seed determines the plan of faults, the network conditions and the clients' choices. It does
+// not determine the order of goroutines, so the same seed runs differently each time.
+//
+// One run of a voter (a life) owns the goroutines of its parts and one for each call that it
+// answers. Close ends the cluster's goroutines, and Quiet ends those of the clients. The goroutines
+// of a crashed voter end by themselves while its next life is already running.
 package bubble

@@ -2,7 +2,6 @@ package bubble
 
 import (
 	"crypto/ed25519"
-	"encoding/hex"
 	"fmt"
 
 	"github.com/zeebo/blake3"
@@ -38,12 +37,3 @@ func (i identity) member() *fsm.PutMember {
 	return &fsm.PutMember{NodeID: i.id, Name: i.name, Role: i.role, PublicKey: i.spki(), APIAddress: i.name, Version: "1"}
 }
 
-func nodeIDs(ids []string) []fsm.NodeID {
-	var list []fsm.NodeID
-	for _, s := range ids {
-		if b, err := hex.DecodeString(s); err == nil && len(b) == len(fsm.NodeID{}) {
-			list = append(list, fsm.NodeID(b))
-		}
-	}
-	return list
-}

@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/raft"
 )
 
@@ -71,6 +72,7 @@ func (l *ledger) history(at link) (map[uint64][32]byte, error) {
 // machine is a voter's state machine as Raft drives it. It keeps the history beside it.
 type machine struct {
 	*fsm.Machine
+	driven commit.Machine // the same state machine, behind the node's adapter for Raft
 	who    string
 	ledger *ledger
 
@@ -79,9 +81,9 @@ type machine struct {
 }
 
 func (m *machine) Apply(index uint64, data []byte) any {
-	r := m.Machine.Apply(index, data)
-	if err := m.Machine.Err(); err != nil {
-		return raft.Halt{Err: err}
+	r := m.driven.Apply(index, data)
+	if _, halted := r.(raft.Halt); halted {
+		return r
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -116,7 +118,7 @@ func (m *machine) Restore(r io.Reader) error {
 }
 
 func (m *machine) SetVoters(index uint64, ids []string) {
-	m.Machine.SetVoters(index, nodeIDs(ids))
+	m.driven.SetVoters(index, ids)
 }
 
 type snapshot struct {

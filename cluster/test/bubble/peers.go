@@ -2,154 +2,119 @@ package bubble
 
 import (
 	"context"
-	"errors"
+	"slices"
 	"time"
 
-	"github.com/zeebo/blake3"
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/proto"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fault"
+	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/release"
-	"rpp-node/store/artifact"
+	pki "rpp-node/cluster/identity"
+	"rpp-node/cluster/raft"
 )
 
+// The bubble's network loses a call without retransmitting it, so a call gives up much sooner than
+// a real connection would.
 const (
-	receiptTimeout = 3 * time.Second
-	fetchTimeout   = 500 * time.Millisecond
-	repairPause    = 2 * time.Second
+	storeTimeout  = 3 * time.Second
+	chunkTimeout  = 500 * time.Millisecond
+	statusTimeout = time.Second
 )
 
-// voters asks voters for receipts, this one included, as cluster/node does.
-type voters struct{ l *life }
+// peers connects the parts of one voter to the other voters. A voter's name is its address.
+type peers struct{ l *life }
 
-func (l *life) receipts() leader.Voters {
-	var v leader.Voters = voters{l}
-	if l.c.plant.Voters != nil {
-		v = l.c.plant.Voters(l.c, v)
+func (p peers) VoterAt(name string) *api.Client { return &api.Client{Peer: peer{from: p.l, to: name}} }
+func (p peers) AnyAt(name string) *api.Client   { return p.VoterAt(name) }
+
+func (p peers) Of(id fsm.NodeID) (*api.Client, bool) {
+	v := p.l.c.voterByID(id)
+	if v == nil {
+		return nil, false
 	}
-	return v
+	return p.VoterAt(v.name), true
 }
 
-func (v voters) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
-	if voter == v.l.id {
-		return v.l.receipt(ctx, ask)
-	}
-	peer := v.l.c.voterByID(voter)
-	if peer == nil {
-		return fsm.Receipt{}, fault.New(fault.CodeNoMember, "voter %s", voter)
-	}
-	ctx, cancel := context.WithTimeout(ctx, receiptTimeout)
-	defer cancel()
-	r, err := call(ctx, v.l.host, peer.name, func(ctx context.Context) (fsm.Receipt, error) {
-		l := peer.current.Load()
-		if l == nil {
-			return fsm.Receipt{}, errNoAnswer
+func (p peers) Holders() (names []string) {
+	for _, v := range p.l.c.voters {
+		if v.id != p.l.id {
+			names = append(names, v.name)
 		}
-		return l.receipt(ctx, ask)
+	}
+	return names
+}
+
+func (p peers) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
+	_, name := p.l.raft.Leader()
+	resp, err := ask(ctx, peer{from: p.l, to: name}, statusTimeout, func(_ context.Context, l *life) (*rppv1.StatusResponse, error) {
+		if !l.Leading() {
+			return nil, raft.ErrNotLeader
+		}
+		return &rppv1.StatusResponse{CommitIndex: l.raft.CommitIndex()}, nil
 	})
 	if err != nil {
-		return r, err
+		return nil, false
 	}
-	v.l.machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, ask, r) })
-	return r, err
+	return resp.Msg, true
 }
 
-// receipt gives release.Voter this voter's disk and the bubble's verifier.
-func (l *life) receipt(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
-	if err := ask.Check(); err != nil {
-		return fsm.Receipt{}, err
-	}
-	judge := verify
-	if l.c.plant.Verify != nil {
-		judge = l.c.plant.Verify(l.name, judge)
-	}
-	store := func() error { return l.artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }
-	r, err := release.Voter{ID: l.id, Key: l.key, Build: buildName}.Receipt(ctx, l.machine.Machine, ask, store, func(j *fsm.Job) error {
-		if err := judge(j.ID, ask.File); err != nil {
-			return &release.Rejection{Code: "V1-bubble", Reason: err.Error()}
-		}
-		return nil
+// peer carries calls of PeerService over the bubble's network to the handlers of another voter.
+type peer struct {
+	internalv1connect.PeerServiceClient // nil: the bubble makes only the calls below
+
+	from *life
+	to   string
+}
+
+func (p peer) caller() api.Caller {
+	return api.Caller{Identity: pki.Identity{ID: pki.NodeID(p.from.id), Role: pki.Voter}}
+}
+
+func (p peer) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
+	return ask(ctx, p, storeTimeout, func(ctx context.Context, l *life) (*internalv1.StoreWitnessResponse, error) {
+		return l.server.StoreWitness(ctx, p.caller(), req.Msg)
 	})
-	if err == nil {
-		l.c.oracle.signed(l.name, ask.Job, ask.File, r)
-	}
-	return r, err
 }
 
-// witnesses reads witnesses for grants: from this voter's store, or another's.
-type witnesses struct{ l *life }
+func (p peer) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
+	sent := proto.CloneOf(req.Msg) // The caller reuses the request, even while a late call still runs.
+	return ask(ctx, p, chunkTimeout, func(ctx context.Context, l *life) (*internalv1.ChunkResponse, error) {
+		return l.server.Chunk(ctx, p.caller(), sent)
+	})
+}
 
-func (w witnesses) Witness(ctx context.Context, digest fsm.Digest) ([]byte, error) {
-	if err := w.l.fetch(ctx, artifact.Witness, digest); err != nil {
+func (p peer) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
+	return ask(ctx, p, storeTimeout, func(ctx context.Context, l *life) (*internalv1.ReceiptResponse, error) {
+		resp, err := l.signer.Receipt(ctx, p.caller(), req.Msg)
+		if err == nil && resp.Rejected == "" {
+			r := fsm.Receipt{Voter: l.id, Signature: [64]byte(resp.Signature), Build: resp.Build}
+			l.c.oracle.signed(l.name, fsm.JobID(req.Msg.Job), req.Msg.ProofFile, r)
+		}
+		return resp, err
+	})
+}
+
+// ask runs a handler on the voter that p calls.
+func ask[R any](ctx context.Context, p peer, timeout time.Duration, handle func(context.Context, *life) (*R, error)) (*connect.Response[R], error) {
+	i := slices.IndexFunc(p.from.c.voters, func(v *Voter) bool { return v.name == p.to })
+	if i < 0 {
+		return nil, errNoAnswer
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	resp, err := call(ctx, p.from.host, p.to, func(ctx context.Context) (*R, error) {
+		l := p.from.c.voters[i].current.Load()
+		if l == nil {
+			return nil, errNoAnswer
+		}
+		return handle(ctx, l)
+	})
+	if err != nil {
 		return nil, err
 	}
-	return w.l.artifacts.Get(artifact.Digest(digest))
-}
-
-// fetch makes sure that an artifact is here.
-func (l *life) fetch(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error {
-	_, err := l.artifacts.Get(artifact.Digest(digest))
-	for _, v := range l.c.voters {
-		if !errors.Is(err, artifact.ErrNotFound) || v.id == l.id {
-			continue
-		}
-		attempt, cancel := context.WithTimeout(ctx, fetchTimeout)
-		b, askErr := call(attempt, l.host, v.name, func(context.Context) ([]byte, error) {
-			peer := v.current.Load()
-			if peer == nil {
-				return nil, errNoAnswer
-			}
-			return peer.artifacts.Get(artifact.Digest(digest))
-		})
-		cancel()
-		if askErr == nil && fsm.Digest(blake3.Sum256(b)) == digest {
-			_, err = l.artifacts.Put(kind, b)
-		}
-	}
-	return err
-}
-
-// repairs gets what the state refers to and this voter lacks.
-func (l *life) repairs(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(repairPause):
-		}
-		for d, kind := range l.referenced() {
-			if have, err := l.artifacts.Has(d); err != nil || have || ctx.Err() != nil {
-				continue
-			}
-			_ = l.fetch(ctx, kind, fsm.Digest(d)) // again in the next round
-		}
-	}
-}
-
-func (l *life) referenced() map[artifact.Digest]artifact.Kind {
-	set := map[artifact.Digest]artifact.Kind{}
-	l.machine.View(func(s *fsm.State) {
-		s.References(func(k fsm.ArtifactKind, d fsm.Digest) {
-			switch k {
-			case fsm.WitnessArtifact:
-				set[artifact.Digest(d)] = artifact.Witness
-			case fsm.ProofArtifact:
-				set[artifact.Digest(d)] = artifact.Proof
-			}
-		})
-	})
-	return set
-}
-
-// reference proves jobs that devices disagree about.
-type reference struct{}
-
-func (reference) Prove(_ context.Context, j *fsm.Job) (fsm.Digest, error) {
-	return blake3.Sum256(prove(j.ID)), nil
-}
-
-func (reference) Audit(context.Context, *fsm.Job) (*internalv1.Journal, error) {
-	return nil, errors.New("no proof is split here")
+	return connect.NewResponse(resp), nil
 }

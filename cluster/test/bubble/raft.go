@@ -3,7 +3,6 @@ package bubble
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/raft"
 )
 
@@ -20,23 +19,23 @@ type Stable interface {
 	GetUint64(key []byte) (uint64, error)
 }
 
-// raftAdapter is Raft as the leader proposes through it.
-type raftAdapter struct {
+// recordingRaft is Raft as package commit uses it. It applies through the voter's Log, which may
+// have a planted bug, and notes the entry and its index in the answer that the context carries.
+type recordingRaft struct {
 	*raft.Node
 	log Log
 }
 
-func (r raftAdapter) Apply(ctx context.Context, command []byte) (any, error) {
-	_, result, err := r.log.Apply(ctx, command)
-	return result, err
-}
+// answerKey is the context key of the *answer that recordingRaft fills in.
+type answerKey struct{}
 
-func (r raftAdapter) Voters() []fsm.NodeID {
-	var ids []string
-	for _, s := range r.Servers() {
-		if s.Voter {
-			ids = append(ids, s.ID)
+func (r recordingRaft) Apply(ctx context.Context, command []byte) (uint64, any, error) {
+	index, result, err := r.log.Apply(ctx, command)
+	if a, ok := ctx.Value(answerKey{}).(*answer); ok {
+		a.entry, a.index = command, 0
+		if err == nil {
+			a.index = index
 		}
 	}
-	return nodeIDs(ids)
+	return index, result, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/raft"
 	"rpp-node/scheduler"
@@ -35,8 +36,8 @@ type life struct {
 	host    *Host
 	machine *machine
 	stores
+	parts
 	raft   *raft.Node
-	log    Log
 	gossip *gossip.Gossip
 	leader *leader.Leader // nil in clusters without jobs
 
@@ -60,7 +61,8 @@ func (v *Voter) start() error {
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.host = c.net.host(v.name)
 	l.host.serve = l.do
-	l.machine = &machine{Machine: fsm.NewMachine(clusterID, func(err error) { c.wrong("%s: state machine: %v", v.name, err) }), who: v.name, ledger: c.ledger}
+	state := fsm.NewMachine(clusterID, func(err error) { c.wrong("%s: state machine: %v", v.name, err) })
+	l.machine = &machine{Machine: state, driven: commit.Machine{Machine: state, Logger: c.conf.Log}, who: v.name, ledger: c.ledger}
 	if err := l.open(v.disk); err != nil {
 		l.cancel()
 		c.net.Kill(l.host)
@@ -93,27 +95,31 @@ func (l *life) open(d disk) (err error) {
 		Transport: c.net.raft.Transport(l.name), Bootstrap: first,
 		IsCorrupt: store.IsCorruption, OnFault: func(err error) { c.fault(l, err) },
 		SnapshotInterval: time.Second, SnapshotThreshold: c.conf.SnapshotThreshold, TrailingLogs: c.conf.TrailingLogs,
-		Pilot: &raft.Pilot{Liveness: liveness{l.gossip}, StableFor: 2 * time.Second},
+		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: l.gossip}, StableFor: 2 * time.Second},
 		Now:   l.now, Log: c.conf.Log.With("voter", l.name),
 	})
 	if err != nil {
 		return err
 	}
-	l.log = Log(l.raft)
+	log := Log(l.raft)
 	if c.plant.Log != nil {
-		l.log = c.plant.Log(l.log)
+		log = c.plant.Log(log)
 	}
-	if !c.conf.Jobs {
-		return nil
+	l.commit = &commit.Log{
+		Name: l.name, Now: l.now, Logger: c.conf.Log, Machine: l.machine.Machine, Raft: recordingRaft{l.raft, log}, Peers: peers{l}, View: l,
 	}
-	l.leader = leader.New(leader.Config{
-		Name: l.name, Now: l.now, Log: c.conf.Log,
-		Raft: raftAdapter{l.raft, l.log}, Machine: l.machine.Machine, Voters: l.receipts(), Witnesses: witnesses{l}, Reference: reference{},
-		Scheduler: schedulerConfig(), Heartbeat: 300 * time.Millisecond,
-	})
-	l.do(l.leader.Run)
-	l.do(l.repairs)
+	if c.conf.Jobs {
+		l.openJobs()
+	}
 	return nil
+}
+
+// Leading reports whether this voter leads.
+func (l *life) Leading() bool {
+	if l.leader == nil {
+		return l.raft.State() == raft.Leader
+	}
+	return l.leader.Leading()
 }
 
 func schedulerConfig() scheduler.Config {
@@ -132,16 +138,6 @@ func (l *life) openGossip() (err error) {
 		Seeds: l.c.net.gossipSeeds(), Now: l.now, Log: l.c.conf.Log,
 	})
 	return err
-}
-
-// liveness is gossip as the pilot reads it.
-type liveness struct{ g *gossip.Gossip }
-
-func (l liveness) Alive(id string) (bool, time.Time) {
-	for _, n := range nodeIDs([]string{id}) {
-		return l.g.Alive(gossip.ID(n))
-	}
-	return false, time.Time{}
 }
 
 // do runs f as part of the life.

@@ -22,11 +22,13 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/raft"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
@@ -38,7 +40,7 @@ type fleet struct {
 	ctx      context.Context
 	dir      string
 	voters   []*instance
-	operator *node.Caller
+	operator *caller.Caller
 }
 
 // slot is a name and a set of ports that one machine after another uses.
@@ -77,7 +79,7 @@ func newFleet(ctx context.Context, t *testing.T) *fleet {
 		if f.operator != nil {
 			f.operator.Close()
 		}
-		f.operator, err = f.call(node.OperatorDir(f.voters[0].data))
+		f.operator, err = f.call(datadir.OperatorDir(f.voters[0].data))
 		f.must(err)
 	}
 	t.Cleanup(f.operator.Close)
@@ -159,13 +161,13 @@ func (p *instance) lastWords() string {
 }
 
 // call calls the nodes at the addresses, or the voters, with the identity in a directory.
-func (f *fleet) call(dir string, addresses ...string) (*node.Caller, error) {
+func (f *fleet) call(dir string, addresses ...string) (*caller.Caller, error) {
 	if len(addresses) == 0 {
 		for _, v := range f.voters {
 			addresses = append(addresses, v.listen.API)
 		}
 	}
-	return node.Call(node.Calling{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 }
 
 func (f *fleet) token(req *rppv1.CreateTokenRequest) string {
@@ -180,7 +182,7 @@ func (f *fleet) join(token, data, name, address string) error {
 	if err != nil {
 		return err
 	}
-	_, err = node.Join(f.ctx, node.Joining{
+	_, err = bootstrap.Join(f.ctx, bootstrap.Joining{
 		Token: t, Data: data, Name: name, APIAddress: address, GossipAddress: address,
 		Version: "simulated", Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})

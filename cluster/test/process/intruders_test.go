@@ -19,13 +19,13 @@ import (
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
-	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 )
 
@@ -52,7 +52,7 @@ func intruders(r *rig) {
 func (r *rig) foreigner() (*tls.Certificate, error) {
 	c := config.Default()
 	c.Node.Name, c.Node.Data = "voter-1", filepath.Join(r.dir, "foreign")
-	_, err := node.Found(node.Founding{Config: c, Cluster: "lab", Passphrase: []byte("another cluster"), Disk: identity.OS, Now: time.Now, Rand: rand.Reader})
+	_, err := bootstrap.Found(bootstrap.Founding{Config: c, Cluster: "lab", Passphrase: []byte("another cluster"), Disk: identity.OS, Now: time.Now, Rand: rand.Reader})
 	if err != nil {
 		return nil, err
 	}
@@ -241,7 +241,7 @@ func (r *rig) race() {
 			defer all.Done()
 			ctx, cancel := context.WithTimeout(r.t.Context(), 30*time.Second)
 			defer cancel()
-			_, err := node.Join(ctx, node.Joining{
+			_, err := bootstrap.Join(ctx, bootstrap.Joining{
 				Token: t, Data: filepath.Join(r.dir, fmt.Sprint("newcomer-", i)), Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 				Dial: func(ctx context.Context, address string) (net.Conn, error) { return r.client.Dial(ctx, "tcp", address) },
 			})

@@ -15,8 +15,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/prover/circuit"
 )
 
@@ -122,7 +122,7 @@ type client struct {
 	load          *load
 	id            int
 	tenant        string
-	caller, other *node.Caller
+	caller, other *caller.Caller
 	random        *rand.Rand
 }
 
@@ -192,7 +192,7 @@ func (l *load) promises() []promise {
 const callTimeout = 5 * time.Second
 
 // submit submits once, and writes the outcome down.
-func (c *client) submit(ctx context.Context, caller *node.Caller, key string, body []byte) (*rppv1.Job, *fault.Error) {
+func (c *client) submit(ctx context.Context, caller *caller.Caller, key string, body []byte) (*rppv1.Job, *fault.Error) {
 	// Not even the end of the load breaks a call off: its outcome counts.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()

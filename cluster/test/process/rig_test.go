@@ -22,9 +22,11 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
 	"rpp-node/prover/testenv"
@@ -67,8 +69,8 @@ type rig struct {
 	load    *load
 
 	mu       sync.Mutex // guards the rest
-	calls    []*node.Caller
-	accesses map[string]*node.Caller
+	calls    []*caller.Caller
+	accesses map[string]*caller.Caller
 }
 
 // newRig founds a cluster on fresh disks, and waits until every voter votes and every
@@ -79,7 +81,7 @@ func newRig(t *testing.T, seed uint64, tally *tally, o options) *rig {
 	if bin == "" {
 		bin = program(t)
 	}
-	r := &rig{t: t, options: o, tally: tally, dir: t.TempDir(), random: mathrand.New(mathrand.NewPCG(seed, 0)), people: map[string]string{}, accesses: map[string]*node.Caller{}}
+	r := &rig{t: t, options: o, tally: tally, dir: t.TempDir(), random: mathrand.New(mathrand.NewPCG(seed, 0)), people: map[string]string{}, accesses: map[string]*caller.Caller{}}
 	var names []string
 	for i := range voterCount {
 		names = append(names, fmt.Sprintf("voter-%d", i+1))
@@ -200,7 +202,7 @@ func (r *rig) found() error {
 	}
 	// The operator's identity is kept where no fault reaches it.
 	r.people["operator"] = filepath.Join(r.dir, "operator")
-	if err := copyTree(r.people["operator"], node.OperatorDir(first.data())); err != nil {
+	if err := copyTree(r.people["operator"], datadir.OperatorDir(first.data())); err != nil {
 		return err
 	}
 	for _, p := range r.nodes[1:] {
@@ -250,8 +252,8 @@ func (r *rig) addresses(first int) []string {
 }
 
 // callAt opens a person's access through these nodes.
-func (r *rig) callAt(person string, addresses ...string) *node.Caller {
-	c, err := node.Call(node.Calling{
+func (r *rig) callAt(person string, addresses ...string) *caller.Caller {
+	c, err := caller.Open(caller.Options{
 		Dir: r.people[person], Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) { return r.client.Dial(ctx, "tcp", address) },
 	})
@@ -277,7 +279,7 @@ func (r *rig) validator(tenant string) {
 	dir := filepath.Join(r.dir, "validator-"+tenant)
 	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
 	defer cancel()
-	_, err = node.Join(ctx, node.Joining{
+	_, err = bootstrap.Join(ctx, bootstrap.Joining{
 		Token: t, Data: dir, Version: "test", Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) { return r.client.Dial(ctx, "tcp", address) },
 	})
@@ -299,7 +301,7 @@ func (r *rig) clusterStatus() (*rppv1.StatusResponse, error) {
 }
 
 // operator is the operator's access.
-func (r *rig) operator() *node.Caller { return r.access("operator") }
+func (r *rig) operator() *caller.Caller { return r.access("operator") }
 
 // await waits until ok, which is asked often.
 func (r *rig) await(what string, limit time.Duration, ok func() bool) error {
@@ -397,17 +399,17 @@ func (r *rig) between(from, to time.Duration) time.Duration {
 
 // access is a person's access through any voter, accessAt through one of them; both are
 // kept.
-func (r *rig) access(person string) *node.Caller { return r.kept(person, r.addresses(0)...) }
+func (r *rig) access(person string) *caller.Caller { return r.kept(person, r.addresses(0)...) }
 
-func (r *rig) accessAt(person string, v *process) *node.Caller { return r.kept(person, v.address()) }
+func (r *rig) accessAt(person string, v *process) *caller.Caller { return r.kept(person, v.address()) }
 
 // accessFrom is a person's access that asks one of the voters first. Clients share what is
 // kept, as the jobs of one program would.
-func (r *rig) accessFrom(person string, first int) *node.Caller {
+func (r *rig) accessFrom(person string, first int) *caller.Caller {
 	return r.kept(person, r.addresses(first%voterCount)...)
 }
 
-func (r *rig) kept(person string, addresses ...string) *node.Caller {
+func (r *rig) kept(person string, addresses ...string) *caller.Caller {
 	key := fmt.Sprint(person, addresses)
 	r.mu.Lock()
 	c := r.accesses[key]

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,38 +24,72 @@ func (t *tree) checkLayers() (found []violation) {
 	return found
 }
 
-// checkVerifier walks the non-test imports from the verifier and reports each
-// package of the prover's side once, with the chain that reaches it.
-func (t *tree) checkVerifier() (found []violation) {
+// chainsTo walks the non-test imports from root. For each forbidden import path that it reaches, it
+// returns one chain of imports from root to that path. Our own packages are named by their folders.
+func (t *tree) chainsTo(root string, forbidden []string, skip []exception) (chains [][]string) {
 	edges := map[string][]string{}
 	for _, s := range t.source {
-		if s.test {
-			continue
-		}
 		for _, imp := range s.imports {
-			if imp.own != "" && !slices.Contains(edges[s.dir], imp.own) {
-				edges[s.dir] = append(edges[s.dir], imp.own)
+			if next := cmp.Or(imp.own, imp.path); !s.test && !slices.Contains(edges[s.dir], next) {
+				edges[s.dir] = append(edges[s.dir], next)
 			}
 		}
 	}
-	cameFrom := map[string]string{verifierRoot: ""}
-	for queue := []string{verifierRoot}; len(queue) > 0; queue = queue[1:] {
+	cameFrom := map[string]string{root: ""}
+	for queue := []string{root}; len(queue) > 0; queue = queue[1:] {
 		for _, next := range edges[queue[0]] {
-			if _, seen := cameFrom[next]; seen || excepted(verifierExceptions, queue[0], next) {
+			if _, seen := cameFrom[next]; seen || excepted(skip, queue[0], next) {
 				continue
 			}
 			cameFrom[next] = queue[0]
-			if !withinAny(next, proverSide) {
+			if !withinAny(next, forbidden) {
 				queue = append(queue, next)
 				continue
 			}
-			chain := []string{next}
-			for at := queue[0]; at != ""; at = cameFrom[at] {
+			var chain []string
+			for at := next; at != ""; at = cameFrom[at] {
 				chain = append(chain, at)
 			}
 			slices.Reverse(chain)
-			found = append(found, violation{queue[0], 0, "verifier", fmt.Sprintf(
-				"the verifier reaches the prover's %s (%s): move what both need into a package of its own", next, strings.Join(chain, " → "))})
+			chains = append(chains, chain)
+		}
+	}
+	return chains
+}
+
+// checkVerifier reports each package of the prover's side that the verifier reaches.
+func (t *tree) checkVerifier() (found []violation) {
+	for _, chain := range t.chainsTo(verifierRoot, proverSide, verifierExceptions) {
+		found = append(found, violation{chain[len(chain)-2], 0, "verifier", fmt.Sprintf(
+			"the verifier reaches the prover's %s (%s): move what both need into a package of its own", chain[len(chain)-1], strings.Join(chain, " → "))})
+	}
+	return found
+}
+
+// checkClient reports each library of the server that the Go client would link.
+func (t *tree) checkClient() (found []violation) {
+	for _, chain := range t.chainsTo(clientRoot, serverLibraries, nil) {
+		found = append(found, violation{clientRoot, 0, "client", fmt.Sprintf(
+			"the Go client links a library of the server (%s): move what the client needs into a package of its own", strings.Join(chain, " → "))})
+	}
+	return found
+}
+
+// checkParts keeps the packages below splitFolders small, and independent of the packages above them.
+func (t *tree) checkParts() (found []violation) {
+	files := map[string]int{}
+	for _, s := range t.source {
+		if s.test || !withinAny(s.dir, splitFolders) {
+			continue
+		}
+		if files[s.dir]++; files[s.dir] == maxPartFiles+1 {
+			found = append(found, violation{s.dir, 0, "parts", fmt.Sprintf("the package has more than %d source files: split it", maxPartFiles)})
+		}
+		for _, imp := range s.imports {
+			if imp.own != "" && imp.own != s.dir && within(s.dir, imp.own) {
+				found = append(found, violation{s.path, imp.line, "parts", fmt.Sprintf(
+					"a part must not import %s, which is above it: declare the methods that the part needs", imp.own)})
+			}
 		}
 	}
 	return found

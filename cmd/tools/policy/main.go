@@ -57,6 +57,8 @@ func (t *tree) check() []violation {
 	found := slices.Concat(
 		t.checkLayers(),
 		t.checkVerifier(),
+		t.checkClient(),
+		t.checkParts(),
 		t.checkHomes(),
 		t.checkPurity(),
 		t.checkExits(),

@@ -90,6 +90,8 @@ func TestPlanted(t *testing.T) {
 		{"cluster imports a command", "layers", "cluster/fsm/x.go", importing("fsm", "m/cmd/run"), ""},
 		{"verifier imports the prover", "verifier", "prover/verifier/x.go", importing("verifier", "m/prover/stark"), "prover/verifier"},
 		{"verifier reaches the prover", "verifier", "prover/fri/x.go", importing("fri", "m/prover/merkle/tree"), "prover/fri"},
+		{"client reaches Pebble", "client", "cluster/client/doc.go", "// Package client calls.\n" + importing("client", "m/cluster/fsm"), "cluster/client"},
+		{"a part imports the node", "parts", "cluster/node/internal/x/doc.go", "// Package x is a part.\n" + importing("x", "m/cluster/node"), ""},
 		{"gnark-crypto outside prover", "homes", "store/x.go", importing("store", "github.com/consensys/gnark-crypto/ecc"), ""},
 		{"pebble outside store", "homes", "cluster/fsm/x.go", importing("fsm", "github.com/cockroachdb/pebble/v2"), ""},
 		{"raft outside its homes", "homes", "cluster/fsm/x_test.go", importing("fsm", "github.com/hashicorp/raft"), ""},
@@ -135,6 +137,20 @@ func TestPlanted(t *testing.T) {
 				t.Errorf("want one violation of %q at %s, found %v", c.rule, at, found)
 			}
 		})
+	}
+}
+
+func TestCrowdedPart(t *testing.T) {
+	files := map[string]string{"cluster/node/doc.go": "// Package node wires.\npackage node\n"}
+	for i := 1; i < maxPartFiles; i++ {
+		files[fmt.Sprintf("cluster/node/x%d.go", i)] = "package node\n"
+	}
+	if found := judge(t, files); len(found) != 0 {
+		t.Errorf("at the limit: %v", found)
+	}
+	files["cluster/node/more.go"] = "package node\n"
+	if found := judge(t, files); len(found) != 1 || found[0].Rule != "parts" {
+		t.Errorf("above the limit: %v", found)
 	}
 }
 

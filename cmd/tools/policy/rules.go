@@ -46,6 +46,22 @@ var verifierExceptions = []exception{
 	{"prover/air", "prover/matrix", "the row type of the trace checker, which the verifier never calls"},
 }
 
+// clientRoot must not reach any of serverLibraries through any chain of non-test imports, so that
+// a program that only submits proofs does not link the server.
+const clientRoot = "cluster/client"
+
+var serverLibraries = []string{
+	"github.com/cockroachdb/pebble",
+	"github.com/hashicorp/memberlist",
+	"github.com/hashicorp/raft",
+}
+
+// splitFolders hold a wiring package and its parts. No package there has more than maxPartFiles
+// source files, and none imports a package above it.
+var splitFolders = []string{"cluster/node", "cmd/rpp-node"}
+
+const maxPartFiles = 25
+
 // homes names the only folders that may import a third party, tests included,
 // so that replacing one stays a local change.
 var homes = map[string][]string{

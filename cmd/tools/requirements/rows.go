@@ -89,7 +89,7 @@ var parts = []part{
 		{61, "A metric records the duration of verifications", []string{"cluster/metrics.TestPromisedMetrics"}, ""},
 		{62, "Failures are counted by reason", []string{"cluster/metrics.TestMethodsMoveTheirSeries"}, ""},
 		{63, "A metric records the size of proofs", []string{"cluster/metrics.TestPromisedMetrics"}, ""},
-		{64, "Manipulation attempts are counted", []string{"cluster/node.TestWitnessTamper", "cluster/node.TestLeaderLies"}, ""},
+		{64, "Manipulation attempts are counted", []string{"cluster/node/internal/telemetry.TestWitnessTamper", "cluster/node.TestLeaderLies"}, ""},
 		{65, "Hits, misses and evictions in the cache of proving keys are counted", []string{"cluster/local.TestMetricsEverywhere"}, ""},
 		{66, "Every panel of the dashboards has data", []string{"make gate-monitoring"}, ""},
 		{67, "Slow proofs raise a warning after two minutes", []string{"cluster/internal/monitoring.TestAlerts", "make gate-monitoring"}, ""},
@@ -99,7 +99,7 @@ var parts = []part{
 		{71, "Every node reports the status of the whole cluster", []string{"cluster/local.TestStatusEverywhere"}, ""},
 		{72, "A node with too many errors becomes degraded, but stays ready", []string{"cluster/health.TestLevels"}, ""},
 		{73, "A metric records GPU utilisation", []string{"cluster/test/process.TestGPUWorkerGate"}, ""},
-		{74, "The log lines of the prover and of the verifier can be filtered", []string{"cluster/node.TestRefusedByTheCluster", "make gate-runbook"}, ""},
+		{74, "The log lines of the prover and of the verifier can be filtered", []string{"cluster/node/internal/telemetry.TestRefusedByTheCluster", "make gate-runbook"}, ""},
 	}},
 	{"Incidents and evidence", []row{
 		{75, "The steps in the runbook end a latency spike", []string{"make gate-runbook"}, ""},

@@ -8,8 +8,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -41,7 +41,7 @@ func (c *clusterMembersCmd) Help() string {
 }
 
 func (c *clusterMembersCmd) Run(e *cli.Env) error {
-	return c.ReadOnly().Call(func(ctx context.Context, to *node.Caller) error {
+	return c.ReadOnly().Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
 		if err != nil {
 			return err
@@ -66,7 +66,7 @@ func (c *clusterDrainCmd) Help() string {
 }
 
 func (c *clusterDrainCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: c.Node, Undo: c.Undo}))
 		if err != nil {
 			return err
@@ -93,7 +93,7 @@ func (c *clusterRemoveCmd) Help() string {
 
 func (c *clusterRemoveCmd) Run(e *cli.Env) error {
 	for _, name := range append([]string{c.Node}, c.More...) {
-		err := c.CallLong(func(ctx context.Context, to *node.Caller) error {
+		err := c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 			resp, err := to.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
 			if err != nil {
 				return err
@@ -128,7 +128,7 @@ func (c *clusterTransferCmd) Help() string {
 }
 
 func (c *clusterTransferCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: c.Node}))
 		if err != nil {
 			return err
@@ -141,7 +141,7 @@ func (c *clusterTransferCmd) Run(e *cli.Env) error {
 }
 
 // await waits until the voter that was named leads, or anybody if none was.
-func (c *clusterTransferCmd) await(ctx context.Context, to *node.Caller) (string, error) {
+func (c *clusterTransferCmd) await(ctx context.Context, to *caller.Caller) (string, error) {
 	for {
 		s, err := remote.ClusterStatus(ctx, to)
 		if err != nil {
@@ -172,7 +172,7 @@ func (c *clusterSnapshotCmd) Help() string {
 }
 
 func (c *clusterSnapshotCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Snapshot(ctx, connect.NewRequest(&rppv1.SnapshotRequest{}))
 		if err != nil {
 			return err
@@ -190,7 +190,7 @@ func (c *rotateGossipCmd) Help() string {
 }
 
 func (c *rotateGossipCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
 		if err != nil {
 			return err
@@ -213,7 +213,7 @@ func (c *quarantineListCmd) Help() string {
 }
 
 func (c *quarantineListCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
 		if err != nil {
 			return err
@@ -241,7 +241,7 @@ func (c *quarantineLiftCmd) Help() string {
 }
 
 func (c *quarantineLiftCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: c.Kind, Subject: c.Subject, Tenant: c.Tenant}))
 		if err != nil {
 			return err

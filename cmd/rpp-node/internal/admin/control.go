@@ -10,8 +10,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -34,7 +34,7 @@ func (c *controlShowCmd) Help() string {
 }
 
 func (c *controlShowCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
 		if err != nil {
 			return err
@@ -103,7 +103,7 @@ func setApprovers(e *cli.Env, f *remote.Flags, names []string) error {
 	for i, name := range names { // as they were copied from a list
 		names[i] = strings.ToLower(strings.Trim(name, ", \t\r\n"))
 	}
-	return f.Call(func(ctx context.Context, to *node.Caller) error {
+	return f.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: names}))
 		if err != nil {
 			return err
@@ -137,10 +137,10 @@ func (c *controlApproveCmd) Run(e *cli.Env) error {
 			return err
 		}
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) (err error) {
+	return c.Call(func(ctx context.Context, to *caller.Caller) (err error) {
 		req := &rppv1.ApproveRequest{Id: c.Request}
 		if root != nil {
-			if req.RootSignature, err = node.RootConsent(ctx, to, root, c.Request); err != nil {
+			if req.RootSignature, err = caller.RootConsent(ctx, to, root, c.Request); err != nil {
 				return err
 			}
 		}
@@ -162,7 +162,7 @@ func (c *controlRejectCmd) Help() string {
 }
 
 func (c *controlRejectCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Control.Reject(ctx, connect.NewRequest(&rppv1.RejectRequest{Id: c.Request}))
 		if err != nil {
 			return err

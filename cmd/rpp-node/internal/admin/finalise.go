@@ -6,7 +6,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -26,7 +26,7 @@ func (c *clusterFinaliseCmd) Help() string {
 }
 
 func (c *clusterFinaliseCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{Force: c.Force}))
 		if err != nil {
 			return err

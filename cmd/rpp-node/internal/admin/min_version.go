@@ -7,7 +7,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -27,7 +27,7 @@ func (c *clusterMinVersionCmd) Help() string {
 }
 
 func (c *clusterMinVersionCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.SetMinVersion(ctx, connect.NewRequest(&rppv1.SetMinVersionRequest{Version: c.Version}))
 		if err != nil {
 			return err

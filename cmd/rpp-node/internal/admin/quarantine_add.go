@@ -8,7 +8,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -31,7 +31,7 @@ func (c *quarantineAddCmd) Help() string {
 }
 
 func (c *quarantineAddCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		subject := strings.TrimSpace(c.Subject)
 		if c.Kind == "witness" || c.Kind == "spec" {
 			subject = strings.ToLower(subject)

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -56,23 +57,23 @@ func (c *RenewCmd) renew(ctx context.Context) (identity.Identity, error) {
 		defer cancel()
 		return do(ctx)
 	}
-	i, err := try(func(ctx context.Context) (identity.Identity, error) { return node.Renew(ctx, with) })
+	i, err := try(func(ctx context.Context) (identity.Identity, error) { return caller.Renew(ctx, with) })
 	if err == nil || ctx.Err() != nil {
 		return i, err
 	}
 	if c.As != "" {
-		if errors.Is(err, node.ErrNotMember) {
+		if errors.Is(err, datadir.ErrNotMember) {
 			err = fmt.Errorf("--as: %s: %w", c.As, identity.ErrNotJoined)
 		}
 		return i, err
 	}
-	i, again := try(func(ctx context.Context) (identity.Identity, error) { return node.Readmit(ctx, c.DataDir(), with) })
+	i, again := try(func(ctx context.Context) (identity.Identity, error) { return caller.Readmit(ctx, c.DataDir(), with) })
 	switch {
 	case again == nil:
 		return i, nil
-	case errors.Is(again, node.ErrNotMember):
+	case errors.Is(again, datadir.ErrNotMember):
 		return i, c.NoIdentity()
-	case errors.Is(err, node.ErrNotMember), errors.Is(err, node.ErrEnded), fault.Is(again, fault.CodeRevoked):
+	case errors.Is(err, datadir.ErrNotMember), errors.Is(err, caller.ErrExpired), fault.Is(again, fault.CodeRevoked):
 		return i, again // the first try says nothing more
 	}
 	return i, errors.Join(err, again)

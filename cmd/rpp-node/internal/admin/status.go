@@ -13,8 +13,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -42,9 +42,9 @@ func (c *clusterStatusCmd) Help() string {
 func (c *clusterStatusCmd) Run(e *cli.Env) error {
 	c.ReadOnly()
 	if c.WaitHealthy > 0 {
-		return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error { return c.awaitHealth(ctx, e, to) })
+		return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { return c.awaitHealth(ctx, e, to) })
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		if err != nil {
 			return err
@@ -55,7 +55,7 @@ func (c *clusterStatusCmd) Run(e *cli.Env) error {
 
 // awaitHealth prints the first status that is healthy, or the last one when the time is over.
 // It keeps asking while no node answers, because the nodes may still be starting.
-func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *node.Caller) error {
+func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *caller.Caller) error {
 	notes := terminal.NewNotes(e.Err)
 	var s *rppv1.StatusResponse
 	var err error

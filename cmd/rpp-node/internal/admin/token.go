@@ -12,8 +12,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -54,7 +54,7 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 	case (c.Pool == "") != (c.Limit == 0):
 		return exit.UsageError(errors.New("--pool and --limit must be used together, as in --pool spot --limit 50"))
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit}))
 		if err != nil {
 			return err
@@ -76,7 +76,7 @@ func (c *tokenListCmd) Help() string {
 }
 
 func (c *tokenListCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
 		if err != nil {
 			return err
@@ -113,7 +113,7 @@ func (c *tokenRevokeCmd) Help() string {
 }
 
 func (c *tokenRevokeCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.RevokeToken(ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: c.ID}))
 		if err != nil {
 			return err

@@ -11,8 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
@@ -125,8 +126,8 @@ func (c *auditVerifyCmd) print(e *cli.Env, what string, r *auditResult) (err err
 
 // anchors are the heads that the log must go on from.
 func (c *auditVerifyCmd) anchors(e *cli.Env, data string) (list []audit.Head, err error) {
-	own, err := node.ReadAnchor(identity.OS, data, e.Log)
-	if err != nil && !errors.Is(err, node.ErrNotMember) {
+	own, err := bootstrap.ReadAnchor(identity.OS, data, e.Log)
+	if err != nil && !errors.Is(err, datadir.ErrNotMember) {
 		return nil, fmt.Errorf("%s: cannot read the anchor: %w; if the node is running, stop it first", data, err)
 	}
 	if own.Sequence > 0 {

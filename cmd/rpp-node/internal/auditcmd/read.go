@@ -17,9 +17,10 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -36,9 +37,9 @@ type auditSource struct {
 
 // choose makes the calls go to the node whose log is wanted, and returns what the cluster
 // knows of it: nil if nobody was named.
-func (f *auditSource) choose(ctx context.Context, to *node.Caller) (*rppv1.Member, error) {
+func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Member, error) {
 	name := f.Node
-	if own, err := node.ReadMembership(identity.OS, f.DataDir()); name == "" && f.As == "" && len(f.API) == 0 && err == nil {
+	if own, err := datadir.ReadMembership(identity.OS, f.DataDir()); name == "" && f.As == "" && len(f.API) == 0 && err == nil {
 		name = own.Name
 	}
 	if name == "" {
@@ -66,7 +67,7 @@ func (f *auditSource) choose(ctx context.Context, to *node.Caller) (*rppv1.Membe
 }
 
 // Read hands over the records, JSON lines, as they come.
-func Read(ctx context.Context, to *node.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
+func Read(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
 	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
 	if err != nil {
 		return err
@@ -109,7 +110,7 @@ func (c *auditShowCmd) Help() string {
 }
 
 func (c *auditShowCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		if _, err := c.choose(ctx, to); err != nil {
 			return err
 		}
@@ -166,7 +167,7 @@ func (c *auditExportCmd) Help() string {
 }
 
 func (c *auditExportCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		if _, err := c.choose(ctx, to); err != nil {
 			return err
 		}
@@ -217,7 +218,7 @@ func Cells(list ...string) []string {
 // verifyRunning checks the log of a node that runs, against the anchor that the cluster has
 // of it.
 func (c *auditVerifyCmd) verifyRunning(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		m, err := c.choose(ctx, to)
 		if err != nil {
 			return err

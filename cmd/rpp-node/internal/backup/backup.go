@@ -15,9 +15,9 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -66,7 +66,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 	if c.Proofs {
 		run = c.CallUnbounded // there may be many
 	}
-	return run(func(ctx context.Context, to *node.Caller) error {
+	return run(func(ctx context.Context, to *caller.Caller) error {
 		b, digest, err := fetchBackup(ctx, to)
 		if err != nil {
 			return err
@@ -99,7 +99,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 }
 
 // withProofs writes a backup and, behind it, the proofs that it says are released.
-func withProofs(ctx context.Context, e *cli.Env, from *node.Caller, w io.Writer, state []byte, r *backupResult) error {
+func withProofs(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, r *backupResult) error {
 	f, err := backup.Open(bytes.NewReader(state))
 	if err != nil {
 		return err
@@ -145,7 +145,7 @@ func withProofs(ctx context.Context, e *cli.Env, from *node.Caller, w io.Writer,
 	}
 }
 
-func fetchBackup(ctx context.Context, from *node.Caller) (b, digest []byte, err error) {
+func fetchBackup(ctx context.Context, from *caller.Caller) (b, digest []byte, err error) {
 	stream, err := from.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
 	if err != nil {
 		return nil, nil, err
@@ -195,7 +195,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 	if sum := blake3.Sum256(b); c.Digest != "" && !strings.EqualFold(strings.TrimSpace(c.Digest), hex.EncodeToString(sum[:])) {
 		return fault.New(fault.CodeBackup, "%s is not the expected backup: --digest is %s, but the file's digest is %x", c.File, c.Digest, sum)
 	}
-	return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error { // there may be many proofs
+	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs
 		digest := blake3.Sum256(b)
 		r := backupResult{File: c.File, Bytes: len(b), Digest: hex.EncodeToString(digest[:])}
 		if r.Returned, err = c.returnProofs(ctx, e, to, f); err != nil {
@@ -223,7 +223,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 }
 
 // returnProofs sends the leader the proofs of a backup that it lacks, and counts them.
-func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *node.Caller, f *backup.File) (count int, _ error) {
+func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Caller, f *backup.File) (count int, _ error) {
 	offer := func(digest [32]byte, proof []byte) (stored bool, err error) {
 		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 		defer cancel()
@@ -266,7 +266,7 @@ func Open(name string) (f *backup.File, close func() error, err error) {
 	return f, r.Close, nil
 }
 
-func sendBackup(ctx context.Context, to *node.Caller, b, digest []byte) (*rppv1.RestoreResponse, error) {
+func sendBackup(ctx context.Context, to *caller.Caller, b, digest []byte) (*rppv1.RestoreResponse, error) {
 	stream := to.Cluster.Restore(ctx)
 	m := &rppv1.RestoreRequest{Digest: digest, Size: uint64(len(b))}
 	for first := true; first || len(b) > 0; first = false {

@@ -13,7 +13,6 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
-	"rpp-node/cluster/node"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/proving"
@@ -75,7 +74,7 @@ func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
 	s := &spec.Spec{Family: f.Name, Variant: v.Name, Profile: cmp.Or(p[2], keys.DefaultProfile), Hash: cmp.Or(p[3], keys.DefaultHash)}
 	cost, err := costs.Cost(s, 1)
 	return load.Job{
-		Key: strings.Join([]string{f.Name, v.KeyName(), s.Profile, s.Hash}, "/"), Class: node.ClassOf(f.Name).String(),
+		Key: strings.Join([]string{f.Name, v.KeyName(), s.Profile, s.Hash}, "/"), Class: keys.ClassOf(f.Name).String(),
 		Cells: cost.Cells, MemoryBytes: uint64(cost.PeakBytes),
 	}, err
 }

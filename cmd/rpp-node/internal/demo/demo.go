@@ -13,9 +13,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/local"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -79,7 +79,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 // demo is a demo that runs.
 type demo struct {
 	cluster *local.Cluster
-	as      *node.Caller
+	as      *caller.Caller
 	notes   *terminal.Notes
 	began   time.Time
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/load"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/prover/air"
 	"rpp-node/prover/bundle"
@@ -88,7 +88,7 @@ var kinds = []struct {
 	{"E221-simulation", Usage, is(capacity.ErrInput)},
 	{"E301-start-up", StartUp, as[startUpError]},
 	{"E216-no-identity", Usage, func(err error) bool {
-		return errors.Is(err, node.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)
+		return errors.Is(err, datadir.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)
 	}},
 	{"E201-below-floor", Usage, as[*soundness.BelowFloorError]},
 	{"E202-parameter", Usage, as[*soundness.InputError]},

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/prover/air"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -37,7 +37,7 @@ func TestClassify(t *testing.T) {
 		{StartUpError(&config.Error{Key: "listen.api"}), "E215-configuration", Usage},
 		{StartUpError(fs.ErrNotExist), "E301-start-up", StartUp},
 		{StartUpError(fault.New(fault.CodeIdentityFile, "x")), "C110-identity-file", StartUp},
-		{fmt.Errorf("x: %w", node.ErrNotMember), "E216-no-identity", Usage},
+		{fmt.Errorf("x: %w", datadir.ErrNotMember), "E216-no-identity", Usage},
 		{fault.New(fault.CodeField, "x"), "C201-field", Usage},
 		{fault.New(fault.CodeWitness, "x"), "C204-witness", Rejected},
 		{fault.New(fault.CodeProofRejected, "x"), "C405-proof-rejected", Rejected},

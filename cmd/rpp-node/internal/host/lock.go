@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/datadir"
 )
 
 // CheckNotRunning says which process runs the node of a data directory, nil if none does. The
 // kernel knows who holds the lock on the node's store, which ends with the process.
 func CheckNotRunning(data string) error {
-	f, err := os.Open(node.LockFile(data))
+	f, err := os.Open(datadir.LockFile(data))
 	if err != nil {
 		return nil
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/prometheus/common/model"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -78,7 +78,7 @@ type deviceLatency struct {
 const stragglerSpeed = 0.5
 
 func (c *diagLatencyCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		r, err := diagnose(ctx, to)
 		if err != nil {
 			return err
@@ -90,7 +90,7 @@ func (c *diagLatencyCmd) Run(e *cli.Env) error {
 	})
 }
 
-func diagnose(ctx context.Context, to *node.Caller) (*latencyReport, error) {
+func diagnose(ctx context.Context, to *caller.Caller) (*latencyReport, error) {
 	s, err := remote.ClusterStatus(ctx, to)
 	if err != nil {
 		return nil, err
@@ -169,7 +169,7 @@ func devicesOf(members []*rppv1.Member) []deviceLatency {
 }
 
 // nodeOf asks a voter for its metrics and its own view of itself.
-func nodeOf(ctx context.Context, to *node.Caller, m *rppv1.Member) nodeLatency {
+func nodeOf(ctx context.Context, to *caller.Caller, m *rppv1.Member) nodeLatency {
 	n := nodeLatency{Node: m.Name}
 	text, err := to.Page(ctx, m.ApiAddress, "/metrics")
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/auditcmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
@@ -47,7 +47,7 @@ func (c *evidenceCollectCmd) Help() string {
 }
 
 func (c *evidenceCollectCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		m, err := collect(ctx, to, &rppv1.ReadAuditRequest{})
 		if err != nil {
 			return err
@@ -65,7 +65,7 @@ func (c *evidenceCollectCmd) Run(e *cli.Env) error {
 }
 
 // pack signs and writes a bundle.
-func pack(e *cli.Env, to *node.Caller, m *evidence.Manifest, out string, asJSON bool) error {
+func pack(e *cli.Env, to *caller.Caller, m *evidence.Manifest, out string, asJSON bool) error {
 	if err := fileio.WriteStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func pack(e *cli.Env, to *node.Caller, m *evidence.Manifest, out string, asJSON 
 
 // collect asks every voter. One that does not answer is no reason to have nothing: what it
 // said instead is in its place.
-func collect(ctx context.Context, to *node.Caller, of *rppv1.ReadAuditRequest) (*evidence.Manifest, error) {
+func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest) (*evidence.Manifest, error) {
 	s, err := remote.ClusterStatus(ctx, to)
 	if err != nil {
 		return nil, err

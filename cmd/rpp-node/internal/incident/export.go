@@ -12,8 +12,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/auditcmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
@@ -42,7 +42,7 @@ func (c *incidentExportCmd) Help() string {
 }
 
 func (c *incidentExportCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		i, err := incident(ctx, to, c.ID)
 		if err != nil {
 			return err
@@ -94,7 +94,7 @@ func (c *incidentExportCmd) Run(e *cli.Env) error {
 	})
 }
 
-func incident(ctx context.Context, to *node.Caller, id string) (*rppv1.Incident, error) {
+func incident(ctx context.Context, to *caller.Caller, id string) (*rppv1.Incident, error) {
 	resp, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func incident(ctx context.Context, to *node.Caller, id string) (*rppv1.Incident,
 }
 
 // jobsOf lists the jobs of a family that were accepted or ended in a time.
-func jobsOf(ctx context.Context, to *node.Caller, family string, from, until int64) (list []*rppv1.Job, err error) {
+func jobsOf(ctx context.Context, to *caller.Caller, family string, from, until int64) (list []*rppv1.Job, err error) {
 	for page := ""; ; {
 		resp, err := to.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: family, Limit: 1000, Page: page}))
 		if err != nil {
@@ -128,7 +128,7 @@ func jobsOf(ctx context.Context, to *node.Caller, family string, from, until int
 // maxExportedProofs bounds the proofs of an export: the table names them all.
 const maxExportedProofs = 200
 
-func addJobs(ctx context.Context, to *node.Caller, m *evidence.Manifest, jobs []*rppv1.Job) error {
+func addJobs(ctx context.Context, to *caller.Caller, m *evidence.Manifest, jobs []*rppv1.Job) error {
 	var b bytes.Buffer
 	t := csv.NewWriter(&b)
 	_ = t.Write([]string{"job", "state", "accepted", "finished", "proof", "made by", "code", "reason"}) // Flush tells its error
@@ -180,7 +180,7 @@ func (c *incidentReportCmd) Help() string {
 }
 
 func (c *incidentReportCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		i, err := incident(ctx, to, c.ID)
 		if err != nil {
 			return err

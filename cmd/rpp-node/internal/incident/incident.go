@@ -8,7 +8,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -44,7 +44,7 @@ func (c *incidentContainCmd) Help() string {
 }
 
 func (c *incidentContainCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{
 			Family: c.Family, SinceMs: c.Since.UnixMilli(), Id: c.ID, Reason: c.Reason,
 		}))
@@ -76,7 +76,7 @@ func (c *incidentContainCmd) Run(e *cli.Env) error {
 }
 
 // Recheck follows the voters until all proofs are judged.
-func Recheck(ctx context.Context, to *node.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
+func Recheck(ctx context.Context, to *caller.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
 	stream, err := to.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
 	if err != nil {
 		return nil, nil, err
@@ -124,7 +124,7 @@ func (c *incidentLiftCmd) Help() string {
 }
 
 func (c *incidentLiftCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		before, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
 		if err != nil {
 			return err
@@ -149,7 +149,7 @@ func (c *incidentListCmd) Help() string {
 }
 
 func (c *incidentListCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
 		if err != nil {
 			return err

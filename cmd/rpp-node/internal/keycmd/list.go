@@ -11,7 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -66,7 +66,7 @@ func (c *keysListCmd) Run(e *cli.Env) error {
 
 // showCoverage asks which node holds which key, and prints it, or the whole answer as JSON.
 func showCoverage(e *cli.Env, f *remote.Flags, print func(*rppv1.CoverageResponse) error) error {
-	return f.ReadOnly().Call(func(ctx context.Context, to *node.Caller) error {
+	return f.ReadOnly().Call(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
 		if err != nil {
 			return err

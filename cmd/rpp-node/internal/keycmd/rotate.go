@@ -10,8 +10,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -54,7 +54,7 @@ func (c *keysRotateCmd) Run(e *cli.Env) error {
 		ms := c.Grace.Milliseconds()
 		req.GraceMs = &ms
 	}
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		m, err := rotateOnce(ctx, to.Keys, req)
 		if err != nil {
 			return err

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
 )
@@ -21,7 +21,7 @@ func PrintStatement(w io.Writer, values []circuit.Value) error {
 
 // StatementOf names the public values of a spec here, because a node of an earlier release does not.
 func StatementOf(s *rppv1.Spec) (values []circuit.Value) {
-	node.Describe(s, s.GetVersion())
+	jobspec.Describe(s, s.GetVersion())
 	for _, v := range s.GetStatement() {
 		values = append(values, circuit.Value{Name: v.Name, Value: v.Value})
 	}

@@ -13,8 +13,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/load"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/auditcmd"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -58,7 +58,7 @@ func (f *LoadSource) read(name string, of auditcmd.Range) (*load.Recording, erro
 
 func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 	r := &load.Recording{}
-	err := f.Call(func(ctx context.Context, to *node.Caller) error {
+	err := f.Call(func(ctx context.Context, to *caller.Caller) error {
 		s, err := remote.ClusterStatus(ctx, to) // for the cluster's clock
 		if err != nil {
 			return err

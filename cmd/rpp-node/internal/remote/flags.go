@@ -13,9 +13,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -42,7 +43,7 @@ func (f *Flags) IdentityDir() string {
 	if f.As != "" {
 		return f.As
 	}
-	return node.OperatorDir(f.DataDir())
+	return datadir.OperatorDir(f.DataDir())
 }
 
 func (f *Flags) DataDir() string {
@@ -53,10 +54,10 @@ func (f *Flags) DataDir() string {
 }
 
 // Open makes the access. The caller closes it.
-func (f *Flags) Open() (*node.Caller, error) { return f.OpenWith(false) }
+func (f *Flags) Open() (*caller.Caller, error) { return f.OpenWith(false) }
 
 // OpenWith is open; a patient caller waits when the cluster has too much to do.
-func (f *Flags) OpenWith(patient bool) (*node.Caller, error) {
+func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	with, err := f.Options()
 	if err != nil {
 		return nil, err
@@ -69,17 +70,17 @@ func (f *Flags) OpenWith(patient bool) (*node.Caller, error) {
 	if f.As == "" {
 		return f.callLocally(ctx, with)
 	}
-	c, err := node.CallRenewed(ctx, with)
-	if errors.Is(err, node.ErrNotMember) {
+	c, err := caller.OpenRenewed(ctx, with)
+	if errors.Is(err, datadir.ErrNotMember) {
 		return nil, fmt.Errorf("--as: %s: %w", f.As, identity.ErrNotJoined)
 	}
 	return c, err
 }
 
 // Options says how to call as the identity.
-func (f *Flags) Options() (node.Calling, error) {
+func (f *Flags) Options() (caller.Options, error) {
 	addresses, err := f.addresses()
-	return node.Calling{Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP}, err
+	return caller.Options{Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP}, err
 }
 
 // addresses are those to call: the ones asked for, or what the node whose operator calls
@@ -89,11 +90,11 @@ func (f *Flags) addresses() ([]string, error) {
 	if err != nil || len(asked) > 0 || f.As != "" {
 		return asked, err
 	}
-	own, err := node.ReadMembership(identity.OS, node.OperatorDir(f.DataDir()))
+	own, err := datadir.ReadMembership(identity.OS, datadir.OperatorDir(f.DataDir()))
 	if err != nil {
 		return nil, nil
 	}
-	if m, err := node.ReadMembership(identity.OS, f.DataDir()); err == nil {
+	if m, err := datadir.ReadMembership(identity.OS, f.DataDir()); err == nil {
 		return append(own.Voters, m.Voters...), nil
 	}
 	return nil, nil
@@ -129,8 +130,8 @@ func (f *Flags) ShellArgs() string {
 
 // Call runs what a command does with its access, until it is interrupted or its time is
 // over.
-func (f *Flags) Call(do func(context.Context, *node.Caller) error) error {
-	return f.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
+func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
+	return f.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 		ctx, cancel := context.WithTimeout(ctx, f.Timeout)
 		defer cancel()
 		return do(ctx, to)
@@ -138,13 +139,13 @@ func (f *Flags) Call(do func(context.Context, *node.Caller) error) error {
 }
 
 // CallLong is calling for what waits for other nodes.
-func (f *Flags) CallLong(do func(context.Context, *node.Caller) error) error {
+func (f *Flags) CallLong(do func(context.Context, *caller.Caller) error) error {
 	f.Timeout = max(f.Timeout, LongTimeout)
 	return f.Call(do)
 }
 
 // CallUnbounded is calling without an end.
-func (f *Flags) CallUnbounded(do func(context.Context, *node.Caller) error) error {
+func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) error {
 	c, err := f.Open()
 	if err != nil {
 		return err
@@ -156,7 +157,7 @@ func (f *Flags) CallUnbounded(do func(context.Context, *node.Caller) error) erro
 	if err == nil && !c.Identity.Role.Node() && time.Until(c.Identity.NotAfter) < renewBefore {
 		// What was asked for is done; if this fails, the next call tries again.
 		if with, err := f.Options(); err == nil {
-			_, _ = node.Renew(ctx, with)
+			_, _ = caller.Renew(ctx, with)
 		}
 	}
 	return ContextError(ctx, err)
@@ -192,7 +193,7 @@ const renewBefore = identity.PersonLifetimeDefault / 3
 // HealthTimeout is when a node that does not answer is unhealthy.
 const HealthTimeout = 5 * time.Second
 
-func ClusterStatus(ctx context.Context, c *node.Caller) (*rppv1.StatusResponse, error) {
+func ClusterStatus(ctx context.Context, c *caller.Caller) (*rppv1.StatusResponse, error) {
 	resp, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 	if err != nil {
 		return nil, api.FromError(err)

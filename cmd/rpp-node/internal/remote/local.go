@@ -9,10 +9,11 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 )
@@ -30,14 +31,14 @@ func DefaultDataDir() string { return ChooseDataDir(config.Default().Node.Data, 
 // directory if that holds a node, or may hold one that this user is not allowed to see.
 func ChooseDataDir(local, installed string) string {
 	if info, err := os.Stat(local); err == nil && info.IsDir() {
-		for _, dir := range []string{local, node.OperatorDir(local)} {
-			if _, err := node.ReadMembership(identity.OS, dir); !errors.Is(err, node.ErrNotMember) {
+		for _, dir := range []string{local, datadir.OperatorDir(local)} {
+			if _, err := datadir.ReadMembership(identity.OS, dir); !errors.Is(err, datadir.ErrNotMember) {
 				return local
 			}
 		}
 	}
-	_, err := node.ReadMembership(identity.OS, installed)
-	if errors.Is(err, node.ErrNotMember) || errors.Is(err, syscall.ENOTDIR) {
+	_, err := datadir.ReadMembership(identity.OS, installed)
+	if errors.Is(err, datadir.ErrNotMember) || errors.Is(err, syscall.ENOTDIR) {
 		return local
 	}
 	return installed
@@ -53,9 +54,9 @@ func (f *Flags) ReadOnly() *Flags {
 // callLocally opens the access of a command without --as: as the operator in the data directory.
 // If that operator is missing or expired long ago, the node's identity stands in for it or, on a
 // voter, has the cluster admit it.
-func (f *Flags) callLocally(ctx context.Context, with node.Calling) (*node.Caller, error) {
+func (f *Flags) callLocally(ctx context.Context, with caller.Options) (*caller.Caller, error) {
 	data := f.DataDir()
-	open := node.CallRenewed
+	open := caller.OpenRenewed
 	if f.observer { // Renewing can take the whole timeout when there is no quorum.
 		open = renewBriefly
 	}
@@ -65,14 +66,14 @@ func (f *Flags) callLocally(ctx context.Context, with node.Calling) (*node.Calle
 		return nil, NotDirectoryError(data)
 	case errors.Is(err, fs.ErrPermission):
 		return nil, exit.UsageError(fmt.Errorf("%w; run the command as root or as the owner of %s, or name your own identity with --as or RPP_IDENTITY", err, data))
-	case !errors.Is(err, node.ErrNotMember) && !errors.Is(err, node.ErrEnded):
+	case !errors.Is(err, datadir.ErrNotMember) && !errors.Is(err, caller.ErrExpired):
 		return c, err
 	}
-	m, missing := node.ReadMembership(identity.OS, data)
+	m, missing := datadir.ReadMembership(identity.OS, data)
 	switch {
-	case missing != nil && errors.Is(err, node.ErrEnded):
+	case missing != nil && errors.Is(err, caller.ErrExpired):
 		return nil, err
-	case errors.Is(missing, node.ErrNotMember):
+	case errors.Is(missing, datadir.ErrNotMember):
 		return nil, f.NoIdentity()
 	case missing != nil:
 		return nil, missing
@@ -80,18 +81,18 @@ func (f *Flags) callLocally(ctx context.Context, with node.Calling) (*node.Calle
 		return nil, exit.UsageError(fmt.Errorf("%s contains an identity with the role %s, not a node: use --as %s", data, m.Role, cli.ShellQuote(data)))
 	case f.observer:
 		with.Dir = data
-		return node.Call(with)
+		return caller.Open(with)
 	case m.Role == identity.Worker.String():
 		return nil, exit.UsageError(fmt.Errorf("%s is the data directory of a worker, which has no operator: run the command on a voter, or name an identity with --as or RPP_IDENTITY", data))
 	}
 	return admitOperator(ctx, data, with)
 }
 
-// renewBriefly is node.CallRenewed for a command that can do without the renewal.
-func renewBriefly(ctx context.Context, with node.Calling) (*node.Caller, error) {
+// renewBriefly is caller.OpenRenewed for a command that can do without the renewal.
+func renewBriefly(ctx context.Context, with caller.Options) (*caller.Caller, error) {
 	ctx, cancel := context.WithTimeout(ctx, HealthTimeout)
 	defer cancel()
-	return node.CallRenewed(ctx, with)
+	return caller.OpenRenewed(ctx, with)
 }
 
 // NoIdentity is the error of a data directory that holds neither an operator nor a node.
@@ -100,18 +101,18 @@ func (f *Flags) NoIdentity() error {
 }
 
 // admitOperator gives a voter's data directory an operator, as 'rpp-node renew --data' does.
-func admitOperator(ctx context.Context, data string, with node.Calling) (*node.Caller, error) {
+func admitOperator(ctx context.Context, data string, with caller.Options) (*caller.Caller, error) {
 	unlock, err := lockOperator(data)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	if c, err := node.Call(with); err == nil {
+	if c, err := caller.Open(with); err == nil {
 		return c, nil // A command that ran at the same time has created it.
 	}
 	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
 	defer cancel()
-	_, err = node.Readmit(ctx, data, with)
+	_, err = caller.Readmit(ctx, data, with)
 	switch {
 	case fault.Is(err, fault.CodeRevoked):
 		return nil, err
@@ -120,13 +121,13 @@ func admitOperator(ctx context.Context, data string, with node.Calling) (*node.C
 			"quorum: when a majority of the voters is running, repeat the command or run 'rpp-node renew --data %s'. "+
 			"'rpp-node cluster status' and 'rpp-node cluster members' work without a quorum", data, err, cli.ShellQuote(data))
 	}
-	return node.Call(with)
+	return caller.Open(with)
 }
 
 // lockOperator waits until no other command creates the operator of a data directory. Two commands
 // at once could leave the key of one beside the certificate of the other.
 func lockOperator(data string) (unlock func(), err error) {
-	dir := node.OperatorDir(data)
+	dir := datadir.OperatorDir(data)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}

@@ -9,8 +9,9 @@ import (
 	"os"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -25,12 +26,12 @@ type signFlags struct {
 }
 
 // sign has the root sign the issuer of a voter.
-func (f *signFlags) sign(root *identity.CA) (s node.SignedIssuer, err error) {
+func (f *signFlags) sign(root *identity.CA) (s caller.SignedIssuer, err error) {
 	if f.Directly {
-		return node.SignIssuerIn(f.DataDir(), root, node.Config{Disk: identity.OS, Now: time.Now, Rand: rand.Reader})
+		return bootstrap.SignIssuerIn(f.DataDir(), root, identity.OS, time.Now, rand.Reader)
 	}
-	err = f.Call(func(ctx context.Context, to *node.Caller) (err error) {
-		s, err = node.SignIssuer(ctx, to, root)
+	err = f.Call(func(ctx context.Context, to *caller.Caller) (err error) {
+		s, err = caller.SignIssuer(ctx, to, root)
 		return err
 	})
 	return s, err

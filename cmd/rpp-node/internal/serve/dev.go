@@ -10,9 +10,9 @@ import (
 	"text/tabwriter"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/local"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/worker"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
@@ -95,7 +95,7 @@ func (c *DevCmd) Run(e *cli.Env) error {
 	}
 	defer end()
 	r := devResult{
-		Cluster: "dev", Data: dir, API: cluster.Addresses(), Operator: node.OperatorDir(filepath.Join(dir, "voter-1")), Validator: filepath.Join(dir, "validator-"+devTenant),
+		Cluster: "dev", Data: dir, API: cluster.Addresses(), Operator: datadir.OperatorDir(filepath.Join(dir, "voter-1")), Validator: filepath.Join(dir, "validator-"+devTenant),
 		Console: address,
 	}
 	for _, name := range cluster.Names() {

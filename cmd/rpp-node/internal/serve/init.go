@@ -13,9 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -88,7 +89,7 @@ func (c *InitCmd) Run(e *cli.Env) error {
 	if err := notMember(k.Node.Data); err != nil {
 		return err
 	}
-	if err := node.CheckUnfounded(identity.OS, k.Node.Data); err != nil {
+	if err := bootstrap.CheckUnfounded(identity.OS, k.Node.Data); err != nil {
 		return exit.UsageError(err)
 	}
 	passphrase, made, err := c.passphrase()
@@ -101,8 +102,8 @@ func (c *InitCmd) Run(e *cli.Env) error {
 // found makes the data directory. It may be interrupted anywhere and repeated: until people
 // have all that they need, the directory belongs to no cluster.
 func (c *InitCmd) found(e *cli.Env, k config.Config, disk identity.FS, passphrase string, made bool) error {
-	r := initResult{Cluster: c.Cluster, Node: k.Node.Name, Data: k.Node.Data, Operator: node.OperatorDir(k.Node.Data), Root: node.RootFile(k.Node.Data)}
-	_, err := node.Found(node.Founding{
+	r := initResult{Cluster: c.Cluster, Node: k.Node.Name, Data: k.Node.Data, Operator: datadir.OperatorDir(k.Node.Data), Root: datadir.RootFile(k.Node.Data)}
+	_, err := bootstrap.Found(bootstrap.Founding{
 		Config: k, Cluster: c.Cluster, Passphrase: []byte(passphrase), Disk: disk, Now: time.Now, Rand: rand.Reader,
 		HandOver: func(sealed []byte) (err error) {
 			if err := disk.WriteAtomic(r.Root, sealed, 0o600); err != nil {
@@ -179,11 +180,11 @@ func writtenHere(file []byte) bool {
 
 // notMember refuses a directory that belongs to a cluster already.
 func notMember(data string) error {
-	m, err := node.ReadMembership(identity.OS, data)
+	m, err := datadir.ReadMembership(identity.OS, data)
 	switch {
 	case err == nil:
 		return exit.UsageError(fmt.Errorf("%s already belongs to cluster %s: name another directory with --data", data, m.Cluster))
-	case errors.Is(err, node.ErrNotMember):
+	case errors.Is(err, datadir.ErrNotMember):
 		return nil
 	}
 	return err
@@ -198,14 +199,14 @@ func interrupted(data string) bool {
 // lacks says what is missing in the directory of a founder that has never run; empty if
 // nothing is. Afterwards people have moved their files to where they want them.
 func (f *nodeFlags) lacks(k config.Config) string {
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	file := filepath.Join(k.Node.Data, configFile)
 	if _, missing := os.Stat(file); err != nil || !m.Founder || f.Config != "" || !errors.Is(missing, fs.ErrNotExist) {
 		return ""
 	}
 	text := file + " is missing, so the node uses the default configuration and the addresses from the command line"
-	if _, err := os.Stat(node.RootFile(k.Node.Data)); errors.Is(err, fs.ErrNotExist) {
-		text += fmt.Sprintf("; %s is also missing: if 'rpp-node init' was interrupted, delete %s and run it again", node.RootFile(k.Node.Data), k.Node.Data)
+	if _, err := os.Stat(datadir.RootFile(k.Node.Data)); errors.Is(err, fs.ErrNotExist) {
+		text += fmt.Sprintf("; %s is also missing: if 'rpp-node init' was interrupted, delete %s and run it again", datadir.RootFile(k.Node.Data), k.Node.Data)
 	}
 	return text
 }

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/rootca"
 )
@@ -69,7 +69,7 @@ func TestInitIsRepeatable(t *testing.T) {
 			if !errors.Is(err, errStopped) {
 				t.Fatalf("stopped after %d files: %v", stops, err)
 			}
-			if _, err := node.ReadMembership(identity.OS, data); !errors.Is(err, node.ErrNotMember) {
+			if _, err := datadir.ReadMembership(identity.OS, data); !errors.Is(err, datadir.ErrNotMember) {
 				t.Fatalf("stopped after %d files, and yet a member: %v", stops, err)
 			}
 			if r, err = found("127.0.0.1:18900", identity.OS); err != nil {

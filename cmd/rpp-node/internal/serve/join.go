@@ -7,10 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -99,7 +100,7 @@ func (c *JoinCmd) Run(e *cli.Env) error {
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	var m *node.Membership
+	var m *datadir.Membership
 	var data, next string
 	if t.Role.Node() {
 		k, err := c.load()
@@ -115,7 +116,7 @@ func (c *JoinCmd) Run(e *cli.Env) error {
 		if data = c.Data; data == "" {
 			data = t.Role.String()
 		}
-		if m, err = join(ctx, t, node.Joining{Data: data, Peers: peers}); err != nil {
+		if m, err = join(ctx, t, bootstrap.Joining{Data: data, Peers: peers}); err != nil {
 			return err
 		}
 		next = "rpp-node cluster status --as " + cli.ShellQuote(data)
@@ -136,8 +137,8 @@ func commandOf(r identity.Role) string {
 }
 
 // joinNode spends a token for a node and keeps its configuration.
-func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config, peers []string) (*node.Membership, error) {
-	m, err := join(ctx, t, node.Joining{
+func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Config, peers []string) (*datadir.Membership, error) {
+	m, err := join(ctx, t, bootstrap.Joining{
 		Data: k.Node.Data, Name: k.Node.Name, Peers: peers,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
@@ -149,12 +150,12 @@ func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, k config.Con
 }
 
 // join spends a token.
-func join(ctx context.Context, t identity.Token, j node.Joining) (*node.Membership, error) {
+func join(ctx context.Context, t identity.Token, j bootstrap.Joining) (*datadir.Membership, error) {
 	if err := notMember(j.Data); err != nil && !j.Again {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	j.Token, j.Version, j.Disk, j.Now, j.Rand, j.Dial = t, buildinfo.Version, identity.OS, time.Now, rand.Reader, transport.TCP
-	return node.Join(ctx, j)
+	return bootstrap.Join(ctx, j)
 }

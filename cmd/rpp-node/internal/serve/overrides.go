@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 )
 
 const (
@@ -64,7 +64,7 @@ func (f *nodeFlags) keepOverrides(used config.Config, disk identity.FS) error {
 
 // applyOverrides puts a member's stored overrides over its configuration.
 func applyOverrides(c *config.Config) error {
-	if _, err := node.ReadMembership(identity.OS, c.Node.Data); err != nil {
+	if _, err := datadir.ReadMembership(identity.OS, c.Node.Data); err != nil {
 		return nil // overrides of an interrupted attempt do not count, and the caller reports a damaged directory
 	}
 	file := filepath.Join(c.Node.Data, overridesFile)

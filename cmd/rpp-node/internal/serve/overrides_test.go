@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 )
 
 func TestFlagsOutliveAForeignConfigurationFile(t *testing.T) {
@@ -33,7 +33,7 @@ func TestFlagsOutliveAForeignConfigurationFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = node.Found(node.Founding{
+	_, err = bootstrap.Found(bootstrap.Founding{
 		Config: k, Cluster: "test", Passphrase: []byte("a passphrase for a test"), Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		HandOver: func([]byte) error { _, err := first.keep(k, identity.OS); return err },
 	})

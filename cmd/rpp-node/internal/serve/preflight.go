@@ -13,10 +13,11 @@ import (
 	"syscall"
 	"time"
 
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/devices"
@@ -193,7 +194,7 @@ func checkDisk(k config.Config) []check {
 		x.Verdict = checkFail
 		x.Detail += "; free some disk space, or lower store.min_free and store.min_free_share"
 	}
-	if reason := node.NoFiles(dir); reason != "" {
+	if reason := datadir.InodeShortage(dir); reason != "" {
 		x.Verdict = checkFail
 		x.Detail += "; " + reason
 	}
@@ -214,7 +215,7 @@ func dirWritable(dir string) error {
 
 // checkMemory compares what devices and caches may take with what the machine has.
 func checkMemory(k config.Config) []check {
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	cards := 0 // as far as the configuration tells
 	if k.Devices.UseGPU {
 		cards = max(len(k.Devices.GPUs), 1)
@@ -238,8 +239,8 @@ func checkMemory(k config.Config) []check {
 // checkIdentity looks at the certificate, and at the clock: by the certificate, and by the
 // other nodes if one answers.
 func checkIdentity(k config.Config) []check {
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
-	if errors.Is(err, node.ErrNotMember) {
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
+	if errors.Is(err, datadir.ErrNotMember) {
 		x := check{"certificate", checkWarn, "no certificate yet: create a cluster with 'rpp-node init', or join a cluster"}
 		if interrupted(k.Node.Data) {
 			x.Detail = "no certificate yet: 'rpp-node init' or 'join' was interrupted; run it again"
@@ -270,7 +271,7 @@ func checkIdentity(k config.Config) []check {
 	return []check{x, checkClock(k, m, c, now)}
 }
 
-func checkClock(k config.Config, m *node.Membership, c *identity.Credential, now time.Time) check {
+func checkClock(k config.Config, m *datadir.Membership, c *identity.Credential, now time.Time) check {
 	if founded := c.Roots()[len(c.Roots())-1].NotBefore; now.Before(founded) {
 		return check{"clock", checkFail, fmt.Sprintf("the current time %s is before the cluster's root certificate was created (%s); correct the clock, or "+
 			"create the cluster again if it was created with a clock that was ahead",
@@ -280,7 +281,7 @@ func checkClock(k config.Config, m *node.Membership, c *identity.Credential, now
 		return check{"clock", checkWarn, fmt.Sprintf("the clock shows %s, and cannot be compared with another node because the certificate is not valid yet; if"+
 			" this time is correct, start the node", now.Format(time.RFC3339))}
 	}
-	to, err := node.Call(node.Calling{Dir: k.Node.Data, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+	to, err := caller.Open(caller.Options{Dir: k.Node.Data, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 	if err != nil || len(m.Voters) == 0 {
 		return check{"clock", checkWarn, "no other node to compare the clock with"}
 	}

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 )
 
 // checkReach finds gossip that is confined to this machine although the API is offered to others.
@@ -27,7 +27,7 @@ func checkReach(k config.Config) []check {
 		x := check{"gossip address", checkFail, fmt.Sprintf(
 			"the API is advertised at %s, but %s is the loopback address %s, so other machines cannot gossip with this node; set %[2]s to an address that they can reach, or use --listen",
 			api, a.key, a.address)}
-		if m, err := node.ReadMembership(identity.OS, k.Node.Data); err == nil && m.Role == identity.Worker.String() {
+		if m, err := datadir.ReadMembership(identity.OS, k.Node.Data); err == nil && m.Role == identity.Worker.String() {
 			x.Verdict = checkWarn // a worker can do without gossip
 		}
 		return []check{x}

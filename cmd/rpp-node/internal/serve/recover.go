@@ -9,10 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -94,9 +95,9 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r := recoverResult{Cluster: root.Cluster(), Node: k.Node.Name, Data: k.Node.Data, Operator: node.OperatorDir(k.Node.Data)}
-	got, err := node.Recover(node.Recovery{
-		Founding: node.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
+	r := recoverResult{Cluster: root.Cluster(), Node: k.Node.Name, Data: k.Node.Data, Operator: datadir.OperatorDir(k.Node.Data)}
+	got, err := bootstrap.Recover(bootstrap.Recovery{
+		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
 		Root:     root, Backup: f, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
 		Keep: func(k config.Config) (err error) {
 			r.Config, err = c.keep(k, identity.OS)
@@ -118,7 +119,7 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 }
 
 // take reads what came of it.
-func (r *recoverResult) take(got *node.Recovered) {
+func (r *recoverResult) take(got *bootstrap.Recovered) {
 	r.ChainID, r.Backup, r.Jobs, r.Proofs = got.ChainID, time.UnixMilli(got.TakenMS).UTC(), got.Jobs, got.Proofs
 	r.Removed, r.Members, r.Lost = []string{}, []string{}, []lostJob{}
 	for _, m := range got.Removed {

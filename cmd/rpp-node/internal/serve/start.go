@@ -10,7 +10,9 @@ import (
 	"runtime/debug"
 	"time"
 
+	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
@@ -112,7 +114,7 @@ func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
 
 // rejoin has a pool worker that the leader retired join again with its token.
 func (f *runFlags) rejoin(k config.Config) error {
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return err
 	}
@@ -126,7 +128,7 @@ func (f *runFlags) rejoin(k config.Config) error {
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	_, err = join(ctx, t, node.Joining{
+	_, err = join(ctx, t, bootstrap.Joining{
 		Data: k.Node.Data, Name: m.Name, Peers: peers, Again: true,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
@@ -136,9 +138,9 @@ func (f *runFlags) rejoin(k config.Config) error {
 // belong makes sure that the data directory is that of a node of the role, joining if it is
 // nobody's yet.
 func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error {
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	switch {
-	case errors.Is(err, node.ErrNotMember) && f.Join != "":
+	case errors.Is(err, datadir.ErrNotMember) && f.Join != "":
 		t, err := readToken(f.Join)
 		if err != nil {
 			return err
@@ -154,7 +156,7 @@ func (f *runFlags) belong(e *cli.Env, role identity.Role, k config.Config) error
 		defer stop()
 		_, err = f.joinNode(ctx, t, k, peers)
 		return err
-	case errors.Is(err, node.ErrNotMember) && interrupted(k.Node.Data):
+	case errors.Is(err, datadir.ErrNotMember) && interrupted(k.Node.Data):
 		return fmt.Errorf("%s: 'rpp-node init' or 'join' was interrupted: run it again: %w", k.Node.Data, err)
 	case err != nil:
 		return fmt.Errorf("%s: %w", k.Node.Data, err)
@@ -214,7 +216,7 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(100) // a node holds little that is live, and makes no proofs itself
 	}
-	m, err := node.ReadMembership(identity.OS, k.Node.Data)
+	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return nil, err
 	}

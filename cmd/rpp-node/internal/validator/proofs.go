@@ -12,8 +12,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -64,7 +64,7 @@ func (j *jobFlags) check() error {
 }
 
 // id finds the identifier; it is nil if the job is named by its key.
-func (j *jobFlags) id(ctx context.Context, from *node.Caller) ([]byte, error) {
+func (j *jobFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) {
 	if err := j.check(); err != nil || j.Job == "" {
 		return nil, err
 	}
@@ -92,14 +92,14 @@ func (j *jobFlags) id(ctx context.Context, from *node.Caller) ([]byte, error) {
 }
 
 // get finds the job.
-func (j *jobFlags) get(ctx context.Context, from *node.Caller) (*rppv1.Job, error) {
+func (j *jobFlags) get(ctx context.Context, from *caller.Caller) (*rppv1.Job, error) {
 	id, err := j.id(ctx, from)
 	if err != nil {
 		return nil, err
 	}
 	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant}))
 	if err == nil && id != nil {
-		err = node.SameJob(id, resp.Msg.Job)
+		err = caller.SameJob(id, resp.Msg.Job)
 	}
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (c *proofsGetCmd) Help() string {
 }
 
 func (c *proofsGetCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		job, err := c.get(ctx, to)
 		if err != nil {
 			return err
@@ -210,7 +210,7 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 	if c.Limit < 1 {
 		return exit.UsageError(fmt.Errorf("--limit: %d, want 1 or more", c.Limit))
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		jobs, err := c.list(ctx, to)
 		if err != nil {
 			return err
@@ -234,7 +234,7 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 	})
 }
 
-func (c *proofsListCmd) list(ctx context.Context, from *node.Caller) ([]*rppv1.Job, error) {
+func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1.Job, error) {
 	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: rppv1.JobState(rppv1.JobState_value["JOB_STATE_"+strings.ToUpper(c.State)])}
 	var jobs []*rppv1.Job
 	for {
@@ -263,7 +263,7 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		id, err := c.id(ctx, to)
 		if err != nil {
 			return err
@@ -291,7 +291,7 @@ func (c *proofsFetchCmd) Help() string {
 }
 
 func (c *proofsFetchCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		job, err := c.get(ctx, to)
 		if err != nil {
 			return err
@@ -309,7 +309,7 @@ func (c *proofsFetchCmd) Run(e *cli.Env) error {
 }
 
 // fetchProof writes a job's proof to a file, if it is one.
-func fetchProof(ctx context.Context, from *node.Caller, job *rppv1.Job, file string) error {
+func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, file string) error {
 	b, err := from.FetchProof(ctx, job)
 	if err != nil {
 		return err

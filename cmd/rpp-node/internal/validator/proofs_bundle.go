@@ -12,7 +12,8 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -53,7 +54,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	}
 	for i, job := range chain.Children[:min(len(chain.Children), len(variants))] {
 		if s := job.GetSpec(); s != nil {
-			node.Describe(s, cmp.Or(s.Version, variants[i].Version)) // A node of an earlier release names no version.
+			jobspec.Describe(s, cmp.Or(s.Version, variants[i].Version)) // A node of an earlier release names no version.
 			offline.WarnSuperseded(e.Err, offline.ChildName(i), s.Version, s.Weakness, offline.RemedyOfJob)
 		}
 	}
@@ -103,7 +104,7 @@ func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, err
 	return variants, witnesses, err
 }
 
-func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *node.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
 	count := len(witnesses)
 	submitting, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
 	defer cancel()

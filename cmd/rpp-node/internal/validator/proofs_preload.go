@@ -9,7 +9,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
@@ -35,7 +35,7 @@ func (c *proofsPreloadCmd) Help() string {
 }
 
 func (c *proofsPreloadCmd) Run(e *cli.Env) error {
-	return c.CallLong(func(ctx context.Context, to *node.Caller) error {
+	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: c.Family}))
 		if err != nil {
 			return err
@@ -55,7 +55,7 @@ func (c *proofsPreloadCmd) Run(e *cli.Env) error {
 }
 
 // awaitKeys waits until every node holds the keys of the families.
-func (c *proofsPreloadCmd) awaitKeys(ctx context.Context, e *cli.Env, to *node.Caller, keys []*rppv1.KeyCoverage) ([]*rppv1.KeyCoverage, error) {
+func (c *proofsPreloadCmd) awaitKeys(ctx context.Context, e *cli.Env, to *caller.Caller, keys []*rppv1.KeyCoverage) ([]*rppv1.KeyCoverage, error) {
 	n := terminal.NewNotes(e.Err)
 	defer n.Clear()
 	for last := ""; ; {

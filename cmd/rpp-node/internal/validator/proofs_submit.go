@@ -12,8 +12,8 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -74,14 +74,14 @@ func (c *proofsSubmitCmd) Run(e *cli.Env) error {
 	return remote.ContextError(ctx, c.run(ctx, e, to, witness))
 }
 
-func (c *proofsSubmitCmd) request(to *node.Caller, witness []byte) *rppv1.SubmitRequest {
+func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.SubmitRequest {
 	return &rppv1.SubmitRequest{
 		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash,
 		ChainId: *cmp.Or(c.ChainID, &to.Membership.ChainID), IdempotencyKey: c.Key, Tenant: c.Tenant,
 	}
 }
 
-func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *node.Caller, witness []byte) error {
+func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller, witness []byte) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
 	resp, err := to.Submit(submitting, c.request(to, witness))
@@ -128,8 +128,8 @@ func (c *proofsSubmitCmd) goesOn(id []byte) error {
 }
 
 // finish shows a job that has ended and fetches its proof.
-func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *node.Caller, id []byte, job *rppv1.Job) error {
-	if err := node.SameJob(id, job); err != nil {
+func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *caller.Caller, id []byte, job *rppv1.Job) error {
+	if err := caller.SameJob(id, job); err != nil {
 		return err
 	}
 	if c.JSON {
@@ -153,7 +153,7 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *node.Calle
 }
 
 // watchJob follows a job to its end and shows how it gets on.
-func watchJob(ctx context.Context, show io.Writer, to *node.Caller, id []byte) (*rppv1.Job, error) {
+func watchJob(ctx context.Context, show io.Writer, to *caller.Caller, id []byte) (*rppv1.Job, error) {
 	n := terminal.NewNotes(show)
 	defer n.Clear()
 	looking, stop := context.WithCancel(ctx)
@@ -179,7 +179,7 @@ const workerPause = 5 * time.Second
 const waitsForWorker = "no worker is connected; the job waits for one"
 
 // lookForWorkers says so when there is nobody who could prove, and when there is again.
-func lookForWorkers(ctx context.Context, n *terminal.Notes, to *node.Caller) {
+func lookForWorkers(ctx context.Context, n *terminal.Notes, to *caller.Caller) {
 	for missing := false; ; {
 		none := noWorker(ctx, to)
 		switch {
@@ -200,7 +200,7 @@ func lookForWorkers(ctx context.Context, n *terminal.Notes, to *node.Caller) {
 }
 
 // noWorker tells whether no node has a device. If nobody says, it is no.
-func noWorker(ctx context.Context, to *node.Caller) bool {
+func noWorker(ctx context.Context, to *caller.Caller) bool {
 	s, err := remote.ClusterStatus(ctx, to)
 	return err == nil && !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return m.Liveness == "alive" && len(m.Devices) > 0 })
 }
@@ -231,7 +231,7 @@ func (c *proofsWatchCmd) Help() string {
 }
 
 func (c *proofsWatchCmd) Run(e *cli.Env) error {
-	return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
+	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 		job, err := c.get(ctx, to)
 		if err != nil {
 			return err

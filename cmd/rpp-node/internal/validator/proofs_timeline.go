@@ -12,14 +12,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
 // withTimeline shows a job with its timeline, or writes that to a file.
-func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *node.Caller, id []byte) error {
+func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *caller.Caller, id []byte) error {
 	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
 	if err != nil {
 		return err

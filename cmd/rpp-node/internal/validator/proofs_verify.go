@@ -10,8 +10,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
@@ -46,8 +47,8 @@ func (c *proofsVerifyCmd) Run(e *cli.Env) error {
 	}
 	defer in.Close()
 	if bundle.Is(in.Head) {
-		return c.CallUnbounded(func(ctx context.Context, to *node.Caller) error {
-			r, err := node.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
+		return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
+			r, err := jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
 				return bundle.VerifyStream(in.Reader, each)
 			}, func(f *container.File) (*rppv1.VerifyResponse, error) {
 				ctx, cancel := context.WithTimeout(ctx, c.Timeout)
@@ -64,7 +65,7 @@ func (c *proofsVerifyCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		r, err := c.ask(ctx, to, b, false)
 		if err != nil {
 			return err
@@ -74,7 +75,7 @@ func (c *proofsVerifyCmd) Run(e *cli.Env) error {
 }
 
 // ask has the node verify one proof file.
-func (c *proofsVerifyCmd) ask(ctx context.Context, to *node.Caller, file []byte, child bool) (*rppv1.VerifyResponse, error) {
+func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byte, child bool) (*rppv1.VerifyResponse, error) {
 	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child}))
 	if err != nil {
 		return nil, err
@@ -91,7 +92,7 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *node.Caller, file []byte,
 	if err != nil {
 		return nil, err
 	}
-	node.Describe(s, vk.Version)
+	jobspec.Describe(s, vk.Version)
 	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
 		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
 	}

@@ -14,9 +14,9 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -56,7 +56,7 @@ func holdFolder(path string) (done func(), err error) {
 }
 
 // registered lists what the caller has registered, by epoch.
-func registered(ctx context.Context, to *node.Caller) ([]*rppv1.ValidatorKeys, error) {
+func registered(ctx context.Context, to *caller.Caller) ([]*rppv1.ValidatorKeys, error) {
 	resp, err := to.Keys.ListValidators(ctx, connect.NewRequest(&rppv1.ListValidatorsRequest{Own: true}))
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func (c *vrfRotateCmd) Help() string {
 }
 
 func (c *vrfRotateCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		// A timer and a person may rotate at once: the second finds what the first has made.
 		done, err := holdFolder(votekeys(&c.Flags).Path)
 		if err != nil {
@@ -120,7 +120,7 @@ func (c *vrfRotateCmd) Run(e *cli.Env) error {
 }
 
 // keyRegistry is the cluster's record of the caller's keys.
-type keyRegistry struct{ to *node.Caller }
+type keyRegistry struct{ to *caller.Caller }
 
 func (r keyRegistry) Registered(ctx context.Context) ([]*rppv1.ValidatorKeys, error) {
 	return registered(ctx, r.to)
@@ -141,7 +141,7 @@ func (c *vrfInspectCmd) Help() string {
 }
 
 func (c *vrfInspectCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		list, err := registered(ctx, to)
 		if err != nil {
 			return err
@@ -188,7 +188,7 @@ type exportedKeys struct {
 }
 
 func (c *vrfExportCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		list, err := registered(ctx, to)
 		if err != nil {
 			return err

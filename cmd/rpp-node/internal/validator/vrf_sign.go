@@ -12,7 +12,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/node"
+	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -70,7 +70,7 @@ func (c *vrfSignCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return c.Call(func(ctx context.Context, to *node.Caller) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		if v.Chain != to.Membership.ChainID {
 			return exit.UsageError(fmt.Errorf("%s: of chain %d, this cluster is of chain %d", c.Vote, v.Chain, to.Membership.ChainID))
 		}
@@ -123,7 +123,7 @@ func serving(list []*rppv1.ValidatorKeys, epoch uint64) (r *rppv1.ValidatorKeys)
 }
 
 // leafLedger is the cluster's ledger of leaves.
-type leafLedger struct{ to *node.Caller }
+type leafLedger struct{ to *caller.Caller }
 
 func (l leafLedger) Next(ctx context.Context, public [32]byte) (next uint32, err error) {
 	list, err := registered(ctx, l.to)

@@ -11,10 +11,10 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/console"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/node"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/planner"
@@ -24,7 +24,7 @@ import (
 
 // viewer is the person for whom a console calls.
 type viewer struct {
-	*node.Caller
+	*caller.Caller
 	flags remote.Flags
 	costs proving.Predictor
 	tails auditTails

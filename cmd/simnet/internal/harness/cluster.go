@@ -13,9 +13,9 @@ import (
 
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
-	"rpp-node/cluster/node"
 	"rpp-node/cluster/worker"
 )
 
@@ -38,7 +38,7 @@ type OpenDevice func(ctx context.Context, name string, threads int, env []string
 // cluster is who proves: one in this process, or one that runs somewhere.
 type cluster struct {
 	*client.Client
-	member *node.Membership
+	member *datadir.Membership
 	local  *local.Cluster // nil if it runs somewhere
 	data   string         // identity of the validator
 	net    network        // between the nodes, if they are here
@@ -51,7 +51,7 @@ func (r *Run) open(ctx context.Context) (*cluster, error) {
 	if r.Data == "" {
 		return r.found(ctx)
 	}
-	member, err := node.ReadMembership(identity.OS, r.Data)
+	member, err := datadir.ReadMembership(identity.OS, r.Data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.Data, err)
 	}

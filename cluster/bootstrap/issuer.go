@@ -1,0 +1,63 @@
+package bootstrap
+
+import (
+	"errors"
+	"io"
+	"time"
+
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+)
+
+// SignIssuerIn signs the issuer of a voter's data directory in place, for a cluster that
+// cannot be called since all its certificates have ended. The voter takes it up when it starts,
+// or within seconds, and the others from it.
+func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() time.Time, random io.Reader) (caller.SignedIssuer, error) {
+	m, err := datadir.ReadMembership(disk, data)
+	switch {
+	case err != nil:
+		return caller.SignedIssuer{}, err
+	case m.Role != identity.Voter.String():
+		return caller.SignedIssuer{}, fault.New(fault.CodeField, "%s holds a %s: only voters have issuers", data, m.Role)
+	case m.Cluster != root.Cluster():
+		return caller.SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root is of cluster %s, %s of %s", root.Cluster(), data, m.Cluster)
+	}
+	dir := identity.OpenDir(disk, datadir.Dir(data).Identity())
+	own, err := dir.Load(m.Cluster)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	key, err := dir.IssuerKey(random)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	csr, err := identity.NewCSR(key)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	chain, err := root.IssueIssuer(csr, own.Identity().ID)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	ca, roots, err := certs.SignedIssuer(m.Cluster, key, chain, own.Roots(), root.Chain(), now, random)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	leafCSR, err := identity.NewCSR(own.Key())
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	leaf, err := ca.Issue(leafCSR, identity.Grant{Role: identity.Voter})
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	next, err := identity.NewCredential(m.Cluster, own.Key(), leaf, roots)
+	if err != nil {
+		return caller.SignedIssuer{}, err
+	}
+	// The roots come first: without them nobody could read what they have signed.
+	return caller.SignedIssuer{Node: m.Name, NotAfter: ca.NotAfter().UTC()}, errors.Join(dir.Save(next), dir.SaveIssuer(ca))
+}

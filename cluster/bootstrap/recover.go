@@ -1,0 +1,224 @@
+package bootstrap
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"rpp-node/cluster/backup"
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/raft"
+	"rpp-node/prover/spec"
+	"rpp-node/store"
+	"rpp-node/store/artifact"
+	"rpp-node/store/raftlog"
+)
+
+// Recovery says how a cluster comes back that has lost every voter.
+type Recovery struct {
+	Founding              // of the voter that it begins with; the root is what names the cluster
+	Root     *identity.CA // unsealed
+	Backup   *backup.File
+	ChainID  *uint64 // nil: the one of the jobs in the backup, or of the configuration
+	Log      *slog.Logger
+	// Keep is given the configuration with the cluster's chain, to write it down.
+	Keep func(config.Config) error
+}
+
+// Recovered is what has come back, and what has not.
+type Recovered struct {
+	*fsm.Salvaged
+	ChainID uint64
+	TakenMS int64 // when the backup was taken, by the cluster's clock
+	Jobs    int
+	Proofs  int           // that have come back
+	Members []*fsm.Member // but for the new voter and its operator
+	// RootChecked is false if the backup is too old to name its roots.
+	RootChecked bool
+}
+
+// Recover makes the data directory of a voter that goes on as the cluster of a backup: with
+// its name, its root, members, keys and jobs. It may be interrupted and repeated.
+func Recover(r Recovery) (*Recovered, error) {
+	l := datadir.Dir(r.Config.Node.Data)
+	r.Cluster = r.Root.Cluster()
+	if err := clearRecovery(r.Disk, l); err != nil {
+		return nil, err
+	}
+	state, err := fsm.ReadSnapshot(bytes.NewReader(r.Backup.State))
+	if err == nil {
+		err = fsm.CheckInvariants(state)
+	}
+	switch {
+	case err != nil:
+		return nil, fault.New(fault.CodeBackup, "%w", err)
+	case state.Cluster() != r.Cluster:
+		return nil, fault.New(fault.CodeWrongCluster, "the backup is of cluster %s, the root of %s", state.Cluster(), r.Cluster)
+	case len(state.Roots()) > 0 && !r.Root.Continues(state.Roots()):
+		refusal := fault.New(fault.CodeWrongCluster, "the root belongs to another cluster that is also named %s: no member of the backup would trust it", r.Cluster)
+		refusal.Remedy = "give --root the root.sealed of the cluster that made the backup"
+		return nil, refusal
+	}
+	for _, m := range state.Members() {
+		if m.Name == r.Config.Node.Name && m.Role != fsm.RoleVoter {
+			return nil, fault.New(fault.CodeNameTaken, "name %q is that of a %s in the backup", m.Name, m.Role)
+		}
+	}
+	out := &Recovered{TakenMS: state.NowMS(), RootChecked: len(state.Roots()) > 0}
+	if out.ChainID, err = r.chain(state); err != nil {
+		return nil, err
+	}
+	r.Config.Cluster.ChainID = out.ChainID
+	if err := r.Disk.WriteAtomic(l.RecoveryMarker(), nil, 0o600); err != nil {
+		return nil, err
+	}
+	if err := foundVoter(r.Founding, r.Root); err != nil {
+		return nil, err
+	}
+	if err := r.fillStores(l, state, out); err != nil {
+		return nil, err
+	}
+	if err := r.Keep(r.Config); err != nil {
+		return nil, err
+	}
+	m := r.membership()
+	m.Founder, m.Logged = false, true // its log begins with the backup
+	if err := m.Write(r.Disk, string(l)); err != nil {
+		return nil, err
+	}
+	return out, os.Remove(l.RecoveryMarker())
+}
+
+// clearRecovery refuses a directory that is somebody's, but for what a recovery has left that
+// was interrupted: that goes.
+func clearRecovery(disk identity.FS, l datadir.Dir) error {
+	if _, err := datadir.ReadMembership(disk, string(l)); err == nil {
+		return fmt.Errorf("%s belongs to a cluster already: name another directory with --data", l)
+	} else if !errors.Is(err, datadir.ErrNotMember) {
+		return err
+	}
+	_, err := os.Stat(l.RecoveryMarker())
+	mine := err == nil
+	for _, part := range []string{l.Raft(), l.Data(), l.Identity(), filepath.Dir(l.StoreKeyFile()), datadir.OperatorDir(string(l))} {
+		if _, err := os.Stat(part); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if !mine {
+			return fmt.Errorf("%s is there already: name an empty directory with --data", part)
+		}
+		if err := os.RemoveAll(part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// chain is the chain that the cluster's proofs are bound to, which its jobs name.
+func (r *Recovery) chain(s *fsm.State) (uint64, error) {
+	var chains []uint64
+	for page := uint64(0); ; {
+		jobs, next := s.Jobs(fsm.Filter{}, page, 1)
+		for _, j := range jobs {
+			if sp, err := spec.Decode(j.Spec); err == nil {
+				chains = append(chains, sp.ChainID)
+			}
+		}
+		if page = next; len(chains) > 0 || page == 0 {
+			break
+		}
+	}
+	switch {
+	case len(chains) == 0 && r.ChainID == nil && r.Config.Cluster.ChainID != 0:
+		return r.Config.Cluster.ChainID, nil
+	case len(chains) == 0 && r.ChainID == nil:
+		return 0, fault.New(fault.CodeChain, "no job in the backup says which chain the cluster is for: name it with --chain-id")
+	case len(chains) == 0:
+		return *r.ChainID, nil
+	case r.ChainID != nil && *r.ChainID != chains[0]:
+		return 0, fault.New(fault.CodeChain, "the jobs in the backup are of chain %d, not %d", chains[0], *r.ChainID)
+	}
+	return chains[0], nil
+}
+
+// fillStores fills the node's stores: the proofs first, for the state depends on which are there.
+func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) error {
+	proofs, err := r.restoreProofs(l, state)
+	if err != nil {
+		return err
+	}
+	dir := identity.OpenDir(r.Disk, l.Identity())
+	own, err := dir.Load(r.Cluster)
+	if err != nil {
+		return err
+	}
+	id := fsm.NodeID(own.Identity().ID)
+	var failed *fault.Error
+	if out.Salvaged, failed = state.Salvage(fsm.Salvage{
+		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
+		HasProof: func(d fsm.Digest) bool { return proofs[artifact.Digest(d)] },
+	}); failed != nil {
+		return failed
+	}
+	if err := fsm.CheckInvariants(state); err != nil {
+		return err
+	}
+	count := state.Counters()
+	out.Jobs, out.Proofs, out.Members = count.Live+count.Finished, len(proofs), state.Members()
+	db, err := store.Open(store.Options{Dir: l.Raft(), Log: r.Log, StopOnCorruption: true})
+	if err != nil {
+		return err
+	}
+	log, err := raftlog.Open(db)
+	if err == nil {
+		address := cmp.Or(r.Config.Listen.AdvertiseAPI, r.Config.Listen.API)
+		err = raft.Plant(raft.Seed{
+			Stable: log, Snapshots: log, Server: raft.Server{ID: id.String(), Address: address, Voter: true},
+			Index: state.AppliedIndex(), Term: r.Backup.Term, State: state.Freeze(),
+		})
+	}
+	return errors.Join(err, db.Close())
+}
+
+// restoreProofs stores the proofs of the backup that a job in it refers to, and says which.
+func (r *Recovery) restoreProofs(l datadir.Dir, state *fsm.State) (map[artifact.Digest]bool, error) {
+	wanted := map[artifact.Digest]bool{}
+	state.References(func(k fsm.ArtifactKind, d fsm.Digest) {
+		if k == fsm.ProofArtifact {
+			wanted[artifact.Digest(d)] = true
+		}
+	})
+	seal, _, err := secrets.OpenSealer(r.Disk, l, r.Rand)
+	if err != nil {
+		return nil, err
+	}
+	db, err := store.Open(store.Options{Dir: l.Data(), Log: r.Log})
+	if err != nil {
+		return nil, err
+	}
+	stored := map[artifact.Digest]bool{}
+	artifacts, err := artifact.New(db, artifact.Options{QuotaBytes: 1 << 60, Now: r.Now, Rand: r.Rand, Sealer: seal})
+	for err == nil {
+		var d [32]byte
+		var proof []byte
+		if d, proof, err = r.Backup.Proof(); err == nil && wanted[d] {
+			if err = artifacts.PutChecked(artifact.Proof, d, proof); err == nil {
+				stored[d] = true
+			}
+		}
+	}
+	if err == io.EOF {
+		err = nil
+	}
+	return stored, errors.Join(err, db.Close())
+}

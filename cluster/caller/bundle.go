@@ -1,0 +1,66 @@
+package caller
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/container"
+)
+
+// SubmitBundle submits witnesses as one chain, each as Submit does, and returns the identifiers of their
+// jobs. The request's idempotency key gets each child's number. A *bundle.ChildError names the child that
+// was refused; those before it go on, but their identifiers may not have been checked yet.
+func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int)) (ids [][]byte, err error) {
+	if n := len(witnesses); n < 1 || n > bundle.MaxChildren {
+		return nil, fault.New(fault.CodeField, "%d children, want 1 to %d", n, bundle.MaxChildren)
+	}
+	req := proto.CloneOf(like)
+	var jobs []*rppv1.Job
+	for i, w := range witnesses {
+		if req.Witness, req.More = w, i+1 < len(witnesses); like.IdempotencyKey != "" {
+			req.IdempotencyKey = fmt.Sprintf("%s/%03d", like.IdempotencyKey, i+1)
+		}
+		resp, err := c.submit(ctx, req)
+		if err != nil {
+			return ids, &bundle.ChildError{Child: i + 1, Err: err}
+		}
+		jobs, ids, req.Follows = append(jobs, resp.Job), append(ids, resp.Job.Id), resp.Job.Id
+		accepted(len(ids))
+	}
+	// The checks come last, so that they run while the cluster is already proving.
+	for i, job := range jobs {
+		req.Witness = witnesses[i]
+		if err := c.checkJob(ctx, req, job); err != nil {
+			return ids[:i], &bundle.ChildError{Child: i + 1, Err: err}
+		}
+	}
+	return ids, nil
+}
+
+// FetchBundle returns the file of jobs that are one chain: every proof verified here, and every link
+// checked. released waits for a job, and says why it has no proof if it has none.
+func (c *Caller) FetchBundle(ctx context.Context, ids [][]byte, released func(child int, id [32]byte) (*rppv1.Job, error)) ([]byte, error) {
+	files := make([][]byte, len(ids))
+	for i, id := range ids {
+		job, err := released(i+1, [32]byte(id))
+		if err == nil {
+			files[i], err = c.FetchProofOf(ctx, id, job)
+		}
+		if err != nil {
+			return nil, &bundle.ChildError{Child: i + 1, Err: err}
+		}
+	}
+	file, err := bundle.Encode(files)
+	if err == nil {
+		_, err = bundle.Verify(file, func(*container.File) error { return nil }) // FetchProof has
+	}
+	if err != nil {
+		return nil, err
+	}
+	return file, nil
+}

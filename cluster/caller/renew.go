@@ -1,0 +1,143 @@
+package caller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/jitter"
+	"rpp-node/cluster/transport"
+)
+
+// Readmit gives the data directory of a voter an operator whose certificate is good, whatever
+// became of the one that it had: the cluster takes the voter's word. o.Dir is not used.
+func Readmit(ctx context.Context, data string, o Options) (identity.Identity, error) {
+	m, voter, err := asVoter(data, o)
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	addresses := o.Addresses
+	if len(addresses) == 0 {
+		addresses = m.Voters
+	}
+	http := transport.NewDialer(transport.DialerConfig{
+		Base: o.Dial, Credentials: fixed{voter}, Now: o.Now,
+		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: voter.Roots(), Now: o.Now}),
+	}).HTTPClient(transport.WantRole(identity.Voter))
+	defer http.CloseIdleConnections()
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: addresses, Rand: jitter.New(o.Rand)})
+
+	home := datadir.OperatorDir(data)
+	dir := identity.OpenDir(o.Disk, datadir.Dir(home).Identity())
+	key, err := dir.Key(o.Rand)
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	csr, err := identity.NewCSR(key)
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	resp, err := client.Peer.AdmitOperator(ctx, connect.NewRequest(&internalv1.AdmitOperatorRequest{Csr: csr}))
+	if fault.Is(err, fault.CodeRevoked) {
+		return identity.Identity{}, fmt.Errorf("the operator in %[1]s was removed from the cluster, and stays so: to have another, move %[1]s away and renew again: %[2]w", home, err)
+	}
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	c, err := certs.CredentialOf(m.Cluster, key, resp.Msg, voter.Roots(), o.Now())
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	if err := dir.Save(c); err != nil {
+		return identity.Identity{}, err
+	}
+	if _, err := datadir.ReadMembership(o.Disk, home); errors.Is(err, datadir.ErrNotMember) {
+		own := datadir.Membership{
+			Cluster: m.Cluster, Name: "operator", Role: identity.Operator.String(), ChainID: m.ChainID, SecurityFloor: m.SecurityFloor, Voters: addresses,
+		}
+		return c.Identity(), own.Write(o.Disk, home)
+	}
+	return c.Identity(), nil
+}
+
+// asVoter is what the node of a data directory proves itself with. Its certificate may have
+// ended while the node was down: with its issuer it makes another, for this call.
+func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential, error) {
+	m, err := datadir.ReadMembership(o.Disk, data)
+	if err != nil {
+		return nil, nil, err
+	}
+	if m.Role != identity.Voter.String() {
+		return nil, nil, fmt.Errorf("%s holds a %s: only a voter's directory brings an operator back", data, m.Role)
+	}
+	dir := identity.OpenDir(o.Disk, datadir.Dir(data).Identity())
+	c, err := dir.Load(m.Cluster)
+	if err != nil || !c.Invalid(o.Now()) {
+		return m, c, err
+	}
+	issuer, err := dir.LoadIssuer(m.Cluster, o.Now, o.Rand)
+	if err != nil {
+		return nil, nil, err
+	}
+	csr, err := identity.NewCSR(c.Key())
+	if err != nil {
+		return nil, nil, err
+	}
+	chain, err := issuer.Issue(csr, identity.Grant{Role: identity.Voter})
+	if err != nil {
+		return nil, nil, err
+	}
+	c, err = identity.NewCredential(m.Cluster, c.Key(), chain, c.Roots())
+	return m, c, err
+}
+
+// OpenRenewed is Call for whoever seldom calls: a certificate that has ended is renewed first.
+func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
+	c, err := Open(o)
+	if !errors.Is(err, ErrExpired) {
+		return c, err
+	}
+	if _, failed := Renew(ctx, o); errors.Is(failed, ErrExpired) {
+		return nil, err
+	} else if failed != nil {
+		return nil, fmt.Errorf("%w: %w", err, failed)
+	}
+	return Open(o)
+}
+
+// Renew exchanges the certificate in a person's directory for one that lasts longer. One that
+// has ended can be renewed for as long as identity.ReturnMax.
+func Renew(ctx context.Context, o Options) (identity.Identity, error) {
+	o.Expired = true
+	to, err := Open(o)
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	defer to.Close()
+	d := identity.OpenDir(o.Disk, datadir.Dir(o.Dir).Identity())
+	old, err := d.Load(to.Membership.Cluster)
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	csr, err := identity.NewCSR(old.Key())
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	resp, err := to.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+	if err != nil {
+		return identity.Identity{}, api.FromError(err)
+	}
+	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp.Msg, old.Roots(), o.Now())
+	if err != nil {
+		return identity.Identity{}, err
+	}
+	return c.Identity(), d.Save(c)
+}

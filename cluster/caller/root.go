@@ -1,0 +1,67 @@
+package caller
+
+import (
+	"context"
+	"crypto/x509"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+)
+
+// RootConsent is the root's signature for a request. The root stays here.
+func RootConsent(ctx context.Context, to *Caller, root *identity.CA, id uint64) ([]byte, error) {
+	control, err := to.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+	if err != nil {
+		return nil, err
+	}
+	text, err := certs.ConsentText(control.Msg, id)
+	if err != nil {
+		return nil, err
+	}
+	return root.Consent(text), nil
+}
+
+// SignedIssuer says whose issuer a root has signed, and how long that lasts.
+type SignedIssuer struct {
+	Node     string
+	NotAfter time.Time
+}
+
+// signTries is how often an issuer is signed while the leader changes.
+const signTries = 3
+
+// SignIssuer has the root sign the issuer of whoever leads. The root stays here.
+func SignIssuer(ctx context.Context, to *Caller, root *identity.CA) (SignedIssuer, error) {
+	if root.Cluster() != to.Membership.Cluster {
+		return SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root is of cluster %s, this is %s", root.Cluster(), to.Membership.Cluster)
+	}
+	var err error
+	for range signTries {
+		var asked *connect.Response[rppv1.RequestIssuerResponse]
+		if asked, err = to.Cluster.RequestIssuer(ctx, connect.NewRequest(&rppv1.RequestIssuerRequest{})); err != nil {
+			return SignedIssuer{}, api.FromError(err)
+		}
+		if len(asked.Msg.Owner) != len(identity.NodeID{}) {
+			return SignedIssuer{}, fault.New(fault.CodeField, "owner: %d bytes", len(asked.Msg.Owner))
+		}
+		var chain []*x509.Certificate
+		if chain, err = root.IssueIssuer(asked.Msg.Csr, identity.NodeID(asked.Msg.Owner)); err != nil {
+			return SignedIssuer{}, err
+		}
+		var taken *connect.Response[rppv1.TakeIssuerResponse]
+		taken, err = to.Cluster.TakeIssuer(ctx, connect.NewRequest(&rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: root.Root().Raw}))
+		if err == nil {
+			return SignedIssuer{taken.Msg.Node, time.UnixMilli(taken.Msg.NotAfterMs).UTC()}, nil
+		}
+		if !fault.Is(api.FromError(err), fault.CodeIssuer) {
+			break
+		}
+	}
+	return SignedIssuer{}, api.FromError(err)
+}

@@ -1,0 +1,104 @@
+package caller
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/key"
+	"rpp-node/prover/proving"
+)
+
+// Submit submits a witness and checks that the job in the answer is the job of that request. A
+// job's identifier is the digest of its spec, so FetchProofOf can then accept no other proof.
+func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+	resp, err := c.submit(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.checkJob(ctx, req, resp.Job); err != nil {
+		return nil, err
+	}
+	return resp, nil
+}
+
+func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	if job := resp.Msg.GetJob(); len(job.GetId()) != len(fsm.JobID{}) || len(job.GetSpec().GetKeyFingerprint()) != len(key.Digest{}) {
+		return nil, fault.New(fault.CodeInternal, "the answer names no job")
+	}
+	return resp.Msg, nil
+}
+
+// checkJob computes the identifier that the request must have and compares the job's with it. The
+// cluster chooses only the circuit version. checkJob replaces the job's spec by the computed one.
+func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rppv1.Job) error {
+	other := func(format string, args ...any) error {
+		err := fault.New(fault.CodeProofRejected, "the cluster answered with job %x, which is not the job of this request: "+format, append([]any{job.Id}, args...)...)
+		err.Remedy = "do not use that job's proof; submit to another voter with --api, and tell the operator"
+		return err
+	}
+	p, err := proving.Prepare(req.Family, req.Witness)
+	if err != nil {
+		return other("%w", err)
+	}
+	vk, err := c.keys.Named(req.Family, p.Variant.Name, cmp.Or(req.Profile, jobspec.DefaultProfile), cmp.Or(req.Hash, jobspec.DefaultHash), key.Digest(job.Spec.KeyFingerprint))
+	if err != nil {
+		return other("%w", err)
+	}
+	want, _, err := p.Spec(vk, req.ChainId)
+	if err != nil {
+		return other("%w", err)
+	}
+	if id := want.ID(); !bytes.Equal(id[:], job.Id) {
+		return other("its chain, public values or witness differ")
+	}
+	if vk.Version < p.Variant.Version {
+		if err := c.awaitsFinalise(ctx, p.Variant); err != nil {
+			return other("it uses circuit version %d, although the witness has what version %d needs: %w", vk.Version, p.Variant.Version, err)
+		}
+	}
+	job.Spec = jobspec.Message(want)
+	jobspec.Describe(job.Spec, vk.Version)
+	return nil
+}
+
+// awaitsFinalise confirms the only reason for which a cluster may use an older circuit than the
+// witness allows: the upgrade that brought the newer circuit is not finalised.
+func (c *Caller) awaitsFinalise(ctx context.Context, newer *circuit.Variant) error {
+	if c.Cluster == nil {
+		return errors.New("this client cannot ask for the cluster's status")
+	}
+	status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	if err == nil && newer.LogVersion <= max(status.Msg.LogVersion, 1) {
+		err = errors.New("the cluster supports that version")
+	}
+	return err
+}
+
+// FetchProofOf is FetchProof for a job that the cluster gave as the one with that identifier.
+func (c *Caller) FetchProofOf(ctx context.Context, id []byte, job *rppv1.Job) ([]byte, error) {
+	if err := SameJob(id, job); err != nil {
+		return nil, err
+	}
+	return c.FetchProof(ctx, job)
+}
+
+// SameJob refuses an answer that is about another job than the one that was asked for.
+func SameJob(id []byte, job *rppv1.Job) error {
+	if !bytes.Equal(id, job.GetId()) {
+		return fault.New(fault.CodeProofRejected, "the cluster was asked for job %x and answered with job %x", id, job.GetId())
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+package caller
+
+import (
+	"context"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+)
+
+// fixedJob answers every submission with the same job.
+type fixedJob struct {
+	rppv1connect.JobServiceClient
+	job *rppv1.Job
+}
+
+func (f fixedJob) Submit(context.Context, *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+	return connect.NewResponse(&rppv1.SubmitResponse{Job: f.job}), nil
+}
+
+// fixedLogVersion is a cluster that has that version of the log in force.
+type fixedLogVersion struct {
+	rppv1connect.ClusterServiceClient
+	version uint32
+}
+
+func (f fixedLogVersion) Status(context.Context, *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
+	return connect.NewResponse(&rppv1.StatusResponse{LogVersion: f.version}), nil
+}
+
+// jobTerms are what a transaction job is made from.
+type jobTerms struct {
+	seed, chain uint64
+	profile     string
+	hash        merkle.Kind
+	version     uint32
+}
+
+func (o jobTerms) job(t *testing.T) (witness []byte, job *rppv1.Job) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	f, err := circuit.ByName("transaction")
+	must(err)
+	w, err := f.SampleOf(circuit.SampleOptions{Size: 1, Seed: o.seed, Chain: new(uint64(7))})
+	must(err)
+	v, err := f.Version(w.Variant(), o.version)
+	must(err)
+	profile, err := soundness.ProfileByName(o.profile)
+	must(err)
+	vk, err := derive.Verifying(v, profile, o.hash, device.NewCPU(1))
+	must(err)
+	p, err := proving.Prepare(f.Name, w.Binary())
+	must(err)
+	s, _, err := p.Spec(vk, o.chain)
+	must(err)
+	id := s.ID()
+	return w.JSON(), &rppv1.Job{Id: id[:], Spec: jobspec.Message(s)}
+}
+
+func TestClientAcceptsOnlyTheJobOfItsRequest(t *testing.T) {
+	asked := jobTerms{1, 7, "fast", merkle.Poseidon2, 2}
+	witness, _ := asked.job(t)
+	for name, c := range map[string]struct {
+		answer   jobTerms
+		log      uint32
+		accepted bool
+	}{
+		"its own job":               {asked, fsm.CommandVersion, true},
+		"another witness":           {jobTerms{2, 7, "fast", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
+		"another chain":             {jobTerms{1, 0, "fast", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
+		"another profile":           {jobTerms{1, 7, "production", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
+		"another hash":              {jobTerms{1, 7, "fast", merkle.Keccak, 2}, fsm.CommandVersion, false},
+		"version 1":                 {jobTerms{1, 7, "fast", merkle.Poseidon2, 1}, fsm.CommandVersion, false},
+		"version 1 before finalise": {jobTerms{1, 7, "fast", merkle.Poseidon2, 1}, 1, true},
+	} {
+		_, job := c.answer.job(t)
+		caller := &Caller{Client: &api.Client{Jobs: fixedJob{job: job}, Cluster: fixedLogVersion{version: c.log}}}
+		req := &rppv1.SubmitRequest{Family: "transaction", Witness: witness, Profile: asked.profile, ChainId: asked.chain}
+		resp, alone := caller.Submit(t.Context(), req)
+		_, child := caller.SubmitBundle(t.Context(), req, [][]byte{witness}, func(int) {})
+		for _, err := range []error{alone, child} {
+			if c.accepted && err != nil || !c.accepted && !fault.Is(err, fault.CodeProofRejected) {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+		if s := resp.GetJob().GetSpec(); c.accepted && (s.GetVersion() != c.answer.version || (s.GetWeakness() != "") != (c.answer.version == 1)) {
+			t.Errorf("%s: %v", name, s)
+		}
+	}
+}
+
+func TestClientFetchesOnlyTheJobThatItNamed(t *testing.T) {
+	other := &rppv1.Job{Id: append([]byte{1}, make([]byte, 31)...)}
+	_, err := new(Caller).FetchBundle(t.Context(), [][]byte{make([]byte, 32)}, func(int, [32]byte) (*rppv1.Job, error) { return other, nil })
+	if !fault.Is(err, fault.CodeProofRejected) {
+		t.Error(err)
+	}
+}

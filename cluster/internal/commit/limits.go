@@ -1,0 +1,8 @@
+package commit
+
+import "time"
+
+const (
+	// applyTimeout limits the commit of a command, and the wait for a consistent read.
+	applyTimeout = 10 * time.Second
+)

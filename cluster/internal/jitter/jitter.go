@@ -1,0 +1,21 @@
+package jitter
+
+import (
+	"crypto/rand"
+	"io"
+	mathrand "math/rand"
+)
+
+// New is a source for jitter, seeded from the random bytes that secrets come from.
+func New(r io.Reader) *mathrand.Rand {
+	if r == nil {
+		r = rand.Reader
+	}
+	var b [8]byte
+	io.ReadFull(r, b[:])
+	seed := int64(0)
+	for _, v := range b {
+		seed = seed<<8 | int64(v)
+	}
+	return mathrand.New(mathrand.NewSource(seed))
+}

@@ -1,0 +1,19 @@
+package replica
+
+import (
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/fsm"
+)
+
+// Peers is the part of peers.Pool that this package uses.
+type Peers interface {
+	AnyAt(address string) *api.Client
+	Holders() []string
+	Of(id fsm.NodeID) (*api.Client, bool)
+	VoterAt(address string) *api.Client
+}
+
+// Recorder is the part of auditlog.Recorder that this package uses.
+type Recorder interface {
+	Record(caller api.Caller, action, subject string, details ...string)
+}

@@ -1,0 +1,90 @@
+package replica
+
+import (
+	"context"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/pacing"
+	"rpp-node/store/artifact"
+)
+
+// pieceTime is how long one piece of a worker's download should take.
+const pieceTime = time.Second
+
+// download reads the chunks of one artifact. A worker asks for each chunk in pieces that suit its
+// link: a whole chunk could take longer than a call may, and hold up its session's renewals.
+type download struct {
+	client *api.Client
+	window *pacing.Window // nil asks for whole chunks
+}
+
+func (rep *Replica) newDownload(client *api.Client) download {
+	d := download{client: client}
+	if rep.Role == identity.Worker {
+		d.window = &pacing.Window{Target: pieceTime}
+	}
+	return d
+}
+
+// chunk returns the whole chunk that req names. It changes the offset and the length of req.
+func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	var data []byte
+	for {
+		req.Offset = uint32(len(data))
+		resp, err := d.piece(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		if len(data) == 0 && resp.Remaining == 0 {
+			return resp, nil
+		}
+		size := int64(len(data)) + int64(len(resp.Data)) + int64(resp.Remaining)
+		if size > artifact.ChunkBytes || resp.Remaining > 0 && (req.Length == 0 || len(resp.Data) != int(req.Length)) {
+			return nil, fault.New(fault.CodeCorrupt, "a piece of chunk %d has the wrong size: %w", req.Index, artifact.ErrDigest)
+		}
+		if data == nil {
+			data = make([]byte, 0, size)
+		}
+		data = append(data, resp.Data...)
+		if clear(resp.Data); resp.Remaining == 0 {
+			resp.Data = data
+			return resp, nil
+		}
+	}
+}
+
+func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, chunkTimeout)
+	defer cancel()
+	sent := time.Now()
+	if d.window != nil {
+		req.Length = uint32(d.window.Size(sent))
+	}
+	resp, err := d.client.Peer.Chunk(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, api.FromError(err)
+	}
+	if d.window != nil {
+		d.window.Delivered(len(resp.Msg.Data), sent, time.Now())
+	}
+	return resp.Msg, nil
+}
+
+// pieceOf cuts what a request asks for out of a chunk.
+func pieceOf(chunk []byte, req *internalv1.ChunkRequest) (data []byte, remaining uint32, err error) {
+	if req.Length == 0 {
+		return chunk, 0, nil
+	}
+	if int64(req.Offset) > int64(len(chunk)) {
+		return nil, 0, fault.New(fault.CodeField, "offset: %d, the chunk has %d bytes", req.Offset, len(chunk))
+	}
+	rest := chunk[req.Offset:]
+	data = rest[:min(int64(len(rest)), int64(req.Length))]
+	return data, uint32(len(rest) - len(data)), nil
+}

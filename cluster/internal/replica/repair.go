@@ -1,0 +1,139 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/store/artifact"
+)
+
+// Referenced is the set of artifacts that the state needs.
+func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
+	set := map[artifact.Digest]artifact.Kind{}
+	rep.Machine.View(func(s *fsm.State) {
+		s.References(func(k fsm.ArtifactKind, d fsm.Digest) {
+			switch k {
+			case fsm.WitnessArtifact:
+				set[artifact.Digest(d)] = artifact.Witness
+			case fsm.ProofArtifact:
+				set[artifact.Digest(d)] = artifact.Proof
+			default:
+				set[artifact.Digest(d)] = artifact.Key
+			}
+		})
+	})
+	return set
+}
+
+// RepairLoop gets what the state refers to and this node lacks: it was away, or in the
+// minority, when the bytes were handed out, or has lost them since.
+func (rep *Replica) RepairLoop(ctx context.Context) {
+	events := rep.Machine.Subscribe(1024)
+	defer events.Close()
+	due := map[fsm.JobID]bool{}
+	all := true
+	timer := time.NewTicker(repairPause)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case e := <-events.C:
+			switch e.Kind {
+			case fsm.Reread:
+				all = true
+				rep.KeysChanged()
+			case fsm.KeysChanged:
+				rep.KeysChanged()
+			case fsm.JobChanged:
+				due[e.Job] = true
+			}
+			continue
+		case <-timer.C:
+		}
+		if all {
+			all = !rep.repairAll(ctx)
+		}
+		for id := range due {
+			if rep.repairJob(ctx, id) {
+				delete(due, id)
+			}
+		}
+	}
+}
+
+// repairJob says whether the node holds what the job needs.
+func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
+	var j *fsm.Job
+	rep.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
+	switch {
+	case j == nil:
+		return true
+	case j.Live():
+		return rep.repair(ctx, artifact.Witness, j.WitnessDigest)
+	case j.Release != nil:
+		return rep.repair(ctx, artifact.Proof, j.Release.ProofDigest)
+	}
+	return true
+}
+
+func (rep *Replica) repair(ctx context.Context, kind artifact.Kind, d fsm.Digest) bool {
+	if have, err := rep.Artifacts.Has(artifact.Digest(d)); err == nil && have {
+		return true
+	}
+	if err := rep.Fetch(ctx, kind, d); err != nil {
+		rep.Logger.Debug("repair", "kind", kind, "artifact", d, "error", err)
+		return false
+	}
+	rep.Observer.Recovered(kind.String(), d.String())
+	rep.Logger.Info("artifact fetched", "kind", kind, "artifact", d)
+	return true
+}
+
+func (rep *Replica) repairAll(ctx context.Context) bool {
+	whole := true
+	for d, kind := range rep.Referenced() {
+		if ctx.Err() != nil {
+			return false
+		}
+		if kind != artifact.Key && !rep.repair(ctx, kind, fsm.Digest(d)) {
+			whole = false
+		}
+	}
+	return whole
+}
+
+// CheckLoop reads, every hour, everything that the state refers to: what is damaged is set
+// aside, and fetched again.
+func (rep *Replica) CheckLoop(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(checkPause):
+		}
+		if err := rep.Check(ctx); err != nil && !errors.Is(err, context.Canceled) {
+			rep.Logger.Error("check", "error", err)
+		}
+	}
+}
+
+// Check reads everything that the state refers to and gets what is missing or damaged.
+func (rep *Replica) Check(ctx context.Context) error {
+	var refs []artifact.Digest
+	for d := range rep.Referenced() {
+		refs = append(refs, d)
+	}
+	found, err := rep.Artifacts.Check(ctx, refs)
+	if err != nil {
+		return err
+	}
+	if len(found.Corrupt)+len(found.Missing) > 0 {
+		rep.Logger.Warn("check", "corrupt", len(found.Corrupt), "missing", len(found.Missing))
+		rep.repairAll(ctx)
+		rep.KeysChanged()
+	}
+	return nil
+}

@@ -1,0 +1,100 @@
+package replica
+
+import (
+	"context"
+	"errors"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/leader"
+	"rpp-node/scheduler"
+	"rpp-node/store/artifact"
+)
+
+// Server implements the calls of PeerService that store and read artifacts.
+type Server struct {
+	Leader   *leader.Leader // nil on a worker
+	Recorder Recorder
+	Replica  *Replica
+}
+
+func (srv *Server) StoreWitness(_ context.Context, _ api.Caller, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+	if srv.Replica.Machine == nil {
+		return nil, fault.New(fault.CodeDenied, "only voters keep witnesses")
+	}
+	d := fsm.DigestOf(req.Witness)
+	if string(d[:]) != string(req.Digest) {
+		srv.Replica.Observer.Refused("witness", "", "it is not what its digest says")
+		return nil, fault.New(fault.CodeCorrupt, "witness: it is not what its digest says")
+	}
+	return &internalv1.StoreWitnessResponse{}, srv.Replica.StoreWitness(d, req.Witness)
+}
+
+// Chunk serves a part of an artifact to whoever may have it.
+func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	d := artifact.Digest(req.Digest)
+	info, err := srv.Replica.Artifacts.Stat(d)
+	if err != nil {
+		return nil, ArtifactError(err)
+	}
+	if err := srv.mayRead(ctx, caller, info.Kind, req); err != nil {
+		return nil, err
+	}
+	data, count, size, err := srv.Replica.Artifacts.ReadChunk(d, int(req.Index))
+	if errors.Is(err, artifact.ErrChunk) {
+		return nil, fault.New(fault.CodeField, "index: %w", err)
+	}
+	if err != nil {
+		return nil, ArtifactError(err)
+	}
+	data, remaining, err := pieceOf(data, req)
+	if err != nil {
+		return nil, err
+	}
+	return &internalv1.ChunkResponse{Data: data, Count: uint32(count), Size: uint64(size), Remaining: remaining}, nil
+}
+
+func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact.Kind, req *internalv1.ChunkRequest) error {
+	switch kind {
+	case artifact.Key:
+		return identity.Allow(caller.Identity, identity.ArtifactKey, "")
+	case artifact.Proof:
+		return identity.Allow(caller.Identity, identity.ArtifactProof, "")
+	case artifact.Witness:
+		holds := false
+		if caller.Role != identity.Voter {
+			err := srv.holdsLease(ctx, caller, req)
+			if err != nil {
+				srv.Recorder.Record(caller, "witness.deny", fsm.Digest(req.Digest).String())
+				return err
+			}
+			holds = true
+		}
+		return identity.AllowHolder(caller.Identity, identity.ArtifactWitness, holds)
+	}
+	return fault.New(fault.CodeDenied, "nobody may read artifacts of kind %s", kind)
+}
+
+// holdsLease says whether the caller was granted the job whose witness it asks for.
+func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) error {
+	if srv.Leader == nil || len(req.Job) != 32 {
+		return fault.New(fault.CodeNoLease, "name the job and the fence of the lease, and ask the leader")
+	}
+	var name string
+	var matches bool
+	srv.Replica.Machine.View(func(s *fsm.State) {
+		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
+			name = m.Name
+		}
+		if j, ok := s.Job(fsm.JobID(req.Job)); ok {
+			matches = string(j.WitnessDigest[:]) == string(req.Digest)
+		}
+	})
+	if !matches {
+		return fault.New(fault.CodeNoLease, "the witness is not the one of that job")
+	}
+	return srv.Leader.MayRead(ctx, name, fsm.JobID(req.Job), scheduler.Fence{Term: req.Fence.GetTerm(), Sequence: req.Fence.GetSequence()})
+}

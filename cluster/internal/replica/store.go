@@ -1,0 +1,114 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/store"
+	"rpp-node/store/artifact"
+)
+
+// Replica is the set of artifacts on one node.
+type Replica struct {
+	Machine   *fsm.Machine // nil on a worker
+	Name      string
+	ID        fsm.NodeID
+	Now       func() time.Time
+	Logger    *slog.Logger
+	Role      identity.Role
+	Data      *store.DB
+	Artifacts *artifact.Store
+	Peers     Peers
+
+	Observer Observer
+	// KeysChanged asks the key cache to fetch the keys that it lacks.
+	KeysChanged func()
+
+	suspects suspects
+}
+
+// ArtifactError is a store's error as users see it.
+func ArtifactError(err error) error {
+	switch {
+	case errors.Is(err, artifact.ErrNotFound):
+		return fault.New(fault.CodeNotFound, "%w", err)
+	case errors.Is(err, artifact.ErrCorrupt):
+		return fault.New(fault.CodeCorrupt, "%w", err)
+	}
+	return err
+}
+
+// StoreWitness stores a witness on this node and returns when the disk has synced. The digest
+// is one that this node has computed.
+func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
+	if err := rep.Admit(int64(len(b))); err != nil {
+		return rep.DiskError(err)
+	}
+	return rep.DiskError(rep.Artifacts.PutChecked(artifact.Witness, artifact.Digest(digest), b))
+}
+
+// Admit says whether there is space for a witness of that size, and for the proofs of all
+// jobs that have been accepted: what is accepted must be able to end.
+func (rep *Replica) Admit(bytes int64) error {
+	live := 0
+	rep.Machine.View(func(s *fsm.State) { live = s.Counters().Live })
+	return rep.Data.Admit(bytes + int64(live+1)*owedProofBytes)
+}
+
+// DiskError is a full disk as users see it.
+func (rep *Replica) DiskError(err error) error {
+	if errors.Is(err, store.ErrDiskFull) || errors.Is(err, artifact.ErrQuota) {
+		return fault.New(fault.CodeDiskFull, "node %s: %w", rep.Name, err).After(5 * time.Second)
+	}
+	return err
+}
+
+func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
+	defer cancel()
+	if voter == rep.ID {
+		return rep.StoreWitness(digest, b)
+	}
+	c, ok := rep.Peers.Of(voter)
+	if !ok {
+		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
+	}
+	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:]}))
+	if err != nil {
+		return api.FromError(err)
+	}
+	return nil
+}
+
+func (rep *Replica) Witness(ctx context.Context, digest fsm.Digest) ([]byte, error) {
+	b, err := rep.Artifacts.Get(artifact.Digest(digest))
+	if err == nil {
+		return b, nil
+	}
+	if !errors.Is(err, artifact.ErrNotFound) && !errors.Is(err, artifact.ErrCorrupt) {
+		return nil, err
+	}
+	if err := rep.Fetch(ctx, artifact.Witness, digest); err != nil {
+		return nil, fmt.Errorf("witness %s: %w", digest, err)
+	}
+	b, err = rep.Artifacts.Get(artifact.Digest(digest))
+	return b, ArtifactError(err)
+}
+
+// Observer counts what a Replica notices.
+type Observer interface {
+	// Refused counts an artifact that does not match its digest.
+	Refused(what, family, why string, details ...any)
+	// Recovered counts an artifact that was fetched from another node.
+	Recovered(kind, digest string)
+}

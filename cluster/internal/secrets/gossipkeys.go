@@ -1,0 +1,97 @@
+package secrets
+
+import (
+	"bytes"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"strconv"
+	"strings"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/identity"
+)
+
+// GossipKeys are the node's gossip keys, the one in use first, and the version of the
+// rotation that brought it.
+type GossipKeys struct {
+	Version uint64
+	Keys    gossip.Keys
+}
+
+// Format and LogValue show the version only. A key in a field that is not exported has to be
+// kept back by the struct around it.
+func (g GossipKeys) Format(f fmt.State, _ rune) { fmt.Fprintf(f, "version %d: %v", g.Version, g.Keys) }
+
+func (g GossipKeys) LogValue() slog.Value { return slog.StringValue(fmt.Sprint(g)) }
+
+// gossipKeysFormat is the first line of the file.
+const gossipKeysFormat = "rpp-gossip-keys-1"
+
+// ReadGossipKeys reads the file: docs/formats/member.md.
+func ReadGossipKeys(disk identity.FS, l datadir.Dir) (GossipKeys, error) {
+	b, mode, err := disk.Read(l.GossipKeysFile(), maxGossipKeysBytes)
+	if err != nil {
+		return GossipKeys{}, err
+	}
+	if mode.Perm()&0o077 != 0 {
+		return GossipKeys{}, openToOthers(l.GossipKeysFile(), mode)
+	}
+	g, err := decodeGossipKeys(b)
+	if err != nil {
+		return g, fault.New(fault.CodeIdentityFile, "%s: %w", l.GossipKeysFile(), err)
+	}
+	return g, nil
+}
+
+func openToOthers(file string, mode fs.FileMode) error {
+	return fault.New(fault.CodeIdentityFile, "%s: mode %04o lets others read it: chmod 600", file, mode.Perm())
+}
+
+// decodeGossipKeys takes what encode has made, and no other.
+func decodeGossipKeys(b []byte) (GossipKeys, error) {
+	var g GossipKeys
+	lines := strings.Split(string(b), "\n")
+	if lines[0] != gossipKeysFormat {
+		return g, fmt.Errorf("it does not begin with %q", gossipKeysFormat)
+	}
+	// The format, the version, keys, the digest, and nothing after the last newline.
+	if len(lines) < 5 || len(lines) > 4+gossip.KeyCountMax {
+		return g, fmt.Errorf("%d lines, want 1 to %d keys", len(lines)-1, gossip.KeyCountMax)
+	}
+	var err error
+	if g.Version, err = strconv.ParseUint(lines[1], 10, 64); err != nil {
+		return GossipKeys{}, errors.New("the second line is no version")
+	}
+	for _, line := range lines[2 : len(lines)-2] {
+		key, err := hex.DecodeString(line)
+		if err != nil || len(key) != gossip.KeyBytes {
+			return GossipKeys{}, fmt.Errorf("a key is not %d bytes in hexadecimal", gossip.KeyBytes)
+		}
+		g.Keys = append(g.Keys, key)
+	}
+	if !bytes.Equal(g.Encode(), b) {
+		return GossipKeys{}, errors.New("it is not what its digest says: the file is damaged, or was edited")
+	}
+	return g, nil
+}
+
+// Encode is the file. Its digest says nothing of keys that are random.
+func (g GossipKeys) Encode() []byte {
+	text := gossipKeysFormat + "\n" + strconv.FormatUint(g.Version, 10) + "\n"
+	for _, k := range g.Keys {
+		text += hex.EncodeToString(k) + "\n"
+	}
+	sum := blake3.Sum256([]byte(text))
+	return []byte(text + hex.EncodeToString(sum[:]) + "\n")
+}
+
+func (g GossipKeys) Write(disk identity.FS, l datadir.Dir) error {
+	return disk.WriteAtomic(l.GossipKeysFile(), g.Encode(), 0o600)
+}

@@ -1,0 +1,58 @@
+package secrets
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"io/fs"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/store/artifact"
+)
+
+// storeKeyBytes is the size of the file: the key and its digest.
+const storeKeyBytes = artifact.StoreKeyBytes + 32
+
+// OpenSealer reads the store key, or makes it.
+func OpenSealer(disk identity.FS, l datadir.Dir, random io.Reader) (s *artifact.Sealer, made bool, err error) {
+	b, mode, err := disk.Read(l.StoreKeyFile(), storeKeyBytes)
+	if made = errors.Is(err, fs.ErrNotExist); made {
+		if b, err = newStoreKey(random); err == nil {
+			err = disk.WriteAtomic(l.StoreKeyFile(), b, 0o600)
+		}
+	} else if err == nil && mode.Perm()&0o077 != 0 {
+		err = openToOthers(l.StoreKeyFile(), mode)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	defer clear(b)
+	key, ok := storeKeyOf(b)
+	if !ok {
+		return nil, false, fault.New(fault.CodeIdentityFile, "%s: it is not what its digest says; delete it, and this node gets another and its witnesses from the other voters", l.StoreKeyFile())
+	}
+	s, err = artifact.NewSealer(key)
+	return s, made, err
+}
+
+func newStoreKey(random io.Reader) ([]byte, error) {
+	b := make([]byte, artifact.StoreKeyBytes, storeKeyBytes)
+	if _, err := io.ReadFull(random, b); err != nil {
+		return nil, err
+	}
+	sum := blake3.Sum256(b)
+	return append(b, sum[:]...), nil
+}
+
+// storeKeyOf is the key in the file's bytes.
+func storeKeyOf(b []byte) (key []byte, ok bool) {
+	if len(b) != storeKeyBytes {
+		return nil, false
+	}
+	sum := blake3.Sum256(b[:artifact.StoreKeyBytes])
+	return b[:artifact.StoreKeyBytes], bytes.Equal(sum[:], b[artifact.StoreKeyBytes:])
+}

@@ -1,0 +1,143 @@
+package node
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/reach"
+	"rpp-node/cluster/internal/receipts"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/auditlog"
+	"rpp-node/cluster/node/internal/backups"
+	"rpp-node/cluster/node/internal/devices"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/jobs"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/raft"
+	"rpp-node/cluster/transport"
+	"rpp-node/prover/proving"
+	"rpp-node/scheduler"
+	"rpp-node/store"
+)
+
+// openRaft starts Raft on a voter.
+func (n *Node) openRaft() (err error) {
+	s := n.self
+	if s.Role != identity.Voter {
+		return nil
+	}
+	if err := n.stores.CheckRaftLog(); err != nil {
+		return err
+	}
+	founder := s.Membership().Founder
+	var first []raft.Server
+	if founder {
+		first = []raft.Server{{ID: s.ID.String(), Address: s.APIAddress, Voter: true}}
+	}
+	log, election := n.stores.RaftLog, time.Duration(s.Config.Advanced.Election)
+	n.raft, err = raft.Open(raft.Config{
+		ID: s.ID.String(), Address: s.APIAddress, Logs: log, Stable: log, Snapshots: log, Bootstrap: first,
+		Machine: commit.Machine{Machine: n.machine, Logger: s.Log, Configured: sync.OnceFunc(n.markLogged)},
+		Stream:  transport.NewRaftLayer(n.peers.Listener, n.peers.Dialer, address(s.APIAddress), n.discovery.OtherAddresses),
+		Resolve: n.view.RaftAddress, IsCorrupt: store.IsCorruption, OnFault: n.tasks.Fail,
+
+		CheckBackup: backups.Check(s.Cluster),
+		Adapt:       func(state []byte) ([]byte, error) { return n.services.backups.Adapt(state) },
+		Accept:      func(command []byte) error { return fsm.CheckTime(command, s.Now()) },
+		AcceptFresh: func(command []byte) error { return fsm.CheckRewind(command, s.Now()) },
+
+		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
+		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: n.gossip}, StableFor: time.Second, Interval: 250 * time.Millisecond},
+		Log:   s.Log, Now: s.Now, Disk: n.stores.Disks,
+	})
+	if err != nil {
+		return storage.Explain(err)
+	}
+	n.onClose("raft", n.raft.Close)
+	if founder {
+		// A founder that later loses its log must not found a second cluster.
+		return s.UpdateMembership(func(m *datadir.Membership) { m.Founder = false })
+	}
+	return nil
+}
+
+// markLogged records that this node's Raft log must never be empty again. Raft calls it before the
+// node can have voted.
+func (n *Node) markLogged() {
+	if n.self.Membership().Logged {
+		return
+	}
+	if err := n.self.UpdateMembership(func(m *datadir.Membership) { m.Logged = true }); err != nil {
+		n.tasks.Fail(err)
+	}
+}
+
+// proofPath has the parts that the leader's logic calls between a job's grant and its release.
+type proofPath struct {
+	reach     *reach.Table
+	verifier  *verify.Verifier
+	signer    *receipts.Signer
+	receipts  *receipts.Collector
+	timelines *jobs.Timelines
+}
+
+// openLeader makes the leader's logic on a voter, and on every node the parts that it calls.
+func (n *Node) openLeader() error {
+	s, p := n.self, &n.proofs
+	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
+	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
+	p.reach = &reach.Table{}
+	p.verifier = &verify.Verifier{
+		Self: s, Machine: n.machine, Keys: n.keys, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
+		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Proofs: proving.NewVerifier(s.SecurityFloor),
+	}
+	p.signer = &receipts.Signer{
+		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,
+	}
+	p.receipts = &receipts.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}
+	p.timelines = &jobs.Timelines{Self: s, Machine: n.machine, Stores: n.stores}
+	if s.Role != identity.Voter {
+		return nil
+	}
+	n.leader = leader.New(leader.Config{
+		Name: s.Name, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
+		Reference: &devices.Reference{Self: s, Keys: n.keys, Replica: n.replica, Slots: fairqueue.New(1), NewDevice: n.cfg.Reference},
+		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),
+		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Shelve: p.timelines.Store,
+	})
+	n.view.Follow(n.raft, n.leader)
+	n.identity.RefreshWith(func(ctx context.Context) bool { return n.commit.CatchUp(ctx) == nil })
+	return nil
+}
+
+func schedulerConfig(s *self.Self) scheduler.Config {
+	c := scheduler.DefaultConfig()
+	c.Build = s.Build
+	c.Lease = time.Duration(s.Config.Advanced.Lease)
+	c.SilentAfter = min(c.SilentAfter, c.Lease)
+	c.DeliveryGrace = min(c.DeliveryGrace, c.Lease)
+	c.JobsMax = s.Config.Limits.QueueJobs
+	c.TenantJobsMax = s.Config.Limits.TenantJobs
+	c.WaitMax = time.Duration(s.Config.Limits.QueueWait)
+	l := s.Config.Limits
+	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
+	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
+	c.TimeLimitMax = time.Duration(s.Config.Devices.TimeLimit)
+	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
+	return c
+}
+
+// address is a host and port as a net.Addr.
+type address string
+
+func (address) Network() string  { return "tcp" }
+func (a address) String() string { return string(a) }

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package node
-
-// bootAndCores reports nothing, because only Linux tells on which cores a process may run.
-// Capacity figures then treat the node as if it shared its cores with no other.
-func bootAndCores() (boot, cores []byte, ok bool) { return nil, nil, false }

@@ -1,0 +1,190 @@
+package access
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// Control implements ControlService and the token calls of ClusterService.
+type Control struct {
+	Self     *self.Self
+	Machine  *fsm.Machine
+	Keeper   *identity.Keeper
+	Commit   Committer
+	Identity Identity
+	Recorder Recorder
+	View     View
+
+	mu sync.Mutex // held while the approvers change, and while a token that needs approval is created
+}
+
+// RequireApproval stands before every dangerous act, which it is told in the words that approvers
+// read. Under dual control it uses up the caller's approval of that very act, or asks for one
+// and refuses. The approval goes before the act, so that two calls at once cannot share it.
+func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, format string, args ...any) error {
+	if len(ctl.dualControl().Approvers) == 0 {
+		return nil
+	}
+	by := fsm.NodeID(caller.ID)
+	asked, err := ctl.Commit.Propose(ctx, caller, &fsm.AskApproval{By: by, Act: fmt.Sprintf(format, args...)})
+	if err != nil || asked.Request == nil {
+		return err
+	}
+	r := asked.Request
+	if r.Approved() {
+		_, err := ctl.decide(ctx, caller, "control.use", &fsm.CloseRequest{ID: r.ID, By: by})
+		return err
+	}
+	if !asked.Existing {
+		ctl.Recorder.Record(caller, "control.ask", fmt.Sprint(r.ID), "act", r.Act)
+	}
+	refusal := fault.New(fault.CodeApproval, "request %d (%s) has the consent of %d of %d approvers", r.ID, r.Act, len(r.Consents), fsm.ConsentsNeeded)
+	refusal.Remedy = fmt.Sprintf("have approvers run 'rpp-node cluster dual-control approve %d', then do this again", r.ID)
+	return refusal
+}
+
+func (ctl *Control) dualControl() (c fsm.DualControl) {
+	ctl.Machine.View(func(s *fsm.State) { c = s.DualControl() })
+	return c
+}
+
+// decide commits a command about a request, and records it.
+func (ctl *Control) decide(ctx context.Context, caller api.Caller, action string, c fsm.Command) (*rppv1.Approval, error) {
+	done, err := ctl.Commit.Propose(ctx, caller, c)
+	if err != nil {
+		return nil, err
+	}
+	m := ctl.approvalMessage(*done.Request)
+	ctl.Recorder.Record(caller, action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
+	return m, nil
+}
+
+func (ctl *Control) approvalMessage(r fsm.Request) *rppv1.Approval {
+	return &rppv1.Approval{
+		Id: r.ID, Act: r.Act, By: ctl.View.NameOf(r.By.String()), UntilMs: r.UntilMS, Consents: ctl.namesOf(r.Consents), Root: r.Root, Approved: r.Approved(),
+	}
+}
+
+func (ctl *Control) namesOf(ids []fsm.NodeID) (names []string) {
+	for _, id := range ids {
+		name := ctl.View.NameOf(id.String())
+		if ctl.View.Revoked(identity.NodeID(id)) {
+			name = "removed-" + id.String()[:16]
+		}
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+func (ctl *Control) GetControl(ctx context.Context, caller api.Caller, _ *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error) {
+	if err := ctl.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	control := ctl.dualControl()
+	resp := &rppv1.GetControlResponse{Approvers: ctl.namesOf(control.Approvers), Caller: view.UserName(caller.Role, fsm.NodeID(caller.ID))}
+	for _, r := range control.Requests {
+		if r.UntilMS > ctl.Self.Now().UnixMilli() {
+			resp.Requests = append(resp.Requests, ctl.approvalMessage(r))
+		}
+	}
+	ctl.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			if m.Role == fsm.RoleOperator || m.Role == fsm.RoleAuditor {
+				resp.Candidates = append(resp.Candidates, m.Name)
+			}
+		}
+	})
+	slices.Sort(resp.Candidates)
+	return resp, nil
+}
+
+func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error) {
+	// A change that found dual control off must not land after one that turned it on.
+	ctl.mu.Lock()
+	defer ctl.mu.Unlock()
+	if err := ctl.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	ids, err := ctl.approversOf(req.Approvers)
+	if err != nil {
+		return nil, err
+	}
+	resp := &rppv1.SetApproversResponse{Approvers: ctl.namesOf(ids)}
+	if slices.Equal(ids, ctl.dualControl().Approvers) {
+		return resp, nil
+	}
+	act := "turn dual control off"
+	if len(ids) > 0 {
+		act = "hand dual control to " + strings.Join(resp.Approvers, ", ")
+	}
+	if err := ctl.RequireApproval(ctx, caller, "%s", act); err != nil {
+		return nil, err
+	}
+	if len(ctl.dualControl().Approvers) == 0 {
+		resp.RevokedTokens, err = ctl.revokeTokens(ctx, caller, "dual control is turned on", func(t fsm.Token) bool { return needsApproval(t.Role) })
+		if err != nil {
+			return nil, err
+		}
+	}
+	if _, err := ctl.Commit.Propose(ctx, caller, &fsm.SetApprovers{Approvers: ids}); err != nil {
+		return nil, err
+	}
+	ctl.Recorder.Record(caller, "control.set", ctl.Self.Cluster, "act", act)
+	return resp, nil
+}
+
+// approversOf finds the people of a policy, and refuses one that could not work.
+func (ctl *Control) approversOf(names []string) (ids []fsm.NodeID, err error) {
+	for _, name := range names {
+		m, err := ctl.View.Member(name)
+		if err != nil {
+			return nil, fault.New(fault.CodeField, "approvers: nobody is called %q: see 'rpp-node cluster dual-control show'", name)
+		}
+		ids = append(ids, m.ID)
+	}
+	slices.SortFunc(ids, func(a, b fsm.NodeID) int { return bytes.Compare(a[:], b[:]) })
+	ctl.Machine.View(func(s *fsm.State) {
+		if refused := s.CheckApprovers(ids); refused != nil {
+			err = refused
+		}
+	})
+	return ids, err
+}
+
+func (ctl *Control) Approve(ctx context.Context, caller api.Caller, req *rppv1.ApproveRequest) (*rppv1.ApproveResponse, error) {
+	root := len(req.RootSignature) > 0
+	if root {
+		control, err := ctl.GetControl(ctx, caller, nil)
+		if err != nil {
+			return nil, err
+		}
+		text, err := certs.ConsentText(control, req.Id)
+		if err != nil {
+			return nil, err
+		}
+		if !identity.Consents(ctl.Keeper.Current().Roots(), text, req.RootSignature, ctl.Self.Now()) {
+			return nil, fault.New(fault.CodeNoApprover, "no root of this cluster has signed request %d", req.Id)
+		}
+	}
+	m, err := ctl.decide(ctx, caller, "control.approve", &fsm.Approve{ID: req.Id, By: fsm.NodeID(caller.ID), Root: root})
+	return &rppv1.ApproveResponse{Request: m}, err
+}
+
+func (ctl *Control) Reject(ctx context.Context, caller api.Caller, req *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
+	m, err := ctl.decide(ctx, caller, "control.reject", &fsm.CloseRequest{ID: req.Id, By: fsm.NodeID(caller.ID)})
+	return &rppv1.RejectResponse{Request: m}, err
+}

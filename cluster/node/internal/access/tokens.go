@@ -1,0 +1,117 @@
+package access
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/view"
+)
+
+func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rppv1.CreateTokenRequest) (*rppv1.CreateTokenResponse, error) {
+	role, err := identity.ParseRole(req.Role)
+	if err != nil {
+		return nil, fault.New(fault.CodeField, "role: %w", err)
+	}
+	if (role == identity.Validator) != (req.Tenant != "") {
+		return nil, fault.New(fault.CodeField, "tenant: needed for validators, and for nobody else")
+	}
+	ttl := time.Duration(req.TtlMs) * time.Millisecond
+	if ttl == 0 {
+		ttl = tokenLifetime
+	}
+	if role == identity.Voter && ctl.Identity.Issuer() == nil {
+		return nil, fault.New(fault.CodeIssuer, "this node has no issuer to let a voter in")
+	}
+	if needsApproval(fsm.Role(role)) {
+		// Dual control must not be turned on between the check and the token.
+		ctl.mu.Lock()
+		defer ctl.mu.Unlock()
+		if err := ctl.RequireApproval(ctx, caller, "create a token for one %s, good for %s", role, ttl); err != nil {
+			return nil, err
+		}
+	}
+	expires := ctl.Self.Now().Add(ttl)
+	t, err := identity.NewToken(ctl.Self.Cluster, role, identity.RootDigest(ctl.Keeper.Current().Root()), expires, view.Seeds(ctl.View.VoterAddresses()), ctl.Self.Rand)
+	if err != nil {
+		return nil, err
+	}
+	var create fsm.Command = &fsm.CreateToken{
+		ID: t.ID.String(), SecretHash: t.SecretHash(), Role: fsm.Role(role), Tenant: req.Tenant, ExpiresMS: expires.UnixMilli(),
+	}
+	if req.Pool != "" {
+		// A new cluster puts its log version in force a moment after its first election.
+		if err := ctl.Commit.Founded(ctx); err != nil {
+			return nil, err
+		}
+		create = &fsm.CreatePoolToken{ID: t.ID.String(), SecretHash: t.SecretHash(), Pool: req.Pool, Limit: req.Limit, ExpiresMS: expires.UnixMilli()}
+	}
+	if _, err = ctl.Commit.Propose(ctx, caller, create); err != nil {
+		return nil, err
+	}
+	ctl.Recorder.Record(caller, "token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)
+	return &rppv1.CreateTokenResponse{Token: t.Text(), Id: t.ID.String(), ExpiresMs: expires.UnixMilli(), Pool: req.Pool}, nil
+}
+
+// needsApproval reports whether dual control covers the tokens for a role.
+func needsApproval(role fsm.Role) bool { return role == fsm.RoleVoter || role == fsm.RoleOperator }
+
+// revokeTokens revokes the tokens that match and that somebody could still join with.
+func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why string, match func(fsm.Token) bool) (ids []string, err error) {
+	var tokens []fsm.Token
+	ctl.Machine.View(func(s *fsm.State) {
+		tokens = slices.DeleteFunc(s.Tokens(), func(t fsm.Token) bool {
+			_, joined := s.Member(t.SpentBy)
+			return joined || !t.Spent && t.ExpiresMS <= s.NowMS() || s.Revoked(t.SpentBy) || !match(t)
+		})
+	})
+	for _, t := range tokens {
+		if _, err := ctl.Commit.Propose(ctx, caller, &fsm.RevokeToken{ID: t.ID}); err != nil && !fault.Is(err, fault.CodeNoEntry) {
+			return ids, err
+		}
+		ctl.Recorder.Record(caller, "token.revoke", t.ID, "reason", why)
+		ids = append(ids, t.ID)
+	}
+	return ids, nil
+}
+
+// RevokeTokensOf revokes the tokens of a member that is being removed.
+func (ctl *Control) RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID) ([]string, error) {
+	return ctl.revokeTokens(ctx, caller, "its creator is removed", func(t fsm.Token) bool {
+		creator, ok := t.Creator()
+		return ok && creator == member
+	})
+}
+
+func (ctl *Control) ListTokens(ctx context.Context, _ api.Caller, _ *rppv1.ListTokensRequest) (*rppv1.ListTokensResponse, error) {
+	if err := ctl.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.ListTokensResponse{}
+	ctl.Machine.View(func(s *fsm.State) {
+		for _, t := range s.Tokens() {
+			m := &rppv1.Token{Id: t.ID, Role: t.Role.String(), Tenant: t.Tenant, ExpiresMs: t.ExpiresMS, CreatedBy: t.CreatedBy}
+			if t.Pool != "" {
+				m.Pool, m.Limit, m.Workers = t.Pool, t.Limit, uint32(s.PoolSize(t.Pool))
+			}
+			if t.Spent {
+				m.SpentBy = t.SpentBy.String()
+			}
+			resp.Tokens = append(resp.Tokens, m)
+		}
+	})
+	return resp, nil
+}
+
+func (ctl *Control) RevokeToken(ctx context.Context, caller api.Caller, req *rppv1.RevokeTokenRequest) (*rppv1.RevokeTokenResponse, error) {
+	if _, err := ctl.Commit.Propose(ctx, caller, &fsm.RevokeToken{ID: req.Id}); err != nil {
+		return nil, err
+	}
+	ctl.Recorder.Record(caller, "token.revoke", req.Id)
+	return &rppv1.RevokeTokenResponse{}, nil
+}

@@ -1,0 +1,81 @@
+package auditlog
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
+	"rpp-node/store/audit"
+)
+
+// VerifiedHead is the head of this node's audit log, to be anchored, or zero if the log lacks the
+// record that was anchored last: somebody has written it anew while the node was down. Then the
+// anchor stays what it is, which proves it, and the node says so wherever it says how it is.
+func (rec *Recorder) VerifiedHead() audit.Head {
+	var anchor audit.Head
+	if rec.Raft != nil && !rec.Replayed() {
+		return anchor // the state may lack the anchor
+	}
+	if a := rec.anchor.Load(); a != nil {
+		anchor = *a
+	}
+	if rec.Machine != nil {
+		rec.Machine.View(func(s *fsm.State) {
+			if m, ok := s.Member(rec.Self.ID); ok && m.AuditSequence > anchor.Sequence {
+				anchor = audit.Head{Sequence: m.AuditSequence, Digest: audit.Digest(m.AuditHead)}
+			}
+		})
+	}
+	switch holds, err := rec.Stores.Audit.Holds(anchor); {
+	case err != nil:
+		rec.Self.Log.Error("audit", "error", err)
+		return audit.Head{}
+	case holds:
+		return rec.Stores.Audit.Head()
+	}
+	why := fmt.Sprintf("the audit log was rewritten: it lacks record %d, which the cluster has an anchor of", anchor.Sequence)
+	if rec.forged.Swap(&why) == nil {
+		rec.Self.Log.Error(why, "digest", anchor.Digest)
+		rec.RecordAs(rec.Self.Name, "audit.forged", fmt.Sprint(anchor.Sequence), "digest", anchor.Digest.String())
+	}
+	return audit.Head{}
+}
+
+// AwaitReplay waits until a voter has executed what its log held when it started.
+func (rec *Recorder) AwaitReplay(ctx context.Context) {
+	last := rec.Raft.LastIndex()
+	for ctx.Err() == nil {
+		if rec.Raft.WaitApplied(ctx, last) == nil {
+			rec.replayed.Store(true)
+			return
+		}
+		select { // it has failed: the node says why
+		case <-ctx.Done():
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+// AnchorBytes is a member's anchor as messages have it, empty before the first.
+func AnchorBytes(m *fsm.Member) []byte {
+	if m.AuditSequence == 0 {
+		return nil
+	}
+	return m.AuditHead[:]
+}
+
+// Replayed reports whether this voter has executed all entries that its log held at the start.
+func (rec *Recorder) Replayed() bool { return rec.replayed.Load() }
+
+// SetAnchor stores the anchor that the leader has reported for this node.
+func (rec *Recorder) SetAnchor(head *audit.Head) { rec.anchor.Store(head) }
+
+// Findings reports an audit log that contradicts its anchor.
+func (rec *Recorder) Findings() []health.Finding {
+	if why := rec.forged.Load(); why != nil {
+		return []health.Finding{{Level: health.Unhealthy, Reason: *why}}
+	}
+	return nil
+}

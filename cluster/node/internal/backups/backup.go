@@ -1,0 +1,82 @@
+package backups
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/retention"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/raft"
+)
+
+// Service implements the snapshot, backup and restore calls of ClusterService.
+type Service struct {
+	Self      *self.Self
+	Machine   *fsm.Machine
+	Raft      *raft.Node
+	Retention *retention.Collector
+	Stores    *storage.Stores
+	Access    Access
+	Authority Authority
+	Commit    Committer
+	Recorder  Recorder
+	Replica   Replica
+}
+
+func (bs *Service) Snapshot(ctx context.Context, caller api.Caller, _ *rppv1.SnapshotRequest) (*rppv1.SnapshotResponse, error) {
+	index, size, err := bs.Raft.Snapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	bs.Recorder.Record(caller, "raft.snapshot", fmt.Sprint(index))
+	return &rppv1.SnapshotResponse{Node: bs.Self.Name, Index: index, Bytes: uint64(size)}, nil
+}
+
+func (bs *Service) Backup(ctx context.Context, caller api.Caller, _ *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error {
+	bs.Authority.RecordRoots(ctx)
+	sum := blake3.New()
+	w := &sender{send: func(b []byte) error {
+		sum.Write(b)
+		return send(&rppv1.BackupResponse{Data: b})
+	}}
+	index, err := bs.Raft.Backup(ctx, w)
+	if err == nil {
+		err = w.flush()
+	}
+	if err != nil {
+		return err
+	}
+	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(index), "digest", hex.EncodeToString(sum.Sum(nil)))
+	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil)})
+}
+
+// sender cuts what is written into messages.
+type sender struct {
+	buffer []byte
+	send   func([]byte) error
+}
+
+func (s *sender) Write(p []byte) (int, error) {
+	s.buffer = append(s.buffer, p...)
+	for len(s.buffer) >= backupChunkBytes {
+		if err := s.send(s.buffer[:backupChunkBytes:backupChunkBytes]); err != nil {
+			return 0, err
+		}
+		s.buffer = append([]byte(nil), s.buffer[backupChunkBytes:]...)
+	}
+	return len(p), nil
+}
+
+func (s *sender) flush() error {
+	if len(s.buffer) == 0 {
+		return nil
+	}
+	return s.send(s.buffer)
+}

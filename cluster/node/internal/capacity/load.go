@@ -1,0 +1,132 @@
+package capacity
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"sync"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/history"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/usage"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+)
+
+// Recorder stores load records, and implements CapacityService.
+type Recorder struct {
+	Self    *self.Self
+	Tasks   *lifecycle.Group
+	Leader  *leader.Leader
+	Gossip  *gossip.Gossip
+	History *history.Keeper
+	Stores  *storage.Stores
+	Commit  Committer
+	Peers   Peers
+	View    View
+
+	mu sync.Mutex // held while records are between the leader and the disk, where a reader would miss them
+}
+
+// machines are those that gossip has told of.
+func (lr *Recorder) machines() usage.Machines {
+	on := usage.Machines{}
+	for _, g := range lr.Gossip.Members() {
+		if st, ok := lr.Gossip.Status(g.Meta.ID); ok {
+			var m rppv1.Member
+			reports.MergeDescription(&m, st.Payload)
+			on[g.Name] = m.Machine
+		}
+	}
+	return on
+}
+
+const (
+	// loadPause is how much of its recording a leader may lose with its term.
+	loadPause = time.Second
+	// loadPatience is how long another voter may be silent about its lines.
+	loadPatience = 5 * time.Second
+	// loadMessageBytes of lines make a message.
+	loadMessageBytes = 256 << 10
+)
+
+func (lr *Recorder) shelf() usage.Shelf { return usage.Shelf{DB: lr.Stores.Data} }
+
+// Run takes the leader's lines to the disk.
+func (lr *Recorder) Run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-lr.Tasks.Next(loadPause):
+			lr.store(ctx)
+		}
+	}
+}
+
+func (lr *Recorder) store(ctx context.Context) {
+	if !lr.View.Leading() {
+		return
+	}
+	lr.mu.Lock()
+	defer lr.mu.Unlock()
+	lines := lr.Leader.TakeLoad(ctx, lr.machines())
+	lr.History.Observe(lines)
+	if len(lines) == 0 || lr.Stores.Data.Admit(0) != nil { // the last of a disk is for what was promised
+		return
+	}
+	if err := lr.shelf().Put(lines); err != nil {
+		lr.Self.Log.Warn("load not recorded", "error", err)
+	}
+}
+
+func (lr *Recorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
+	lr.store(ctx)
+	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), loadMessageBytes, func(lines []byte) error {
+		return send(&rppv1.ReadLoadResponse{Lines: lines})
+	})
+	if req.Own {
+		return err
+	}
+	for _, voter := range lr.Commit.Voters() {
+		if err == nil && voter != lr.Self.ID && !lr.relayLoad(ctx, voter, req, send) {
+			err = send(&rppv1.ReadLoadResponse{Missing: lr.View.NameOf(voter.String())})
+		}
+	}
+	return err
+}
+
+// relayLoad passes another voter's lines on, and says whether they were all.
+func (lr *Recorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) bool {
+	c, ok := lr.Peers.Of(voter)
+	if !ok {
+		return false
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	silence := time.AfterFunc(loadPatience, cancel)
+	defer silence.Stop()
+	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true}))
+	if err != nil {
+		return false
+	}
+	defer stream.Close()
+	for ; stream.Receive(); silence.Reset(loadPatience) {
+		if silence.Stop(); send(stream.Msg()) != nil {
+			return false
+		}
+	}
+	return stream.Err() == nil
+}
+
+// Expire deletes the records that are past their retention.
+func (lr *Recorder) Expire(now time.Time) error { return lr.shelf().Expire(now) }

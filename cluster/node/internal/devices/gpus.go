@@ -1,0 +1,71 @@
+package devices
+
+import (
+	"math"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler"
+)
+
+// gpuWindow is about how far back a GPU's utilisation looks.
+const gpuWindow = time.Minute
+
+// gpuMeters count what the GPUs of a node do, by their kinds.
+type gpuMeters struct {
+	mu     sync.Mutex
+	meters map[string]gpuMeter // guarded by mu
+}
+
+type gpuMeter struct {
+	tasks, fallbacks uint64
+	utilisation      float64
+	at               time.Time
+}
+
+// then is the utilisation at a later time, with that much work in between.
+func (m gpuMeter) then(now time.Time, busy time.Duration) float64 {
+	left := func(d time.Duration) float64 { return math.Exp(-float64(d) / float64(gpuWindow)) }
+	return min(m.utilisation*left(now.Sub(m.at))+1-left(busy), 1)
+}
+
+// countGPU takes what a device says of a task.
+func (dh *Host) countGPU(i worker.Info, w device.GPUWork) {
+	if !scheduler.IsGPU(i.Kind) {
+		return
+	}
+	dh.gpus.mu.Lock()
+	defer dh.gpus.mu.Unlock()
+	if dh.gpus.meters == nil {
+		dh.gpus.meters = map[string]gpuMeter{}
+	}
+	m, now := dh.gpus.meters[i.Kind], dh.Self.Now()
+	m.tasks, m.utilisation, m.at = m.tasks+uint64(w.Tasks), m.then(now, w.Busy), now
+	if w.Failure != "" {
+		m.fallbacks++
+		dh.Self.Log.Warn("a GPU has failed, and the processor has taken over", "target", "plonky3", "device", i.Name, "error", w.Failure)
+	}
+	dh.gpus.meters[i.Kind] = m
+}
+
+// GPUHealth says whether GPUs are used, and what they have done.
+func (dh *Host) GPUHealth() health.GPU {
+	h := dh.GPUs
+	if !h.Enabled && h.Reason == "" {
+		return health.NewGPU(dh.Self.Config.Devices.UseGPU, os.Getenv(health.GPUSwitch), nil)
+	}
+	dh.gpus.mu.Lock()
+	defer dh.gpus.mu.Unlock()
+	h.Devices = slices.Clone(h.Devices)
+	for i := range h.Devices {
+		d := &h.Devices[i]
+		m := dh.gpus.meters[d.Kind]
+		d.Tasks, d.Fallbacks, d.Utilisation = m.tasks, m.fallbacks, m.then(dh.Self.Now(), 0)
+	}
+	return h
+}

@@ -1,0 +1,60 @@
+package devices
+
+import (
+	"context"
+	"errors"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+)
+
+// observed counts what a device proves.
+type observed struct {
+	worker.Device
+	dh *Host
+}
+
+// Stuck implements worker.Stickable. A device without a process of its own is never stuck.
+func (o observed) Stuck() (stuck bool, changed <-chan struct{}) {
+	if d, ok := o.Device.(worker.Stickable); ok {
+		return d.Stuck()
+	}
+	return false, nil
+}
+
+func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {
+	began := o.dh.Self.Now()
+	r, err := o.Device.Run(ctx, t, begin)
+	for family, count := range o.Evicted() {
+		for range count {
+			o.dh.Telemetry.Metrics.CacheEvicted(family)
+		}
+	}
+	took := o.dh.Self.Now().Sub(began)
+	family := t.Spec.Family
+	var failed *device.Error
+	if err == nil {
+		o.dh.countGPU(o.Info(), r.Usage.GPU)
+	} else if errors.As(err, &failed) {
+		o.dh.countGPU(o.Info(), failed.Usage.GPU)
+	}
+	switch {
+	case t.Role&device.Helps != 0 && err == nil:
+		o.dh.cpu.Add(int64(r.Usage.CPU))
+	case errors.As(err, &failed) && failed.Outcome == device.TimeLimit && t.Role&device.Helps != 0: // it has waited for its conductor
+	case errors.As(err, &failed) && (failed.Outcome == device.Orphaned || failed.Usage.Journal.GetSpoiled()): // not this device's fault, as far as is known
+	case err == nil:
+		o.dh.Telemetry.Tracker.Proved(family, took, len(r.ProofFile))
+		o.dh.cpu.Add(int64(r.Usage.CPU))
+		o.dh.Telemetry.TraceProof(t.Spec.ID(), o.Info().Name, began, began.Add(took), r.Usage.Stages)
+		o.dh.Recorder.RecordLater(o.dh.Self.Name, "proof.make", t.Spec.ID().String(), "family", family, "device", o.Info().Name)
+	case errors.As(err, &failed) && failed.Outcome == device.InvalidWitness:
+		o.dh.Telemetry.Tracker.WitnessRejected(family)
+	case errors.As(err, &failed):
+		o.dh.Telemetry.Tracker.ProofFailed(family, failed.Outcome.String(), failed.Reason)
+		if failed.Outcome == device.Crashed || failed.Outcome == device.OutOfMemory || failed.Outcome == device.TimeLimit {
+			o.dh.Telemetry.Metrics.DeviceCrashed(failed.Outcome.String())
+		}
+	}
+	return r, err
+}

@@ -1,0 +1,76 @@
+package devices
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/spec"
+)
+
+// Reference proves a job on the portable kernels when devices disagree about it. Slots has one
+// slot, because each such proof needs the memory of a whole device.
+type Reference struct {
+	Self    *self.Self
+	Keys    *keys.Cache
+	Slots   *fairqueue.Queue
+	Replica Replica
+
+	NewDevice func(ctx context.Context) (worker.Device, error)
+}
+
+func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*worker.Result, error) {
+	s, err := spec.Decode(j.Spec)
+	if err != nil {
+		return nil, err
+	}
+	b, err := ref.Replica.Witness(ctx, j.WitnessDigest)
+	if err != nil {
+		return nil, err
+	}
+	key, err := ref.Keys.Proving(ctx, j.Fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	done, err := ref.Slots.Acquire(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	d, err := ref.NewDevice(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer d.Close()
+	made, err := d.Run(ctx, &worker.Task{Spec: s, Key: key, Witness: b, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}, func(string) {})
+	var failed *device.Error
+	if errors.As(err, &failed) && failed.Outcome == device.InvalidWitness {
+		return nil, fmt.Errorf("%w: %s", leaderstate.ErrInvalidWitness, failed.Reason)
+	}
+	return made, err
+}
+
+func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
+	made, err := ref.run(ctx, j, device.Whole)
+	if err != nil {
+		return fsm.Digest{}, err
+	}
+	return fsm.DigestOf(made.ProofFile), nil
+}
+
+func (ref *Reference) Audit(ctx context.Context, j *fsm.Job) (*internalv1.Journal, error) {
+	made, err := ref.run(ctx, j, device.Conducts)
+	if err != nil {
+		return nil, err
+	}
+	return made.Usage.Journal, nil
+}

@@ -1,0 +1,73 @@
+package devices
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/peers"
+	"rpp-node/cluster/transport"
+	"rpp-node/cluster/worker"
+)
+
+func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.ShardStream) error {
+	if dh.worker == nil {
+		return fault.New(fault.CodeNoLease, "this node has no devices")
+	}
+	return dh.worker.Help(ctx, caller.ID, stream)
+}
+
+// helpers calls the workers that a grant names, and takes no other node for them.
+type helpers struct{ dh *Host }
+
+func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link, error) {
+	if len(to.Node) != len(identity.NodeID{}) || to.Address == "" {
+		return nil, fault.New(fault.CodeNoMember, "the worker of %s has no address", to.Device)
+	}
+	id := identity.NodeID(to.Node)
+	client := h.dh.Peers.At(id.String(), to.Address, transport.WantNode(id))
+	if err := peers.Greet(ctx, client); err != nil {
+		return nil, api.FromError(err)
+	}
+	open, cancel := context.WithCancel(h.dh.Tasks.Context())
+	return &link{BidiStreamForClient: client.Shards.Conduct(open), cancel: cancel}, nil
+}
+
+// link is a conductor's end of a stream to a helper.
+type link struct {
+	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
+	cancel  context.CancelFunc
+	closed  sync.Once
+	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
+}
+
+func (l *link) Receive() (*internalv1.Piece, error) {
+	l.reading.Lock()
+	defer l.reading.Unlock()
+	m, err := l.BidiStreamForClient.Receive()
+	if err != nil {
+		return nil, api.FromError(err)
+	}
+	return m, nil
+}
+
+// linger is how long a helper has to read the end of a stream before that is reset.
+const linger = time.Second
+
+func (l *link) Close() {
+	l.closed.Do(func() {
+		time.AfterFunc(linger, func() {
+			l.cancel() // ends a Receive that is waiting
+			l.reading.Lock()
+			defer l.reading.Unlock()
+			_ = l.CloseResponse() // gives the connection's window back
+		})
+		_ = l.CloseRequest() // the reset ends it in any case
+	})
+}

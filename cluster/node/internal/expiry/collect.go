@@ -1,0 +1,77 @@
+package expiry
+
+import (
+	"context"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/retention"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+)
+
+// Collector deletes expired data periodically.
+type Collector struct {
+	Self      *self.Self
+	Tasks     *lifecycle.Group
+	Machine   *fsm.Machine
+	Retention *retention.Collector
+	Stores    *storage.Stores
+	Commit    Committer
+	Load      Load
+	Timelines Timelines
+}
+
+// Run deletes expired data. It has its own goroutine, so that a long round does not delay
+// the leader's housekeeping.
+func (ex *Collector) Run(ctx context.Context) {
+	if keep := time.Duration(ex.Self.Config.Store.KeepProofs); fsm.RetentionMS(keep) < keep.Milliseconds() {
+		ex.Self.Log.Warn("store.keep_proofs exceeds the longest retention, which applies instead", "longest", time.Duration(fsm.RetentionMS(keep))*time.Millisecond)
+	}
+	for last := ex.Self.Now(); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ex.Tasks.Next(upkeepPause):
+		}
+		var keepMS int64
+		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
+		now := ex.Self.Now()
+		if now.Sub(last).Abs() < retention.Pause(time.Duration(keepMS)*time.Millisecond) {
+			continue
+		}
+		last = now
+		if err := ex.Collect(ctx, now); err != nil && ctx.Err() == nil {
+			ex.Self.Log.Warn("collecting artifacts", "error", err)
+		}
+		if !ex.Stores.Data.BallastHeld() {
+			ex.Stores.Data.RestoreBallast()
+		}
+	}
+}
+
+// Collect runs one round. It does nothing until the state has caught up with the leader's, because
+// an older state does not know every job whose artifacts are stored here.
+func (ex *Collector) Collect(ctx context.Context, now time.Time) error {
+	if ex.Commit.CatchUp(ctx) != nil {
+		return nil
+	}
+	if err := ex.Timelines.Expire(now); err != nil {
+		ex.Self.Log.Warn("expiring timelines", "error", err)
+	}
+	if err := ex.Load.Expire(now); err != nil {
+		ex.Self.Log.Warn("expiring the recorded load", "error", err)
+	}
+	cached, err := ex.Stores.KeyIndex.Blobs()
+	if err != nil {
+		return err
+	}
+	done, err := ex.Retention.Collect(ctx, retention.Round{
+		Store: ex.Stores.Artifacts, View: ex.Machine.View, Cached: cached, KeepWitnesses: time.Duration(ex.Self.Config.Store.KeepWitnesses), Now: now,
+	})
+	if done.DeletedCount > 0 {
+		ex.Self.Log.Info("artifacts collected", "count", done.DeletedCount, "bytes", done.DeletedBytes)
+	}
+	return err
+}

@@ -1,0 +1,147 @@
+package incidents
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/telemetry"
+)
+
+// Service implements IncidentService and the quarantine calls of ClusterService.
+type Service struct {
+	Self      *self.Self
+	Machine   *fsm.Machine
+	Leader    *leader.Leader
+	Stores    *storage.Stores
+	Telemetry *telemetry.Telemetry
+	Access    Access
+	Commit    Committer
+	Receipts  Receipts
+	Recorder  Recorder
+	Replica   Replica
+	View      View
+}
+
+// frozenPrefix begins the name of an incident that is only a frozen family: all that version 1
+// of the log can say of one.
+const frozenPrefix = "frozen-"
+
+// Contain must work in the middle of an upgrade, too.
+func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.ContainRequest) (*rppv1.ContainResponse, error) {
+	now := svc.Self.Now()
+	if req.SinceMs > now.UnixMilli() {
+		return nil, fault.New(fault.CodeField, "since_ms: lies %s ahead", time.Duration(req.SinceMs-now.UnixMilli())*time.Millisecond)
+	}
+	if strings.HasPrefix(req.Id, frozenPrefix) {
+		return nil, fault.New(fault.CodeField, "id: %q is kept for families: choose another", req.Id)
+	}
+	id := cmp.Or(req.Id, fmt.Sprintf("%s-%s", req.Family, now.UTC().Format("20060102-150405")))
+	_, err := svc.Commit.Propose(ctx, caller, &fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason})
+	if fault.Is(err, fault.CodeNotFinalised) {
+		id = frozenPrefix + req.Family
+		_, err = svc.Commit.Propose(ctx, caller, &fsm.FreezeFamily{Family: req.Family, Reason: cmp.Or(req.Reason, "contained")})
+	}
+	if err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
+	svc.Self.Log.Error("a family is frozen", "target", "plonky3", "family", req.Family, "incident", id, "by", commit.Actor(caller))
+	found, err := svc.find(id)
+	if found != nil && found.SinceMS == 0 {
+		found.SinceMS = req.SinceMs // of one that the cluster cannot remember
+	}
+	return &rppv1.ContainResponse{Incident: incidentMessage(found)}, err
+}
+
+func stamp(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
+
+// all lists the incidents that are remembered, and the families that are frozen without one.
+func (svc *Service) all() (list []*fsm.Incident) {
+	svc.Machine.View(func(s *fsm.State) {
+		list = s.Incidents()
+		open := map[string]bool{}
+		for _, x := range list {
+			open[x.Family] = open[x.Family] || x.LiftedMS == 0
+		}
+		for _, f := range s.Families() {
+			if f.Frozen && !open[f.Name] {
+				list = append(list, &fsm.Incident{ID: frozenPrefix + f.Name, Family: f.Name, Reason: f.Reason, AtMS: f.FrozenMS})
+			}
+		}
+	})
+	return list
+}
+
+func (svc *Service) find(id string) (*fsm.Incident, error) {
+	for _, x := range svc.all() {
+		if x.ID == id {
+			return x, nil
+		}
+	}
+	return nil, fault.New(fault.CodeNoEntry, "no incident %q: see 'rpp-node incident list'", id)
+}
+
+func (svc *Service) ListIncidents(ctx context.Context, _ api.Caller, _ *rppv1.ListIncidentsRequest) (*rppv1.ListIncidentsResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.ListIncidentsResponse{}
+	for _, x := range svc.all() {
+		resp.Incidents = append(resp.Incidents, incidentMessage(x))
+	}
+	return resp, nil
+}
+
+func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.LiftRequest) (*rppv1.LiftResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	before, err := svc.find(req.Id)
+	if err != nil {
+		return nil, err
+	}
+	if before.LiftedMS == 0 {
+		if err := svc.Access.RequireApproval(ctx, caller, "lift incident %s of %s", before.ID, before.Family); err != nil {
+			return nil, err
+		}
+	}
+	var c fsm.Command = &fsm.LiftIncident{ID: req.Id}
+	if family, frozen := strings.CutPrefix(req.Id, frozenPrefix); frozen {
+		c = &fsm.UnfreezeFamily{Family: family}
+	}
+	if _, err := svc.Commit.Propose(ctx, caller, c); err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "incident.lift", req.Id, "family", before.Family)
+	after, err := svc.find(req.Id)
+	if err != nil { // a frozen family is no incident any more
+		after = before
+		after.LiftedBy, after.LiftedMS = commit.Actor(caller), svc.Self.Now().UnixMilli()
+	}
+	return &rppv1.LiftResponse{Incident: incidentMessage(after)}, nil
+}
+
+func incidentMessage(i *fsm.Incident) *rppv1.Incident {
+	if i == nil {
+		return nil
+	}
+	m := &rppv1.Incident{
+		Id: i.ID, Family: i.Family, SinceMs: i.SinceMS, Reason: i.Reason, By: i.By, AtMs: i.AtMS,
+		CheckedMs: i.CheckedMS, Proofs: i.Proofs, Unchecked: i.Unchecked, LiftedBy: i.LiftedBy, LiftedMs: i.LiftedMS,
+	}
+	for _, id := range i.Suspects {
+		m.Suspects = append(m.Suspects, id[:])
+	}
+	return m
+}

@@ -1,0 +1,174 @@
+package incidents
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"strings"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+func (svc *Service) ListQuarantine(ctx context.Context, _ api.Caller, _ *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.ListQuarantineResponse{}
+	svc.Machine.View(func(s *fsm.State) {
+		for _, q := range s.Quarantine() {
+			resp.Entries = append(resp.Entries, &rppv1.QuarantineEntry{
+				Kind: q.Kind.String(), Subject: q.Subject, Tenant: q.Tenant, Reason: q.Reason, By: q.By, AtMs: q.AtMS, UntilMs: q.UntilMS,
+			})
+		}
+	})
+	return resp, nil
+}
+
+func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error) {
+	whose := ""
+	if req.Tenant != "" {
+		whose = " of tenant " + req.Tenant
+	}
+	if err := svc.Access.RequireApproval(ctx, caller, "lift the quarantine of %s %s%s", req.Kind, req.Subject, whose); err != nil {
+		return nil, err
+	}
+	if req.Kind == fsm.QuarantinedWitness.String() {
+		return &rppv1.LiftQuarantineResponse{}, svc.liftWitness(ctx, caller, req.Subject)
+	}
+	if m, err := svc.View.Member(req.Subject); err == nil && req.Kind == fsm.QuarantinedNode.String() {
+		req.Subject = m.ID.String() // it may be known by its name
+	}
+	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
+		if k.String() == req.Kind {
+			_, err := svc.Commit.Propose(ctx, caller, &fsm.LiftQuarantine{Kind: k, Subject: req.Subject, Tenant: req.Tenant})
+			if err == nil {
+				svc.Recorder.Record(caller, "quarantine.lift", req.Subject, "kind", req.Kind)
+			}
+			return &rppv1.LiftQuarantineResponse{}, err
+		}
+	}
+	return nil, fault.New(fault.CodeField, "kind: %q, want witness, spec, device, node or tenant", req.Kind)
+}
+
+func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv1.QuarantineRequest) (*rppv1.QuarantineResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	c, err := svc.quarantineCommand(req)
+	if err != nil {
+		return nil, err
+	}
+	resp := &rppv1.QuarantineResponse{Subject: req.Subject, Warning: svc.unmatched(ctx, c)}
+	if w, ok := c.(*fsm.QuarantineWitness); ok {
+		resp.Subject = w.Witness.String()
+	}
+	ended := func() (total uint64) {
+		svc.Machine.View(func(s *fsm.State) { total = s.Counters().Totals.Quarantined })
+		return total
+	}
+	before := ended()
+	if _, err := svc.Commit.Propose(ctx, caller, c); err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
+	resp.Ended = uint32(ended() - before)
+	return resp, nil
+}
+
+// unmatched returns a warning if a quarantine command matches nothing that the cluster knows. Such
+// an entry is still added, because it also applies to what comes later.
+func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning string) {
+	if c, ok := c.(*fsm.QuarantineDevice); ok {
+		view, _ := svc.Leader.View(ctx)
+		for _, d := range view.Devices {
+			if string(d.ID) == c.Device {
+				return ""
+			}
+		}
+		return fmt.Sprintf("no device %s is connected; 'rpp-node cluster status' lists the devices", c.Device)
+	}
+	svc.Machine.View(func(s *fsm.State) {
+		switch c := c.(type) {
+		case *fsm.QuarantineWitness:
+			if !s.HasWitness(c.Witness) {
+				warning = "no job has this witness or this ID; 'rpp-node validator proofs get' shows the digest of a job's witness"
+			}
+		case *fsm.QuarantineSpec:
+			if j, ok := s.Job(fsm.JobID(c.Spec)); !ok || !j.Known(c.Tenant) {
+				warning = fmt.Sprintf("tenant %s has no job with this ID; 'rpp-node validator proofs list' lists the jobs", c.Tenant)
+			}
+		case *fsm.QuarantineNode:
+			if m, ok := s.Member(c.Node); ok && m.Role != fsm.RoleWorker && m.Role != fsm.RoleVoter {
+				warning = fmt.Sprintf("%s is not a node and has no devices; to shut it out, run 'rpp-node cluster remove'", m.Name)
+			}
+		}
+	})
+	return warning
+}
+
+// witnessOf returns the witness of the job with that ID, or d itself if there is no such job. Job
+// IDs and witness digests look alike.
+func (svc *Service) witnessOf(d fsm.Digest) fsm.Digest {
+	svc.Machine.View(func(s *fsm.State) {
+		if j, ok := s.Job(fsm.JobID(d)); ok {
+			d = j.WitnessDigest
+		}
+	})
+	return d
+}
+
+// quarantineCommand is the command that a request comes to.
+func (svc *Service) quarantineCommand(req *rppv1.QuarantineRequest) (fsm.Command, error) {
+	switch req.Kind {
+	case "witness", "spec":
+		d, err := hexDigest(req.Subject)
+		if err != nil {
+			return nil, err
+		}
+		if req.Kind == "spec" {
+			return &fsm.QuarantineSpec{Tenant: req.Tenant, Spec: d, Reason: req.Reason}, nil
+		}
+		return &fsm.QuarantineWitness{Witness: svc.witnessOf(d), Reason: req.Reason}, nil
+	case "device":
+		name, _, ok := strings.Cut(req.Subject, "/")
+		if !ok {
+			return nil, fault.New(fault.CodeField, "subject: %q, want a device such as worker-1/0; a whole worker is a node", req.Subject)
+		}
+		m, err := svc.View.Member(name)
+		if err != nil {
+			return nil, err
+		}
+		return &fsm.QuarantineDevice{Device: req.Subject, Node: m.ID, Reason: req.Reason}, nil
+	}
+	m, err := svc.View.Member(req.Subject)
+	if err != nil {
+		return nil, err
+	}
+	return &fsm.QuarantineNode{Node: m.ID, Reason: req.Reason}, nil
+}
+
+func hexDigest(s string) (d fsm.Digest, err error) {
+	b, err := hex.DecodeString(s)
+	if err != nil || len(b) != len(d) {
+		return d, fault.New(fault.CodeField, "subject: %.70q, want %d hexadecimal digits", s, 2*len(d))
+	}
+	return fsm.Digest(b), nil
+}
+
+func (svc *Service) liftWitness(ctx context.Context, caller api.Caller, subject string) error {
+	d, err := hexDigest(subject)
+	if err != nil {
+		return err
+	}
+	var listed bool
+	if svc.Machine.View(func(s *fsm.State) { listed = s.WitnessQuarantined(d) }); !listed {
+		d = svc.witnessOf(d)
+	}
+	if _, err = svc.Commit.Propose(ctx, caller, &fsm.QuarantineWitness{Witness: d, Lift: true}); err == nil {
+		svc.Recorder.Record(caller, "quarantine.lift", d.String(), "kind", "witness")
+	}
+	return err
+}

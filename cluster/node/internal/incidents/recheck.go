@@ -1,0 +1,142 @@
+package incidents
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
+	"rpp-node/store/artifact"
+)
+
+// recheckJobs is how many proofs are with the voters at a time: they have other work.
+const recheckJobs = 4
+
+// Recheck has every voter judge the proofs in doubt as if they came from a worker: what it
+// remembers of them does not count.
+func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.RecheckRequest, send func(*rppv1.RecheckResponse) error) error {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return err
+	}
+	incident, err := svc.find(req.Id)
+	if err != nil {
+		return err
+	}
+	jobs := svc.Machine.ReleasedSince(incident.Family, incident.SinceMS)
+	check, err := svc.recheckAll(ctx, jobs, send)
+	if err != nil {
+		return err
+	}
+	if !strings.HasPrefix(req.Id, frozenPrefix) {
+		if _, err := svc.Commit.Propose(ctx, caller, &fsm.RecordCheck{ID: req.Id, Check: check}); err != nil {
+			return err
+		}
+	}
+	svc.Recorder.Record(caller, "incident.recheck", req.Id, "family", incident.Family,
+		"proofs", fmt.Sprint(check.Proofs), "unchecked", fmt.Sprint(check.Unchecked), "suspects", fmt.Sprint(len(check.Suspects)))
+	if incident, err = svc.find(req.Id); err != nil {
+		return err
+	}
+	if incident.CheckedMS == 0 {
+		incident.Check, incident.CheckedMS = check, svc.Self.Now().UnixMilli()
+	}
+	total := uint32(len(jobs))
+	return send(&rppv1.RecheckResponse{Done: total, Total: total, Incident: incidentMessage(incident)})
+}
+
+// verdict is what the voters said of one released proof.
+type verdict struct {
+	job     *fsm.Job
+	answers int // voters that gave an answer
+	suspect *rppv1.Suspect
+}
+
+func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*rppv1.RecheckResponse) error) (check fsm.Check, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	work, done := make(chan *fsm.Job), make(chan verdict)
+	var workers sync.WaitGroup
+	for range recheckJobs {
+		workers.Go(func() {
+			for j := range work {
+				select {
+				case done <- svc.recheckJob(ctx, j):
+				case <-ctx.Done():
+				}
+			}
+		})
+	}
+	defer workers.Wait()
+	go func() {
+		defer close(work)
+		for _, j := range jobs {
+			select {
+			case work <- j:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	defer cancel() // before the wait
+	for k := range jobs {
+		var v verdict
+		select {
+		case v = <-done:
+		case <-ctx.Done():
+			return check, ctx.Err()
+		}
+		if v.answers == 0 {
+			check.Unchecked++
+		} else {
+			check.Proofs++
+		}
+		if v.suspect != nil && len(check.Suspects) < fsm.MaxSuspects {
+			check.Suspects = append(check.Suspects, v.job.ID)
+		}
+		if err := send(&rppv1.RecheckResponse{Done: uint32(k + 1), Total: uint32(len(jobs)), Suspect: v.suspect}); err != nil {
+			return check, err
+		}
+	}
+	return check, nil
+}
+
+// recheckJob asks all voters about a released proof.
+func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
+	v := verdict{job: j}
+	d := j.Release.ProofDigest
+	file, err := svc.Stores.Artifacts.Get(artifact.Digest(d))
+	if errors.Is(err, artifact.ErrNotFound) || errors.Is(err, artifact.ErrCorrupt) {
+		if err = svc.Replica.Fetch(ctx, artifact.Proof, d); err == nil {
+			file, err = svc.Stores.Artifacts.Get(artifact.Digest(d))
+		}
+	}
+	if err != nil {
+		svc.Self.Log.Warn("a released proof is not there to be verified again", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
+		return v
+	}
+	for _, voter := range svc.Commit.Voters() {
+		_, err := svc.Receipts.Receipt(ctx, voter, release.Ask{Job: j.ID, File: file, Digest: d})
+		var rejection *release.Rejection
+		switch {
+		case err == nil:
+			v.answers++
+		case errors.As(err, &rejection):
+			v.answers++
+			if v.suspect == nil {
+				svc.Telemetry.Metrics.TamperAccepted()
+				v.suspect = &rppv1.Suspect{
+					Job: j.ID[:], ProofDigest: d[:], Voter: svc.View.NameOf(voter.String()), Code: rejection.Code, Reason: rejection.Reason,
+					Assembler: svc.View.NameOf(j.Release.Assembler.String()),
+				}
+			}
+		default:
+			svc.Self.Log.Warn("a voter could not verify a proof again", "target", "plonky3", "voter", voter, "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
+		}
+	}
+	return v
+}

@@ -1,0 +1,66 @@
+package jobs
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/spec"
+)
+
+func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
+	if err := js.Commit.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.GetBundleResponse{State: rppv1.JobState_JOB_STATE_RELEASED}
+	var stated []bundle.Statement
+	for _, id := range req.Ids {
+		job, s, err := js.jobStatement(id)
+		if err != nil {
+			return nil, err
+		}
+		stated, resp.Children = append(stated, s), append(resp.Children, js.jobMessage(ctx, job))
+		if open := resp.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(resp.State); open && job.State != fsm.Released {
+			resp.State = rppv1.JobState(job.State)
+		}
+	}
+	span, err := bundle.Check(stated)
+	if err != nil {
+		return nil, fault.New(fault.CodeLink, "%w", err)
+	}
+	resp.Before, resp.After = span.Before.AppendCanonical(nil), span.After.AppendCanonical(nil)
+	return resp, nil
+}
+
+// follows refuses a spec that does not begin where a job ends, if one is named.
+func (js *Service) follows(id []byte, next *spec.Spec) error {
+	if len(id) == 0 {
+		return nil
+	}
+	_, before, err := js.jobStatement(id)
+	if err != nil {
+		return err
+	}
+	if err := bundle.Follows(before, statementOf(next)); err != nil {
+		return fault.New(fault.CodeLink, "after job %x: %w", id, err)
+	}
+	return nil
+}
+
+func (js *Service) jobStatement(id []byte) (job *fsm.Job, s bundle.Statement, err error) {
+	if js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(id)) }); job == nil {
+		return nil, s, fault.New(fault.CodeNoJob, "no job %x", id)
+	}
+	asked, err := spec.Decode(job.Spec)
+	if err != nil {
+		return nil, s, err
+	}
+	return job, statementOf(asked), nil
+}
+
+func statementOf(s *spec.Spec) bundle.Statement {
+	return bundle.Statement{Family: s.Family, Variant: s.Variant, ChainID: s.ChainID, Publics: s.Publics}
+}

@@ -1,0 +1,85 @@
+package jobs
+
+import (
+	"context"
+	"strings"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/keys"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// jobMessage is a job as the API shows it: the replicated record, and what the scheduler
+// knows if this node leads.
+func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
+	m := &rppv1.Job{
+		Id: j.ID[:], State: rppv1.JobState(j.State), Code: string(j.Code), Reason: j.Reason,
+		AcceptedMs: j.AcceptedMS, FinishedMs: j.FinishedMS, WitnessBytes: j.WitnessBytes, Revived: j.Revived, KeyEpoch: j.Epoch,
+	}
+	if j.Code != "" {
+		m.Remedy = fault.New(j.Code, "").Remedy
+	}
+	if s, err := spec.Decode(j.Spec); err == nil {
+		m.Spec = jobspec.Message(s)
+		_, version := keys.Shown(j.VariantID)
+		jobspec.Describe(m.Spec, version)
+	}
+	if r := j.Release; r != nil {
+		m.ProofDigest, m.ProofBytes = r.ProofDigest[:], r.ProofBytes
+		js.Machine.View(func(s *fsm.State) {
+			if by, ok := s.Member(r.Assembler); ok {
+				m.Device = by.Name
+			}
+		})
+		for _, receipt := range r.Receipts {
+			m.Receipts = append(m.Receipts, &rppv1.Receipt{Voter: receipt.Voter[:], Signature: receipt.Signature[:], Build: receipt.Build})
+		}
+	}
+	if !j.Live() && js.Leader != nil {
+		m.Attempts = uint32(js.Leader.Attempts(ctx, j.ID))
+	}
+	if j.State == fsm.Released {
+		m.Attempts = max(m.Attempts, 1) // another leader may have seen the first
+	}
+	if j.Live() && js.Leader != nil {
+		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
+			running(m, v)
+		}
+		var why *fault.Error
+		if js.Machine.View(func(s *fsm.State) { why = s.Held(j) }); why != nil {
+			m.Decision = "held: " + why.Message
+		}
+	}
+	return m
+}
+
+// subscriptions are those of a tenant, or of all. The API puts a caller's own tenant into every request.
+func subscriptions(j *fsm.Job, tenant string) (list []*rppv1.Subscription) {
+	const most = 16
+	for _, s := range j.Subscriptions {
+		if (tenant == "" || s.Tenant == tenant) && len(list) < most {
+			list = append(list, &rppv1.Subscription{Tenant: s.Tenant, IdempotencyKey: s.Key})
+		}
+	}
+	return list
+}
+
+// running adds what the scheduler knows of a live job.
+func running(m *rppv1.Job, v scheduler.JobView) {
+	m.Attempts, m.Decision = uint32(v.Attempts), v.Decision
+	switch v.State {
+	case scheduler.JobLeased:
+		m.State = rppv1.JobState_JOB_STATE_RUNNING
+	case scheduler.JobAssembled, scheduler.JobEnded:
+		m.State = rppv1.JobState_JOB_STATE_ASSEMBLED
+	}
+	var names []string
+	for _, d := range v.Devices {
+		names = append(names, string(d))
+	}
+	m.Device = strings.Join(names, ", ")
+}

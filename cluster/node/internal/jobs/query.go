@@ -1,0 +1,268 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/prover/proving"
+	"rpp-node/store/artifact"
+)
+
+// Service implements JobService. Slots limits the witnesses that are read at the same time.
+type Service struct {
+	Self       *self.Self
+	Tasks      *lifecycle.Group
+	Machine    *fsm.Machine   // nil on a worker
+	Leader     *leader.Leader // nil on a worker
+	Keys       *keys.Cache
+	Slots      *fairqueue.Queue
+	Stores     *storage.Stores
+	Telemetry  *telemetry.Telemetry
+	Commit     Committer
+	KeyService KeyService
+	Peers      Peers
+	Recorder   Recorder
+	Replica    Replica
+	Timelines  *Timelines
+	Verifier   Verifier
+	View       View
+
+	predictor proving.Predictor
+}
+
+func (js *Service) Tenants(ctx context.Context, id [32]byte) (tenants []string, known bool, err error) {
+	if js.Machine == nil {
+		return nil, false, fault.New(fault.CodeNoLeader, "a worker knows no jobs")
+	}
+	if id == ([32]byte{}) { // of a decision about no job
+		return nil, false, nil
+	}
+	find := func() {
+		js.Machine.View(func(s *fsm.State) {
+			var job *fsm.Job
+			if job, known = s.Job(id); known {
+				for _, sub := range job.Subscriptions {
+					tenants = append(tenants, sub.Tenant)
+				}
+			}
+		})
+	}
+	if find(); known {
+		return tenants, true, nil
+	}
+	// It may have been accepted by another leader, or by ours, a moment ago.
+	if err := js.Commit.CatchUp(ctx); err != nil {
+		return nil, false, err
+	}
+	find()
+	return tenants, known, nil
+}
+
+// find looks a job up by its identifier or by a tenant's key.
+func (js *Service) find(ctx context.Context, id []byte, key, tenant string) (*fsm.Job, error) {
+	if err := js.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	var job *fsm.Job
+	js.Machine.View(func(s *fsm.State) {
+		if len(id) > 0 {
+			job, _ = s.Job(fsm.JobID(id))
+		} else {
+			job, _ = s.ByKey(tenant, key)
+		}
+	})
+	switch {
+	case job != nil:
+		return job, nil
+	case len(id) > 0:
+		return nil, fault.New(fault.CodeNoJob, "no job %x", id)
+	case tenant == "":
+		return nil, fault.New(fault.CodeField, "tenant: empty; an idempotency key belongs to a tenant")
+	}
+	return nil, fault.New(fault.CodeNoJob, "tenant %s has no job under the key %q", tenant, key)
+}
+
+func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
+	job, err := js.find(ctx, req.Id, req.IdempotencyKey, req.Tenant)
+	if err != nil {
+		return nil, err
+	}
+	resp := &rppv1.GetResponse{Job: js.jobMessage(ctx, job)}
+	resp.Job.Subscriptions = subscriptions(job, req.Tenant)
+	if req.Timeline {
+		resp.Timeline = js.timelineOf(ctx, job)
+	}
+	return resp, nil
+}
+
+func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {
+	if err := js.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	var page uint64
+	if req.Page != "" {
+		var err error
+		if page, err = strconv.ParseUint(req.Page, 10, 64); err != nil {
+			return nil, fault.New(fault.CodeField, "page: %q is not what an earlier answer gave", req.Page)
+		}
+	}
+	limit := int(req.Limit)
+	if limit == 0 {
+		limit = 100
+	}
+	var list []*fsm.Job
+	js.Machine.View(func(s *fsm.State) {
+		list, page = s.Jobs(fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search)}, page, limit)
+	})
+	resp := &rppv1.ListResponse{}
+	for _, job := range list {
+		m := js.jobMessage(ctx, job)
+		m.Subscriptions = subscriptions(job, req.Tenant)
+		if req.State == 0 || m.State == req.State {
+			resp.Jobs = append(resp.Jobs, m)
+		}
+	}
+	if len(list) > 0 {
+		resp.Page = strconv.FormatUint(list[0].AcceptIndex+1, 10)
+	}
+	if page != 0 {
+		resp.NextPage = strconv.FormatUint(page, 10)
+	}
+	return resp, nil
+}
+
+// stored is the state under which the state machine keeps jobs of an API state.
+func stored(s rppv1.JobState) fsm.JobState {
+	if s == rppv1.JobState_JOB_STATE_RUNNING || s == rppv1.JobState_JOB_STATE_ASSEMBLED {
+		return fsm.Accepted
+	}
+	return fsm.JobState(s)
+}
+
+func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.CancelRequest) (*rppv1.CancelResponse, error) {
+	job, err := js.find(ctx, req.Id, req.IdempotencyKey, req.Tenant)
+	if err != nil {
+		return nil, err
+	}
+	tenants := []string{req.Tenant}
+	if req.Tenant == "" { // who may act for all withdraws for all
+		tenants = nil
+		for _, s := range job.Subscriptions {
+			if s.Interest == fsm.Active {
+				tenants = append(tenants, s.Tenant)
+			}
+		}
+	}
+	for _, tenant := range tenants {
+		c := &fsm.CancelJob{Tenant: tenant, IdempotencyKey: req.IdempotencyKey, Job: job.ID}
+		result, err := js.Commit.Propose(ctx, caller, c)
+		if err != nil {
+			return nil, err
+		}
+		job = result.Job
+		js.Recorder.Record(caller, "job.cancel", job.ID.String(), "tenant", tenant)
+	}
+	return &rppv1.CancelResponse{Job: js.jobMessage(ctx, job)}, nil
+}
+
+func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
+	var job *fsm.Job
+	read := func() { js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) }) }
+	if read(); job == nil || job.Release == nil {
+		if err := js.Commit.CatchUp(ctx); err != nil {
+			return nil, err
+		}
+		read()
+	}
+	switch {
+	case job == nil:
+		return nil, fault.New(fault.CodeNoJob, "no job %x", req.Id)
+	case job.Release == nil:
+		return nil, fault.New(fault.CodeNotReleased, "job %s is %s", job.ID, job.State)
+	}
+	d := job.Release.ProofDigest
+	b, err := js.Stores.Artifacts.Get(artifact.Digest(d))
+	if errors.Is(err, artifact.ErrNotFound) || errors.Is(err, artifact.ErrCorrupt) {
+		if err = js.Replica.Fetch(ctx, artifact.Proof, d); err == nil {
+			js.Telemetry.Tracker.Recovered("proof", d.String())
+			b, err = js.Stores.Artifacts.Get(artifact.Digest(d))
+		}
+	}
+	if err != nil {
+		return nil, replica.ArtifactError(err)
+	}
+	if err := js.Verifier.CheckReleased(ctx, job, b); err != nil {
+		return nil, err
+	}
+	return &rppv1.FetchProofResponse{ProofFile: b, Digest: d[:]}, nil
+}
+
+func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error {
+	events := js.Machine.SubscribeJob(fsm.JobID(req.Id))
+	defer events.Close()
+	var job *fsm.Job
+	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
+	if job == nil || !job.Live() {
+		// A job that is live here may have ended by the word of another leader: then this
+		// node leads no more, and the stream ends. Anything else has to be the latest.
+		var err error
+		if job, err = js.find(ctx, req.Id, "", ""); err != nil {
+			return err
+		}
+	}
+	type progress struct {
+		state             rppv1.JobState
+		device, decision  string
+		attempts, revived uint32
+	}
+	var last progress
+	for sequence := uint64(1); ; {
+		m := js.jobMessage(ctx, job)
+		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived}); sequence == 1 || now != last {
+			last = now
+			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {
+				return err
+			}
+			sequence++
+		}
+		if api.Final(m.State) {
+			return nil
+		}
+		if !js.Leader.Leading() { // a follower knows only half of it
+			return fault.New(fault.CodeNoLeader, "this node leads no more: watch again")
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-js.Tasks.Context().Done():
+			return fault.New(fault.CodeStarting, "the node stops")
+		case <-js.Tasks.Next(watchPause):
+		case <-events.C:
+		}
+		found := true
+		js.Machine.View(func(s *fsm.State) {
+			if next, ok := s.Job(job.ID); ok {
+				job = next
+			} else {
+				found = false
+			}
+		})
+		if !found {
+			return fault.New(fault.CodeNoJob, "job %s is past its retention", job.ID)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package jobs
+
+import (
+	"context"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/timeline"
+)
+
+// timelineTimeout is how long another voter may take to say whether it has a timeline.
+const timelineTimeout = time.Second
+
+// timelineOf finds a job's timeline: in this term, on this disk, or with the voter that led at its end.
+func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
+	if t := js.Leader.Timeline(ctx, j.ID); t != nil {
+		return t
+	}
+	if t, err := timeline.Decode(js.Timelines.stored(j.ID)); err == nil {
+		return t
+	}
+	if j.Live() {
+		return &rppv1.Timeline{}
+	}
+	for _, voter := range js.Commit.Voters() {
+		c, ok := js.Peers.Of(voter)
+		if !ok || voter == js.Self.ID {
+			continue
+		}
+		asking, cancel := context.WithTimeout(ctx, timelineTimeout)
+		resp, err := c.Peer.Timeline(asking, connect.NewRequest(&internalv1.TimelineRequest{Job: j.ID[:]}))
+		if cancel(); err != nil {
+			continue
+		}
+		if t, err := timeline.Decode(resp.Msg.Timeline); err == nil {
+			return t
+		}
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+package keyservice
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/keys"
+	"rpp-node/prover/circuit"
+)
+
+// Rotate begins the next epoch of a family's keys. They are derived again, which makes the same
+// ones unless somebody has registered others.
+func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
+	f, err := circuit.ByName(req.Family)
+	if err != nil {
+		return nil, fault.New(fault.CodeFamily, "family: %w", err)
+	}
+	grace := time.Duration(ks.Self.Config.Limits.KeyGrace)
+	if req.GraceMs != nil {
+		grace = time.Duration(*req.GraceMs) * time.Millisecond
+	}
+	if err := ks.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	now := ks.FamilyOf(f.Name)
+	next, until := max(now.Epoch, 1)+1, ks.Self.Now().Add(grace).UnixMilli()
+	switch {
+	case req.Epoch == now.Epoch && now.RotatedMS != 0:
+		// This is a retry. The first call may have ended before it wrote its audit record.
+		until = ks.formerGrace(now)
+		ks.Recorder.Record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "repeated", "true")
+	case req.Epoch != 0 && req.Epoch != next:
+		return nil, fault.New(fault.CodeField, "epoch: %d, but the next epoch of %s is %d", req.Epoch, f.Name, next)
+	default:
+		if err := ks.Access.RequireApproval(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
+			return nil, err
+		}
+		if _, err := ks.Commit.Propose(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: next, GraceUntilMS: until}); err != nil {
+			return nil, err
+		}
+		now = ks.FamilyOf(f.Name)
+		ks.Recorder.Record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "grace", grace.String())
+	}
+	ks.FailOverdueJobs(ctx)
+	for _, id := range keys.Wanted(f, ks.View.LogVersion()) {
+		_, err := ks.EnsureKey(ctx, id)
+		if err != nil && fault.KindOf(fault.Of(err).Code) == fault.Unavailable {
+			// The rotation is committed. A client would answer this error by calling again, and
+			// so begin yet another epoch. The keys are derived at their first use instead.
+			ks.Self.Log.Warn("the keys of the new epoch are not derived yet", "family", f.Name, "epoch", now.Epoch, "error", err)
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return &rppv1.RotateResponse{Epoch: now.Epoch, RotatedMs: now.RotatedMS, GraceUntilMs: until}, nil
+}
+
+// formerGrace is when the grace of the epoch before a family's present one ends.
+func (ks *Service) formerGrace(f fsm.Family) int64 {
+	until := f.RotatedMS // it is over if the keys of that epoch are forgotten
+	ks.Machine.View(func(s *fsm.State) {
+		for _, k := range s.Keys() {
+			if k.Family == f.Name {
+				until = max(until, k.GraceUntilMS)
+			}
+		}
+	})
+	return until
+}
+
+// FamilyOf is how a family's keys stand; zero if it has none yet.
+func (ks *Service) FamilyOf(name string) (family fsm.Family) {
+	ks.Machine.View(func(s *fsm.State) {
+		for _, f := range s.Families() {
+			if f.Name == name {
+				family = f
+			}
+		}
+	})
+	return family
+}
+
+// overdueAtOnce is how many jobs are failed side by side, so that they share writes to the
+// log.
+const overdueAtOnce = 64
+
+// FailOverdueJobs fails the live jobs of epochs that are over.
+func (ks *Service) FailOverdueJobs(ctx context.Context) {
+	for ctx.Err() == nil {
+		var jobs []*fsm.Job
+		ks.Machine.View(func(s *fsm.State) { jobs = s.OverdueJobs(overdueAtOnce) })
+		var ended sync.WaitGroup
+		results := make([]*fsm.Result, len(jobs))
+		for i, j := range jobs {
+			ended.Go(func() {
+				results[i] = ks.Commit.Try(ctx, &fsm.FailJob{
+					Job: j.ID, AcceptIndex: j.AcceptIndex, Code: fault.CodeKeyEpoch,
+					Reason: fmt.Sprintf("it was accepted in epoch %d of the keys of %s, which is over", j.Epoch, j.Family),
+				})
+			})
+		}
+		ended.Wait()
+		for _, r := range results {
+			if r == nil { // the next round tries again
+				return
+			}
+		}
+		if len(jobs) < overdueAtOnce {
+			return
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package keyservice
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
+	"rpp-node/prover/circuit"
+)
+
+// Service implements KeyService and ClusterService.SetMinVersion.
+type Service struct {
+	Self     *self.Self
+	Machine  *fsm.Machine
+	Keys     *keys.Cache
+	Reports  *reports.Table
+	Access   Access
+	Commit   Committer
+	Manager  Members
+	Recorder Recorder
+	View     View
+}
+
+// EnsureKey returns the cluster's present key of a variant, which the leader derives and
+// registers if there is none.
+func (ks *Service) EnsureKey(ctx context.Context, id fsm.VariantID) (fsm.Key, error) {
+	if _, _, _, err := keys.Find(id); err != nil {
+		return fsm.Key{}, err
+	}
+	current := func() (k fsm.Key, ok bool) {
+		ks.Machine.View(func(s *fsm.State) { k, ok = s.CurrentKey(id) })
+		return k, ok
+	}
+	if k, ok := current(); ok {
+		return k, ks.haveKey(ctx, k)
+	}
+	put, err := ks.Keys.Derive(ctx, id, ks.Self.Build)
+	if err != nil {
+		return fsm.Key{}, err
+	}
+	result, err := ks.Commit.ProposeAs(ctx, ks.Self.Name, put)
+	if err != nil {
+		return fsm.Key{}, err
+	}
+	if len(result.Changes) > 0 {
+		ks.Recorder.RecordAs(ks.Self.Name, "key.derive", put.Fingerprint.String(), "key", id.String())
+	}
+	k, ok := current()
+	if !ok {
+		return k, fault.New(fault.CodeKeyMissing, "the key of %s is not registered", id)
+	}
+	return k, nil
+}
+
+// KeyToSubmit is the key for a new job: after a rotation, the former one until the next is
+// there.
+func (ks *Service) KeyToSubmit(ctx context.Context, id fsm.VariantID) (fsm.Key, error) {
+	var former fsm.Key
+	ks.Machine.View(func(s *fsm.State) {
+		if _, ok := s.CurrentKey(id); ok {
+			return
+		}
+		for _, k := range view.WantedKeys(s) { // in the order of epochs
+			if k.VariantID == id {
+				former = k
+			}
+		}
+	})
+	if former.Epoch > 0 && ks.Keys.Holds(former) {
+		if _, err := ks.Keys.Verifying(ctx, former.Fingerprint); err == nil {
+			return former, nil
+		}
+	}
+	return ks.EnsureKey(ctx, id)
+}
+
+// haveKey sees to it that this node holds a key that the cluster has agreed on. Whoever
+// derived it may have died before others had pulled it: then it is derived again, which
+// makes the same one.
+func (ks *Service) haveKey(ctx context.Context, k fsm.Key) error {
+	if ks.Keys.Holds(k) {
+		return nil
+	}
+	pulling, cancel := context.WithTimeout(ctx, keyPullTimeout)
+	defer cancel()
+	_, err := ks.Keys.Verifying(pulling, k.Fingerprint)
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	ks.Self.Log.Warn("nobody answers with a key: it is derived again", "key", k.VariantID, "error", err)
+	put, err := ks.Keys.Derive(ctx, k.VariantID, ks.Self.Build)
+	if err != nil {
+		return err
+	}
+	if put.Fingerprint != k.Fingerprint {
+		return fault.New(fault.CodeKeyChanged, "the key of %s is %s here, the cluster's is %s", k.VariantID, put.Fingerprint, k.Fingerprint)
+	}
+	return nil
+}
+
+func (ks *Service) Preload(ctx context.Context, caller api.Caller, req *rppv1.PreloadRequest) (*rppv1.PreloadResponse, error) {
+	resp := &rppv1.PreloadResponse{}
+	var wanted []fsm.VariantID
+	for _, f := range circuit.Families() {
+		if len(req.Families) == 0 || slices.Contains(req.Families, f.Name) {
+			wanted = append(wanted, keys.Wanted(&f, ks.View.LogVersion())...)
+		}
+	}
+	for _, name := range req.Families {
+		if _, err := circuit.ByName(name); err != nil {
+			return nil, fault.New(fault.CodeFamily, "families: %w", err)
+		}
+	}
+	before := map[fsm.VariantID]bool{}
+	ks.Machine.View(func(st *fsm.State) {
+		for _, k := range st.Keys() {
+			before[k.VariantID] = true
+		}
+	})
+	for _, id := range wanted {
+		if _, err := ks.EnsureKey(ctx, id); err != nil {
+			return nil, err
+		}
+		if before[id] {
+			resp.Present++
+		} else {
+			resp.Derived++
+		}
+	}
+	ks.View.RequestPreload(max(ks.Self.Now().UnixMilli(), ks.View.PreloadedMS()+1))
+	if resp.Derived > 0 {
+		ks.Recorder.Record(caller, "key.preload", ks.Self.Cluster)
+	}
+	for {
+		resp.Keys = ks.KeyCoverage()
+		if !req.Wait || covered(resp.Keys, wanted) {
+			return resp, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, fault.New(fault.CodeKeyMissing, "not every node holds the keys yet: %w", ctx.Err())
+		case <-time.After(watchPause):
+		}
+	}
+}
+
+// covered says whether every node holds the keys of the variants.
+func covered(list []*rppv1.KeyCoverage, wanted []fsm.VariantID) bool {
+	for _, id := range wanted {
+		id, version := keys.Shown(id)
+		found := false
+		for _, k := range list {
+			if (fsm.VariantID{Family: k.Family, Variant: k.Variant, Profile: k.Profile, Hash: k.Hash}) != id || k.Version != version {
+				continue
+			}
+			found = true
+			for _, state := range k.Nodes {
+				if state != reports.KeyReady {
+					return false
+				}
+			}
+		}
+		if !found {
+			return false
+		}
+	}
+	return true
+}
+
+func (ks *Service) Coverage(ctx context.Context, _ api.Caller, _ *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
+	if err := ks.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.CoverageResponse{Keys: ks.KeyCoverage()}
+	ks.Machine.View(func(st *fsm.State) {
+		for _, f := range st.Families() {
+			resp.Families = append(resp.Families, &rppv1.FamilyKeys{Family: f.Name, Epoch: f.Epoch, RotatedMs: f.RotatedMS})
+		}
+	})
+	return resp, nil
+}
+
+// KeyCoverage says which node holds which key, by what the nodes have reported to this
+// leader. A node that has not reported lately is unknown, and a worker that is gone is left out.
+func (ks *Service) KeyCoverage() []*rppv1.KeyCoverage {
+	var list []fsm.Key
+	var members []*fsm.Member
+	ks.Machine.View(func(s *fsm.State) { list, members = view.WantedKeys(s), s.Members() })
+	members = slices.DeleteFunc(members, ks.Manager.Gone)
+	now := ks.Self.Now()
+	var out []*rppv1.KeyCoverage
+	for _, k := range list {
+		id, version := keys.Shown(k.VariantID)
+		c := &rppv1.KeyCoverage{
+			Family: id.Family, Variant: id.Variant, Version: version, Profile: id.Profile, Hash: id.Hash, Fingerprint: k.Fingerprint[:],
+			Epoch: k.Epoch, Bytes: k.VerifyingBytes + k.ProvingBytes, Nodes: map[string]string{}, BlobDigest: k.ProvingBlob[:],
+			GraceUntilMs: k.GraceUntilMS,
+		}
+		for _, m := range members {
+			if m.Role == fsm.RoleVoter || m.Role == fsm.RoleWorker {
+				c.Nodes[m.Name] = ks.Reports.KeyState(m.ID, k.Fingerprint, now)
+			}
+		}
+		if ks.Keys.Holds(k) {
+			c.Nodes[ks.Self.Name] = reports.KeyReady
+		} else {
+			c.Nodes[ks.Self.Name] = reports.KeyMissing
+		}
+		out = append(out, c)
+	}
+	return out
+}

@@ -1,0 +1,38 @@
+package keyservice
+
+import (
+	"context"
+	"fmt"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/internal/view"
+	"rpp-node/prover/circuit"
+)
+
+// SetMinVersion sets the version below which superseded circuits are refused. Lowering the
+// minimum weakens what the cluster guarantees, so it needs approval under dual control.
+func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
+	if newest := circuit.NewestVersion(); req.Version < 1 || req.Version > newest {
+		return nil, fault.New(fault.CodeField, "version: %d, want 1 to %d, the newest circuit version of this release", req.Version, newest)
+	}
+	if err := ks.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.SetMinVersionResponse{Version: req.Version, Former: view.MinVersionIn(ks.Machine)}
+	if resp.Version == resp.Former {
+		return resp, nil
+	}
+	if resp.Version < resp.Former {
+		if err := ks.Access.RequireApproval(ctx, caller, "lower the minimum circuit version to %d", req.Version); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := ks.Commit.Propose(ctx, caller, &fsm.SetMinVersion{Version: req.Version}); err != nil {
+		return nil, err
+	}
+	ks.Recorder.Record(caller, "cluster.min-version", fmt.Sprint(resp.Version), "former", fmt.Sprint(resp.Former))
+	return resp, nil
+}

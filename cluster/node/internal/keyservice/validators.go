@@ -1,0 +1,100 @@
+package keyservice
+
+import (
+	"context"
+	"fmt"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
+	id := fsm.ValidatorID(caller.ID)
+	if err := ks.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	rotation := fsm.Rotation{
+		Keys:         fsm.RegisterValidator{ID: id, PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch},
+		RevokeReason: req.RevokeReason, Fresh: req.Fresh,
+	}
+	var refused *fault.Error
+	if ks.Machine.View(func(st *fsm.State) { refused = rotation.Begin(st) }); refused != nil {
+		return nil, refused
+	}
+	resp := &rppv1.RegisterValidatorResponse{}
+	for {
+		var step fsm.Command
+		epochs := map[fsm.Digest]uint64{}
+		ks.Machine.View(func(st *fsm.State) {
+			step = rotation.NextStep(st)
+			if v, ok := st.Validator(id); ok {
+				for _, k := range validatorKeys(v) {
+					if epochs[fsm.Digest(k.VrfRoot)] = k.Epoch; k.Epoch == req.Epoch {
+						resp.Keys = k
+					}
+				}
+			}
+		})
+		if step == nil { // a call that changes nothing writes neither to the log nor to the audit log
+			return resp, nil
+		}
+		done, err := ks.Commit.Propose(ctx, caller, step)
+		if err != nil {
+			return nil, err
+		}
+		if len(done.Changes) == 0 { // an equal call at the same time took this step first
+			continue
+		}
+		if revoke, ok := step.(*fsm.RevokeVRFRoot); ok {
+			ks.Recorder.Record(caller, "vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
+			resp.Revoked++
+		} else {
+			ks.Recorder.Record(caller, "vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
+		}
+	}
+}
+
+func (ks *Service) SpendLeaf(ctx context.Context, caller api.Caller, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {
+	_, err := ks.Commit.Propose(ctx, caller, &fsm.SpendLeaf{ID: fsm.ValidatorID(caller.ID), PublicKey: req.PublicKey, Leaf: req.Leaf})
+	return &rppv1.SpendLeafResponse{}, err
+}
+
+// listedValidators bounds an answer.
+const listedValidators = 1000
+
+func (ks *Service) ListValidators(ctx context.Context, caller api.Caller, req *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error) {
+	if err := ks.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.ListValidatorsResponse{}
+	var err error
+	ks.Machine.View(func(st *fsm.State) {
+		if req.Own {
+			if v, ok := st.Validator(fsm.ValidatorID(caller.ID)); ok {
+				resp.Validators = validatorKeys(v)
+			}
+			return
+		}
+		all := st.Validators()
+		if len(all) > listedValidators {
+			err = fault.New(fault.CodeTooBig, "%d validators, an answer has %d at most: ask for your own", len(all), listedValidators)
+			return
+		}
+		for _, v := range all {
+			resp.Validators = append(resp.Validators, validatorKeys(v)...)
+		}
+	})
+	return resp, err
+}
+
+func validatorKeys(v *fsm.Validator) (list []*rppv1.ValidatorKeys) {
+	for _, r := range v.Registrations {
+		list = append(list, &rppv1.ValidatorKeys{
+			Validator: v.ID[:], Epoch: r.Epoch, ServesFrom: r.Epoch + fsm.ServesAfter, PublicKey: r.PublicKey, VrfRoot: r.VRFRoot[:],
+			Revoked: r.Revoked, Reason: r.Reason, RegisteredMs: r.AtMS, NextLeaf: r.NextLeaf,
+		})
+	}
+	return list
+}

@@ -1,0 +1,71 @@
+package members
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+)
+
+func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error) {
+	if err := mgr.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	var former, readable uint32
+	mgr.Machine.View(func(s *fsm.State) { former, readable = s.CommandVersion(), s.Announced() })
+	// A later leader may know more than this one: it is then its release that finalises.
+	next := max(former, min(readable, fsm.CommandVersion))
+	if next > former {
+		if err := mgr.LeavesBehind(next); err != nil && !req.Force {
+			return nil, err
+		}
+		if err := mgr.Access.RequireApproval(ctx, caller, "finalise version %d of the log (force: %t)", next, req.Force); err != nil {
+			return nil, err
+		}
+		if _, err := mgr.Commit.Propose(ctx, caller, &fsm.Finalise{Version: next}); err != nil {
+			return nil, err
+		}
+		mgr.Recorder.Record(caller, "cluster.finalise", fmt.Sprint(next), "former", fmt.Sprint(former))
+	}
+	return &rppv1.FinaliseResponse{LogVersion: next, Former: former}, nil
+}
+
+// LeavesBehind refuses a version that would leave workers without most of the work: they lack
+// the circuits that new jobs are for from then on. Workers that are gone do not count.
+func (mgr *Manager) LeavesBehind(version uint32) error {
+	var old []string
+	mgr.Machine.View(func(s *fsm.State) { old = s.Behind(version) })
+	said := mgr.Reports.Fresh(mgr.Self.Now())
+	for _, m := range mgr.View.Workers() {
+		r, reported := said[m.ID]
+		alive, _ := mgr.Gossip.Alive(gossip.ID(m.ID))
+		g, heard := mgr.Gossip.Member(gossip.ID(m.ID))
+		switch {
+		case mgr.Gone(m) && !alive:
+			old = slices.DeleteFunc(old, func(name string) bool { return name == m.Name })
+		case slices.Contains(old, m.Name):
+		// The state may not know yet that the worker went back to an earlier release.
+		case reported && r.LogVersion < version, !reported && heard && alive && uint32(g.Meta.Command) < version:
+			old = append(old, m.Name)
+		}
+	}
+	if len(old) == 0 {
+		return nil
+	}
+	names := strings.Join(old[:min(len(old), shownMembers)], ", ")
+	if more := len(old) - shownMembers; more > 0 {
+		names += fmt.Sprintf(" and %d more", more)
+	}
+	err := fault.New(fault.CodeNotFinalised, "%s: of a release that can't read version %d of the log, by the latest word", names, version)
+	err.Remedy = "upgrade or remove them, or finalise with --force: then they get only jobs whose circuits they have"
+	return err
+}
+
+// shownMembers is how many members a message names.
+const shownMembers = 10

@@ -1,0 +1,147 @@
+package members
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/fleet"
+)
+
+// WatchFleet is the leader's loop that notices workers that are gone.
+func (mgr *Manager) WatchFleet(ctx context.Context) {
+	for {
+		if mgr.View.Leading() {
+			workers := mgr.View.Workers()
+			mgr.observeFleet(workers)
+			mgr.recordDepartures(ctx, workers)
+			if err := mgr.retire(ctx, mgr.fleet.Due(time.Duration(mgr.Self.Config.Limits.PoolTimeout))); err != nil {
+				mgr.Self.Log.Debug("retiring pool workers", "error", err)
+			}
+			mgr.forgetFormerMembers()
+		} else {
+			mgr.fleet.Reset()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-mgr.Tasks.Next(fleetPause):
+		}
+	}
+}
+
+// departed reports whether the replicated state records that a worker has shut down. The record
+// is the absence of an address, which every version of the log can express.
+func departed(m *fsm.Member) bool { return m.Role == fsm.RoleWorker && m.APIAddress == "" }
+
+// observeFleet gives the watch the members, and what gossip knows about them.
+func (mgr *Manager) observeFleet(workers []*fsm.Member) {
+	heard := map[fsm.NodeID]gossip.Member{}
+	for _, g := range mgr.Gossip.Members() {
+		heard[fsm.NodeID(g.Meta.ID)] = g
+	}
+	list := make([]fleet.Worker, len(workers))
+	for i, m := range workers {
+		g := heard[m.ID]
+		// A worker that came back may still lack its address, which the first release never reports.
+		alive := g.Liveness == gossip.Alive
+		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m) && !alive, Gossips: alive}
+		// Earlier releases announce a shutdown by gossip only.
+		if at, ok := mgr.Reports.Last(m.ID); ok && g.Liveness == gossip.Left && g.Since.After(at) {
+			mgr.HeardWorker(m.ID, true)
+		}
+	}
+	mgr.fleet.Tick(mgr.Raft.Term(), mgr.Self.Now(), list)
+}
+
+// HeardWorker notes a worker's report. The last report of a worker that shuts down is dropped,
+// so that the leader does not restore the worker's address from it.
+func (mgr *Manager) HeardWorker(id fsm.NodeID, leaving bool) {
+	mgr.fleet.Heard(id, leaving)
+	if leaving {
+		mgr.Reports.Keep(func(other fsm.NodeID) bool { return other != id })
+	}
+}
+
+// recordDepartures replicates that workers have shut down, so that later leaders know it too.
+func (mgr *Manager) recordDepartures(ctx context.Context, workers []*fsm.Member) {
+	for _, m := range workers {
+		if !departed(m) && mgr.fleet.Presence(m.ID) == fleet.Left {
+			mgr.Commit.Try(ctx, withoutAddress(m))
+		}
+	}
+}
+
+// withoutAddress is the command that takes a member's addresses away.
+func withoutAddress(m *fsm.Member) fsm.Command { return updateOf(m, "", "", m.Version) }
+
+// updateOf is the command that gives a member new addresses and a new version.
+func updateOf(m *fsm.Member, api, gossip, version string) fsm.Command {
+	put := fsm.PutMember{
+		NodeID: m.ID, Name: m.Name, Role: m.Role, Tenant: m.Tenant, PublicKey: m.PublicKey, APIAddress: api, GossipAddress: gossip, Version: version,
+	}
+	if m.Pool != "" {
+		return &fsm.UpdateMember{PutMember: put}
+	}
+	return &put // a removal leaves a revocation, which refuses this command
+}
+
+// Gone reports whether a member is a worker that nothing should wait for.
+func (mgr *Manager) Gone(m *fsm.Member) bool {
+	return m.Role == fsm.RoleWorker && mgr.fleet.Presence(m.ID).Gone()
+}
+
+// retire removes pool workers from the cluster.
+func (mgr *Manager) retire(ctx context.Context, workers []fsm.NodeID) error {
+	for batch := range slices.Chunk(workers, fsm.MaxRetired) {
+		var names []string
+		mgr.Machine.View(func(s *fsm.State) {
+			for _, id := range batch {
+				if m, ok := s.Member(id); ok {
+					names = append(names, m.Name)
+				}
+			}
+		})
+		if len(names) == 0 {
+			continue
+		}
+		if _, err := mgr.Commit.ProposeAs(ctx, mgr.Self.Name, &fsm.RetireWorkers{Workers: batch}); err != nil {
+			return err
+		}
+		for some := range slices.Chunk(names, shownMembers) {
+			mgr.Recorder.RecordAs(mgr.Self.Name, "node.retire", some[0], "workers", strings.Join(some, " "))
+			mgr.Self.Log.Info("pool workers that are gone were removed", "workers", some)
+		}
+	}
+	return nil
+}
+
+// evict removes a worker that is gone, because a newcomer needs its name or its place.
+func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error {
+	if m.Pool != "" {
+		return mgr.retire(ctx, []fsm.NodeID{m.ID})
+	}
+	if _, err := mgr.Commit.ProposeAs(ctx, mgr.Self.Name, &fsm.RemoveMember{NodeID: m.ID}); err != nil {
+		return err
+	}
+	mgr.Recorder.RecordAs(mgr.Self.Name, "node.remove", m.Name, "id", m.ID.String(), "reason", why)
+	mgr.Self.Log.Info("a worker that is gone was removed", "worker", m.Name, "reason", why)
+	return nil
+}
+
+// forgetFormerMembers drops what this leader has kept in memory about nodes that were removed.
+func (mgr *Manager) forgetFormerMembers() {
+	members := map[fsm.NodeID]bool{mgr.Self.ID: true}
+	mgr.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			members[m.ID] = true
+		}
+	})
+	isMember := func(id fsm.NodeID) bool { return members[id] }
+	mgr.Reports.Keep(isMember)
+	mgr.Clones.Keep(isMember)
+	mgr.Reach.Keep(isMember)
+}

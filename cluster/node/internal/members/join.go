@@ -1,0 +1,164 @@
+package members
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// Admission implements JoinService.
+type Admission struct {
+	Self      *self.Self
+	Machine   *fsm.Machine
+	Keeper    *identity.Keeper
+	Authority Authority
+	Commit    Committer
+	Discovery Discovery
+	Identity  Identity
+	Manager   *Manager
+	Recorder  Recorder
+	View      View
+}
+
+// newcomer is a node or a person that has shown a usable token.
+type newcomer struct {
+	*internalv1.JoinRequest
+	id    fsm.NodeID
+	spki  []byte
+	token fsm.Token
+}
+
+// Join lets a newcomer in whose token is the first to be spent, or is a pool's. Each step can
+// be taken again by the same newcomer, so that a join that broke off is repeated, not lost.
+func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	if adm.Identity.Issuer() == nil {
+		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", adm.Self.Name)
+	}
+	c, err := adm.identify(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	role, name := identity.Role(c.token.Role), req.Name
+	if !role.Node() {
+		name = view.UserName(role, c.id)
+	}
+	if err := adm.makePlace(ctx, c); err != nil {
+		return nil, err
+	}
+	if err := adm.Commit.Founded(ctx); err != nil {
+		return nil, err
+	}
+	who := "rpp://" + adm.Self.Cluster + "/newcomer/" + c.id.String()
+	for _, command := range c.commands(name) {
+		if _, err := adm.Commit.ProposeAs(ctx, who, command); err != nil {
+			return nil, err
+		}
+	}
+	if role == identity.Worker {
+		adm.Manager.fleet.Joined(c.id)
+	}
+	resp, err := adm.issueCredentials(ctx, role, c.token.Tenant, c.id, req)
+	if err == nil {
+		adm.Recorder.RecordAs(who, "node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
+	}
+	return resp, err
+}
+
+// commands are those that make the newcomer a member.
+func (c *newcomer) commands(name string) []fsm.Command {
+	t := c.token
+	if t.Pool != "" {
+		return []fsm.Command{&fsm.JoinPool{
+			Token: t.ID, SecretHash: t.SecretHash, Name: name, PublicKey: c.spki,
+			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
+		}}
+	}
+	return []fsm.Command{
+		&fsm.SpendToken{ID: t.ID, SecretHash: t.SecretHash, Node: c.id},
+		&fsm.PutMember{
+			NodeID: c.id, Name: name, Role: t.Role, Tenant: t.Tenant, PublicKey: c.spki,
+			APIAddress: c.ApiAddress, GossipAddress: c.GossipAddress, Version: c.Version,
+		},
+	}
+}
+
+// identify checks the newcomer's key, token and request. Nothing is changed for a caller that fails here.
+func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest) (*newcomer, error) {
+	t, err := identity.ParseToken(req.Token)
+	if err != nil {
+		return nil, err
+	}
+	if t.Cluster != adm.Self.Cluster {
+		return nil, fault.New(fault.CodeWrongCluster, "the token is for cluster %q, this is %q", t.Cluster, adm.Self.Cluster)
+	}
+	key, spki, err := certs.KeyOfRequest(req.Csr)
+	if err != nil {
+		return nil, err
+	}
+	if err := adm.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	c := &newcomer{JoinRequest: req, id: fsm.NodeID(identity.NodeIDOf(key)), spki: spki}
+	var refusal *fault.Error
+	adm.Machine.View(func(s *fsm.State) {
+		_, member := s.Member(c.id)
+		switch {
+		case s.Revoked(c.id):
+			refusal = fault.New(fault.CodeRevoked, "node %s was removed", c.id)
+		case req.Standing && t.Role == identity.Worker && !member:
+			refusal = fault.New(fault.CodeRetired, "worker %s is not a member", c.id)
+		default:
+			c.token, refusal = s.UsableToken(t.ID.String(), t.SecretHash(), c.id, adm.Self.Now().UnixMilli())
+		}
+		if refusal == nil && s.Orphaned(c.token) { // before version 4, the state machine does not check it
+			refusal = fsm.OrphanedToken(c.token.ID)
+		}
+	})
+	if refusal != nil {
+		return nil, refusal
+	}
+	role := identity.Role(c.token.Role)
+	if role.Node() {
+		if err := adm.checkNode(c); err != nil {
+			return nil, err
+		}
+	}
+	if role != t.Role {
+		return nil, fault.New(fault.CodeToken, "the token's text names role %s, it was made for another", t.Role)
+	}
+	return c, nil
+}
+
+// issueCredentials issues what the newcomer needs.
+func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	chain, err := adm.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: role, Tenant: tenant})
+	if err != nil {
+		return nil, err
+	}
+	resp := &internalv1.JoinResponse{
+		Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(adm.Keeper.Current().Roots()),
+		Cluster: adm.Self.Cluster, ChainId: adm.Self.ChainID, SecurityFloor: adm.Self.SecurityFloor, Voters: view.Seeds(adm.View.VoterAddresses()),
+	}
+	if !role.Node() {
+		return resp, nil
+	}
+	g, err := secrets.ReadGossipKeys(adm.Self.Disk, adm.Self.Dir)
+	if err != nil {
+		return nil, err
+	}
+	resp.GossipKeys, resp.GossipVersion = g.Keys, g.Version
+	resp.Seeds = view.Seeds(append([]string{adm.Self.GossipAddress}, adm.Discovery.GossipSeeds()...))
+	if role != identity.Voter {
+		return resp, nil
+	}
+	resp.IssuerChain, err = adm.Authority.IssuerFor(ctx, id, req.IssuerCsr)
+	return resp, err
+}

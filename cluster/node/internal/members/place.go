@@ -1,0 +1,137 @@
+package members
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/fleet"
+)
+
+// placePause is when a newcomer should ask again whose place is held by a worker that may
+// just have died.
+const placePause = time.Second
+
+// makePlace refuses a newcomer that could not be a member, before its token is spent. Workers
+// that are gone give way: the newcomer gets their name, their address or their seat.
+func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
+	if err := adm.freeSeat(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
+		return err
+	}
+	if err := adm.freeAddress(ctx, c); err != nil {
+		return err
+	}
+	return adm.freeName(ctx, c) // last, because it may revoke a worker
+}
+
+func (adm *Admission) checkNode(c *newcomer) error {
+	switch {
+	case !config.Name.MatchString(c.Name):
+		return fault.New(fault.CodeField, "name: %q, want lower-case letters, digits and dashes, at most 32", c.Name)
+	case c.ApiAddress == "":
+		return fault.New(fault.CodeField, "api_address: empty; others must reach a node")
+	case c.token.Role == fsm.RoleVoter && len(c.IssuerCsr) == 0:
+		return fault.New(fault.CodeField, "issuer_csr: empty; a voter issues certificates")
+	case c.id == adm.Self.ID:
+		return nil
+	// The founder has its name and address even before the state machine knows.
+	case c.Name == adm.Self.Name:
+		return nameTaken(c.Name)
+	case c.ApiAddress == adm.Self.APIAddress:
+		return fault.New(fault.CodeField, "api_address: %s is node %s's; listen elsewhere with --listen", c.ApiAddress, adm.Self.Name)
+	}
+	return nil
+}
+
+func nameTaken(name string) *fault.Error {
+	return fault.New(fault.CodeField, "name: %q is another node's; choose another with --name, or, if that node's data is lost, run 'rpp-node cluster remove %s' first", name, name)
+}
+
+// heldBy completes the refusal of something that a member holds. If the member is a worker
+// that may turn out to be gone within seconds, the newcomer is asked to try again.
+func (adm *Admission) heldBy(m *fsm.Member, refusal *fault.Error) error {
+	if m.Role == fsm.RoleWorker && adm.Manager.fleet.Presence(m.ID) == fleet.Quiet {
+		return refusal.After(placePause)
+	}
+	return refusal
+}
+
+func (adm *Admission) freeName(ctx context.Context, c *newcomer) error {
+	var holder *fsm.Member
+	var member bool
+	adm.Machine.View(func(s *fsm.State) {
+		_, member = s.Member(c.id)
+		for _, m := range s.Members() {
+			if m.Name == c.Name && m.ID != c.id {
+				holder = m
+			}
+		}
+	})
+	switch {
+	case holder == nil:
+		return nil
+	case adm.Manager.Gone(holder) && !member: // a spent token must not remove one worker after another
+		return adm.Manager.evict(ctx, holder, "a new node took its name")
+	}
+	return adm.heldBy(holder, nameTaken(c.Name))
+}
+
+func (adm *Admission) freeAddress(ctx context.Context, c *newcomer) error {
+	var holders []*fsm.Member
+	adm.Machine.View(func(s *fsm.State) { holders = membersAt(s, c.id, c.ApiAddress) })
+	for _, m := range holders {
+		switch {
+		case adm.Manager.mayShareAddress(c.token.Role, m):
+		case m.Name == c.Name: // the same machine with a new disk: freeName decides, and names the remedy
+		case adm.Manager.Gone(m):
+			if _, err := adm.Commit.ProposeAs(ctx, adm.Self.Name, withoutAddress(m)); err != nil {
+				return err
+			}
+		default:
+			return adm.heldBy(m, fault.New(fault.CodeField, "api_address: %s is node %s's; listen elsewhere with --listen, or remove that node first if it is gone for good", c.ApiAddress, m.Name))
+		}
+	}
+	return nil
+}
+
+// freeSeat makes room in the newcomer's pool and in the cluster, where a limit is reached. The
+// worker that has been gone longest gives way, a pool worker before any other.
+func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
+	var member, poolFull, clusterFull, workersOnly bool
+	adm.Machine.View(func(s *fsm.State) {
+		_, member = s.Member(c.id)
+		poolFull = c.token.Pool != "" && s.PoolSize(c.token.Pool) >= int(c.token.Limit)
+		clusterFull = !s.HasRoom(c.token.Role)
+		workersOnly = s.CommandVersion() >= 4 // a worker's seat is of use only to a worker
+	})
+	if member || !poolFull && !clusterFull {
+		return nil
+	}
+	var gone []*fsm.Member
+	ids := adm.Manager.fleet.Gone()
+	adm.Machine.View(func(s *fsm.State) {
+		for _, id := range ids {
+			if m, ok := s.Member(id); ok && (!poolFull || m.Pool == c.token.Pool) {
+				gone = append(gone, m)
+			}
+		}
+	})
+	switch {
+	case poolFull && len(gone) == 0:
+		return fsm.PoolFull(c.token).After(placePause)
+	case poolFull: // all at once, so that newcomers that arrive together do not compete for one seat
+		ids = ids[:0]
+		for _, m := range gone {
+			ids = append(ids, m.ID)
+		}
+		return adm.Manager.retire(ctx, ids)
+	case len(gone) == 0 || workersOnly && c.token.Role != fsm.RoleWorker:
+		return fault.New(fault.CodeTooBig, "the cluster has reached its limit of members: remove some with 'rpp-node cluster remove'")
+	}
+	first := max(slices.IndexFunc(gone, func(m *fsm.Member) bool { return m.Pool != "" }), 0)
+	return adm.Manager.evict(ctx, gone[first], "the cluster reached its limit of members")
+}

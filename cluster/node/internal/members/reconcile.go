@@ -1,0 +1,113 @@
+package members
+
+import (
+	"context"
+	"time"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// registerOperator makes the first operator a member, as those are who join with a token:
+// only members may renew their certificates.
+func (mgr *Manager) registerOperator(ctx context.Context) {
+	c, err := identity.OpenDir(mgr.Self.Disk, datadir.Dir(datadir.OperatorDir(string(mgr.Self.Dir))).Identity()).Load(mgr.Self.Cluster)
+	if err != nil {
+		mgr.Self.Log.Warn("the first operator is not registered", "error", err)
+		return
+	}
+	id := fsm.NodeID(c.Identity().ID)
+	mgr.Commit.Try(ctx, &fsm.PutMember{
+		NodeID: id, Name: view.UserName(identity.Operator, id), Role: fsm.RoleOperator, PublicKey: fsm.SPKI(certs.PublicKey(c.Key())), Version: mgr.Self.Version,
+	})
+}
+
+// registerSelf makes the founder a member, which has let itself in, and follows changes of its
+// addresses.
+func (mgr *Manager) registerSelf(ctx context.Context) {
+	var m *fsm.Member
+	mgr.Machine.View(func(s *fsm.State) { m, _ = s.Member(mgr.Self.ID) })
+	if m != nil && m.APIAddress == mgr.Self.APIAddress && m.GossipAddress == mgr.Self.GossipAddress && m.Version == mgr.Self.Version {
+		return
+	}
+	if m == nil {
+		if !mgr.Commit.FinaliseFounding(ctx) {
+			return
+		}
+		mgr.registerOperator(ctx)
+	}
+	mgr.reassignAddress(ctx, mgr.Self.ID, fsm.RoleVoter, mgr.Self.APIAddress)
+	mgr.Commit.Try(ctx, &fsm.PutMember{
+		NodeID: mgr.Self.ID, Name: mgr.Self.Name, Role: fsm.RoleVoter, PublicKey: fsm.SPKI(certs.PublicKey(mgr.Self.Key)),
+		APIAddress: mgr.Self.APIAddress, GossipAddress: mgr.Self.GossipAddress, Version: mgr.Self.Version,
+	})
+}
+
+// updateRecords keeps the records of nodes that have moved, or run another release, by their own
+// word.
+func (mgr *Manager) updateRecords(ctx context.Context, now time.Time) {
+	said := mgr.Reports.Fresh(now)
+	var members []*fsm.Member
+	mgr.Machine.View(func(s *fsm.State) { members = s.Members() })
+	for _, m := range members {
+		r, ok := said[m.ID]
+		if !ok || r.APIAddress == "" || !r.Settled || r.APIAddress == m.APIAddress && r.GossipAddress == m.GossipAddress && r.Release == m.Version {
+			continue
+		}
+		if !mgr.reassignAddress(ctx, m.ID, m.Role, r.APIAddress) {
+			continue
+		}
+		mgr.Commit.Try(ctx, updateOf(m, r.APIAddress, r.GossipAddress, r.Release))
+	}
+}
+
+// admitVoters gives the log to voters that have joined and are up. They get a vote when
+// they have caught up, which is the pilot's business.
+func (mgr *Manager) admitVoters(ctx context.Context, now time.Time) {
+	known := map[string]bool{}
+	for _, s := range mgr.Raft.Servers() {
+		known[s.ID] = true
+		// One that is being removed may just have been given the log again.
+		if id, err := identity.ParseNodeID(s.ID); err == nil && mgr.View.Revoked(id) {
+			if err := mgr.Raft.Remove(ctx, s.ID); err != nil {
+				mgr.Self.Log.Warn("a voter that was removed still gets the log", "voter", s.ID, "error", err)
+			}
+		}
+	}
+	up := mgr.Reports.Fresh(now)
+	var members []*fsm.Member
+	mgr.Machine.View(func(s *fsm.State) { members = s.Members() })
+	for _, m := range members {
+		if _, ok := up[m.ID]; !ok || m.Role != fsm.RoleVoter || m.APIAddress == "" || known[m.ID.String()] || mgr.removals.has(m.ID) {
+			continue
+		}
+		if err := mgr.Raft.AddNonvoter(ctx, m.ID.String(), m.APIAddress); err != nil {
+			mgr.Self.Log.Warn("a voter that joined does not get the log yet", "voter", m.Name, "error", err)
+		}
+	}
+}
+
+// announceVersions announces which commands each voter executes.
+func (mgr *Manager) announceVersions(ctx context.Context, now time.Time) {
+	announced := mgr.Reports.Fresh(now)
+	announced[mgr.Self.ID] = reports.Report{LogVersion: fsm.CommandVersion}
+	var members []*fsm.Member
+	mgr.Machine.View(func(s *fsm.State) { members = s.Members() })
+	for _, m := range members {
+		if r, ok := announced[m.ID]; ok && r.LogVersion != 0 && r.LogVersion != m.CommandVersion {
+			mgr.Commit.Try(ctx, &fsm.AnnounceVersion{NodeID: m.ID, CommandVersion: r.LogVersion})
+		}
+	}
+}
+
+// Reconcile brings the replicated state and Raft's configuration up to date with the nodes' reports.
+func (mgr *Manager) Reconcile(ctx context.Context, now time.Time) {
+	mgr.registerSelf(ctx)
+	mgr.updateRecords(ctx, now)
+	mgr.admitVoters(ctx, now)
+	mgr.announceVersions(ctx, now)
+}

@@ -1,0 +1,133 @@
+package peers
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"connectrpc.com/grpchealth"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/transport"
+)
+
+// Pool keeps the API clients of a node. A client from Leader follows the leader. Every other client
+// calls one node only.
+type Pool struct {
+	Self     *self.Self
+	Tasks    *lifecycle.Group
+	Machine  *fsm.Machine // nil on a worker
+	Gossip   *gossip.Gossip
+	Dialer   *transport.Dialer
+	Listener *transport.Listener
+	View     View
+
+	leader *peerClient // set by Open
+
+	mu      sync.Mutex
+	clients map[string]*peerClient // guarded by mu
+}
+
+// greetTimeout is how long a node may take to answer at all: as long as for its welcome. One
+// that is cut off never does, and others may lead.
+const greetTimeout = 3 * time.Second
+
+// Greet gets any answer from a node, so that a stream to it does not open the connection:
+// net/http fixes the length of a stream's frames as it begins, to 16 KiB if the other side
+// has not said yet that it takes more. A session would send its proofs in these for as long
+// as it lasts.
+func Greet(ctx context.Context, c *api.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, greetTimeout)
+	defer cancel()
+	_, err := c.Health.Check(ctx, &grpchealth.CheckRequest{})
+	return err
+}
+
+type peerClient struct {
+	*api.Client
+	http *http.Client
+}
+
+// maxPeers bounds the clients that are kept: beyond it all are dropped and made again.
+const maxPeers = 256
+
+// Open makes the client that follows the leader.
+func (pl *Pool) Open() {
+	h := pl.Dialer.HTTPClient(transport.WantRole(identity.Voter))
+	pl.leader = &peerClient{api.NewClient(api.ClientConfig{HTTP: h, Addresses: pl.View.VoterAddresses(), Rand: pl.Self.NewRand()}), h}
+}
+
+// Close closes the idle connections of all clients.
+func (pl *Pool) Close() error {
+	pl.mu.Lock()
+	defer pl.mu.Unlock()
+	pl.drop()
+	pl.leader.http.CloseIdleConnections()
+	return nil
+}
+
+// Leader returns the client that calls the current leader.
+func (pl *Pool) Leader() *api.Client { return pl.leader.Client }
+
+// At returns a client for one address. want checks the certificate that is shown there, and name
+// tells that check apart from others for the same address.
+func (pl *Pool) At(name, address string, want transport.Want) *api.Client {
+	pl.mu.Lock()
+	defer pl.mu.Unlock()
+	key := name + "@" + address
+	if c := pl.clients[key]; c != nil {
+		return c.Client
+	}
+	if pl.clients == nil || len(pl.clients) >= maxPeers {
+		pl.drop()
+	}
+	h := pl.Dialer.HTTPClient(want)
+	c := &peerClient{api.NewClient(api.ClientConfig{HTTP: h, Addresses: []string{address}, Rand: pl.Self.NewRand(), Once: true}), h}
+	pl.clients[key] = c
+	return c.Client
+}
+
+// VoterAt returns a client for the voter at an address. It refuses a worker's certificate.
+func (pl *Pool) VoterAt(address string) *api.Client {
+	return pl.At("voter", address, transport.WantRole(identity.Voter))
+}
+
+// AnyAt returns a client for any node at an address. Use it only for data that is checked by its digest.
+func (pl *Pool) AnyAt(address string) *api.Client { return pl.At("any", address, nil) }
+
+// Of returns a client for one member, at its address in the replicated state. It returns false if
+// the state has no address for the member.
+func (pl *Pool) Of(id fsm.NodeID) (*api.Client, bool) {
+	address := pl.View.APIAddressOf(id)
+	if address == "" {
+		return nil, false
+	}
+	return pl.At(id.String(), address, transport.WantNode(identity.NodeID(id))), true
+}
+
+// forget drops the clients of one member.
+func (pl *Pool) forget(id fsm.NodeID) {
+	pl.mu.Lock()
+	defer pl.mu.Unlock()
+	for key, c := range pl.clients {
+		if strings.HasPrefix(key, id.String()+"@") {
+			c.http.CloseIdleConnections()
+			delete(pl.clients, key)
+		}
+	}
+}
+
+// drop drops all clients for single nodes. The caller holds mu.
+func (pl *Pool) drop() {
+	for _, c := range pl.clients {
+		c.http.CloseIdleConnections()
+	}
+	pl.clients = map[string]*peerClient{}
+}

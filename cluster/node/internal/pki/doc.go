@@ -1,0 +1,6 @@
+// Package pki keeps the certificates of a node valid, and issues certificates to others.
+//
+// Identity is the node's own certificate and, on a voter, its issuer (an intermediate CA). It opens
+// before the network. Authority renews both with the help of other voters, and answers their
+// requests. docs/identity.md describes the rules.
+package pki

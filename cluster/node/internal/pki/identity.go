@@ -1,0 +1,177 @@
+package pki
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/node/internal/self"
+)
+
+// Identity holds the node's own credentials, and decides which certificates the node accepts.
+type Identity struct {
+	Self  *self.Self
+	Tasks *lifecycle.Group
+	View  View
+
+	// Open sets these fields.
+	Keeper *identity.Keeper
+	Trust  *identity.Verifier
+
+	mu      sync.Mutex // held while the identity directory changes
+	issuer  atomic.Pointer[identity.CA]
+	refresh atomic.Pointer[func(context.Context) bool]
+}
+
+// issuerFromDisk takes up an issuer that somebody has put into the identity directory.
+func (own *Identity) issuerFromDisk() error {
+	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
+	stored, err := dir.LoadIssuer(own.Self.Cluster, own.Self.Now, own.Self.Rand)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if used := own.Issuer(); used != nil && stored.Chain()[0].Equal(used.Chain()[0]) {
+		return nil
+	}
+	roots, err := dir.Roots()
+	if err != nil {
+		return err
+	}
+	return own.useIssuer(stored, roots)
+}
+
+// useIssuer has this voter issue certificates with another issuer, the first its own.
+func (own *Identity) useIssuer(ca *identity.CA, roots []*x509.Certificate) error {
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	old := own.Keeper.Current()
+	csr, err := identity.NewCSR(old.Key())
+	if err != nil {
+		return err
+	}
+	chain, err := ca.Issue(csr, identity.Grant{Role: identity.Voter})
+	if err != nil {
+		return err
+	}
+	c, err := identity.NewCredential(own.Self.Cluster, old.Key(), chain, roots)
+	if err != nil {
+		return err
+	}
+	// The roots come first: without them nobody could read what they have signed.
+	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
+	if err := errors.Join(dir.Save(c), dir.SaveIssuer(ca)); err != nil {
+		return err
+	}
+	own.issuer.Store(ca)
+	own.Trust.SetRoots(roots)
+	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter(), "issuers_above", ca.Depth()-1)
+	return own.Keeper.Replace(c)
+}
+
+// IssuerFindings tell in time of what only the root's holder can renew.
+func (own *Identity) IssuerFindings() (list []health.Finding) {
+	ca := own.Issuer()
+	if ca == nil {
+		return nil
+	}
+	for _, c := range []struct {
+		what, command string
+		end           time.Time
+	}{{"issuer below the root", "sign", ca.Top().NotAfter}, {"root", "replace", ca.Root().NotAfter}} {
+		left := c.end.Sub(own.Self.Now())
+		if left > rootNotice {
+			continue
+		}
+		level := health.Healthy // there is time, and nothing is worse for it
+		switch {
+		case left <= 0:
+			level = health.Unhealthy
+		case left < rootUrgent:
+			level = health.Degraded
+		}
+		list = append(list, health.Finding{Level: level, Cause: health.Certificate, Reason: fmt.Sprintf(
+			"the %s ends on %s, and every certificate with it: run 'rpp-node root %s', with root.sealed", c.what, c.end.Format(time.DateOnly), c.command)})
+	}
+	if ca.Under(own.View.Revoked) {
+		list = append(list, health.Finding{Level: health.Healthy, Cause: health.Certificate, Reason: "a voter that was removed stands above this one's issuer: run 'rpp-node root sign', with root.sealed"})
+	}
+	return list
+}
+
+// SetGauges says when the certificates end that this node depends on.
+func (own *Identity) SetGauges(m *metrics.Metrics) {
+	m.SetCertificateEnd("node", own.Keeper.NotAfter())
+	if ca := own.Issuer(); ca != nil {
+		m.SetCertificateEnd("issuer", ca.Top().NotAfter)
+		m.SetCertificateEnd("root", ca.Root().NotAfter)
+	}
+}
+
+// Open loads the credentials from the identity directory, and sets the ID and the key of Self.
+func (own *Identity) Open() error {
+	s := own.Self
+	dir := identity.OpenDir(s.Disk, s.Dir.Identity())
+	c, err := dir.Load(s.Cluster)
+	if err != nil {
+		return err
+	}
+	s.Key, s.ID = c.Key(), fsm.NodeID(c.Identity().ID)
+	if s.Role == identity.Voter {
+		issuer, err := dir.LoadIssuer(s.Cluster, s.Now, s.Rand)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		own.issuer.Store(issuer)
+	}
+	own.Keeper = identity.NewKeeper(identity.KeeperConfig{Credential: c, Now: s.Now, Rand: s.NewRand(), Log: s.Log, Save: own.save})
+	own.Trust = identity.NewVerifier(identity.Trust{
+		Cluster: s.Cluster, Roots: c.Roots(), Now: s.Now,
+		Revoked: own.View.Revoked, Lost: own.View.LostIssuer, Member: own.isMember, Worker: own.isWorker,
+	})
+	if c.Invalid(s.Now()) {
+		s.Log.Info("the certificate is not valid by this node's clock", "valid_from", c.ValidFrom(), "expires", c.Identity().NotAfter)
+		if own.Issuer() != nil { // Other nodes have to ask a voter, which the keeper does later.
+			if err := own.Keeper.Renew(own.Tasks.Context(), own); err != nil {
+				s.Log.Warn("certificate not renewed", "error", err)
+			}
+		}
+	}
+	return nil
+}
+
+func (own *Identity) save(c *identity.Credential) error {
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	err := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity()).Save(c)
+	if err == nil {
+		own.Trust.SetRoots(c.Roots())
+	}
+	return err
+}
+
+// Issuer returns the intermediate CA of a voter, or nil.
+func (own *Identity) Issuer() *identity.CA { return own.issuer.Load() }
+
+// Renew issues this voter's certificate with its own issuer.
+func (own *Identity) Renew(_ context.Context, csr []byte) (chain, roots []*x509.Certificate, err error) {
+	ca := own.Issuer()
+	if ca == nil || !ca.Valid(own.Self.Now()) {
+		return nil, nil, fault.New(fault.CodeIssuer, "the issuer certificate of this voter has expired, or is not valid yet")
+	}
+	chain, err = ca.Issue(csr, identity.Grant{Role: own.Self.Role})
+	return chain, []*x509.Certificate{ca.Root()}, err
+}

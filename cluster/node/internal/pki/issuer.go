@@ -1,0 +1,174 @@
+package pki
+
+import (
+	"context"
+	"crypto/x509"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// KeepIssuer keeps this voter's issuer from ending. Once a day it asks the other voters to
+// sign its key, and takes the best that they have to offer. What the root's holder has signed
+// lies in the identity directory one day: it is taken up from there within seconds, and
+// spreads from this voter to the others.
+func (auth *Authority) KeepIssuer(ctx context.Context) {
+	var asked time.Time
+	type seen struct {
+		files [32]byte
+		inUse *identity.CA
+	}
+	var settled seen // there is nothing more to do about it
+	for {
+		if now := (seen{identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerStamp(), auth.Identity.Issuer()}); now != settled {
+			if err := auth.Identity.issuerFromDisk(); err != nil {
+				auth.Self.Log.Warn("the issuer in the identity directory is not taken up", "error", err)
+			} else {
+				settled = now
+			}
+		}
+		pause := issuerPause
+		if ca := auth.Identity.Issuer(); ca != nil && ca.Under(auth.View.Revoked) {
+			pause = issuerAgain
+		}
+		if now := auth.Self.Now(); now.Sub(asked) >= pause || now.Before(asked) {
+			asked = now
+			if !auth.askForIssuer(ctx) {
+				asked = now.Add(issuerAgain - issuerPause)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-auth.Tasks.Next(issuerLook):
+		}
+	}
+}
+
+// askForIssuer asks every other voter, and says whether all have answered.
+func (auth *Authority) askForIssuer(ctx context.Context) bool {
+	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
+	if err != nil {
+		auth.Self.Log.Warn("issuer not renewed", "error", err)
+		return true
+	}
+	csr, err := identity.NewCSR(key)
+	if err != nil {
+		return true
+	}
+	var members []*fsm.Member
+	auth.Machine.View(func(s *fsm.State) { members = s.Members() })
+	best, roots, answers, others := auth.Identity.Issuer(), []*x509.Certificate(nil), 0, 0
+	for _, m := range members {
+		if m.Role != fsm.RoleVoter || m.ID == auth.Self.ID {
+			continue
+		}
+		others++
+		ca, offered, err := auth.offeredIssuer(ctx, m.ID, csr)
+		if err != nil {
+			auth.Self.Log.Debug("issuer", "voter", m.Name, "error", err)
+			continue
+		}
+		answers++
+		if ca.Better(best, auth.View.Revoked) {
+			best, roots = ca, offered
+		}
+	}
+	if roots != nil {
+		if err := auth.Identity.useIssuer(best, roots); err != nil {
+			auth.Self.Log.Warn("issuer not renewed", "error", err)
+		}
+	}
+	return answers == others && len(members) > 0
+}
+
+// offeredIssuer is what a voter makes of this one's issuer, and the roots to pin with it.
+func (auth *Authority) offeredIssuer(ctx context.Context, voter fsm.NodeID, csr []byte) (*identity.CA, []*x509.Certificate, error) {
+	c, ok := auth.Peers.Of(voter)
+	if !ok {
+		return nil, nil, view.ErrNoAddress
+	}
+	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	defer cancel()
+	resp, err := c.Peer.RenewIssuer(ctx, connect.NewRequest(&internalv1.RenewIssuerRequest{Csr: csr}))
+	if err != nil {
+		return nil, nil, api.FromError(err)
+	}
+	chain, roots, err := certs.ParseAnswer(resp.Msg.Chain, resp.Msg.Roots)
+	if err != nil {
+		return nil, nil, err
+	}
+	roots = identity.FollowRoots(auth.Keeper.Current().Roots(), roots, chain, auth.Self.Now())
+	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
+	if err != nil {
+		return nil, nil, err
+	}
+	ca, err := identity.NewIssuer(auth.Self.Cluster, key, chain, roots, auth.Self.Now, auth.Self.Rand)
+	return ca, roots, err
+}
+
+// RenewIssuer signs the issuer of another voter with this one's.
+func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
+	ca := auth.Identity.Issuer()
+	if ca == nil {
+		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", auth.Self.Name)
+	}
+	owner := caller.ID
+	if len(req.Owner) > 0 {
+		owner = identity.NodeID(req.Owner)
+		// The caller knows since when the owner is a member.
+		if err := auth.Commit.CatchUp(ctx); err != nil {
+			return nil, err
+		}
+	}
+	for _, id := range []identity.NodeID{caller.ID, owner} {
+		var voter bool
+		auth.Machine.View(func(s *fsm.State) {
+			m, ok := s.Member(fsm.NodeID(id))
+			voter = ok && m.Role == fsm.RoleVoter
+		})
+		if !voter {
+			return nil, fault.New(fault.CodeDenied, "node %s is no voter", id.Short())
+		}
+	}
+	chain, err := ca.IssueIssuer(req.Csr, owner)
+	if err != nil {
+		return nil, err
+	}
+	return &internalv1.RenewIssuerResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
+}
+
+// IssuerFor signs the issuer of a voter that this node lets in. If this one is too far below
+// the root for that, another voter does it.
+func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte) ([][]byte, error) {
+	chain, err := auth.Identity.Issuer().IssueIssuer(csr, identity.NodeID(id))
+	if err == nil {
+		return identity.EncodeChain(chain), nil
+	}
+	if !fault.Is(err, fault.CodeIssuer) {
+		return nil, err
+	}
+	var members []*fsm.Member
+	auth.Machine.View(func(s *fsm.State) { members = s.Members() })
+	for _, m := range members {
+		c, ok := auth.Peers.Of(m.ID)
+		if m.Role != fsm.RoleVoter || m.ID == auth.Self.ID || m.ID == id || !ok {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, issuerPatience)
+		resp, failed := c.Peer.RenewIssuer(ctx, connect.NewRequest(&internalv1.RenewIssuerRequest{Csr: csr, Owner: id[:]}))
+		cancel()
+		if failed == nil {
+			return resp.Msg.Chain, nil
+		}
+	}
+	return nil, err
+}

@@ -1,0 +1,30 @@
+package pki
+
+import "time"
+
+const (
+	// applyTimeout limits one call to another node.
+	applyTimeout = 10 * time.Second
+	// issuerPause is the time between two requests to the other voters for a better issuer
+	// certificate.
+	issuerPause = 24 * time.Hour
+	// issuerAgain is the pause before that request is retried if a voter has not answered.
+	issuerAgain = 10 * time.Second
+	// issuerLook is the time between two checks for a new issuer certificate in the identity
+	// directory.
+	issuerLook = 2 * time.Second
+	// issuerPatience is how long another voter may take to sign the issuer certificate of a joining
+	// voter.
+	issuerPatience = 2 * time.Second
+	// rootNotice is how long before its expiry health reports a certificate that only the root key can
+	// renew.
+	rootNotice = 365 * 24 * time.Hour
+	// rootUrgent is how long before that expiry the node becomes degraded.
+	rootUrgent = 60 * 24 * time.Hour
+	// renewHeadStart is how long a voter may take to renew a certificate before another voter is asked
+	// too.
+	renewHeadStart = time.Second
+	// newsPatience is how long an unknown caller waits while this node catches up with the list of
+	// members.
+	newsPatience = 2 * time.Second
+)

@@ -1,0 +1,56 @@
+package pki
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// AdmitOperator issues an operator's certificate on a voter's word. A voter's key could sign
+// one by itself; this way the cluster has agreed to it, and the audit log has it.
+func (auth *Authority) AdmitOperator(ctx context.Context, caller api.Caller, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
+	if auth.Identity.Issuer() == nil {
+		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", auth.Self.Name)
+	}
+	if err := auth.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	key, spki, err := certs.KeyOfRequest(req.Csr)
+	if err != nil {
+		return nil, err
+	}
+	id := fsm.NodeID(identity.NodeIDOf(key))
+	put := &fsm.PutMember{NodeID: id, Name: view.UserName(identity.Operator, id), Role: fsm.RoleOperator, PublicKey: spki, Version: auth.Self.Version}
+	var votes bool
+	var known *fsm.Member
+	auth.Machine.View(func(s *fsm.State) {
+		votes = slices.Contains(s.Voters(), fsm.NodeID(caller.ID))
+		known, _ = s.Member(id)
+	})
+	switch {
+	case !votes:
+		return nil, fault.New(fault.CodeDenied, "node %s does not vote: only a voter's word lets an operator in", caller.ID.Short())
+	case known != nil && known.Role != fsm.RoleOperator:
+		return nil, fault.New(fault.CodeDenied, "csr: %s has the key, who is a %s", known.Name, known.Role)
+	}
+	if err := auth.Commit.Founded(ctx); err != nil {
+		return nil, err
+	}
+	if _, err := auth.Commit.Propose(ctx, caller, put); err != nil {
+		return nil, err
+	}
+	chain, err := auth.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: identity.Operator})
+	if err != nil {
+		return nil, err
+	}
+	auth.Recorder.Record(caller, "operator.admit", put.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	return &internalv1.AdmitOperatorResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
+}

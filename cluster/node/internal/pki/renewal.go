@@ -1,0 +1,164 @@
+package pki
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"slices"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/raft"
+)
+
+// Authority renews the node's certificates, and issues certificates to other nodes and to users.
+type Authority struct {
+	Self     *self.Self
+	Tasks    *lifecycle.Group
+	Machine  *fsm.Machine // nil on a worker
+	Raft     *raft.Node   // nil on a worker
+	Keeper   *identity.Keeper
+	Commit   Committer
+	Identity *Identity
+	Peers    Peers
+	Recorder Recorder
+	View     View
+}
+
+// Renewer returns the source of this node's certificates.
+func (auth *Authority) Renewer() identity.Renewer { return renewer{auth} }
+
+// renewer gets certificates. A voter issues its own. A worker, and a voter whose issuer is not
+// valid, ask the voters.
+type renewer struct{ auth *Authority }
+
+func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Certificate, err error) {
+	auth := r.auth
+	if ca := auth.Identity.Issuer(); ca != nil && ca.Valid(auth.Self.Now()) {
+		return auth.Identity.Renew(ctx, csr)
+	}
+	var voters hosts.List
+	for _, a := range append([]string{auth.Peers.Leader().Address()}, auth.Peers.VoterHints()...) {
+		if a != auth.Self.APIAddress {
+			voters.Add(a)
+		}
+	}
+	return firstCertificate(ctx, voters, func(ctx context.Context, address string) (chain, roots []*x509.Certificate, err error) {
+		resp, err := auth.Peers.VoterAt(address).Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+		if err != nil {
+			return nil, nil, api.FromError(err)
+		}
+		if chain, roots, err = certs.ParseAnswer(resp.Msg.Chain, resp.Msg.Roots); err == nil {
+			_, err = auth.Keeper.Answered(chain, roots)
+		}
+		return chain, roots, err
+	})
+}
+
+// firstCertificate asks voters until one has given a certificate that is of use: each soon after
+// the one before, or at once when that has failed. After a long time without power there may be
+// a single voter whose issuer still counts.
+func firstCertificate(ctx context.Context, voters []string,
+	ask func(ctx context.Context, address string) (chain, roots []*x509.Certificate, err error),
+) (chain, roots []*x509.Certificate, err error) {
+	if len(voters) == 0 {
+		return nil, nil, fault.New(fault.CodeUnreachable, "no address of a voter is known")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type answer struct {
+		chain, roots []*x509.Certificate
+		err          error
+	}
+	answers := make(chan answer, len(voters))
+	var failures []error
+	next := time.NewTimer(0)
+	defer next.Stop()
+	for asked, failed := 0, 0; failed < len(voters); {
+		select {
+		case <-next.C:
+			if asked < len(voters) {
+				address := voters[asked]
+				asked++
+				go func() {
+					chain, roots, err := ask(ctx, address)
+					answers <- answer{chain, roots, err}
+				}()
+				next.Reset(renewHeadStart)
+			}
+		case a := <-answers:
+			if a.err == nil {
+				return a.chain, a.roots, nil
+			}
+			failed++
+			if !slices.ContainsFunc(failures, func(err error) bool { return err.Error() == a.err.Error() }) {
+				failures = append(failures, a.err)
+			}
+			next.Reset(0)
+		case <-ctx.Done():
+			return nil, nil, errors.Join(append(failures, ctx.Err())...)
+		}
+	}
+	return nil, nil, errors.Join(failures...)
+}
+
+// Renew issues the caller another certificate for the same key.
+func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
+	if auth.Identity.Issuer() == nil {
+		return nil, fault.New(fault.CodeNoLeader, "this node issues no certificates")
+	}
+	if err := auth.mayRenew(ctx, caller.Identity); err != nil {
+		return nil, err
+	}
+	chain, err := auth.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: caller.Role, Tenant: caller.Tenant})
+	if err != nil {
+		return nil, err
+	}
+	if id, err := identity.FromCertificate(chain[0], auth.Self.Cluster); err != nil || id.ID != caller.ID {
+		return nil, fault.New(fault.CodeDenied, "csr: it is for another key than the certificate")
+	}
+	auth.Recorder.Record(caller, "certificate.renew", caller.ID.String(), "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	return &internalv1.RenewResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
+}
+
+// mayRenew says why somebody gets no other certificate: only members do. A voter that has just
+// started knows of none until somebody leads, and nobody can as long as the others have no
+// certificates. So it takes the word of its log's latest configuration for who is a voter.
+func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error {
+	member := func() (known bool) {
+		auth.Machine.View(func(s *fsm.State) {
+			m, ok := s.Member(fsm.NodeID(id.ID))
+			known = ok && m.Role == fsm.Role(id.Role)
+		})
+		return known
+	}
+	if member() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, newsPatience)
+	defer cancel()
+	upToDate := auth.Commit.CatchUp(ctx) == nil
+	switch {
+	case member():
+		return nil
+	case upToDate:
+		return fault.New(fault.CodeRevoked, "no member has this certificate's key")
+	case id.Role == identity.Voter:
+		for _, s := range auth.Raft.Servers() {
+			if s.ID == id.ID.String() {
+				return nil
+			}
+		}
+	}
+	return fault.New(fault.CodeNoLeader, "this voter does not know yet who is a member")
+}

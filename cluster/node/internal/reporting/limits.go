@@ -1,0 +1,14 @@
+package reporting
+
+import "time"
+
+const (
+	// reportAgain is the pause before a failed report is retried.
+	reportAgain = 300 * time.Millisecond
+	// standingAfter is how many reports must fail before the node asks whether it was removed.
+	standingAfter = 5
+	// farewellTimeout limits the last report of a worker that shuts down.
+	farewellTimeout = time.Second
+	// reportedKeys limits the keys that a node may list in a report.
+	reportedKeys = 4096
+)

@@ -1,0 +1,213 @@
+package reporting
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/transport"
+	"rpp-node/store/audit"
+)
+
+// Reporter sends this node's reports and applies the answers.
+type Reporter struct {
+	Self      *self.Self
+	Tasks     *lifecycle.Group
+	Gossip    *gossip.Gossip
+	Keys      *keys.Cache
+	Keeper    *identity.Keeper
+	Trust     *identity.Verifier
+	Instance  reports.Instance
+	Stores    *storage.Stores
+	Telemetry *telemetry.Telemetry
+	Keyring   Keyring
+	Local     Health
+	Manager   Members
+	Peers     Peers
+	Recorder  Recorder
+	View      View
+
+	mu    sync.Mutex // held during ReportNow, so that its answers are applied in order
+	began time.Time  // the start of the latest report; guarded by mu
+	ok    bool       // whether the leader answered that report; guarded by mu
+
+	leaving atomic.Bool // the node is shutting down
+}
+
+// checkRemoved asks whether this node was removed, when no voter takes its reports. Nobody who was
+// removed gets through a handshake to be told: so it asks as a stranger who wants to join, with
+// a token that the cluster does not know. Of all answers one is of interest.
+func (rp *Reporter) checkRemoved(ctx context.Context) error {
+	root := rp.Keeper.Current().Roots()[0]
+	t, err := identity.NewToken(rp.Self.Cluster, rp.Self.Role, identity.RootDigest(root), rp.Self.Now().Add(time.Minute), view.Seeds(hosts.Union(rp.Self.Peers, rp.View.VoterAddresses())), rp.Self.Rand)
+	if err != nil {
+		return nil
+	}
+	csr, err := identity.NewCSR(rp.Self.Key)
+	if err != nil {
+		return nil
+	}
+	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: rp.Trust}).HTTPClient(transport.WantRole(identity.Voter))
+	defer http.CloseIdleConnections()
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
+	ctx, cancel := context.WithTimeout(ctx, reports.Interval)
+	defer cancel()
+	_, err = client.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{
+		Token: t.Text(), Csr: csr, IssuerCsr: csr, Name: rp.Self.Name, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress, Version: rp.Self.Version,
+		Standing: true,
+	}))
+	if fault.Is(api.FromError(err), fault.CodeRetired) {
+		return fault.New(fault.CodeRetired, "%s is no longer a member of cluster %s: the leader removes pool workers that have shut down or are unreachable", rp.Self.Name, rp.Self.Cluster)
+	}
+	if !fault.Is(api.FromError(err), fault.CodeRevoked) {
+		return nil
+	}
+	return fault.New(fault.CodeRevoked, "%s was removed from cluster %s; neither a start nor --join brings this data directory back", rp.Self.Name, rp.Self.Cluster)
+}
+
+// Run tells the leader what this node holds, and learns what it should hold.
+func (rp *Reporter) Run(ctx context.Context) {
+	for failures := 1; ; failures++ {
+		pause := reports.Interval
+		if rp.ReportNow(ctx) {
+			failures = 0
+		} else {
+			pause = reportAgain
+		}
+		if failures%standingAfter == standingAfter-1 {
+			if err := rp.checkRemoved(ctx); err != nil {
+				rp.Tasks.Fail(err)
+				return
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}
+
+func (rp *Reporter) Send(ctx context.Context) bool {
+	if rp.View.Leading() {
+		return true
+	}
+	req := &internalv1.ReportRequest{
+		Version: rp.Self.Version, CommandVersion: fsm.CommandVersion, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress,
+		Instance: rp.Instance[:],
+	}
+	for _, k := range rp.Keys.Held() {
+		req.Keys = append(req.Keys, k[:])
+	}
+	own := rp.Local.Health()
+	req.Health, req.Findings, req.Status = own.Level.String(), own.Report(), rp.Local.Describe(own)
+	req.Leaving, req.WorkersDigest = rp.leaving.Load(), rp.View.RosterDigest()
+	head := rp.Recorder.VerifiedHead()
+	for _, d := range rp.Gossip.Keyring().Digests() {
+		req.GossipKeys = append(req.GossipKeys, d[:])
+	}
+	req.AuditSequence, req.AuditHead = head.Sequence, head.Digest[:]
+	if s, err := rp.Stores.Data.Space(); err == nil {
+		req.DiskFreeBytes = s.FreeBytes
+	}
+	ctx, cancel := context.WithTimeout(ctx, reports.Interval)
+	defer cancel()
+	resp, err := rp.Peers.Leader().Peer.Report(ctx, connect.NewRequest(req))
+	if err != nil {
+		rp.Self.Log.Debug("report", "error", err)
+		if e := api.FromError(err); fault.Is(e, fault.CodeTwin) {
+			rp.Tasks.Fail(e)
+		}
+		rp.Peers.Leader().SetAddresses(rp.Peers.VoterHints())
+		return false
+	}
+	if rp.Self.Role == identity.Worker {
+		rp.View.LearnRoster(resp.Msg)
+		rp.learn(resp.Msg)
+	}
+	if len(resp.Msg.AuditHead) == 32 {
+		rp.Recorder.SetAnchor(&audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)})
+	}
+	if a := resp.Msg.Assessment; a != nil {
+		rp.Telemetry.Monitor.Adopt(a.Findings, rp.Self.Now())
+	}
+	rp.View.RequestPreload(resp.Msg.PreloadedMs)
+	rp.Keyring.LearnKey(resp.Msg)
+	rp.Manager.LearnSessions(resp.Msg)
+	return true
+}
+
+// learn takes in what a leader has told.
+func (rp *Reporter) learn(m *internalv1.ReportResponse) {
+	t := &view.Told{Voters: m.Voters, RotatedMS: m.LastKeyRotationMs, RecoveredMS: m.RecoveredMs, Revoked: map[fsm.NodeID]struct{}{}}
+	for _, r := range m.Revoked {
+		if len(r.Id) == 32 {
+			t.Revoked[fsm.NodeID(r.Id)] = struct{}{}
+		}
+	}
+	for _, k := range m.Keys {
+		if len(k.Fingerprint) != 32 || len(k.VerifyingBlob) != 32 || len(k.ProvingBlob) != 32 {
+			rp.Self.Log.Warn("the leader names a key whose digests are not 32 bytes", "family", k.Family)
+			continue
+		}
+		t.Keys = append(t.Keys, fsm.Key{
+			VariantID: fsm.VariantID{Family: k.Family, Variant: k.Variant, Profile: k.Profile, Hash: k.Hash}, Epoch: k.Epoch,
+			Fingerprint:   fsm.Digest(k.Fingerprint),
+			VerifyingBlob: fsm.Digest(k.VerifyingBlob), VerifyingBytes: k.VerifyingBytes,
+			ProvingBlob: fsm.Digest(k.ProvingBlob), ProvingBytes: k.ProvingBytes,
+		})
+	}
+	before := rp.View.Learn(t)
+	rp.Peers.CloseRevoked()
+	if before == nil || len(before.Keys) != len(t.Keys) {
+		rp.Keys.Kick()
+	}
+	for _, k := range t.Keys {
+		if !rp.Keys.Holds(k) {
+			rp.Keys.Kick()
+			break
+		}
+	}
+	if before == nil || len(before.Voters) != len(t.Voters) {
+		rp.Peers.Leader().SetAddresses(rp.Peers.VoterHints())
+	}
+}
+
+// ReportNow reports to the leader. Callers that wait for the same report share it.
+func (rp *Reporter) ReportNow(ctx context.Context) bool {
+	asked := time.Now()
+	rp.mu.Lock()
+	defer rp.mu.Unlock()
+	if !rp.began.After(asked) {
+		rp.began = time.Now()
+		rp.ok = rp.Send(ctx)
+	}
+	return rp.ok
+}
+
+// ReportShutdown tells the leader that this worker shuts down, so that nothing waits for it.
+func (rp *Reporter) ReportShutdown() {
+	if rp.Self.Role != identity.Worker || rp.View.Told() == nil || rp.Tasks.Err() != nil || rp.leaving.Swap(true) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(rp.Tasks.Context(), farewellTimeout)
+	defer cancel()
+	rp.Send(ctx)
+}

@@ -1,0 +1,128 @@
+package reporting
+
+import (
+	"bytes"
+	"context"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/auditlog"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// Responder is the leader's side: it implements PeerService.Report.
+type Responder struct {
+	Self      *self.Self
+	Machine   *fsm.Machine
+	Reports   *reports.Table
+	Clones    *reports.Clones
+	Instance  reports.Instance
+	Telemetry *telemetry.Telemetry
+	Keyring   Keyring
+	Manager   Members
+	View      View
+}
+
+// assessmentFor returns the latest assessment for the answer to a report. Only voters get it.
+func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
+	h, ok := rs.Telemetry.Monitor.Cluster()
+	if !ok || m.Role != fsm.RoleVoter {
+		return nil
+	}
+	return &internalv1.Assessment{Findings: health.Messages(h.Findings)}
+}
+
+// Report takes a node's word and answers with what it should know.
+func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
+	if len(req.Keys) > reportedKeys {
+		return nil, fault.New(fault.CodeTooBig, "keys: %d, at most %d", len(req.Keys), reportedKeys)
+	}
+	rep := reports.Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
+		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status}
+	for _, k := range req.Keys {
+		if len(k) != 32 {
+			return nil, fault.New(fault.CodeField, "keys: a fingerprint of %d bytes", len(k))
+		}
+		rep.Held[fsm.Digest(k)] = true
+	}
+	if len(req.AuditHead) == 32 {
+		rep.AuditHead = fsm.Digest(req.AuditHead)
+	}
+	if rep.Settled = len(req.Instance) != len(reports.Instance{}); !rep.Settled { // an older release does not say
+		if fsm.NodeID(caller.ID) == rs.Self.ID {
+			rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
+		}
+		var err error
+		if rep.Settled, err = rs.Clones.Observe(fsm.NodeID(caller.ID), reports.Instance(req.Instance), rep.At); err != nil {
+			return nil, err
+		}
+	}
+	rs.Reports.Put(fsm.NodeID(caller.ID), rep)
+	resp := rs.clusterFacts()
+	if caller.Role == identity.Worker {
+		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
+		rs.addRoster(req.WorkersDigest, resp)
+	}
+	rs.Machine.View(func(s *fsm.State) {
+		resp.RecoveredMs = s.RecoveredMS()
+		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
+			resp.AuditSequence, resp.AuditHead = m.AuditSequence, auditlog.AnchorBytes(m)
+			resp.Assessment = rs.assessmentFor(m)
+		}
+	})
+	rs.Keyring.AddKey(req.GossipKeys, resp)
+	if !req.Leaving {
+		rs.Manager.AddSessions(caller.Identity, resp)
+	}
+	return resp, nil
+}
+
+// clusterFacts is what a node without a state machine needs to know of it.
+func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
+	resp := &internalv1.ReportResponse{PreloadedMs: rs.View.PreloadedMS()}
+	var members []*fsm.Member
+	rs.Machine.View(func(s *fsm.State) {
+		members = s.Members()
+		resp.LastKeyRotationMs = s.RotatedMS()
+		for _, r := range s.Revocations() {
+			resp.Revoked = append(resp.Revoked, &internalv1.Revoked{Id: r.ID[:], AtMs: r.AtMS})
+		}
+		for _, k := range view.WantedKeys(s) {
+			resp.Keys = append(resp.Keys, &internalv1.WantedKey{
+				Family: k.Family, Variant: k.Variant, Profile: k.Profile, Hash: k.Hash, Fingerprint: k.Fingerprint[:],
+				VerifyingBlob: k.VerifyingBlob[:], VerifyingBytes: k.VerifyingBytes,
+				ProvingBlob: k.ProvingBlob[:], ProvingBytes: k.ProvingBytes, Epoch: k.Epoch,
+			})
+		}
+	})
+	for _, m := range members {
+		peer := &internalv1.Peer{Id: m.ID[:], Name: m.Name, ApiAddress: m.APIAddress, GossipAddress: m.GossipAddress}
+		switch {
+		case m.Role != fsm.RoleVoter:
+		case m.ID == rs.Self.ID: // the leader comes first
+			resp.Voters = append([]*internalv1.Peer{peer}, resp.Voters...)
+		default:
+			resp.Voters = append(resp.Voters, peer)
+		}
+	}
+	return resp
+}
+
+// addRoster adds the roster to the answer for a worker that lacks the present one.
+func (rs *Responder) addRoster(has []byte, resp *internalv1.ReportResponse) {
+	var ids [][]byte
+	for _, m := range rs.View.Workers() {
+		ids = append(ids, m.ID[:])
+	}
+	digest := fsm.DigestOf(bytes.Join(ids, nil))
+	if resp.WorkersDigest = digest[:]; !bytes.Equal(has, digest[:]) {
+		resp.Workers = ids
+	}
+}

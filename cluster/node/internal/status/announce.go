@@ -1,0 +1,101 @@
+package status
+
+import (
+	"context"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/node/internal/self"
+)
+
+// Describe is what a worker's report says in place of gossip.
+func (loc *Local) Describe(h health.Health) []byte {
+	if loc.Self.Role != identity.Worker {
+		return nil
+	}
+	m, meta := loc.description(h), loc.Meta(h.Level)
+	m.KeysReady, m.KeysWanted, m.Weight = uint32(meta.KeysReady), uint32(meta.KeysWanted), float64(meta.Weight)
+	m.Reasons, m.Findings = nil, nil // the report has them
+	b, _ := proto.Marshal(m)         // without it the leader shows less of this worker
+	return b
+}
+
+// description is what this node says of itself.
+func (loc *Local) description(h health.Health) *rppv1.Member {
+	m := &rppv1.Member{Version: loc.Self.Version, CertificateEndMs: loc.Keeper.NotAfter().UnixMilli(), Machine: loc.Devices.Machine()}
+	health.SetMember(m, h.Report())
+	if s, err := loc.Stores.Data.Space(); err == nil {
+		m.DiskFreeBytes = s.FreeBytes
+	}
+	for _, i := range loc.Devices.Infos() {
+		m.Devices = append(m.Devices, &rppv1.Device{Name: i.Name, Kind: i.Kind, Threads: uint32(i.Threads), MemoryBytes: uint64(i.MemoryBytes)})
+	}
+	return m
+}
+
+// Announce keeps gossip told.
+func (loc *Local) Announce(ctx context.Context) {
+	for {
+		h := loc.Health()
+		if err := loc.Gossip.SetMeta(loc.Meta(h.Level)); err != nil {
+			loc.Self.Log.Warn("gossip meta", "error", err)
+		}
+		if b, err := proto.Marshal(loc.description(h)); err == nil {
+			if err := loc.Gossip.SetStatus(b); err != nil {
+				loc.Self.Log.Warn("gossip status", "error", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-loc.Tasks.Next(statusPause):
+		}
+	}
+}
+
+// BaseMeta returns the gossip metadata of a node before its devices and keys are known.
+func BaseMeta(s *self.Self, level health.Level) gossip.Meta {
+	m := gossip.Meta{ID: gossip.ID(s.ID), Role: gossip.Worker, Health: gossip.Health(level), Command: fsm.CommandVersion, APIAddress: s.APIAddress, Build: s.Version}
+	if s.Role == identity.Voter {
+		m.Role = gossip.Voter
+	}
+	return m
+}
+
+// Meta is what every node knows of this one within seconds.
+func (loc *Local) Meta(level health.Level) gossip.Meta {
+	m := BaseMeta(loc.Self, level)
+	for _, i := range loc.Devices.Infos() {
+		m.Devices++
+		m.Threads += uint16(i.Threads)
+		m.BestDevice = max(m.BestDevice, deviceKind(i.Kind))
+	}
+	m.Weight = uint32(m.Threads) * 100
+	for _, k := range loc.View.Keys() {
+		m.KeysWanted++
+		if loc.Keys.Holds(k) {
+			m.KeysReady++
+		}
+	}
+	return m
+}
+
+func deviceKind(kind string) gossip.DeviceKind {
+	switch kind, _, _ = strings.Cut(kind, ":"); kind {
+	case "cuda":
+		return gossip.CUDA
+	case "opencl":
+		return gossip.OpenCL
+	case "cpu-avx512":
+		return gossip.AVX512
+	case "cpu-avx2":
+		return gossip.AVX2
+	}
+	return gossip.Portable
+}

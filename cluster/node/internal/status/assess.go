@@ -1,0 +1,124 @@
+package status
+
+import (
+	"context"
+	"slices"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/reports"
+)
+
+// AssessLoop keeps a voter's assessment of the cluster current, so that problems get their times
+// even while nobody asks. A follower assesses only while it gets no assessment from a leader.
+func (cl *Cluster) AssessLoop(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-cl.Tasks.Next(statusPause):
+		}
+		cl.reassess(ctx)
+	}
+}
+
+func (cl *Cluster) reassess(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	if cl.View.Leading() {
+		if v, err := cl.Leader.View(ctx); err == nil {
+			cl.assessed(&v)
+		}
+	} else if !cl.followsAssessment() {
+		cl.assessed(nil)
+	}
+}
+
+// followsAssessment reports whether this voter has a recent assessment from a leader that still leads.
+func (cl *Cluster) followsAssessment() bool {
+	leader, _ := cl.Raft.Leader()
+	return leader != "" && cl.Telemetry.Monitor.AdoptedWithin(reports.MaxAge, cl.Self.Now())
+}
+
+// assessed gathers the facts that health depends on, and judges them. v is the leader's view, if
+// this node leads.
+func (cl *Cluster) assessed(v *leaderstate.View) *rppv1.StatusResponse {
+	resp := &rppv1.StatusResponse{Cluster: cl.Self.Cluster, ChainId: cl.Self.ChainID, Node: cl.Self.Name, NowMs: cl.Self.Now().UnixMilli()}
+	if cl.Machine != nil {
+		cl.replicated(resp)
+	}
+	cl.overlay(resp)
+	cl.Manager.OverlaySessions(resp, v)
+	if v != nil {
+		resp.Leader = cl.Self.Name
+		queue(resp, v)
+		cl.deviceStates(resp, v)
+		cl.reportedHealth(resp)
+		resp.Admission = cl.admission(v)
+	}
+	cl.assess(resp)
+	return resp
+}
+
+// assess judges a status. A worker does not follow the cluster's health, so it remembers nothing.
+func (cl *Cluster) assess(s *rppv1.StatusResponse) {
+	if cl.Raft == nil {
+		health.Assess(s, cl.Self.Now())
+	} else {
+		cl.Telemetry.Monitor.Assess(s, cl.Self.Now())
+	}
+}
+
+// reportedHealth replaces what gossip says about the health of the nodes by their reports to this
+// leader, which are more recent.
+func (cl *Cluster) reportedHealth(resp *rppv1.StatusResponse) {
+	said := map[string][]*rppv1.HealthFinding{cl.Self.ID.String(): cl.Local.Health().Report()}
+	for id, r := range cl.Reports.Fresh(cl.Self.Now()) {
+		if r.HasHealth && id != cl.Self.ID {
+			said[id.String()] = r.Findings
+		}
+	}
+	for _, m := range resp.Members {
+		if findings, ok := said[m.Id]; ok {
+			health.SetMember(m, findings)
+		}
+	}
+}
+
+// admission lists the conditions under which this leader would refuse a valid job now.
+func (cl *Cluster) admission(v *leaderstate.View) *rppv1.Admission {
+	a := &rppv1.Admission{Families: Families()}
+	closed := func(err error, family string) {
+		e := fault.Of(err)
+		i := slices.IndexFunc(a.Closed, func(r *rppv1.Refusal) bool { return r.Code == string(e.Code) })
+		if i < 0 {
+			i, a.Closed = len(a.Closed), append(a.Closed, &rppv1.Refusal{Code: string(e.Code), Reason: e.Message})
+		}
+		a.Closed[i].Families = append(a.Closed[i].Families, family)
+	}
+	disk := cl.Replica.DiskError(cl.Replica.Admit(0))
+	for _, family := range a.Families {
+		if err := v.Refusal(keys.ClassOf(family)); err != nil {
+			closed(err, family)
+		}
+		if fault.Is(disk, fault.CodeDiskFull) {
+			closed(disk, family)
+		}
+	}
+	return a
+}
+
+// frozenFamilies adds the frozen families to a status. A family that was frozen before the log
+// had incidents has no incident, so the families are read.
+func frozenFamilies(resp *rppv1.StatusResponse, s *fsm.State) {
+	resp.FrozenSinceMs = map[string]int64{}
+	for _, f := range s.Families() {
+		if f.Frozen {
+			resp.Frozen, resp.FrozenSinceMs[f.Name] = append(resp.Frozen, f.Name), f.FrozenMS
+		}
+	}
+}

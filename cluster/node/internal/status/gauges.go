@@ -1,0 +1,132 @@
+package status
+
+import (
+	"strconv"
+	"syscall"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/node/internal/reports"
+)
+
+// refreshHealth sets the gauges of health.
+func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
+	m.SetNodeHealth(int(cl.Local.Health().Level))
+	if cl.Raft == nil {
+		return
+	}
+	cl.reassess(cl.Tasks.Context())
+	h, ok := cl.Telemetry.Monitor.Cluster()
+	if !ok {
+		return
+	}
+	byCause, frozen := map[string]int{}, map[string]bool{}
+	for _, f := range h.Findings {
+		byCause[string(f.Cause)] = max(byCause[string(f.Cause)], int(f.Level))
+		if f.Cause == health.FamilyFrozen {
+			frozen[f.Subject] = true
+		}
+	}
+	m.SetClusterHealth(int(h.Level), byCause)
+	for _, family := range Families() {
+		m.SetFrozen(family, frozen[family])
+	}
+}
+
+// processCPU is the CPU time that this process has taken.
+func processCPU() time.Duration {
+	var u syscall.Rusage
+	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
+		return 0
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// SetGauges sets the gauges that are read, not counted.
+func (cl *Cluster) SetGauges(m *metrics.Metrics) {
+	if cl.Tasks.Context().Err() != nil {
+		return
+	}
+	m.CPUTime("device", cl.Devices.CPUTime())
+	m.CPUTime(cl.Self.Role.String(), processCPU())
+	if s, err := cl.Stores.Data.Space(); err == nil {
+		m.SetDisk(s.FreeBytes, uint64(cl.Stores.Artifacts.Usage().HeldBytes))
+		m.SetReserve(s.TotalBytes, s.KeptBytes)
+	}
+	for i, d := range cl.Devices.GPUHealth().Devices {
+		m.SetGPU(strconv.Itoa(i), d.Utilisation)
+		m.GPUWork(strconv.Itoa(i), d.Tasks, d.Fallbacks)
+	}
+	cl.Identity.SetGauges(m)
+	cl.Stores.SetGauges(m)
+	if cl.Raft != nil {
+		m.SetRaft(cl.Raft.Term(), cl.Raft.CommitIndex(), cl.Raft.AppliedIndex(), cl.View.Leading())
+		m.SetVoters(cl.votersAlive())
+	}
+	for state, c := range cl.Manager.LivenessCounts() {
+		m.SetMembers(state, c)
+	}
+	cl.refreshHealth(m)
+	m.SetBodies(cl.BodyBytes())
+	if cl.Leader == nil {
+		return
+	}
+	var jobs fsm.Totals
+	cl.Machine.View(func(s *fsm.State) { jobs = s.Counters().Totals })
+	for state, total := range map[string]uint64{
+		"accepted": jobs.Accepted, "revived": jobs.Revived, "released": jobs.Released, "failed": jobs.Failed,
+		"cancelled": jobs.Cancelled, "quarantined": jobs.Quarantined,
+	} {
+		m.Jobs(state, total)
+	}
+	v, err := cl.Leader.View(cl.Tasks.Context())
+	if err != nil {
+		m.LeadsNot()
+		return
+	}
+	k := v.Counters
+	for event, total := range map[string]uint64{
+		"grant": k.Grants, "adoption": k.Adoptions, "steal": k.Steals, "steal-abandoned": k.StealsAbandoned, "hedge": k.Hedges,
+		"expiry": k.Expiries, "suspicion": k.Suspicions, "dispute": k.Disputes, "split": k.Splits, "recall": k.Recalls,
+		"device-quarantined": k.DevicesQuarantined, "spec-quarantined": k.SpecsQuarantined,
+	} {
+		m.LeaseEvents(event, total)
+	}
+	m.SetRunning(v.Leased, v.Leased, v.OldestUnproven)
+	m.SetWaitingWork(v.WaitingWork)
+	m.SetSessions(len(v.Workers))
+	for _, c := range v.Classes {
+		m.SetWaiting(c.Class.String(), c.Queued)
+	}
+	byFamily := map[string][2]int{}
+	for _, k := range cl.KeyService.KeyCoverage() {
+		c := byFamily[k.Family]
+		for _, state := range k.Nodes {
+			c[1]++
+			if state == reports.KeyReady {
+				c[0]++
+			}
+		}
+		byFamily[k.Family] = c
+	}
+	for family, c := range byFamily {
+		m.SetCoverage(family, float64(c[0])/float64(max(c[1], 1)))
+	}
+}
+
+// votersAlive counts the voters, and those that gossip says are alive.
+func (cl *Cluster) votersAlive() (voters, alive int) {
+	for _, s := range cl.Raft.Servers() {
+		if !s.Voter {
+			continue
+		}
+		voters++
+		if up, _ := (commit.Liveness{Gossip: cl.Gossip}).Alive(s.ID); up || s.ID == cl.Self.ID.String() {
+			alive++
+		}
+	}
+	return voters, alive
+}

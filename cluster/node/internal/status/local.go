@@ -1,0 +1,151 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/raft"
+	"rpp-node/prover/circuit"
+)
+
+// Local describes this node and assesses its health.
+type Local struct {
+	Self      *self.Self
+	Tasks     *lifecycle.Group
+	Machine   *fsm.Machine // nil on a worker
+	Raft      *raft.Node   // nil on a worker
+	Gossip    *gossip.Gossip
+	Keys      *keys.Cache
+	Keeper    *identity.Keeper
+	Stores    *storage.Stores
+	Telemetry *telemetry.Telemetry
+	Commit    Committer
+	Devices   Devices
+	Identity  Identity
+	Recorder  Recorder
+	Replica   Replica
+	View      View
+
+	digest stateDigest
+}
+
+// Health is how the node judges itself. /health, gossip and the reports to the leader all carry it.
+func (loc *Local) Health() health.Health {
+	return loc.Telemetry.Monitor.Node(loc.Self.Name, loc, loc.Telemetry.Tracker, loc.Self.Now())
+}
+
+func (loc *Local) Facts() health.NodeFacts {
+	r := health.NodeFacts{
+		ID: loc.Self.ID.String(), Name: loc.Self.Name, Role: loc.Self.Role.String(), Cluster: loc.Self.Cluster, ChainID: loc.Self.ChainID,
+		Version: loc.Self.Version, Build: loc.Self.Build, Started: loc.Self.Started.UnixMilli(), Devices: []health.Device{},
+	}
+	if s, err := loc.Stores.Data.Space(); err == nil {
+		r.Disk = health.Disk{Free: s.FreeBytes, Total: s.TotalBytes, Artifacts: uint64(loc.Stores.Artifacts.Usage().HeldBytes), Admits: loc.Stores.Data.Admit(0) == nil}
+	}
+	for _, i := range loc.Devices.Infos() {
+		r.Devices = append(r.Devices, health.Device{Name: i.Name, Kind: i.Kind, Threads: i.Threads, Memory: uint64(i.MemoryBytes)})
+	}
+	if loc.Raft != nil {
+		id, _ := loc.Raft.Leader()
+		r.Raft = &health.Raft{
+			State: string(loc.Raft.State()), Leader: loc.View.NameOf(id), Term: loc.Raft.Term(), Commit: loc.Raft.CommitIndex(),
+		}
+		applied, digest := loc.digest.of(loc.Machine, loc.Self.Now())
+		r.Raft.Applied, r.Raft.StateDigest = applied, digest.String()
+		loc.Machine.View(func(s *fsm.State) {
+			if m, ok := s.Member(loc.Self.ID); ok {
+				r.Draining = m.Draining
+			}
+		})
+	}
+	return r
+}
+
+func (loc *Local) Backend() health.BackendFacts {
+	count, bytes, _ := loc.Keys.Size()
+	b := health.BackendFacts{CachedCircuits: count / 2, Cache: health.Cache{Entries: count, Bytes: bytes}}
+	for _, k := range loc.View.Keys() {
+		b.KeyEpoch = max(b.KeyEpoch, k.Epoch)
+		id, _ := keys.Shown(k.VariantID)
+		if name := id.String(); loc.Keys.Holds(k) && !slices.Contains(b.ActiveCircuits, name) {
+			b.ActiveCircuits = append(b.ActiveCircuits, name)
+		}
+	}
+	if ms := loc.View.RotatedAt(); ms > 0 {
+		b.LastKeyRotation = time.UnixMilli(ms)
+	}
+	b.GPU = loc.Devices.GPUHealth()
+	return b
+}
+
+func (loc *Local) Ready() (missing []string) {
+	if loc.Raft != nil {
+		if id, _ := loc.Raft.Leader(); id == "" {
+			missing = append(missing, "the cluster has no leader")
+		}
+		return missing
+	}
+	if loc.View.Told() == nil {
+		return append(missing, "the leader has not been reached yet")
+	}
+	if why := loc.Devices.NotReady(); why != "" {
+		missing = append(missing, why)
+	}
+	return missing
+}
+
+func (loc *Local) Findings() (list []health.Finding) {
+	if err := loc.Tasks.Err(); err != nil {
+		list = append(list, health.Finding{Level: health.Unhealthy, Reason: err.Error()})
+	}
+	list = append(list, loc.Stores.Findings()...)
+	if loc.Stores.Disks.Stalled() {
+		return list // The other checks read the disk, and might not return.
+	}
+	list = append(list, loc.Commit.ClockFindings()...)
+	room := loc.Stores.Data.Admit
+	if loc.Machine != nil {
+		room = loc.Replica.Admit // A voter also keeps room for the proofs of the accepted jobs.
+	}
+	if err := room(0); err != nil {
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskFull, Reason: err.Error()})
+	}
+	list = append(list, loc.Recorder.Findings()...)
+	if reason := datadir.InodeShortage(string(loc.Self.Dir)); reason != "" {
+		list = append(list, health.Finding{Level: health.Degraded, Reason: reason})
+	}
+	if err := loc.Keeper.Err(); err != nil {
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.Certificate, Reason: "certificate not renewed: " + err.Error()})
+	}
+	list = append(list, loc.Identity.IssuerFindings()...)
+	list = append(list, loc.Devices.Findings()...)
+	missing := 0
+	for _, k := range loc.View.Keys() {
+		if !loc.Keys.Holds(k) {
+			missing++
+		}
+	}
+	if missing > 0 {
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.KeysMissing, Reason: fmt.Sprintf("%d keys are not here yet", missing)})
+	}
+	return list
+}
+
+func Families() []string {
+	var list []string
+	for _, f := range circuit.Families() {
+		list = append(list, f.Name)
+	}
+	return list
+}

@@ -1,0 +1,57 @@
+package storage
+
+import (
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/diskwatch"
+	"rpp-node/cluster/metrics"
+)
+
+// workerProbePause lies between two probes of a worker's disk, on which no election depends.
+const workerProbePause = 5 * time.Second
+
+// WatchDisks watches the stores that are open. Raft asks the watch whether this node can lead.
+func (st *Stores) WatchDisks() {
+	c := diskwatch.ForElection(time.Duration(st.Self.Config.Advanced.Election))
+	if st.Self.Role != identity.Voter {
+		c.Pause, c.Limit = workerProbePause, workerProbePause
+	}
+	c.Changed = func(d diskwatch.Condition) {
+		if d.Stalled {
+			st.Self.Log.Error("the disk is stalled", "store", d.Store, "waited", d.Waited)
+		} else {
+			st.Self.Log.Info("the disk completes writes again", "store", d.Store)
+		}
+	}
+	st.Disks = diskwatch.New(c)
+	st.Disks.Add("data", st.Data)
+	if st.raftDB != nil {
+		st.Disks.Add("raft", st.raftDB)
+	}
+}
+
+// Findings names the stores whose disks are stalled or slow.
+func (st *Stores) Findings() (list []health.Finding) {
+	for _, d := range st.Disks.Conditions() {
+		switch {
+		case d.Stalled:
+			list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.DiskStalled, Reason: fmt.Sprintf(
+				"the disk of the %s store in %s is stalled and completes no write", d.Store, st.Self.Dir)})
+		case d.Slow && st.Self.Role == identity.Voter:
+			list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskSlow, Reason: fmt.Sprintf(
+				"the disk of the %s store in %s is slow, with about %s for each sync",
+				d.Store, st.Self.Dir, d.Usual.Round(50*time.Millisecond))})
+		}
+	}
+	return list
+}
+
+// SetGauges sets the gauges of the watched stores.
+func (st *Stores) SetGauges(m *metrics.Metrics) {
+	for _, d := range st.Disks.Conditions() {
+		m.SetStore(d.Store, d.Stalled, d.Usual)
+	}
+}

@@ -1,0 +1,139 @@
+package storage
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/diskwatch"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/store"
+	"rpp-node/store/artifact"
+	"rpp-node/store/audit"
+	"rpp-node/store/keycache"
+	"rpp-node/store/raftlog"
+)
+
+// Stores holds the open stores. OpenData, OpenRaft and WatchDisks set the fields, in that order.
+type Stores struct {
+	Self  *self.Self
+	Tasks *lifecycle.Group
+
+	Data      *store.DB
+	Artifacts *artifact.Store
+	KeyIndex  *keycache.Cache
+	Audit     *audit.Log
+	RaftLog   *raftlog.Log // nil on a worker
+	Disks     *diskwatch.Watch
+
+	raftDB *store.DB
+}
+
+// OpenRaft opens the store of a voter's Raft log.
+func (st *Stores) OpenRaft() (err error) {
+	if st.raftDB, err = st.database(st.Self.Dir.Raft(), 0, true); err != nil {
+		return err
+	}
+	st.RaftLog, err = raftlog.Open(st.raftDB)
+	return err
+}
+
+// Close closes the stores that are open.
+func (st *Stores) Close() (err error) {
+	for _, db := range []*store.DB{st.raftDB, st.Data} {
+		if db != nil {
+			err = errors.Join(err, db.Close())
+		}
+	}
+	return err
+}
+
+// CheckRaftLog refuses to open a voter whose log has gone. It may have voted and acknowledged
+// entries that it would know nothing of, while the others still count on it: with it, a
+// majority could forget what was committed.
+func (st *Stores) CheckRaftLog() error {
+	last, err := st.RaftLog.LastIndex()
+	if err != nil {
+		return err
+	}
+	snapshots, err := st.RaftLog.List()
+	if err != nil {
+		return err
+	}
+	if st.Self.Membership().Logged && last == 0 && len(snapshots) == 0 {
+		return fault.New(fault.CodeLogLost, "the Raft log of %s is gone from %s", st.Self.Name, st.Self.Dir.Raft())
+	}
+	return nil
+}
+
+// database opens one of the node's stores. Damage stops Raft's, for good; of the data, one
+// artifact is set aside when it is read.
+func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, error) {
+	s := st.Self.Config.Store
+	return store.Open(store.Options{
+		Dir: dir, Log: st.Self.Log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
+		Headroom:         store.Headroom{MinFreeBytes: uint64(s.MinFree), MinFreeFraction: s.MinFreeShare},
+		StopOnCorruption: stop,
+		OnFault: func(f store.Fault) {
+			st.Self.Log.Error("store", "dir", dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
+			if f.Stopped {
+				st.Tasks.Fail(Explain(fmt.Errorf("store %s: %w", dir, f.Err)))
+			}
+		},
+	})
+}
+
+// Explain says what to do about a store that is damaged. A voter must not go on with
+// less than it has promised to keep, so nothing is cut off or repaired in place.
+func Explain(err error) error {
+	if store.IsCorruption(err) {
+		return fault.New(fault.CodeStore, "%w", err)
+	}
+	return err
+}
+
+func (st *Stores) OpenData() (err error) {
+	if st.Data, err = st.database(st.Self.Dir.Data(), int64(st.Self.Config.Store.Ballast), false); err != nil {
+		return err
+	}
+	seal, made, err := secrets.OpenSealer(st.Self.Disk, st.Self.Dir, st.Self.Rand)
+	if err != nil {
+		return err
+	}
+	quota := int64(st.Self.Config.Store.Quota)
+	if quota == 0 {
+		quota = 1 << 60 // the head-room is the limit
+	}
+	st.Artifacts, err = artifact.New(st.Data, artifact.Options{QuotaBytes: quota, Now: st.Self.Now, Rand: st.Self.Rand, Sealer: seal})
+	if err != nil {
+		return err
+	}
+	if made {
+		if err := dropWitnesses(st.Artifacts); err != nil {
+			return err
+		}
+	}
+	if st.KeyIndex, err = keycache.New(st.Data, st.Artifacts); err != nil {
+		return err
+	}
+	st.Audit, err = audit.New(st.Data, st.Self.Now)
+	return err
+}
+
+// dropWitnesses gives up the witnesses that were stored under a store key that is gone:
+// nobody can read them, and those that are needed are fetched again.
+func dropWitnesses(a *artifact.Store) error {
+	var list []artifact.Digest
+	err := a.List(func(i artifact.Info) error {
+		if i.Kind == artifact.Witness {
+			list = append(list, i.Digest)
+		}
+		return nil
+	})
+	for _, d := range list {
+		err = errors.Join(err, a.DropWitness(d))
+	}
+	return err
+}

@@ -1,0 +1,56 @@
+package telemetry
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/prover/circuit/consensus"
+)
+
+// What the cluster refuses stands in the log of the prover, with its job and the epoch of its
+// keys. A consensus witness that only a device finds wrong is a quorum that is none.
+func TestRefusedByTheCluster(t *testing.T) {
+	for _, c := range []struct{ what, family, tamper string }{
+		{"witness", "consensus", "quorum"}, {"witness", "pruning", "witness"}, {"worker", "consensus", "worker"},
+	} {
+		var log strings.Builder
+		n := &Telemetry{Metrics: metrics.New(metrics.Options{}), Self: &self.Self{Log: slog.New(slog.NewTextHandler(&log, nil))}}
+		j := &fsm.Job{ID: fsm.JobID{7}, Epoch: 3}
+		j.Family = c.family
+		n.LeaderObserver().Refused(c.what, j)
+		for _, want := range []string{"target=plonky3", "tamper=" + c.tamper, "family=" + c.family, "job=" + j.ID.String(), "epoch=3"} {
+			if !strings.Contains(log.String(), want+" ") && !strings.Contains(log.String(), want+"\n") {
+				t.Errorf("%v: no %s in %s", c, want, &log)
+			}
+		}
+	}
+}
+
+// A consensus witness is refused for what is wrong with it.
+func TestWitnessTamper(t *testing.T) {
+	v := consensus.VariantFor(1)
+	for want, change := range map[string]func(*consensus.Witness){
+		"vrf":    func(w *consensus.Witness) { w.Ballots[0].VRF.Secret[0]++ },
+		"quorum": func(w *consensus.Witness) { w.Ballots = nil },
+	} {
+		w, err := v.Sample(1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		change(w)
+		_, err = consensus.Statement(v, w)
+		if err == nil {
+			t.Fatalf("%s: accepted", want)
+		}
+		if got := WitnessTamper("consensus", err); got != want {
+			t.Errorf("%v counts as %s, want %s", err, got, want)
+		}
+		if got := WitnessTamper("pruning", err); got != "witness" {
+			t.Errorf("of another family it counts as %s", got)
+		}
+	}
+}

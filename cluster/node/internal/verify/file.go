@@ -1,0 +1,134 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/view"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/container"
+	"rpp-node/prover/key"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/verifier"
+)
+
+// minVersion is the cluster's minimum circuit version: the leader's if the leader answers, and
+// otherwise the last that this voter has applied. A worker has no state to fall back on.
+func (ver *Verifier) minVersion(ctx context.Context) (uint32, error) {
+	if !ver.View.Leading() {
+		if s, ok := ver.Peers.AskLeader(ctx); ok {
+			return s.MinCircuitVersion, nil
+		}
+	}
+	if ver.Machine == nil {
+		return 0, fault.New(fault.CodeNoLeader, "this worker cannot learn whether the cluster accepts a superseded circuit version")
+	}
+	return view.MinVersionIn(ver.Machine), nil
+}
+
+// Verify judges a proof file or a bundle by the keys that this node derives for what the file names.
+func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
+	if bundle.Is(req.ProofFile) {
+		return jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
+			return bundle.Verify(req.ProofFile, each)
+		}, func(f *container.File) (*rppv1.VerifyResponse, error) {
+			return ver.verifyFile(ctx, caller, f, req.MinVersion)
+		})
+	}
+	f, err := container.Decode(req.ProofFile)
+	if err != nil {
+		ver.Telemetry.Refused("proof", "", err.Error())
+		return &rppv1.VerifyResponse{Code: string(proving.CodeFile), Reason: err.Error()}, nil
+	}
+	if err := bundle.Alone(bundle.Of(f)); err != nil && !req.BundleChild {
+		ver.Telemetry.Refused("proof", f.Family, err.Error())
+		return &rppv1.VerifyResponse{Spec: jobspec.OfFile(f), Code: string(proving.CodeStatement), Reason: err.Error()}, nil
+	}
+	return ver.verifyFile(ctx, caller, f, req.MinVersion)
+}
+
+// verifyFile judges one proof. asked is the caller's minimum circuit version.
+func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *container.File, asked uint32) (*rppv1.VerifyResponse, error) {
+	resp := &rppv1.VerifyResponse{Spec: jobspec.OfFile(f)}
+	done, err := ver.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // for deriving its key, too
+	if err != nil {
+		return nil, err
+	}
+	vk, err := ver.named.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
+	if err != nil {
+		done()
+		ver.Telemetry.Refused("key", f.Family, err.Error())
+		resp.Code, resp.Reason = string(proving.CodeFingerprint), err.Error()
+		return resp, nil
+	}
+	began := ver.Self.Now()
+	report, err := checkFile(vk, f, ver.Self.ChainID, ver.Self.SecurityFloor)
+	took := ver.Self.Now().Sub(began)
+	done()
+	resp.VerifyMs, resp.ProvenBits = took.Seconds()*1000, report
+	jobspec.Describe(resp.Spec, vk.Version)
+	if err != nil {
+		resp.Code, resp.Reason = verdictCode(err), err.Error()
+		ver.Telemetry.Refused("proof", f.Family, err.Error())
+	}
+	ver.Telemetry.Tracker.VerifiedForClient(f.Family, took, resp.Code)
+	if err != nil {
+		return resp, nil
+	}
+	// A sound proof of an old version is no sign of tampering, so its refusal is not counted as one.
+	if resp.Spec.Weakness != "" {
+		minimum, err := ver.minVersion(ctx)
+		if err != nil {
+			return nil, err
+		}
+		asked = max(asked, minimum)
+	}
+	if err := proving.CheckMinVersion(vk, asked); err != nil {
+		resp.Code, resp.Reason = verdictCode(err), err.Error()
+	}
+	resp.Accepted = resp.Code == ""
+	return resp, nil
+}
+
+// checkFile verifies a file that nobody has asked for: the key decides everything that the
+// file says about itself.
+func checkFile(vk *key.Verifying, f *container.File, chainID uint64, floor float64) (bits float64, err error) {
+	switch {
+	case vk.Family != f.Family || vk.Variant != f.Variant:
+		return 0, &proving.Rejection{Code: proving.CodeFamily, Err: fmt.Errorf("the file says %s/%s, its key is of %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
+	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
+		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file says %s, %s, %s, its key %s, %s, %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
+	case f.ChainID != chainID:
+		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, this cluster is of chain %d", f.ChainID, chainID)}
+	}
+	judgement, err := proving.Begin(vk, chainID, f.LogHeights, floor)
+	if err != nil {
+		return 0, err
+	}
+	return judgement.Report.Proven().Bits(), judgement.Verify(f.Publics, f.Proof)
+}
+
+func verdictCode(err error) string {
+	if code := rejectionCode(err); code != "" {
+		return code
+	}
+	var v *verifier.Error
+	if errors.As(err, &v) {
+		return string(v.Code)
+	}
+	var below *soundness.BelowFloorError
+	if errors.As(err, &below) {
+		return string(proving.CodeFloor)
+	}
+	if errors.Is(err, key.ErrHeights) {
+		return string(proving.CodeHeights)
+	}
+	return string(fault.CodeProofRejected)
+}

@@ -1,0 +1,133 @@
+package verify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/release"
+	"rpp-node/prover/key"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/verifier"
+)
+
+// Verifier verifies proofs, at most one on each core at a time.
+type Verifier struct {
+	Self      *self.Self
+	Machine   *fsm.Machine // nil on a worker
+	Keys      *keys.Cache
+	Slots     *fairqueue.Queue
+	Telemetry *telemetry.Telemetry
+	Peers     Peers
+	Recorder  Recorder
+	View      View
+
+	Proofs *proving.Verifier
+
+	named    derive.Keeper // keys that files, and jobs of earlier epochs, refer to
+	verified verifiedSet
+}
+
+// verifyJob judges a proof file by a job. A file that is not what the job asks for is a
+// *release.Rejection.
+func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) error {
+	s, err := spec.Decode(j.Spec)
+	if err != nil {
+		return fmt.Errorf("job %s: %w", j.ID, err)
+	}
+	vk, err := ver.verifyingKey(ctx, j)
+	if err != nil {
+		return err
+	}
+	done, err := ver.Slots.Acquire(ctx, "")
+	if err != nil {
+		return err
+	}
+	defer done()
+	began := ver.Self.Now()
+	err = ver.Proofs.Judge(vk, s, file)
+	took := ver.Self.Now().Sub(began)
+	code := rejectionCode(err)
+	if err != nil && code == "" {
+		return err // the key or the spec is at fault, not the proof
+	}
+	ver.Telemetry.Tracker.Verified(j.Family, took, code)
+	ver.Telemetry.Traces.Record(tracing.Span{Job: j.ID, Name: "verify", From: began, To: began.Add(took), Attributes: []string{"code", code}})
+	ver.Recorder.RecordLater(ver.Self.Name, "proof.verify", j.ID.String(), "family", j.Family, "code", code)
+	ver.Self.Log.Debug("verified", "target", "plonky3", "job", j.ID, "family", j.Family, "epoch", j.Epoch, "ms", took.Seconds()*1000, "code", code)
+	if code != "" {
+		return &release.Rejection{Code: code, Reason: err.Error()}
+	}
+	return nil
+}
+
+// rejectionCode is the stable code of a verdict against a proof file, empty if there is
+// none.
+func rejectionCode(err error) string {
+	var r *proving.Rejection
+	if !errors.As(err, &r) {
+		return ""
+	}
+	var v *verifier.Error
+	if errors.As(err, &v) {
+		return string(v.Code)
+	}
+	return string(r.Code)
+}
+
+// CheckReleased refuses a released file that is no proof of its job.
+func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte) error {
+	p := verifiedProof{j.ID, j.Release.ProofDigest}
+	if ver.verified.has(p) {
+		return nil
+	}
+	err := ver.verifyJob(ctx, j, file)
+	var rejection *release.Rejection
+	if errors.As(err, &rejection) {
+		ver.Telemetry.Metrics.TamperAccepted()
+		ver.Self.Log.Error("a job was released with a file that is no proof of it: a voter lies", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "proof", p.proof, "code", rejection.Code, "receipts", len(j.Release.Receipts))
+		ver.Recorder.RecordAs(ver.Self.Name, "proof.false", j.ID.String(), "proof", p.proof.String(), "code", rejection.Code)
+		return fault.New(fault.CodeProofRejected, "job %s was released with a file that is no proof of it: %s", j.ID, rejection.Reason)
+	}
+	if err == nil {
+		ver.verified.add(p)
+	}
+	return err
+}
+
+// keyTimeout bounds the wait for a verifying key from other nodes, which may all be gone.
+const keyTimeout = 5 * time.Second
+
+// verifyingKey is the key that a job's proof is judged by. Those of former epochs are no longer
+// kept, and derived anew. So is a key that the other nodes do not deliver in time.
+func (ver *Verifier) verifyingKey(ctx context.Context, j *fsm.Job) (*key.Verifying, error) {
+	pull, cancel := context.WithTimeout(ctx, keyTimeout)
+	defer cancel()
+	vk, err := ver.Keys.Verifying(pull, j.Fingerprint)
+	late := err != nil && pull.Err() != nil && ctx.Err() == nil
+	if !late && !fault.Is(err, fault.CodeKeyMissing) {
+		return vk, err
+	}
+	return ver.named.Named(j.Family, j.Variant, j.Profile, j.Hash, key.Digest(j.Fingerprint))
+}
+
+// VerifyProof verifies a proof file for a receipt, and remembers the outcome for CheckReleased.
+func (ver *Verifier) VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Digest, file []byte) error {
+	err := ver.verifyJob(ctx, j, file)
+	if err == nil {
+		ver.verified.add(verifiedProof{j.ID, digest})
+	} else {
+		ver.verified.forget(verifiedProof{j.ID, digest})
+	}
+	return err
+}

@@ -1,0 +1,105 @@
+package view
+
+import (
+	"slices"
+	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+)
+
+// Member finds a node by its name or its identifier.
+func (vw *View) Member(name string) (*fsm.Member, error) {
+	var found *fsm.Member
+	vw.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			if m.Name == name || m.ID.String() == name {
+				found = m
+			}
+		}
+	})
+	if found == nil {
+		return nil, fault.New(fault.CodeNoMember, "no node %q", name)
+	}
+	return found, nil
+}
+
+// NameOf is the name of a node that is known by its identifier in hexadecimal.
+func (vw *View) NameOf(id string) string {
+	if m, err := vw.Member(id); err == nil {
+		return m.Name
+	}
+	return id
+}
+
+func (vw *View) Workers() (workers []*fsm.Member) {
+	vw.Machine.View(func(s *fsm.State) { workers = s.Members() })
+	return slices.DeleteFunc(workers, func(m *fsm.Member) bool { return m.Role != fsm.RoleWorker })
+}
+
+// UserName is how somebody is listed who has no name of its own.
+func UserName(role identity.Role, id fsm.NodeID) string {
+	return role.String() + "-" + id.String()[:16]
+}
+
+// LostIssuer reports whether an issuer that the root signed belongs to a voter that was lost before
+// the cluster was recovered. The backup need not know that voter. The date of the signature tells it
+// from a voter that joined later, of which this node may not have heard yet.
+func (vw *View) LostIssuer(owner identity.NodeID, signed time.Time) (lost bool) {
+	before := func(recoveredMS int64) bool { return recoveredMS != 0 && signed.UnixMilli() <= recoveredMS }
+	if vw.Machine == nil {
+		t := vw.Told()
+		return t != nil && before(t.RecoveredMS) && !t.hasVoter(owner)
+	}
+	vw.Machine.View(func(s *fsm.State) {
+		if before(s.RecoveredMS()) {
+			m, member := s.Member(fsm.NodeID(owner))
+			lost = (!member || m.Role != fsm.RoleVoter) && !slices.Contains(s.Voters(), fsm.NodeID(owner))
+		}
+	})
+	return lost
+}
+
+// Revoked says that a certificate's holder was removed, as far as this node knows: it counts
+// for nothing from then on.
+func (vw *View) Revoked(id identity.NodeID) (gone bool) {
+	if vw.Machine != nil {
+		vw.Machine.View(func(s *fsm.State) { gone = s.Revoked(fsm.NodeID(id)) })
+	} else if t := vw.Told(); t != nil {
+		_, gone = t.Revoked[fsm.NodeID(id)]
+	}
+	return gone
+}
+
+// OnRoster reports whether a worker is a member, as far as this node knows now.
+func (vw *View) OnRoster(id identity.NodeID) (member bool) {
+	if vw.Machine == nil {
+		known := vw.roster.Load()
+		return known == nil || known.workers[fsm.NodeID(id)]
+	}
+	vw.Machine.View(func(s *fsm.State) {
+		m, ok := s.Member(fsm.NodeID(id))
+		member = ok && m.Role == fsm.RoleWorker
+	})
+	return member
+}
+
+// IsMember reports whether an identity is a member in that role and of that tenant. A worker knows
+// only the voters.
+func (vw *View) IsMember(id identity.Identity) (known bool) {
+	if vw.Machine == nil {
+		return id.Role == identity.Voter && vw.Told().hasVoter(id.ID)
+	}
+	vw.Machine.View(func(s *fsm.State) {
+		m, ok := s.Member(fsm.NodeID(id.ID))
+		known = ok && m.Role == fsm.Role(id.Role) && m.Tenant == id.Tenant
+	})
+	return known
+}
+
+// hasVoter reports whether the leader has named that voter. t may be nil.
+func (t *Told) hasVoter(id identity.NodeID) bool {
+	return t != nil && slices.ContainsFunc(t.Voters, func(p *internalv1.Peer) bool { return string(p.Id) == string(id[:]) })
+}

@@ -1,0 +1,145 @@
+package node
+
+import (
+	"runtime"
+
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/history"
+	"rpp-node/cluster/internal/retention"
+	"rpp-node/cluster/node/internal/access"
+	"rpp-node/cluster/node/internal/backups"
+	"rpp-node/cluster/node/internal/capacity"
+	"rpp-node/cluster/node/internal/expiry"
+	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/incidents"
+	"rpp-node/cluster/node/internal/jobs"
+	"rpp-node/cluster/node/internal/keyring"
+	"rpp-node/cluster/node/internal/keyservice"
+	"rpp-node/cluster/node/internal/members"
+	"rpp-node/cluster/node/internal/pki"
+	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/status"
+)
+
+// services has the parts that answer API calls. A worker has them too, but the API server forwards
+// the calls that need a voter.
+type services struct {
+	reports   *reports.Table
+	authority *pki.Authority
+	access    *access.Control
+	members   *members.Manager
+	admission *members.Admission
+	keyring   *keyring.Rotator
+	keys      *keyservice.Service
+	jobs      *jobs.Service
+	incidents *incidents.Service
+	backups   *backups.Service
+	load      *capacity.Recorder
+	expiry    *expiry.Collector
+	health    *status.Local
+	status    *status.Cluster
+	reporter  *reporting.Reporter
+	responder *reporting.Responder
+}
+
+func (n *Node) openServices() error {
+	instance, err := reports.NewInstance(n.self.Started, n.self.Rand)
+	if err != nil {
+		return err
+	}
+	n.services = &services{reports: &reports.Table{}}
+	clones, samples := &reports.Clones{}, &history.Keeper{}
+	n.wireMembership(clones)
+	n.wireJobs()
+	n.wireStoredData(samples)
+	n.wireStatus(samples)
+	n.wireReporting(instance, clones)
+	return nil
+}
+
+func (n *Node) wireMembership(clones *reports.Clones) {
+	s, keeper := n.services, n.identity.Keeper
+	s.authority = &pki.Authority{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Keeper: keeper,
+		Commit: n.commit, Identity: n.identity, Peers: n.peers, Recorder: n.recorder, View: n.view,
+	}
+	s.access = &access.Control{
+		Self: n.self, Machine: n.machine, Keeper: keeper, Commit: n.commit, Identity: n.identity, Recorder: n.recorder, View: n.view,
+	}
+	s.members = &members.Manager{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Dialer: n.peers.Dialer,
+		Reports: s.reports, Clones: clones, Reach: n.proofs.reach, Access: s.access, Commit: n.commit, Recorder: n.recorder, View: n.view,
+	}
+	s.admission = &members.Admission{
+		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
+		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Recorder: n.recorder, View: n.view,
+	}
+	s.keyring = &keyring.Rotator{
+		Self: n.self, Machine: n.machine, Gossip: n.gossip, Reach: n.proofs.reach,
+		Access: s.access, Commit: n.commit, Manager: s.members, Peers: n.peers, Recorder: n.recorder,
+	}
+}
+
+func (n *Node) wireJobs() {
+	s := n.services
+	s.keys = &keyservice.Service{
+		Self: n.self, Machine: n.machine, Keys: n.keys, Reports: s.reports,
+		Access: s.access, Commit: n.commit, Manager: s.members, Recorder: n.recorder, View: n.view,
+	}
+	s.jobs = &jobs.Service{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Stores: n.stores, Telemetry: n.telemetry,
+		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines,
+		Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
+	}
+	s.incidents = &incidents.Service{
+		Self: n.self, Machine: n.machine, Leader: n.leader, Stores: n.stores, Telemetry: n.telemetry,
+		Access: s.access, Commit: n.commit, Receipts: n.proofs.receipts, Recorder: n.recorder, Replica: n.replica, View: n.view,
+	}
+}
+
+func (n *Node) wireStoredData(samples *history.Keeper) {
+	s, collector := n.services, &retention.Collector{}
+	s.backups = &backups.Service{
+		Self: n.self, Machine: n.machine, Raft: n.raft, Retention: collector, Stores: n.stores,
+		Access: s.access, Authority: s.authority, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
+	}
+	s.load = &capacity.Recorder{
+		Self: n.self, Tasks: n.tasks, Leader: n.leader, Gossip: n.gossip, History: samples, Stores: n.stores,
+		Commit: n.commit, Peers: n.peers, View: n.view,
+	}
+	s.expiry = &expiry.Collector{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Retention: collector, Stores: n.stores,
+		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines,
+	}
+}
+
+func (n *Node) wireStatus(samples *history.Keeper) {
+	s := n.services
+	s.health = &status.Local{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
+		Stores: n.stores, Telemetry: n.telemetry,
+		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Replica: n.replica, View: n.view,
+	}
+	s.status = &status.Cluster{
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Leader: n.leader, Gossip: n.gossip, Reports: s.reports, History: samples,
+		Stores: n.stores, Telemetry: n.telemetry, Local: s.health,
+		Devices: n.devices, Identity: n.identity, KeyService: s.keys, Manager: s.members, Peers: n.peers, Replica: n.replica, View: n.view,
+	}
+}
+
+func (n *Node) wireReporting(instance reports.Instance, clones *reports.Clones) {
+	s := n.services
+	s.reporter = &reporting.Reporter{
+		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,
+		Stores: n.stores, Telemetry: n.telemetry,
+		Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, View: n.view,
+	}
+	s.responder = &reporting.Responder{
+		Self: n.self, Machine: n.machine, Reports: s.reports, Clones: clones, Instance: instance, Telemetry: n.telemetry,
+		Keyring: s.keyring, Manager: s.members, View: n.view,
+	}
+	if n.self.Role == identity.Worker {
+		n.identity.RefreshWith(s.reporter.ReportNow)
+	}
+}
