@@ -172,7 +172,7 @@ class Analysis:
             self.failed.append("operation: kind, expected, done, condition or kept is missing")
             return
         self.check(done >= max(expected, 1), f"operation {kind}: done {done} times, expected {expected}")
-        self.check(kept, f"operation {kind}: {'kept' if kept else 'not kept'}: {condition}")
+        self.check(kept, f"operation {kind}: {'condition met' if kept else 'condition not met'}: {condition}")
 
     def check_network(self) -> None:
         limits = self.limits

@@ -12,23 +12,22 @@ import (
 type analyzeCmd struct {
 	Summaries []string `arg:"" name:"summary" help:"Summary files that 'simnet run' wrote." type:"path"`
 
-	Prove       *float64 `name:"max-consensus-prove-p95" help:"Most that 95 % of consensus proofs may take, in ms (5500)." placeholder:"MS"`
-	Verify      *float64 `name:"max-consensus-verify-p95" help:"Most that 95 % of verifications may take, in ms (3200)." placeholder:"MS"`
-	Bytes       *float64 `name:"max-consensus-proof-bytes-p95" help:"Most bytes that 95 % of consensus proofs may have (524288)." placeholder:"BYTES"`
-	Unexpected  *int     `name:"max-consensus-unexpected" help:"How many forgeries of a kind may have been accepted (0)." placeholder:"N"`
-	Propagation *float64 `name:"max-propagation-p95" help:"Time until all voters know a release, in ms (500)." placeholder:"MS"`
-	Resume      *float64 `name:"max-resume-latency" help:"Longest time without a release after a fault, in ms (5000)." placeholder:"MS"`
-	CPU         *float64 `name:"max-cpu-percent" help:"Processor time, in percent of one core (320)." placeholder:"PERCENT"`
-	Memory      *float64 `name:"max-memory-mib" help:"Memory, in MiB (3500)." placeholder:"MIB"`
+	Prove       *float64 `name:"max-consensus-prove-p95" help:"Limit for the 95th percentile of the consensus proving time, in ms. Default: 5500." placeholder:"MS"`
+	Verify      *float64 `name:"max-consensus-verify-p95" help:"Limit for the 95th percentile of the verification time, in ms. Default: 3200." placeholder:"MS"`
+	Bytes       *float64 `name:"max-consensus-proof-bytes-p95" help:"Limit for the 95th percentile of the consensus proof size, in bytes. Default: 524288." placeholder:"BYTES"`
+	Unexpected  *int     `name:"max-consensus-unexpected" help:"Maximum number of accepted forgeries of each kind. Default: 0." placeholder:"N"`
+	Propagation *float64 `name:"max-propagation-p95" help:"Limit for the 95th percentile of the time until all voters know that a proof is released, in ms. Default: 500." placeholder:"MS"`
+	Resume      *float64 `name:"max-resume-latency" help:"Limit for the longest time without a released proof after a fault, in ms. Default: 5000." placeholder:"MS"`
+	CPU         *float64 `name:"max-cpu-percent" help:"Limit for CPU usage, in percent of one core. Default: 320." placeholder:"PERCENT"`
+	Memory      *float64 `name:"max-memory-mib" help:"Limit for memory usage, in MiB. Default: 3500." placeholder:"MIB"`
 
-	Strict bool `help:"This project's own goals for two idle cores: prove p95 500 ms, verify p95 20 ms."`
+	Strict bool `help:"Use stricter limits, meant for two idle cores: a p95 of 500 ms for proving and 20 ms for verification."`
 }
 
 func (c *analyzeCmd) Help() string {
-	return "What a gate needs and does not find fails it.\n\n" +
-		"Examples:\n" +
-		"  simnet analyze artifacts/simnet/consensus_quorum_stress/summaries/consensus_quorum_stress.json\n" +
-		"  simnet analyze --strict --max-consensus-verify-p95 10 summary.json"
+	return "A check also fails if the summary lacks a value that the check needs.\n\nExamples:\n  simnet analyze " +
+		"artifacts/simnet/consensus_quorum_stress/summaries/consensus_quorum_stress.json\n  simnet analyze " +
+		"--strict --max-consensus-verify-p95 10 summary.json"
 }
 
 // defaultLimits are the limits that docs/simnet.md lists under "Judging a run".
@@ -82,7 +81,7 @@ func report(e *env, name string, l summary.Limits) error {
 		err = scenario.Decode(b, &s, false)
 	}
 	if err != nil {
-		return usageError{fmt.Errorf("%s: no summary: %w", name, err)}
+		return usageError{fmt.Errorf("%s: not a valid summary: %w", name, err)}
 	}
 	j := summary.Judge(&s, l)
 	fmt.Fprintf(e.out, "summary: %s\n", plaintext.Screen(name, 4<<10))

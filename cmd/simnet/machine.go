@@ -14,19 +14,21 @@ import (
 // missing says what this machine lacks of what a scenario wants.
 func missing(r scenario.Resources) (lacking []string) {
 	if n := runtime.GOMAXPROCS(0); n < r.CPUs {
-		lacking = append(lacking, fmt.Sprintf("%d processors, there are %d", r.CPUs, n))
+		lacking = append(lacking, fmt.Sprintf("%d CPUs (this machine has %d)", r.CPUs, n))
 	}
 	var info syscall.Sysinfo_t
 	if err := syscall.Sysinfo(&info); err != nil {
 		return lacking
 	}
 	if gb := float64(info.Totalram) * float64(info.Unit) / 1e9; gb < r.MemoryGB {
-		lacking = append(lacking, fmt.Sprintf("%g GB of memory, there are %.1f", r.MemoryGB, gb))
+		lacking = append(lacking, fmt.Sprintf("%g GB of memory (this machine has %.1f)", r.MemoryGB, gb))
 	}
 	return lacking
 }
 
-func sentence(lacking []string) string { return "wants " + strings.Join(lacking, ", and ") }
+func sentence(lacking []string) string {
+	return "the scenario requires " + strings.Join(lacking, ", and ")
+}
 
 // readFile reads a file of at most limit bytes.
 func readFile(name string, limit int64) ([]byte, error) {
@@ -37,7 +39,7 @@ func readFile(name string, limit int64) ([]byte, error) {
 	defer f.Close()
 	b, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err == nil && int64(len(b)) > limit {
-		err = fmt.Errorf("%s: more than %d bytes", name, limit)
+		err = fmt.Errorf("%s: the file has more than %d bytes", name, limit)
 	}
 	return b, err
 }

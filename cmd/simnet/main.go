@@ -31,9 +31,9 @@ const (
 )
 
 type cli struct {
-	Run     runCmd     `cmd:"" default:"withargs" help:"Run a scenario."`
-	Analyze analyzeCmd `cmd:"" aliases:"analyse" help:"Hold summaries against limits: exit 1 with a line ERROR for each gate that fails."`
-	Device  deviceCmd  `cmd:"" hidden:"" help:"Own one device of a worker; speaks on standard input and output."`
+	Run     runCmd     `cmd:"" default:"withargs" help:"Run a test scenario against a cluster and write a summary."`
+	Analyze analyzeCmd `cmd:"" aliases:"analyse" help:"Check summaries against limits. Prints an ERROR line for each failed check, and exits with 1 if any check fails."`
+	Device  deviceCmd  `cmd:"" hidden:"" help:"Run one device of a worker, communicating over standard input and output."`
 }
 
 // env is what commands see of the world.
@@ -60,7 +60,8 @@ func run(args []string, e *env) int {
 	var c cli
 	code := -1
 	parser, err := kong.New(&c, kong.Name("simnet"),
-		kong.Description("Tests a cluster by scenarios.\n\nExit codes: 0 ok, 1 a gate failed or a forgery was accepted, 2 usage, 3 start-up, 4 runtime."),
+		kong.Description("Tests a proving cluster by running scenarios.\n\nExit codes: 0 success, 1 a check failed or a forgery was"+
+			" accepted, 2 usage error, 3 start-up error, 4 runtime error."),
 		kong.Writers(e.out, e.err), kong.Exit(func(n int) { code = n }), kong.Bind(e))
 	if err != nil {
 		fmt.Fprintln(e.err, "simnet:", err)

@@ -213,7 +213,7 @@ func TestRun(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, errs := simnet("run", file, "--artifacts-dir", dir); code != exitUsage || !strings.Contains(errs, "4096 processors") {
+	if code, _, errs := simnet("run", file, "--artifacts-dir", dir); code != exitUsage || !strings.Contains(errs, "4096 CPUs") {
 		t.Errorf("a machine that is too small: exit %d: %s", code, errs)
 	}
 	// How long a proof takes is the machine's matter; TestAnalyze has the limit.

@@ -13,12 +13,12 @@ import (
 
 // runCmd runs a scenario.
 type runCmd struct {
-	File      string   `arg:"" optional:"" name:"scenario" help:"Scenario file: JSON whatever it is called, or YAML." type:"path"`
-	Scenario  string   `name:"scenario" help:"The same, as a flag." placeholder:"FILE" type:"path"`
-	Artifacts string   `name:"artifacts-dir" help:"Directory for summaries and logs; what the scenario says, or artifacts/simnet/NAME." placeholder:"DIR" type:"path"`
-	Data      string   `help:"Identity of a validator in a running cluster, to test that one. Without it, a cluster is started." placeholder:"DIR" type:"path"`
-	API       []string `name:"api" help:"With --data: nodes to call." placeholder:"HOST:PORT,..." env:"RPP_API"`
-	Anyway    bool     `name:"allow-insufficient-resources" help:"Run on a machine that is smaller than the scenario wants."`
+	File      string   `arg:"" optional:"" name:"scenario" help:"Scenario file, in JSON (with any file extension) or YAML." type:"path"`
+	Scenario  string   `name:"scenario" help:"Scenario file, as an alternative to the argument." placeholder:"FILE" type:"path"`
+	Artifacts string   `name:"artifacts-dir" help:"Directory for summaries and logs. Default: the directory set in the scenario, or else artifacts/simnet/NAME." placeholder:"DIR" type:"path"`
+	Data      string   `help:"Directory with a validator's identity, to test the running cluster that it belongs to. Default: start a new cluster." placeholder:"DIR" type:"path"`
+	API       []string `name:"api" help:"With --data: API addresses of the nodes to call. Default: the addresses stored in the identity directory." placeholder:"HOST:PORT,..." env:"RPP_API"`
+	Anyway    bool     `name:"allow-insufficient-resources" help:"Run even if this machine has fewer CPUs or less memory than the scenario requires."`
 }
 
 func (c *runCmd) Help() string {
@@ -33,11 +33,11 @@ func (c *runCmd) Run(e *env) error {
 		return usageError{err}
 	}
 	if c.Data != "" && !harness.Elsewhere(s.Operation.Kind) {
-		return usageError{fmt.Errorf("--data: %s is done to a cluster that simnet has started; leave the flag out", s.Operation.Kind)}
+		return usageError{fmt.Errorf("--data: %s works only on a cluster that simnet starts itself; omit the flag", s.Operation.Kind)}
 	}
 	lacking := missing(s.Resources)
 	if len(lacking) > 0 && !c.Anyway {
-		return usageError{fmt.Errorf("%s: %s; run it there, or here with --allow-insufficient-resources", s.Name, sentence(lacking))}
+		return usageError{fmt.Errorf("%s: %s; use a larger machine, or pass --allow-insufficient-resources", s.Name, sentence(lacking))}
 	}
 	artifacts := c.Artifacts
 	if artifacts == "" {
@@ -69,10 +69,10 @@ func (c *runCmd) read() (*scenario.Scenario, error) {
 	case name == "":
 		name = c.Scenario
 	case c.Scenario != "":
-		return nil, errors.New("--scenario: a scenario is named already; name one")
+		return nil, errors.New("--scenario: a scenario is already given as an argument; specify only one")
 	}
 	if name == "" {
-		return nil, errors.New("name a scenario file; cmd/simnet/scenarios has some")
+		return nil, errors.New("specify a scenario file; cmd/simnet/scenarios contains examples")
 	}
 	b, err := readFile(name, scenario.MaxBytes)
 	if err != nil {

@@ -28,22 +28,22 @@ import (
 
 // Cmd measures: a circuit, the families, or two builds in turns.
 type Cmd struct {
-	Run      benchRunCmd      `cmd:"" default:"withargs" help:"Prove and verify one benchmark circuit and report where the time went."`
-	Families benchFamiliesCmd `cmd:"" help:"Prove and verify real inputs of the circuit families."`
-	Compare  benchCompareCmd  `cmd:"" help:"Run two builds, or this one and upstream's example, in turns and print ratios."`
+	Run      benchRunCmd      `cmd:"" default:"withargs" help:"Prove and verify one benchmark circuit, and report the time of each stage."`
+	Families benchFamiliesCmd `cmd:"" help:"Measure proving and verification times for sample witnesses of the built-in circuit families."`
+	Compare  benchCompareCmd  `cmd:"" help:"Compare the speed and memory of two builds of rpp-node, or of rpp-node and Plonky3's example prover."`
 }
 
 // benchRunCmd proves and verifies one benchmark circuit and reports where the time went.
 type benchRunCmd struct {
-	Circuit string       `help:"fibonacci, poseidon2, keccak-f or p2-lookups." default:"poseidon2"`
-	LogRows int          `name:"log-rows" help:"log2 of the number of rows of the tallest tables." default:"14"`
-	Profile string       `help:"production, production-fast, fast or bench." default:"bench"`
-	Hash    string       `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
-	Field   string       `help:"koalabear or babybear." default:"koalabear"`
-	Threads int          `help:"Worker threads; 0 for all cores." default:"0"`
-	Shards  int          `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
-	Memory  cli.ByteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
-	Frugal  bool         `help:"Take less memory and more time: rows are made again instead of kept. Overrides --log-shards."`
+	Circuit string       `help:"Benchmark circuit to prove: fibonacci, poseidon2, keccak-f or p2-lookups. Default: poseidon2." default:"poseidon2"`
+	LogRows int          `name:"log-rows" help:"Base-2 logarithm of the number of rows in the tallest tables. Default: 14." default:"14"`
+	Profile string       `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: bench." default:"bench"`
+	Hash    string       `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	Field   string       `help:"Finite field of the proof: koalabear or babybear. Default: koalabear." default:"koalabear"`
+	Threads int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Shards  int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
+	Memory  cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
+	Frugal  bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
 	JSON    bool         `help:"Print the result as JSON."`
 }
 
@@ -125,14 +125,14 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	f := field.ByName(c.Field)
 	if f == nil {
-		return exit.UsageError(fmt.Errorf("--field %q: want koalabear or babybear", c.Field))
+		return exit.UsageError(fmt.Errorf("--field %q: must be koalabear or babybear", c.Field))
 	}
 	if err := b.CheckField(f); err != nil {
 		return exit.UsageError(fmt.Errorf("--field: %w", err))
 	}
 	x := field.ExtOf(f, profile.Degree)
 	if x == nil {
-		return exit.UsageError(fmt.Errorf("--profile %s: needs an extension of degree %d, which %s has not; use --profile bench", c.Profile, profile.Degree, c.Field))
+		return exit.UsageError(fmt.Errorf("--profile %s: requires an extension field of degree %d, which %s does not have; use --profile bench", c.Profile, profile.Degree, c.Field))
 	}
 	if err := b.CheckRows(f, c.LogRows); err != nil {
 		return exit.UsageError(fmt.Errorf("--log-rows: %w", err))

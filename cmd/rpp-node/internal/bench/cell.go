@@ -30,11 +30,11 @@ func (c benchCell) String() string {
 
 // benchCells are the axes of a comparison.
 type benchCells struct {
-	Circuit []string `help:"poseidon2, keccak-f, fibonacci or p2-lookups." default:"poseidon2,keccak-f"`
-	LogRows []int    `name:"log-rows" help:"log2 of the number of rows; by default two sizes of each circuit."`
-	Tree    []string `help:"Hash of tree and transcript: poseidon2 or keccak." default:"poseidon2,keccak"`
-	Threads []int    `help:"Worker threads." default:"1,2"`
-	Field   string   `help:"koalabear or babybear." default:"koalabear"`
+	Circuit []string `help:"Benchmark circuits to compare, separated by commas: poseidon2, keccak-f, fibonacci or p2-lookups. Default: poseidon2,keccak-f." default:"poseidon2,keccak-f"`
+	LogRows []int    `name:"log-rows" help:"Base-2 logarithms of the row counts to compare, separated by commas. Default: two sizes for each circuit."`
+	Tree    []string `help:"Hash functions for the Merkle trees and the transcript, separated by commas: poseidon2 or keccak. Default: both." default:"poseidon2,keccak"`
+	Threads []int    `help:"Numbers of proving threads to compare, separated by commas. Default: 1,2." default:"1,2"`
+	Field   string   `help:"Finite field of the proof: koalabear or babybear. Default: koalabear." default:"koalabear"`
 }
 
 // usualLogRows are the sizes that a comparison takes when it is not told any: one at
@@ -49,16 +49,16 @@ func (c *benchCells) list(dfts []string) ([]benchCell, error) {
 	}
 	f := field.ByName(c.Field)
 	if f == nil {
-		return nil, exit.UsageError(fmt.Errorf("--field %q: want koalabear or babybear", c.Field))
+		return nil, exit.UsageError(fmt.Errorf("--field %q: must be koalabear or babybear", c.Field))
 	}
 	for _, t := range c.Tree {
 		if _, _, err := cli.ProfileAndHash("bench", t); err != nil {
-			return nil, exit.UsageError(fmt.Errorf("--tree %q: want poseidon2 or keccak", t))
+			return nil, exit.UsageError(fmt.Errorf("--tree %q: must be poseidon2 or keccak", t))
 		}
 	}
 	for _, n := range c.Threads {
 		if n < 1 || n > 1024 {
-			return nil, exit.UsageError(fmt.Errorf("--threads: %d, want 1 to 1024", n))
+			return nil, exit.UsageError(fmt.Errorf("--threads: %d, but it must be from 1 to 1024", n))
 		}
 	}
 	var cells []benchCell
@@ -88,10 +88,10 @@ func (c *benchCells) list(dfts []string) ([]benchCell, error) {
 		}
 	}
 	if len(cells) == 0 {
-		return nil, exit.UsageError(fmt.Errorf("nothing to compare: --circuit, --tree and --threads must name something"))
+		return nil, exit.UsageError(fmt.Errorf("nothing to compare: --circuit, --tree and --threads each need at least one value"))
 	}
 	if i, ok := repeated(cells); ok {
-		return nil, exit.UsageError(fmt.Errorf("%v is asked for twice", cells[i]))
+		return nil, exit.UsageError(fmt.Errorf("%v is requested twice", cells[i]))
 	}
 	return cells, nil
 }

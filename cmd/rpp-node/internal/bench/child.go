@@ -30,7 +30,7 @@ func (c *contender) run(cell benchCell) (*benchRun, error) {
 	start := time.Now()
 	if err := cmd.Run(); err != nil {
 		if ctx.Err() != nil {
-			err = fmt.Errorf("ended after %v: %w", childTimeout, err)
+			err = fmt.Errorf("stopped after %v: %w", childTimeout, err)
 		}
 		return nil, c.failed(cell, err, stderr.Bytes())
 	}

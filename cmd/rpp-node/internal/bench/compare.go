@@ -14,18 +14,18 @@ import (
 // benchCompareCmd runs two programs in turns and reports their ratios.
 type benchCompareCmd struct {
 	benchCells
-	Base     string   `help:"Build of rpp-node to compare with." placeholder:"PATH" type:"path"`
-	Upstream string   `help:"Plonky3's example prove_prime_field_31 to compare with, instead of --base." placeholder:"PATH" type:"path"`
-	New      string   `help:"Build of rpp-node that is compared; this one by default." placeholder:"PATH" type:"path"`
-	DFT      []string `name:"dft" help:"Transforms of upstream's example: radix-2-dit-parallel, small-batch-dft or recursive-dft." default:"radix-2-dit-parallel"`
-	Pairs    int      `help:"Runs of each program in each cell; medians count." default:"5"`
-	JSON     bool     `help:"Print the result as JSON, every run in it."`
+	Base     string   `help:"Path of the rpp-node executable to use as the baseline. Either --base or --upstream is required." placeholder:"PATH" type:"path"`
+	Upstream string   `help:"Path of Plonky3's example program prove_prime_field_31, to use as the baseline instead of --base." placeholder:"PATH" type:"path"`
+	New      string   `help:"Path of the rpp-node executable to compare with the baseline. Default: this executable." placeholder:"PATH" type:"path"`
+	DFT      []string `name:"dft" help:"NTT implementations of Plonky3's example to run, separated by commas: radix-2-dit-parallel, small-batch-dft or recursive-dft. Default: radix-2-dit-parallel." default:"radix-2-dit-parallel"`
+	Pairs    int      `help:"Number of runs of each program for each combination of settings. The medians are compared. Default: 5." default:"5"`
+	JSON     bool     `help:"Print the result as JSON, including every run."`
 }
 
 func (c *benchCompareCmd) Help() string {
-	return `Every run is a process of its own. Two programs take turns (A B, B A, A B, …), so that a machine that gets slower or faster slows or speeds both. The ratio is new through base, of medians: below 1, new is faster or smaller.
+	return `Each run is a separate process. The two programs alternate (A B, B A, A B, …), so that a change in the machine's speed affects both. Each ratio is the median of the new program divided by the median of the baseline: below 1, the new program is faster or uses less memory.
 
-With --upstream both prove the same table with the same parameters: ours as a single-table batch proof from a trace in memory, upstream's as its uni-stark proof. Prove time is without trace generation and without keys, verify time without decoding, peak memory that of the whole process. GOMAXPROCS and RAYON_NUM_THREADS are the cell's threads.
+With --upstream, both programs prove the same table with the same parameters. rpp-node makes a single-table batch proof from a trace in memory, and Plonky3 makes a uni-stark proof. The proving time excludes trace generation and key derivation. The verification time excludes decoding. Peak memory is measured for the whole process. GOMAXPROCS and RAYON_NUM_THREADS are set to the number of threads being compared.
 
 Examples:
   rpp-node bench compare --base ./rpp-node.old --circuit poseidon2 --log-rows 14 --threads 1
@@ -38,10 +38,10 @@ const maxPairs = 100
 // contenders are the two programs, base first, and the cells that they meet in.
 func (c *benchCompareCmd) contenders() (pair [2]contender, cells []benchCell, err error) {
 	if (c.Base == "") == (c.Upstream == "") {
-		return pair, nil, exit.UsageError(errors.New("want one of --base and --upstream"))
+		return pair, nil, exit.UsageError(errors.New("pass exactly one of --base and --upstream"))
 	}
 	if c.Pairs < 1 || c.Pairs > maxPairs {
-		return pair, nil, exit.UsageError(fmt.Errorf("--pairs: %d, want 1 to %d", c.Pairs, maxPairs))
+		return pair, nil, exit.UsageError(fmt.Errorf("--pairs: %d, but it must be from 1 to %d", c.Pairs, maxPairs))
 	}
 	fresh := c.New
 	if fresh == "" {

@@ -69,13 +69,13 @@ func ourBuild(name, path string, decoding bool) contender {
 		read: func(c benchCell, stdout []byte) (*benchRun, error) {
 			var r Result
 			if err := json.Unmarshal(stdout, &r); err != nil {
-				return nil, fmt.Errorf("not the JSON of rpp-node bench: %w", err)
+				return nil, fmt.Errorf("the output is not the JSON of rpp-node bench: %w", err)
 			}
 			if r.Circuit != c.Circuit || r.LogRows != c.LogRows || r.Hash != c.Tree || r.Field != c.Field || r.Threads != c.Threads {
-				return nil, fmt.Errorf("measured %s 2^%d tree=%s threads=%d over %s, not what it was asked for", r.Circuit, r.LogRows, r.Hash, r.Threads, r.Field)
+				return nil, fmt.Errorf("the program measured %s 2^%d tree=%s threads=%d over %s, which is not what was requested", r.Circuit, r.LogRows, r.Hash, r.Threads, r.Field)
 			}
 			if r.ProveMS <= 0 || r.VerifyMS <= 0 {
-				return nil, errors.New("no prove_ms or no verify_ms in its JSON")
+				return nil, errors.New("the JSON output lacks prove_ms or verify_ms")
 			}
 			run := &benchRun{
 				ProveMS: r.ProveMS, GrindMS: r.Stages[string(stark.StageGrind)], VerifyMS: r.VerifyMS, ProofBytes: r.ProofBytes,

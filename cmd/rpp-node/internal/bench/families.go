@@ -28,22 +28,23 @@ import (
 
 // benchFamiliesCmd proves and verifies real inputs of the circuit families.
 type benchFamiliesCmd struct {
-	Family  []string `help:"Families; all by default."`
-	Variant string   `help:"Variant of the one family named; without it the smallest that takes the size."`
-	Size    int      `help:"Size of the samples, in each family's unit; 0 for its default." default:"0"`
-	Runs    int      `help:"Proofs of each family, each of another sample." default:"5"`
-	Seed    uint64   `help:"Seed of the first sample." default:"1"`
-	Profile string   `help:"production, production-fast, fast or bench." default:"production"`
-	Hash    string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
-	Threads int      `help:"Worker threads; 0 for all cores." default:"0"`
+	Family  []string `help:"Circuit families to measure, separated by commas. Default: all families."`
+	Variant string   `help:"Variant (circuit size) to measure. Requires exactly one --family. Default: the smallest variant that fits --size."`
+	Size    int      `help:"Size of each sample witness, in the family's own unit. Default: 0, which selects the family's default size." default:"0"`
+	Runs    int      `help:"Number of proofs for each family. Each proof uses a different sample. Default: 5." default:"5"`
+	Seed    uint64   `help:"Random seed of the first sample. Default: 1." default:"1"`
+	Profile string   `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
+	Hash    string   `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	Threads int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	JSON    bool     `help:"Print the result as JSON."`
 
-	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
+	Participants int `help:"Number of processes that compute each proof together, ideally a power of two. Each process uses --threads threads; without --threads, they share the CPU cores. Default: 1." default:"1"`
 }
 
 func (c *benchFamiliesCmd) Help() string {
-	return "Prove times are from the witness's bytes to the proof's, verify times from the proof's bytes to the verdict.\n\n" +
-		"Examples:\n  rpp-node bench families\n  rpp-node bench families --family consensus --runs 30 --json"
+	return "The proving time runs from the encoded witness to the encoded proof. The verification time runs from the " +
+		"encoded proof to the verdict.\n\nExamples:\n  rpp-node bench families\n  rpp-node bench families --family" +
+		" consensus --runs 30 --json"
 }
 
 // familyFigures are what the proofs of one family took.
@@ -83,13 +84,13 @@ func (c *benchFamiliesCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if c.Runs < 1 || c.Runs > 10_000 {
-		return exit.UsageError(fmt.Errorf("--runs: %d, want 1 to 10000", c.Runs))
+		return exit.UsageError(fmt.Errorf("--runs: %d, but it must be from 1 to 10000", c.Runs))
 	}
 	if c.Size < 0 {
-		return exit.UsageError(fmt.Errorf("--size: %d, want 0 or more", c.Size))
+		return exit.UsageError(fmt.Errorf("--size: %d, but it must be 0 or more", c.Size))
 	}
 	if c.Variant != "" && len(c.Family) != 1 {
-		return exit.UsageError(errors.New("--variant: name its family with --family, and no other"))
+		return exit.UsageError(errors.New("--variant: requires exactly one --family"))
 	}
 	dev, err := offline.ThreadsPerParticipant(c.Threads, c.Participants)
 	if err != nil {
@@ -195,7 +196,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 func (r *familiesResult) print(e *cli.Env) error {
 	fmt.Fprintf(e.Out, "%s, revision %s, %s, %d threads, %s, %s tree; times in ms\n", r.Date, r.Revision, r.Device, r.Threads, r.Profile, r.Hash)
 	if others := len(r.Families[0].Helpers); others > 0 {
-		fmt.Fprintf(e.Out, "%d participants; threads and peak are the first one's\n", 1+others)
+		fmt.Fprintf(e.Out, "%d participants; the threads and the peak memory are those of the first participant\n", 1+others)
 	}
 	t := output.NewTable(e.Out, "FAMILY", "RUNS", "ROWS", "COLUMNS", "CELLS", "PROVE P50", "P95", "MAX", "VERIFY P50", "P95", "MAX", "BYTES P95", "PEAK", "BITS")
 	ms := func(v float64) string { return strings.TrimSuffix(fmt.Sprintf("%.1f", v), ".0") }

@@ -34,10 +34,10 @@ var upstreamDFTs = []string{"radix-2-dit-parallel", "small-batch-dft", "recursiv
 func checkUpstream(cells []benchCell) error {
 	for _, c := range cells {
 		if upstreamNames["circuit "+c.Circuit] == "" {
-			return exit.UsageError(fmt.Errorf("--circuit: upstream's example has no %s; use poseidon2 or keccak-f", c.Circuit))
+			return exit.UsageError(fmt.Errorf("--circuit: Plonky3's example does not support %s; use poseidon2 or keccak-f", c.Circuit))
 		}
 		if !slices.Contains(upstreamDFTs, c.DFT) {
-			return exit.UsageError(fmt.Errorf("--dft %q: want %s", c.DFT, strings.Join(upstreamDFTs, ", ")))
+			return exit.UsageError(fmt.Errorf("--dft %q: must be one of %s", c.DFT, strings.Join(upstreamDFTs, ", ")))
 		}
 	}
 	return nil
@@ -123,9 +123,9 @@ func readUpstream(out string) (*benchRun, error) {
 	}
 	switch {
 	case !verified:
-		return nil, errors.New("its proof was not verified: no line \"Proof Verified Successfully\"")
+		return nil, errors.New("the proof was not verified: the output has no line \"Proof Verified Successfully\"")
 	case r.ProveMS == 0 || r.VerifyMS == 0:
-		return nil, errors.New("no prove or no verify span in what it printed")
+		return nil, errors.New("the output has no prove span or no verify span")
 	}
 	r.Order = append(r.Order, upstreamGrind, upstreamOther)
 	if _, ok := r.Stages["open"]; ok {

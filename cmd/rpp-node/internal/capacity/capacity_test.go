@@ -190,8 +190,8 @@ func TestRefusals(t *testing.T) {
 		}
 	}
 	for more, words := range map[string]string{
-		"cuont = 1": "line 3: kind.cuont: unknown key", "count = 2000": "count: 2000, want 0 to 1024", "price = nan": "price: NaN", "factor = 0": "factor: 0",
-		"min = 3\nmax = 2": "max: 2, want 3", "[[kind]]\nname = 'A'": "two kinds", "time.stat.fixed = '1s'": "stat", "time.state.fixed = 3": "has no unit",
+		"cuont = 1": "line 3: kind.cuont: unknown key", "count = 2000": "count: 2000, but it must be from 0 to 1024", "price = nan": "price: NaN", "factor = 0": "factor: 0",
+		"min = 3\nmax = 2": "max: 2, but it must be from 3", "[[kind]]\nname = 'A'": "two kinds", "time.stat.fixed = '1s'": "stat", "time.state.fixed = 3": "has no unit",
 		"like = 'c'": "kinds: cpu-1t", "time.state.cells_per_second = 1": "more than a day", "": "has no price", "[limits]\nqueue_jobs = 0": "queue_jobs: 0",
 	} {
 		q := question(past(), "")
@@ -201,7 +201,7 @@ func TestRefusals(t *testing.T) {
 		}
 		want(err, words)
 	}
-	for text, words := range map[string]string{"pruning=0,5/s": "a point", "pruning=1e9/s": "change --for", "pruning=nan/s": "a rate", "pruning/x=1/s": "x"} {
+	for text, words := range map[string]string{"pruning=0,5/s": "a decimal point", "pruning=1e9/s": "change --for", "pruning=nan/s": "a rate", "pruning/x=1/s": "x"} {
 		_, err := Generate(text, time.Hour, 1)
 		want(err, words)
 	}

@@ -33,14 +33,14 @@ type request struct {
 
 func demandOf(r *load.Recording) (*demand, error) {
 	if len(r.Jobs) == 0 {
-		return nil, refuse("the load has no job: take a longer time")
+		return nil, refuse("the load contains no jobs: choose a longer period")
 	}
 	d, numbers := &demand{span: r.Span()}, map[shape]int{}
 	for _, j := range r.Jobs {
 		s := shapeOf(&j)
 		if _, known := numbers[s]; !known {
 			if len(d.shapes) == shapesMax {
-				return nil, refuse("the load has more than %d pairs of key and cells", shapesMax)
+				return nil, refuse("the load has more than %d different combinations of key and cell count", shapesMax)
 			}
 			numbers[s], d.shapes = len(d.shapes), append(d.shapes, s)
 		}

@@ -84,7 +84,7 @@ func ReadFleet(b []byte) (*Fleet, error) {
 		}
 		at := fmt.Sprintf("kind %s: ", plaintext.Quote(k.Name))
 		if slices.ContainsFunc(f.Kinds[:i], func(x Kind) bool { return folded(x.Name) == folded(k.Name) }) {
-			return nil, &config.Error{Why: at + "two kinds have this name"}
+			return nil, &config.Error{Why: at + "two kinds have the same name"}
 		}
 		if err := k.check(at); err != nil {
 			return nil, err
@@ -96,7 +96,7 @@ func ReadFleet(b []byte) (*Fleet, error) {
 // check also folds the names of families.
 func (k *Kind) check(at string) error {
 	bounds := []bound{
-		{"bytes of name", float64(len(k.Name)), 1, 128},
+		{"length of name in bytes", float64(len(k.Name)), 1, 128},
 		{"count", float64(k.Count), 0, devicesMax},
 		{"min", float64(k.Min), 0, devicesMax},
 		{"max", float64(k.most()), float64(k.Min), devicesMax},
@@ -111,7 +111,7 @@ func (k *Kind) check(at string) error {
 			return &config.Error{Key: at + "time", Why: plaintext.Cut(err.Error())}
 		}
 		if _, twice := times[family]; twice || t == (Typed{}) {
-			return &config.Error{Key: at + "time." + family, Why: "want it once, with fixed, cells_per_second or both"}
+			return &config.Error{Key: at + "time." + family, Why: "must be given once, with fixed, cells_per_second or both"}
 		}
 		times[family], bounds = t, append(bounds, bound{"time." + family + ".cells_per_second", t.Rate, 0, 1e15})
 	}
@@ -129,7 +129,7 @@ type bound struct {
 func firstWrong(at string, bounds ...bound) error {
 	for _, b := range bounds {
 		if !(b.value >= b.least && b.value <= b.most) {
-			return &config.Error{Key: at + b.key, Why: fmt.Sprintf("%.10g, want %.10g to %.10g", b.value, b.least, b.most)}
+			return &config.Error{Key: at + b.key, Why: fmt.Sprintf("%.10g, but it must be from %.10g to %.10g", b.value, b.least, b.most)}
 		}
 	}
 	return nil

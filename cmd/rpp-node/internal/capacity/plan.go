@@ -83,16 +83,16 @@ func newSearch(ctx context.Context, q Question, t Target) (*search, error) {
 	if t.Class != className(all) {
 		c, ok := scheduler.ClassNamed(t.Class)
 		if s.class = int(c); !ok || observed(q.Load).classes[c].Jobs == 0 {
-			return nil, refuse("the load has no job of class %s: want all, or consensus, state, pruning or transaction", plaintext.Quote(t.Class))
+			return nil, refuse("the load has no job of class %s: the classes are all, consensus, state, pruning and transaction", plaintext.Quote(t.Class))
 		}
 	}
 	for i, k := range s.Fleet.Kinds {
 		if s.least[i] < s.most[i] && k.Price < 1e-6 {
-			return nil, refuse("kind %s has no price: give it one, or equal min and max", plaintext.Quote(k.Name))
+			return nil, refuse("kind %s has no price: set its price, or set min and max to the same value", plaintext.Quote(k.Name))
 		}
 	}
 	if n := total(s.most); n == 0 || n > devicesMax {
-		return nil, refuse("the kinds' max come to %d, want 1 to %d", n, devicesMax)
+		return nil, refuse("the max values of all kinds add up to %d, but the total must be from 1 to %d", n, devicesMax)
 	}
 	return s, nil
 }
@@ -198,7 +198,7 @@ func (s *search) rivals(cost float64) (list [][]int, err error) {
 		}
 	}
 	if walk(s.least, 0); looks <= 0 || len(list) > rivalsMax {
-		return nil, refuse("too many fleets cost less than %g to compare them, %d at most: name fewer kinds, or narrow them with min and max", cost, rivalsMax)
+		return nil, refuse("too many fleets cost less than %g to compare them all (the limit is %d): list fewer kinds, or narrow their ranges with min and max", cost, rivalsMax)
 	}
 	slices.SortStableFunc(list, func(a, b []int) int { return cmp.Compare(s.cost(b), s.cost(a)) })
 	return list, nil

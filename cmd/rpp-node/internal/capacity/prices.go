@@ -44,7 +44,8 @@ func (f *Fleet) mismatches(m *measured) (notes []string) {
 			notes = append(notes, fmt.Sprintf("Kind %s of the price file matches no device: no kind, worker or device %s was recorded (kinds: %s).",
 				plaintext.Quote(k.Name), plaintext.Quote(name), m.kindNames()))
 		} else if k.hypothetical() && len(unpriced) > 0 {
-			notes = append(notes, fmt.Sprintf("Kind %s of the price file has a factor or a typed time, so it describes another machine and prices no recorded device.", plaintext.Quote(k.Name)))
+			notes = append(notes, fmt.Sprintf("Kind %s of the price file has a factor or a manually entered time. It therefore describes another "+
+				"machine, and its price applies to no recorded device.", plaintext.Quote(k.Name)))
 		}
 	}
 	return notes

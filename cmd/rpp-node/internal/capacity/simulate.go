@@ -43,7 +43,7 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 	}
 	counts := s.counts(func(k *Kind) int { return k.Count })
 	if n := total(counts); n == 0 || n > devicesMax {
-		return nil, refuse("the counts of the fleet's kinds come to %d, want 1 to %d", n, devicesMax)
+		return nil, refuse("the counts of all kinds in the fleet add up to %d, but the total must be from 1 to %d", n, devicesMax)
 	}
 	return s.simulation(counts, all), ctx.Err()
 }
@@ -60,13 +60,13 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 			few, constant = few || len(t.scatter) > 0 && len(t.scatter) < enough, constant || len(t.scatter) == 0
 		}
 		if few {
-			note("A time of %s was measured on fewer than %d proofs, so its variation is not known and the intervals are too narrow.", k.Name, enough)
+			note("A proving time of %s was measured on fewer than %d proofs, so its variation is not known and the intervals are too narrow.", k.Name, enough)
 		}
 		if constant {
-			note("A typed or calibrated time of %s is simulated as constant. Real times vary, so the intervals are too narrow.", k.Name)
+			note("A manually entered or calibrated time of %s is simulated as constant. Real times vary, so the intervals are too narrow.", k.Name)
 		}
 		if m.sharesCores {
-			note("%s was measured on devices that share cores; here each has its own.", k.Name)
+			note("%s was measured on devices that share cores, but the simulation gives each device its own cores.", k.Name)
 		}
 		if slices.ContainsFunc(s.demand.arrivals, func(a arrival) bool { return a.job.MemoryBytes > m.memory }) {
 			note("Some jobs need more memory than %s has.", k.Name)
@@ -83,13 +83,13 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 func gaps(r *load.Recording) []string {
 	notes, shed := []string{}, 0
 	if len(r.Missing) > 0 {
-		notes = append(notes, "No recording could be had of "+strings.Join(r.Missing, ", ")+": jobs that ended under such a leader are missing.")
+		notes = append(notes, "The recording could not be read from "+strings.Join(r.Missing, ", ")+": jobs that ended while one of these voters was the leader are missing.")
 	}
 	for _, s := range r.Shed {
 		shed += int(s.Count)
 	}
 	if shed > 0 {
-		notes = append(notes, fmt.Sprintf("Submissions that met a full queue before it was known what they ask for are in no figure: %d.", shed))
+		notes = append(notes, fmt.Sprintf("The figures exclude submissions that a full queue refused before their contents were known: %d.", shed))
 	}
 	return notes
 }

@@ -23,7 +23,7 @@ import (
 // at random moments.
 func Generate(text string, span time.Duration, seed uint64) (*load.Recording, error) {
 	if span < time.Second || span > load.MaxSpan {
-		return nil, refuse("a load of %v: want a second to a year", span)
+		return nil, refuse("the load lasts %v, but it must last from one second to one year", span)
 	}
 	r, random := &load.Recording{FromMS: 1, ToMS: 1 + span.Milliseconds()}, rand.New(rand.NewPCG(seed, 0))
 	var costs proving.Predictor
@@ -36,7 +36,7 @@ func Generate(text string, span time.Duration, seed uint64) (*load.Recording, er
 		}
 		count := math.Round(perSecond * span.Seconds())
 		if count < 1 || count > float64(load.MaxLines-len(r.Jobs)) {
-			return nil, refuse("%s makes %.6g jobs in %v, want 1 to %d in all: change --for", plaintext.Quote(stream), count, span, load.MaxLines)
+			return nil, refuse("%s generates %.6g jobs in %v, but the total must be from 1 to %d: change --for", plaintext.Quote(stream), count, span, load.MaxLines)
 		}
 		for range int(count) {
 			job.AtMS = r.FromMS + random.Int64N(span.Milliseconds())
@@ -51,7 +51,7 @@ func rateOf(text string) (perSecond float64, err error) {
 	n, err := strconv.ParseFloat(count, 64)
 	every, wrong := config.ParseDuration(cmp.Or(map[string]string{"s": "1s", "m": "1m", "min": "1m", "h": "1h", "d": "24h"}[per], per))
 	if err != nil || wrong != nil || !(n > 0) || every == 0 {
-		return 0, errors.New("want a family and a rate, such as state=40/m or consensus=0.5/s, with a point for fractions")
+		return 0, errors.New("expected a family and a rate, such as state=40/m or consensus=0.5/s, with a decimal point for fractions")
 	}
 	return n / every.Seconds(), nil
 }
@@ -66,7 +66,7 @@ func jobOf(key string, costs *proving.Predictor) (load.Job, error) {
 	name, version := splitVersion(cmp.Or(p[1], f.Default))
 	v, err := f.Variant(name)
 	if err == nil && version > 0 && version != int(v.Version) {
-		err = fmt.Errorf("this release proves version %d of %s/%s: leave the version out", v.Version, f.Name, name)
+		err = fmt.Errorf("this software proves version %d of %s/%s: omit the version", v.Version, f.Name, name)
 	}
 	if err != nil {
 		return load.Job{}, err

@@ -13,7 +13,8 @@ import (
 )
 
 // waysToRates is the remedy when the times of a device are missing.
-const waysToRates = "measure this machine with 'rpp-node capacity measure -o rates.jsonl' and add --rates rates.jsonl, take a cluster's times with --rates live"
+const waysToRates = "measure this machine with 'rpp-node capacity measure -o rates.jsonl' and add --rates rates.jsonl, use a " +
+	"cluster's times with --rates live"
 
 // Chance is where luck comes from, and how many runs make a figure.
 type Chance struct {
@@ -24,9 +25,9 @@ type Chance struct {
 func (c Chance) check(jobs int) error {
 	switch {
 	case c.Seeds < seedsMin || c.Seeds > seedsMax:
-		return refuse("%d seeds, want %d to %d", c.Seeds, seedsMin, seedsMax)
+		return refuse("%d seeds, but the number must be from %d to %d", c.Seeds, seedsMin, seedsMax)
 	case jobs*c.Seeds > workMax:
-		return refuse("%d jobs with %d seeds are more than %d in all: take a shorter time, or fewer seeds", jobs, c.Seeds, workMax)
+		return refuse("%d jobs with %d seeds exceed the limit of %d simulated jobs: choose a shorter period or fewer seeds", jobs, c.Seeds, workMax)
 	}
 	return nil
 }
@@ -77,9 +78,10 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 		s.Fleet = s.measured.fleet()
 	}
 	if n := len(s.Fleet.Kinds); n == 0 {
-		return nil, refuse("no device's times are known: %s, or type times into a file for --fleet", waysToRates)
+		return nil, refuse("no proving times are known for any device: %s, or enter times in a file for --fleet", waysToRates)
 	} else if n > kindsMax {
-		return nil, refuse("%d kinds of device were recorded, want 1 to %d: describe them with --fleet, or take a recording with --rates", n, kindsMax)
+		return nil, refuse("%d kinds of device were recorded, but the number must be from 1 to %d: describe them with --fleet, or "+
+			"pass a recording with --rates", n, kindsMax)
 	}
 	for _, k := range s.Fleet.Kinds {
 		m, err := s.measured.model(&k, s.demand.shapes)

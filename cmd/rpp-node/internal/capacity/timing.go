@@ -46,7 +46,7 @@ func (d recorded) timing(s shape) (timing, bool) {
 	if took := d.proofs[same].best(); len(took) > 0 {
 		t := timed(took)
 		if split := len(took) - len(d.proofs[same].whole); split > 0 {
-			t.source += fmt.Sprintf(", of them split: %d", split)
+			t.source += fmt.Sprintf(", split proofs: %d", split)
 		}
 		if same != s {
 			t.source += ", recorded as " + same.key
@@ -76,7 +76,7 @@ func (d recorded) fitted(s shape) (timing, bool) {
 	}
 	a, b := line(cells, took)
 	t := timed(scatter)
-	t.mean, t.assumed, t.source = a+b*float64(s.cells), true, fmt.Sprintf("other sizes: %.3g s + %.3g ns a cell", a, b*1e9)
+	t.mean, t.assumed, t.source = a+b*float64(s.cells), true, fmt.Sprintf("other sizes: %.3g s + %.3g ns per cell", a, b*1e9)
 	return t, true
 }
 
@@ -98,9 +98,10 @@ func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
 	like, found := m.named(name)
 	if !found && (k.Like != "" || len(k.Time) == 0) {
 		if len(m.kinds) == 0 {
-			return nil, refuse("kind %s: no device's times are known: %s, or type a time in place of like", plaintext.Quote(k.Name), waysToRates)
+			return nil, refuse("kind %s: no proving times are known for any device: %s, or enter a time instead of like", plaintext.Quote(k.Name), waysToRates)
 		}
-		return nil, refuse("kind %s: no kind, worker or device %s was recorded (kinds: %s): name one with like, take a recording that has it with --rates, or assume a time",
+		return nil, refuse("kind %s: no kind, worker or device %s was recorded (kinds: %s): set like to a recorded name, pass a "+
+			"recording that contains it with --rates, or enter an assumed time",
 			plaintext.Quote(k.Name), plaintext.Quote(name), m.kindNames())
 	}
 	return like.model(k, shapes)
@@ -120,7 +121,7 @@ func (d recorded) model(k *Kind, shapes []shape) (*model, error) {
 		}
 		switch {
 		case !known:
-			return nil, refuse("kind %s has no time for %s: name a recorded kind with like, or assume a time for the family", plaintext.Quote(k.Name), plaintext.Quote(s.key))
+			return nil, refuse("kind %s has no time for %s: set like to a recorded kind, or enter an assumed time for the family", plaintext.Quote(k.Name), plaintext.Quote(s.key))
 		case t.mean > proofMax.Seconds():
 			return nil, refuse("kind %s would take more than a day for one %s", plaintext.Quote(k.Name), plaintext.Quote(s.key))
 		}

@@ -159,7 +159,7 @@ func (c *Cmd) print(e *cli.Env, r *demoResult) error {
 		return err
 	}
 	if r.Verdict == demoWrong {
-		return fmt.Errorf("%w: %d jobs, %d releases; see the lines that are not sound", exit.ErrRejected, len(r.Jobs), r.Released)
+		return fmt.Errorf("%w: %d jobs, %d releases; see the rows with NO in the SOUND column", exit.ErrRejected, len(r.Jobs), r.Released)
 	}
 	return nil
 }
@@ -177,8 +177,10 @@ func (r *demoResult) table(e *cli.Env) error {
 	if err := t.Flush(); err != nil || r.Verdict == demoWrong {
 		return err
 	}
-	_, err := fmt.Fprintf(e.Out, "* in one process, for comparison\n%d jobs, %d proofs released, each once; killed %s and %s; %s leads; every proof verifies and is byte for byte %s: %.1f s\n"+
-		"next: 'rpp-node dev' runs such a cluster and says how to call it; README.md goes from nothing to one of your own\n",
+	_, err := fmt.Fprintf(e.Out, "* proving time in a single process, for comparison\n%d jobs, %d proofs released, each once; killed %s and"+
+		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\nnext: 'rpp-node dev' "+
+		"runs a cluster like this one and shows how to call it; README.md explains how to set up your own "+
+		"cluster\n",
 		len(r.Jobs), r.Released, r.Killed[0], r.Killed[1], r.Leader, r.Verdict, r.Seconds)
 	return err
 }

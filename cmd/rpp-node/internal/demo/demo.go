@@ -29,18 +29,19 @@ import (
 
 // Cmd runs a cluster through its life on one machine.
 type Cmd struct {
-	Seed    uint64 `help:"Seed of the samples." default:"1"`
-	Jobs    int    `help:"Jobs of each family; a quarter of those with very large proofs." default:"3"`
-	Threads int    `help:"Worker threads; 0 for all cores." default:"0"`
-	Local   bool   `help:"Without a cluster: prove and verify one sample of every family in this process."`
-	Stay    bool   `help:"Keep the cluster and its console running afterwards, until SIGINT."`
+	Seed    uint64 `help:"Random seed for the sample witnesses. Default: 1." default:"1"`
+	Jobs    int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
+	Threads int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Local   bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
+	Stay    bool   `help:"Keep the cluster and its web console running after the demo, until you press Ctrl-C."`
 	JSON    bool   `help:"Print the results as JSON."`
 }
 
 func (c *Cmd) Help() string {
-	return "Starts three voters and two workers, submits jobs of every family, kills a worker and then the leader while they\n" +
-		"run, and checks that every proof was released once, verifies, and is byte for byte what one process makes.\n" +
-		"Exit 1 if one is not.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --local"
+	return "Starts three voters and two workers on this machine and submits jobs of every family. While the jobs run," +
+		" the demo kills a worker and then the leader. It then checks that every proof was released exactly once, " +
+		"is valid, and is byte for byte the proof that a single process makes. The exit code is 1 if a check " +
+		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --local"
 }
 
 // Figures of the demo.
@@ -58,7 +59,7 @@ const (
 
 func (c *Cmd) Run(e *cli.Env) error {
 	if c.Jobs < 1 || c.Jobs > demoJobsMax {
-		return exit.UsageError(fmt.Errorf("--jobs: %d, want 1 to %d", c.Jobs, demoJobsMax))
+		return exit.UsageError(fmt.Errorf("--jobs: %d, but it must be from 1 to %d", c.Jobs, demoJobsMax))
 	}
 	if _, err := cli.CPU(c.Threads); err != nil {
 		return err
@@ -126,13 +127,13 @@ func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
 	}
 	defer end()
 	d.notes.Clear()
-	fmt.Fprintln(e.Err, "the console, for one browser:", address)
+	fmt.Fprintln(e.Err, "open the console at this address (valid for one browser):", address)
 	r, err := d.play(ctx, c)
 	if d.notes.Clear(); err == nil {
 		err = c.print(e, r)
 	}
 	if err == nil && c.Stay {
-		fmt.Fprintln(e.Err, "the cluster and its console stay until Ctrl-C")
+		fmt.Fprintln(e.Err, "the cluster and its console keep running until you press Ctrl-C")
 		<-open.Done()
 	}
 	return err
@@ -217,7 +218,7 @@ func (d *demo) survive(ctx context.Context) error {
 		released, busy := d.standing()
 		switch {
 		case len(d.victims) == 0 && released > 0 && busy != "":
-			kill("which has a job", busy)
+			kill("which is running a job", busy)
 		case len(d.victims) == 1 && 3*released >= len(d.jobs):
 			if n := d.cluster.Leader(); n != nil {
 				kill("the leader", n.Name())
@@ -225,7 +226,7 @@ func (d *demo) survive(ctx context.Context) error {
 		}
 	}
 	if len(d.victims) != 2 {
-		return fmt.Errorf("the jobs were done before a worker and the leader could be killed: ask for more with --jobs")
+		return fmt.Errorf("the jobs finished before a worker and the leader could be killed: submit more jobs with --jobs")
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ func (c *Cmd) runLocal(e *cli.Env) error {
 		}
 		results = append(results, r)
 		if !c.JSON {
-			fmt.Fprintf(e.Out, "verified %s/%s: proved in %.2f s (grinding %.2f s of it), %d bytes, %s\n",
+			fmt.Fprintf(e.Out, "verified %s/%s: proved in %.2f s (including %.2f s of grinding), %d bytes, %s\n",
 				r.Family, r.Variant, r.ProveMS/1000, r.Stages[string(stark.StageGrind)]/1000, r.ProofBytes, p.Report.Lines()[0])
 		}
 	}

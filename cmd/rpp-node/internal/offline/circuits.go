@@ -20,13 +20,13 @@ import (
 
 // CircuitsCmd shows the circuits that the binary has, and those of users.
 type CircuitsCmd struct {
-	List    circuitsListCmd    `cmd:"" help:"List families, variants and benchmark circuits."`
-	Export  circuitsExportCmd  `cmd:"" help:"Write a circuit as an rpp-circuit-1 file."`
+	List    circuitsListCmd    `cmd:"" help:"List the circuit families, their variants and the benchmark circuits."`
+	Export  circuitsExportCmd  `cmd:"" help:"Write a built-in circuit to a file in the rpp-circuit-1 format."`
 	Inspect circuitsInspectCmd `cmd:"" help:"Show the tables, lookups, security bits, expected time and memory of your own circuit."`
 }
 
 type circuitsListCmd struct {
-	JSON bool `help:"Print as JSON."`
+	JSON bool `help:"Print the list as JSON."`
 }
 
 type circuitInfo struct {
@@ -83,11 +83,11 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 }
 
 type circuitsExportCmd struct {
-	Name    string `arg:"" help:"family, family/variant, or a benchmark circuit; see 'circuits list'."`
-	Out     string `short:"o" help:"File to write." required:"" type:"output"`
-	Profile string `help:"production, production-fast, fast or bench." default:"production"`
-	Hash    string `help:"poseidon2 or keccak." default:"poseidon2"`
-	ChainID uint64 `name:"chain-id" help:"Chain whose seed goes into the file, for families." default:"0"`
+	Name    string `arg:"" help:"Circuit to export: a family, family/variant, or a benchmark circuit. 'rpp-node circuits list' shows the names."`
+	Out     string `short:"o" help:"Circuit file to write. Required." required:"" type:"output"`
+	Profile string `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
+	Hash    string `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	ChainID uint64 `name:"chain-id" help:"ID of the chain whose seed is written into the exported circuit. Applies only to families. Default: 0." default:"0"`
 	JSON    bool   `help:"Print the result as JSON."`
 }
 

@@ -21,18 +21,17 @@ import (
 
 // circuitsInspectCmd describes a user's own circuit.
 type circuitsInspectCmd struct {
-	Circuit   string `arg:"" help:"Circuit definition file, such as one that RPP_DUMP wrote." type:"path"`
-	Statement string `help:"Statement file that gives the heights of the tables." type:"path" xor:"heights"`
-	LogRows   *int   `name:"log-rows" placeholder:"16" help:"Without a statement, log2 of the rows of every table that has no preprocessed columns." xor:"heights"`
-	Threads   int    `help:"Threads for which to estimate time and memory; 0 for all cores." default:"0"`
+	Circuit   string `arg:"" help:"Circuit definition file, such as the file that the Rust crate writes when RPP_DUMP is set." type:"path"`
+	Statement string `help:"Statement file that gives the heights of the tables. Default: the heights come from --log-rows." type:"path" xor:"heights"`
+	LogRows   *int   `name:"log-rows" placeholder:"16" help:"Without --statement: base-2 logarithm of the number of rows in every table that has no preprocessed columns. Default: 16." xor:"heights"`
+	Threads   int    `help:"Number of threads for which to estimate time and memory. Default: 0, which means all CPU cores." default:"0"`
 	JSON      bool   `help:"Print the result as JSON."`
 }
 
 func (c *circuitsInspectCmd) Help() string {
-	return "The time is estimated by proving the circuit on short tables of zeros on this machine.\n\n" +
-		"Examples:\n" +
-		"  rpp-node circuits inspect mine.circuit --statement mine.statement\n" +
-		"  rpp-node circuits inspect mine.circuit --log-rows 20 --json"
+	return "The command estimates the proving time by proving the circuit with short tables of zeros on this " +
+		"machine.\n\nExamples:\n  rpp-node circuits inspect mine.circuit --statement mine.statement\n  rpp-node " +
+		"circuits inspect mine.circuit --log-rows 20 --json"
 }
 
 // defaultLogRows is the height that is assumed without a statement.
@@ -191,7 +190,7 @@ func inspectionWarnings(s *system.System, heights []int) []string {
 		}
 	}
 	if s.HasPreprocessed() && !definition.HasValues(s) {
-		warnings = append(warnings, "The definition lacks its preprocessed values, so it serves only for verifying.")
+		warnings = append(warnings, "The definition lacks its preprocessed values, so it can be used only for verification.")
 	}
 	return warnings
 }

@@ -13,7 +13,7 @@ import (
 func (r *inspection) print(e *cli.Env, s *system.System) error {
 	constants := ""
 	if r.OwnConstants {
-		constants = ", own round constants"
+		constants = ", custom round constants"
 	}
 	f, p := s.FRI, s.Custom
 	fmt.Fprintf(e.Out, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)

@@ -24,15 +24,15 @@ import (
 // InteropCmd works on circuits as files. The security floor does not apply: the bits that
 // the parameters attain are printed.
 type InteropCmd struct {
-	Prove  interopProveCmd  `cmd:"" help:"Write the proof of an instance with traces."`
-	Verify interopVerifyCmd `cmd:"" help:"Verify a bare proof; exit 0 or 1."`
+	Prove  interopProveCmd  `cmd:"" help:"Prove an instance that includes its traces, and write the proof in Plonky3's encoding."`
+	Verify interopVerifyCmd `cmd:"" help:"Verify a proof in Plonky3's encoding. The exit code is 0 if the proof is valid, and 1 if it is rejected."`
 }
 
 type interopFiles struct {
-	Circuit  string `arg:"" help:"rpp-circuit-1 file." type:"path"`
-	Instance string `arg:"" help:"rpp-instance-1 file." type:"path"`
-	Proof    string `arg:"" help:"Proof in upstream's encoding." type:"path"`
-	Threads  int    `help:"Worker threads; 0 for all cores." default:"0"`
+	Circuit  string `arg:"" help:"Circuit file in the rpp-circuit-1 format." type:"path"`
+	Instance string `arg:"" help:"Instance file in the rpp-instance-1 format." type:"path"`
+	Proof    string `arg:"" help:"Proof file in Plonky3's encoding: 'prove' writes it, and 'verify' reads it." type:"path"`
+	Threads  int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	JSON     bool   `help:"Print the result as JSON."`
 }
 
@@ -48,7 +48,7 @@ func (f *interopFiles) load() (*stark.Key, *interop.Instance, *device.CPU, error
 	}
 	s, err := interop.DecodeCircuit(b, func(name string) ([]byte, error) {
 		if !filepath.IsLocal(name) {
-			return nil, exit.UsageError(fmt.Errorf("%s: tables: %q is not below the circuit's folder", f.Circuit, name))
+			return nil, exit.UsageError(fmt.Errorf("%s: tables: %q is outside the circuit's directory", f.Circuit, name))
 		}
 		return fileio.ReadJSON(filepath.Join(filepath.Dir(f.Circuit), name), interop.MaxFileBytes, "", interop.ErrFile)
 	})
@@ -92,7 +92,7 @@ func (r *interopResult) print(e *cli.Env, asJSON bool) error {
 
 type interopProveCmd struct {
 	interopFiles `embed:""`
-	Force        bool `help:"Prove even if the traces break a constraint; the proof will be rejected."`
+	Force        bool `help:"Prove even if the traces violate a constraint. Verifiers will reject the proof."`
 }
 
 func (c *interopProveCmd) Help() string {
@@ -108,7 +108,7 @@ func (c *interopProveCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if in.Traces == nil {
-		return exit.UsageError(fmt.Errorf("%s: traces: missing; proving needs them", c.Instance))
+		return exit.UsageError(fmt.Errorf("%s: traces: missing, but required for proving", c.Instance))
 	}
 	if !c.Force {
 		if err := k.Sys.Circuit.Check(in.Traces, in.Publics); err != nil {

@@ -23,7 +23,7 @@ const maxParticipants = 16
 // ThreadsPerParticipant is the device of each of so many participants: 0 threads shares the cores out.
 func ThreadsPerParticipant(n, participants int) (*device.CPU, error) {
 	if participants < 1 || participants > maxParticipants {
-		return nil, exit.UsageError(fmt.Errorf("--participants: %d, want 1 to %d", participants, maxParticipants))
+		return nil, exit.UsageError(fmt.Errorf("--participants: %d, but it must be from 1 to %d", participants, maxParticipants))
 	}
 	if n == 0 {
 		n = max(1, runtime.GOMAXPROCS(0)/participants)
@@ -117,7 +117,7 @@ func (h *Participants) Report(warnings io.Writer) (list []ParticipantStats) {
 		f.Sent, f.Received = helper.Bytes()
 		if err := helper.Err(); err != nil {
 			f.Lost = err.Error()
-			fmt.Fprintf(warnings, "warning: participant %d was lost (%v); the others have made its shards\n", i+2, err)
+			fmt.Fprintf(warnings, "warning: participant %d was lost (%v); the other participants computed its shards\n", i+2, err)
 		}
 		list = append(list, f)
 	}

@@ -16,9 +16,9 @@ import (
 type PipeCmd struct{}
 
 func (c *PipeCmd) Help() string {
-	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and talks to it over a Unix socket on standard input. " +
-		"The command ends when that socket is closed. See docs/plonky3.md.\n\n" +
-		"Example:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release"
+	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and communicates with it over a Unix socket on standard " +
+		"input. You do not run this command yourself. It exits when that socket is closed. See " +
+		"docs/plonky3.md.\n\nExample:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release"
 }
 
 func (c *PipeCmd) Run(*cli.Env) error {

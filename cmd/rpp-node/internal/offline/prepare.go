@@ -29,7 +29,7 @@ func SecurityFloor(flag *float64, asked string) float64 {
 func lowerFloor(err error) error {
 	var below *soundness.BelowFloorError
 	if errors.As(err, &below) {
-		return fmt.Errorf("%w; or pass --security-floor to ask for less", err)
+		return fmt.Errorf("%w; or pass --security-floor to accept fewer bits", err)
 	}
 	return err
 }
@@ -87,7 +87,7 @@ func LoadWitness(family, file string) (*proving.Prepared, error) {
 func ExplainMemoryLimit(err error) error {
 	var m *proving.MemoryError
 	if errors.As(err, &m) {
-		return fmt.Errorf("--memory-limit: %w; raise the limit, use fewer --threads or a smaller circuit", err)
+		return fmt.Errorf("--memory-limit: %w; raise the limit, or use fewer --threads or a smaller circuit", err)
 	}
 	return err
 }

@@ -30,26 +30,26 @@ import (
 
 // ProveCmd proves a witness of a family, or the traces of a user's own circuit.
 type ProveCmd struct {
-	Family   string       `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
-	Witness  string       `help:"Witness file, JSON or binary. Required without --circuit." type:"path"`
+	Family   string       `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
+	Witness  string       `help:"Witness file (the input of the proof), JSON or binary. Required unless --circuit is given." type:"path"`
 	Out      string       `short:"o" help:"Proof file to write. Required." type:"output"`
-	Upstream string       `name:"upstream-out" help:"Also write the bare proof in upstream's encoding, and FILE.instance.json." type:"output"`
-	Profile  string       `help:"production, production-fast, fast or bench." default:"production"`
-	Hash     string       `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
-	ChainID  uint64       `name:"chain-id" help:"Chain that the proof is bound to; 0 for development." default:"0"`
-	Keys     string       `help:"Key directory; without it keys are derived." env:"RPP_KEYS" type:"path"`
-	Floor    *float64     `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse; without it 100, or none for a development profile (fast, bench) named by --profile."`
-	Threads  int          `help:"Worker threads; 0 for all cores." default:"0"`
-	Shards   int          `name:"log-shards" help:"log2 of the shards that the proof is cut into." default:"0"`
-	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse a proof that would take more, such as 300MiB; none by default."`
-	Frugal   bool         `help:"Take less memory and more time: rows are made again instead of kept. Overrides --log-shards."`
+	Upstream string       `name:"upstream-out" help:"Also write the bare proof to this file in Plonky3's encoding, and its instance to FILE.instance.json." type:"output"`
+	Profile  string       `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
+	Hash     string       `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	ChainID  uint64       `name:"chain-id" help:"ID of the chain that the proof is bound to. Default: 0, which is for development." default:"0"`
+	Keys     string       `help:"Directory with stored proving and verifying keys. Default: derive the keys from the circuit." env:"RPP_KEYS" type:"path"`
+	Floor    *float64     `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is refused. Default: 100, or no minimum if --profile names a development profile (fast or bench)."`
+	Threads  int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Shards   int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
+	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
+	Frugal   bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
 	JSON     bool         `help:"Print the result as JSON."`
 
-	Participants int `help:"Processes that share each proof, best a power of two, with --threads each; without that they share the cores." default:"1"`
+	Participants int `help:"Number of processes that compute each proof together, ideally a power of two. Each process uses --threads threads; without --threads, they share the CPU cores. Default: 1." default:"1"`
 
-	Circuit   string `help:"Prove your own circuit instead of a family: its definition file. The output is a bare Plonky3 proof, and no security floor applies unless one is given." type:"path"`
-	Statement string `help:"With --circuit: the statement file." type:"path"`
-	Traces    string `help:"With --circuit: the traces file." type:"path"`
+	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The output is a bare Plonky3 proof. No minimum security applies unless you pass --security-floor." type:"path"`
+	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
+	Traces    string `help:"With --circuit: the traces file, which contains the values of the circuit's tables." type:"path"`
 }
 
 func (c *ProveCmd) Help() string {
@@ -170,7 +170,7 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 		return err
 	}
 	if c.Participants > 1 && (c.Memory != 0 || c.Frugal) {
-		return exit.UsageError(errors.New("--participants: --memory-limit and --frugal are for a proof by one process; leave them out"))
+		return exit.UsageError(errors.New("--participants: cannot be used with --memory-limit or --frugal, which apply only to a single process"))
 	}
 	if c.Frugal && e.GPU != nil {
 		return cli.ErrFrugalGPU

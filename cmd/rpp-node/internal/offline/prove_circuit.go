@@ -43,7 +43,7 @@ type circuitProveResult struct {
 // checkCircuitFlags refuses a command line that mixes a user's circuit with a built-in family.
 func (c *ProveCmd) checkCircuitFlags(ctx *kong.Context, e *cli.Env) error {
 	if gpu.Name(e.Device) != "" {
-		return exit.UsageError(errors.New("--device: the GPU kernels do not support users' circuits; leave the flag out"))
+		return exit.UsageError(errors.New("--device: the GPU kernels do not support users' circuits; omit the flag"))
 	}
 	return cmp.Or(
 		cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit",

@@ -26,17 +26,17 @@ import (
 
 // VerifyCmd verifies a proof file.
 type VerifyCmd struct {
-	Proof      string   `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
-	VK         string   `name:"vk" help:"Verifying key file that the proof must be of. It counts only if this release derives the same key from its own circuit." type:"path"`
-	ChainID    uint64   `name:"chain-id" help:"Chain that the proof must be bound to." default:"0"`
-	Keys       string   `help:"Key directory." env:"RPP_KEYS" type:"path"`
-	Profile    string   `help:"Profile that the proof must have. Naming a development profile (fast, bench) accepts its few bits."`
-	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Proven bits below which to refuse."`
-	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Refuse superseded circuit versions below N, also in a bundle. Families that have no later version are not affected."`
+	Proof      string   `arg:"" help:"Proof file or bundle file to verify." type:"path"`
+	VK         string   `name:"vk" help:"Verifying key file that the proof must match. The key is accepted only if this software derives the same key from its own circuit. Default: derive the key." type:"path"`
+	ChainID    uint64   `name:"chain-id" help:"ID of the chain that the proof must be bound to. Default: 0, which is for development." default:"0"`
+	Keys       string   `help:"Directory with stored verifying keys. Default: derive the key from the circuit." env:"RPP_KEYS" type:"path"`
+	Profile    string   `help:"Profile (set of proof parameters) that the proof must use. Naming a development profile (fast or bench) also accepts its low security. Default: any profile that meets --security-floor."`
+	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is rejected. Default: 100, or no minimum if --profile names a development profile."`
+	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N, also inside a bundle. Families that have no later version are not affected. Default: no minimum."`
 	JSON       bool     `help:"Print the result as JSON."`
 
-	Circuit   string `help:"Verify a bare Plonky3 proof of your own circuit: its definition file." type:"path"`
-	Statement string `help:"With --circuit: the statement file." type:"path"`
+	Circuit   string `help:"Definition file of your own circuit. Use it to verify a bare Plonky3 proof of that circuit." type:"path"`
+	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
 }
 
 func (c *VerifyCmd) Help() string {
@@ -169,12 +169,12 @@ func (c *VerifyCmd) check(e *cli.Env, own *derive.Keeper, f *container.File) (*v
 	// The file's words about itself only choose the key; from here on the key decides.
 	switch fp := vk.Fingerprint(); {
 	case vk.Family != f.Family || vk.Variant != f.Variant:
-		return nil, fmt.Errorf("%w: the proof is of %s/%s, the key is for %s/%s", exit.ErrRejected, f.Family, f.Variant, vk.Family, vk.Variant)
+		return nil, fmt.Errorf("%w: the proof is for %s/%s, but the key is for %s/%s", exit.ErrRejected, f.Family, f.Variant, vk.Family, vk.Variant)
 	case fp != f.Fingerprint:
-		return nil, fmt.Errorf("%w: the proof names key %x, this key is %s; fetch the key of that release, or derive it", exit.ErrRejected, f.Fingerprint, fp)
+		return nil, fmt.Errorf("%w: the proof requires key %x, but this key is %s; fetch or derive the key of the software version that made the proof", exit.ErrRejected, f.Fingerprint, fp)
 	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
 		// The field decides how the public values were read; none may be a label only.
-		return nil, fmt.Errorf("%w: the proof says %s, %s, %s, its key %s, %s, %s", exit.ErrRejected, f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)
+		return nil, fmt.Errorf("%w: the proof has %s, %s, %s, but its key has %s, %s, %s", exit.ErrRejected, f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)
 	case c.Profile != "" && c.Profile != f.Profile:
 		return nil, fmt.Errorf("%w: the proof has profile %s, expected %s (--profile)", exit.ErrRejected, f.Profile, c.Profile)
 	case f.ChainID != c.ChainID:

@@ -16,18 +16,18 @@ import (
 
 // WitnessCmd makes and checks witnesses.
 type WitnessCmd struct {
-	Sample witnessSampleCmd `cmd:"" help:"Write a realistic witness made from a seed."`
-	Check  witnessCheckCmd  `cmd:"" help:"Check a witness against its circuit, without proving."`
+	Sample witnessSampleCmd `cmd:"" help:"Generate a realistic sample witness from a random seed, and write it to a file."`
+	Check  witnessCheckCmd  `cmd:"" help:"Check that a witness satisfies its circuit, without making a proof."`
 }
 
 type witnessSampleCmd struct {
-	Family  string  `help:"Circuit family." required:""`
-	Variant string  `help:"Variant, see 'circuits list'; without it the smallest that takes the size."`
-	Size    int     `help:"Size, in the family's unit; 0 for the demo's, or as much of it as the variant takes." default:"0"`
-	Seed    uint64  `help:"Seed; equal seeds give equal witnesses." required:""`
-	Chain   *uint64 `name:"chain-id" placeholder:"ID" help:"Chain that the statement is of, where it names one; a proof is bound to the same. Without it the seed decides, which is for development."`
-	Bundle  int     `help:"Write so many, each beginning where the one before ends, with -001, -002, … in their names." placeholder:"N"`
-	Out     string  `short:"o" help:"File to write; binary if it ends in .bin, else JSON." required:"" type:"output"`
+	Family  string  `help:"Circuit family of the witness; see 'rpp-node circuits list'. Required." required:""`
+	Variant string  `help:"Variant (circuit size); see 'rpp-node circuits list'. Default: the smallest variant that fits --size."`
+	Size    int     `help:"Size of the witness, in the family's own unit. Default: 0, which selects the size that the demo uses, limited to what the variant can hold." default:"0"`
+	Seed    uint64  `help:"Random seed. The same seed gives the same witness. Required." required:""`
+	Chain   *uint64 `name:"chain-id" placeholder:"ID" help:"Chain ID to put in the statement, for families whose statement contains one. The proof must be bound to the same chain. Default: an ID derived from the seed, which is for development."`
+	Bundle  int     `help:"Number of chained witnesses to write, each starting where the previous one ends. Their names get the suffixes -001, -002 and so on. Default: a single witness." placeholder:"N"`
+	Out     string  `short:"o" help:"Witness file to write: binary if the name ends in .bin, otherwise JSON. Required." required:"" type:"output"`
 	JSON    bool    `help:"Print the result as JSON."`
 }
 
@@ -79,16 +79,16 @@ func (c *witnessSampleCmd) Run(e *cli.Env) error {
 // chain writes the witnesses of a bundle.
 func (c *witnessSampleCmd) chain(e *cli.Env, f *circuit.Family, o circuit.SampleOptions) error {
 	if _, open := fileio.Descriptor(c.Out); open || c.Bundle < 1 || c.Bundle > bundle.MaxChildren {
-		return exit.UsageError(fmt.Errorf("--bundle: %d, want 1 to %d, and a name for the files", c.Bundle, bundle.MaxChildren))
+		return exit.UsageError(fmt.Errorf("--bundle: %d, but it must be from 1 to %d, and --out must name a file", c.Bundle, bundle.MaxChildren))
 	}
 	if f.SampleChain == nil {
-		return exit.UsageError(fmt.Errorf("--bundle: proofs of family %s stand alone", f.Name))
+		return exit.UsageError(fmt.Errorf("--bundle: proofs of family %s cannot be bundled", f.Name))
 	}
 	all, err := f.SampleChain(o, c.Bundle)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("--size: %w", err))
 	}
-	r := &witnessResult{"sampled", f.Name, all[0].Variant(), fmt.Sprintf("%d witnesses, the first of %s", len(all), all[0].Summary()), 0}
+	r := &witnessResult{"sampled", f.Name, all[0].Variant(), fmt.Sprintf("%d witnesses, the first with %s", len(all), all[0].Summary()), 0}
 	ending := filepath.Ext(c.Out)
 	for i, w := range all {
 		n, err := writeWitness(fmt.Sprintf("%s-%03d%s", strings.TrimSuffix(c.Out, ending), i+1, ending), w)
@@ -118,8 +118,8 @@ func SampleSize(f *circuit.Family, variant string, size int) (int, error) {
 }
 
 type witnessCheckCmd struct {
-	Family  string `help:"Circuit family. By default, the family that the file names."`
-	Witness string `arg:"" help:"Witness file, JSON or binary." type:"path"`
+	Family  string `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
+	Witness string `arg:"" help:"Witness file to check, JSON or binary." type:"path"`
 	JSON    bool   `help:"Print the result as JSON."`
 }
 

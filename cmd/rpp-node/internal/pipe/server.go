@@ -98,7 +98,8 @@ func accept(control *net.UnixConn) (socket *net.UnixConn, traces *os.File, err e
 		fds, _ = unix.ParseUnixRights(&messages[0]) // the count below refuses anything else
 	}
 	if spoken[0] != version || len(fds) != descriptors {
-		return nil, nil, fmt.Errorf("a call of version %d came with %d descriptors, want version %d with %d; use matching releases of rpp-p3 and rpp-node, and check the limit on open files",
+		return nil, nil, fmt.Errorf("a call of version %d came with %d descriptors, but version %d with %d is required; use matching releases "+
+			"of rpp-p3 and rpp-node, and check the limit on open files",
 			spoken[0], len(fds), version, descriptors)
 	}
 	file := os.NewFile(uintptr(fds[0]), "call socket")

@@ -17,9 +17,9 @@ import (
 
 // answerFlags are those of every command that simulates.
 type answerFlags struct {
-	HTML  string `name:"html" help:"Write the answer as a page with plots, too." placeholder:"FILE" type:"output"`
-	Seeds int    `help:"Runs behind each figure, 9 to 1000." default:"20"`
-	Seed  uint64 `help:"Where their luck comes from." default:"1"`
+	HTML  string `name:"html" help:"Also write the result to this file as an HTML page with plots." placeholder:"FILE" type:"output"`
+	Seeds int    `help:"Number of simulation runs from which each figure is computed, from 9 to 1000. Default: 20." default:"20"`
+	Seed  uint64 `help:"Random seed of the simulation. Default: 1." default:"1"`
 	LoadSource
 }
 

@@ -20,16 +20,16 @@ import (
 )
 
 type Cmd struct {
-	Report   capacityReportCmd   `cmd:"" help:"Show what each device has done, and at what cost."`
-	Simulate capacitySimulateCmd `cmd:"" help:"Say what a fleet would make of a load, and what each further device gains."`
-	Plan     capacityPlanCmd     `cmd:"" help:"Find the cheapest fleet that meets a target."`
-	Record   capacityRecordCmd   `cmd:"" help:"Save the load that a cluster has recorded."`
+	Report   capacityReportCmd   `cmd:"" help:"Show the work that each device has done, and its cost."`
+	Simulate capacitySimulateCmd `cmd:"" help:"Predict how a fleet of devices would handle a load, and how much each additional device would help."`
+	Plan     capacityPlanCmd     `cmd:"" help:"Find the cheapest fleet of devices that meets a latency target."`
+	Record   capacityRecordCmd   `cmd:"" help:"Save a cluster's record of its jobs and devices to a file."`
 	Measure  capacityMeasureCmd  `cmd:"" help:"Measure this machine's proving times, to plan without a cluster."`
 }
 
 type capacityReportCmd struct {
-	Load   string `help:"A recording, or the cluster's own (live)." default:"live" placeholder:"FILE|live" type:"path"`
-	Prices string `help:"Kinds of devices with their prices, as TOML." placeholder:"FILE" type:"path"`
+	Load   string `help:"Load to report on: a file from 'capacity record', or 'live' for the running cluster's recording. Default: live." default:"live" placeholder:"FILE|live" type:"path"`
+	Prices string `help:"TOML file that lists kinds of devices and their prices. Required." placeholder:"FILE" type:"path"`
 	answerFlags
 }
 
@@ -57,9 +57,9 @@ func (c *capacityReportCmd) Run(e *cli.Env) error {
 
 // questionFlags are those of what has not happened.
 type questionFlags struct {
-	Load  string        `help:"A recording, the cluster's own (live), or rates such as state=40/m,consensus=1/6s." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
-	For   time.Duration `help:"How long a load of rates lasts." default:"1h"`
-	Rates string        `help:"The recording in which devices were measured, or a file of 'capacity measure'; without it the load." placeholder:"FILE|live" type:"path"`
+	Load  string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
+	For   time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
+	Rates string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
 	answerFlags
 }
 
@@ -98,18 +98,18 @@ func readFleet(name string) (*capacity.Fleet, error) {
 	return f, nil
 }
 
-const fleetHelp = `A file of kinds (docs/capacity.md has all keys):
+const fleetHelp = `A TOML file describes the kinds of devices (docs/capacity.md lists all keys):
 
   [[kind]]
   name = "cpu"
-  like = "worker-1"   # whose measured times it has
-  count = 4           # to simulate; a plan chooses from min to max
-  price = 0.40        # of one, for an hour
+  like = "worker-1"   # use the measured times of this worker
+  count = 4           # for 'simulate'; 'plan' chooses from min to max
+  price = 0.40        # per device and hour
 
 `
 
 type capacitySimulateCmd struct {
-	Fleet string `help:"Kinds of devices with their counts, as TOML; without it the last fleet that was recorded." placeholder:"FILE" type:"path"`
+	Fleet string `help:"TOML file that lists kinds of devices and their counts. Default: the most recently recorded fleet." placeholder:"FILE" type:"path"`
 	questionFlags
 }
 
@@ -128,10 +128,10 @@ func (c *capacitySimulateCmd) Run(e *cli.Env) error {
 }
 
 type capacityPlanCmd struct {
-	Prices  string        `help:"Kinds of devices with their prices, as TOML." required:"" placeholder:"FILE" type:"path"`
-	P95     time.Duration `name:"p95" help:"From acceptance to release, for 95 jobs of 100." required:""`
-	Class   string        `help:"Whose p95 it is: all, consensus, state, pruning or transaction." default:"all"`
-	Refused percentage    `help:"How many of all jobs may be refused." default:"0.1%"`
+	Prices  string        `help:"TOML file that lists kinds of devices and their prices. Required." required:"" placeholder:"FILE" type:"path"`
+	P95     time.Duration `name:"p95" help:"Latency target, such as 5s: 95% of jobs must be released within this time after they are accepted. Required." required:""`
+	Class   string        `help:"Class of jobs to which --p95 applies: all, consensus, state, pruning or transaction. Default: all." default:"all"`
+	Refused percentage    `help:"Maximum percentage of all jobs that may be refused. Default: 0.1%." default:"0.1%"`
 	questionFlags
 }
 
@@ -142,7 +142,7 @@ func (c *capacityPlanCmd) Help() string {
 
 func (c *capacityPlanCmd) Run(e *cli.Env) error {
 	if c.P95 < time.Millisecond {
-		return exit.UsageError(fmt.Errorf("--p95: %v, want 1ms or more", c.P95))
+		return exit.UsageError(fmt.Errorf("--p95: %v, but it must be 1ms or more", c.P95))
 	}
 	p, err := ask(e, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
 		return capacity.Choose(ctx, q, capacity.Target{Class: c.Class, P95: float64(load.Millis(c.P95)), Refused: c.Refused.share})
@@ -164,7 +164,7 @@ func (p *percentage) UnmarshalText(b []byte) error {
 	digits, sign := strings.CutSuffix(strings.TrimSpace(string(b)), "%")
 	v, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
 	if err != nil || !(v >= 0 && v < 100) || !sign && v != 0 {
-		return fmt.Errorf("%s: want a percentage below 100 with its sign, such as 0.1%%", plaintext.Quote(string(b)))
+		return fmt.Errorf("%s: must be a percentage below 100 with a percent sign, such as 0.1%%", plaintext.Quote(string(b)))
 	}
 	p.share = v / 100
 	return nil

@@ -40,7 +40,7 @@ type LoadSource struct {
 func (f *LoadSource) read(name string, of auditcmd.Range) (*load.Recording, error) {
 	period := of.Request()
 	if period.UntilMs != 0 && period.UntilMs <= period.SinceMs {
-		return nil, exit.UsageError(errors.New("--until: not after --since"))
+		return nil, exit.UsageError(errors.New("--until: must be later than --since"))
 	}
 	if strings.EqualFold(strings.TrimSpace(name), live) {
 		return f.Fetch(period.SinceMs, period.UntilMs)
@@ -107,13 +107,14 @@ func (f *questionFlags) recordings() (jobs, rates *load.Recording, err error) {
 }
 
 type capacityRecordCmd struct {
-	Output string `short:"o" help:"Where it goes; - for standard output." required:"" placeholder:"FILE" type:"output"`
+	Output string `short:"o" help:"File to write the recording to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output"`
 	LoadSource
 }
 
 func (c *capacityRecordCmd) Help() string {
-	return "Voters keep eight days; without --since one is taken. No witness is in it, and no tenant's name.\n\n" +
-		"Examples:\n  rpp-node capacity record --data a --since 7d -o week.jsonl"
+	return "Voters keep the recording for eight days. Without --since, the command saves the last 24 hours. The " +
+		"recording contains no witnesses and no tenant names.\n\nExamples:\n  rpp-node capacity record --data a " +
+		"--since 7d -o week.jsonl"
 }
 
 func (c *capacityRecordCmd) Run(e *cli.Env) error {
@@ -128,7 +129,7 @@ func (c *capacityRecordCmd) Run(e *cli.Env) error {
 		return output.WriteJSON(e.Out, map[string]any{"file": c.Output, "jobs": len(r.Jobs), "from_ms": r.FromMS, "to_ms": r.ToMS, "missing": append([]string{}, r.Missing...)})
 	}
 	for _, voter := range r.Missing {
-		_ = output.Line(e.Out, 0, "no recording could be had of %s: jobs that ended while it led are missing", voter)
+		_ = output.Line(e.Out, 0, "the recording of %s could not be read: jobs that ended while it was the leader are missing", voter)
 	}
 	return output.Line(e.Out, 0, "wrote %s: %d jobs from %s to %s", c.Output, len(r.Jobs), output.Timestamp(r.FromMS), output.Timestamp(r.ToMS))
 }

@@ -24,16 +24,17 @@ import (
 const measuredDevice = "local/0"
 
 type capacityMeasureCmd struct {
-	Circuits []string `arg:"" optional:"" help:"A family or family/variant; without any, the default variant of every family."`
-	Output   string   `short:"o" help:"The file of rates to write; - for standard output." required:"" placeholder:"FILE" type:"output"`
-	Threads  int      `help:"Threads of the device; 0 takes all cores." default:"0"`
-	JSON     bool     `help:"Print JSON."`
+	Circuits []string `arg:"" optional:"" help:"Circuits to measure, each as a family or family/variant. Default: the default variant of every family."`
+	Output   string   `short:"o" help:"File to write the measured proving times to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output"`
+	Threads  int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	JSON     bool     `help:"Print the result as JSON."`
 }
 
 func (c *capacityMeasureCmd) Help() string {
-	return "Proves a sample of each circuit on the device that --device names, as a worker does when it starts. Pass the file to " +
-		"'simulate' or 'plan' as --rates; a file of kinds names this machine with like = \"local\".\n\n" +
-		"Examples:\n  rpp-node capacity measure -o rates.jsonl\n  rpp-node capacity measure state/block-64 pruning --threads 4 -o rates.jsonl"
+	return "Proves a sample of each circuit on the device that --device selects, as a worker does when it starts. " +
+		"Pass the resulting file to 'simulate' or 'plan' with --rates. In a TOML file of device kinds, like = " +
+		"\"local\" refers to this machine.\n\nExamples:\n  rpp-node capacity measure -o rates.jsonl\n  rpp-node " +
+		"capacity measure state/block-64 pruning --threads 4 -o rates.jsonl"
 }
 
 // measuredSample is a variant to measure.
@@ -110,5 +111,5 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	return output.Line(e.Out, 0, "wrote %s with the rates of one %s. Use it as --rates, and as like = \"local\" in a file of kinds.", c.Output, capacity.KindOf(device))
+	return output.Line(e.Out, 0, "wrote %s with the proving times of one %s. Pass it with --rates, and refer to it as like = \"local\" in a file of device kinds.", c.Output, capacity.KindOf(device))
 }

@@ -25,21 +25,21 @@ import (
 
 // proofsCmd is a validator's business with proofs.
 type proofsCmd struct {
-	Submit  proofsSubmitCmd  `cmd:"" help:"Ask for a proof of a witness."`
-	Get     proofsGetCmd     `cmd:"" help:"Show a job."`
-	Watch   proofsWatchCmd   `cmd:"" help:"Follow a job until its end."`
+	Submit  proofsSubmitCmd  `cmd:"" help:"Submit a job that proves a witness."`
+	Get     proofsGetCmd     `cmd:"" help:"Show the state and details of a job."`
+	Watch   proofsWatchCmd   `cmd:"" help:"Print each change of a job's state until the job ends."`
 	List    proofsListCmd    `cmd:"" help:"List jobs, newest first."`
-	Cancel  proofsCancelCmd  `cmd:"" help:"Take a request back."`
-	Fetch   proofsFetchCmd   `cmd:"" help:"Fetch a released proof."`
-	Verify  proofsVerifyCmd  `cmd:"" help:"Have a node verify a proof file or a bundle; exit 1 if it rejects it."`
-	Preload proofsPreloadCmd `cmd:"" help:"Have every node hold the keys of all or some families."`
+	Cancel  proofsCancelCmd  `cmd:"" help:"Cancel your request for a proof."`
+	Fetch   proofsFetchCmd   `cmd:"" help:"Download the released proof of a job."`
+	Verify  proofsVerifyCmd  `cmd:"" help:"Ask a node to verify a proof file or a bundle. The exit code is 1 if the node rejects it."`
+	Preload proofsPreloadCmd `cmd:"" help:"Load the keys of all or some circuit families onto every node in advance."`
 }
 
 // jobFlags name a job.
 type jobFlags struct {
-	Job    string `arg:"" optional:"" help:"Identifier of the job, 64 hexadecimal digits, or its first ones, 8 at least."`
-	Key    string `name:"idempotency-key" help:"In its place: the key that it was submitted with." placeholder:"KEY"`
-	Tenant string `help:"With the key, of an operator or auditor: whose." placeholder:"TENANT"`
+	Job    string `arg:"" optional:"" help:"Job ID: all 64 hexadecimal digits, or at least the first 8."`
+	Key    string `name:"idempotency-key" help:"Select the job by the idempotency key that it was submitted with, instead of by its ID." placeholder:"KEY"`
+	Tenant string `help:"With --idempotency-key, for operators and auditors: the tenant that submitted the job." placeholder:"TENANT"`
 }
 
 // Identifiers of jobs, and how many jobs are looked through for one that is cut.
@@ -54,11 +54,11 @@ func (j *jobFlags) check() error {
 	j.Job = strings.ToLower(strings.Trim(strings.TrimSpace(j.Job), ".…"))
 	switch n := len(j.Job); {
 	case (j.Job == "") == (j.Key == ""):
-		return exit.UsageError(fmt.Errorf("name a job, by its identifier or with --idempotency-key"))
+		return exit.UsageError(fmt.Errorf("specify a job, by its ID or with --idempotency-key"))
 	case j.Job == "":
 		return nil
 	case n < jobDigitsLeast || n > jobDigits || strings.Trim(j.Job, "0123456789abcdef") != "":
-		return exit.UsageError(fmt.Errorf("job %s: want %d hexadecimal digits, or the first %d at least", plaintext.Quote(j.Job), jobDigits, jobDigitsLeast))
+		return exit.UsageError(fmt.Errorf("job %s: the ID must have %d hexadecimal digits, or at least the first %d", plaintext.Quote(j.Job), jobDigits, jobDigitsLeast))
 	}
 	return nil
 }
@@ -80,13 +80,13 @@ func (j *jobFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) 
 		switch {
 		case !strings.HasPrefix(hex.EncodeToString(job.Id), j.Job):
 		case found != nil:
-			return nil, exit.UsageError(fmt.Errorf("job %s: several begin so, such as %x and %x", j.Job, found, job.Id))
+			return nil, exit.UsageError(fmt.Errorf("job %s: several job IDs start with these digits, such as %x and %x", j.Job, found, job.Id))
 		default:
 			found = job.Id
 		}
 	}
 	if found == nil {
-		return nil, fault.New(fault.CodeNoJob, "no job begins with %s", j.Job)
+		return nil, fault.New(fault.CodeNoJob, "no job ID starts with %s", j.Job)
 	}
 	return found, nil
 }
@@ -169,8 +169,8 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 type proofsGetCmd struct {
 	remote.Flags
 	jobFlags
-	Timeline bool   `help:"Show who did which step when. With it or --trace, --json prints job and timeline."`
-	Trace    string `help:"Write the timeline as a Chrome trace, which Perfetto and chrome://tracing draw." placeholder:"FILE" type:"output"`
+	Timeline bool   `help:"Show which device ran each step of the job, and when. With this flag or --trace, --json prints both the job and the timeline."`
+	Trace    string `help:"Write the timeline to this file as a Chrome trace, which you can open in Perfetto or chrome://tracing." placeholder:"FILE" type:"output"`
 }
 
 func (c *proofsGetCmd) Help() string {
@@ -196,10 +196,10 @@ func (c *proofsGetCmd) Run(e *cli.Env) error {
 
 type proofsListCmd struct {
 	remote.Flags
-	Tenant string `help:"Only of this tenant."`
-	State  string `help:"Only in this state: accepted, running, assembled, released, failed, cancelled or quarantined." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
-	Family string `help:"Only of this family."`
-	Limit  int    `help:"Most jobs to list." default:"100"`
+	Tenant string `help:"List only the jobs of this tenant. Default: all jobs that you are allowed to see."`
+	State  string `help:"List only jobs in this state: accepted, running, assembled, released, failed, cancelled or quarantined. Default: all states." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
+	Family string `help:"List only the jobs of this circuit family. Default: all families."`
+	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
 }
 
 func (c *proofsListCmd) Help() string {
@@ -208,7 +208,7 @@ func (c *proofsListCmd) Help() string {
 
 func (c *proofsListCmd) Run(e *cli.Env) error {
 	if c.Limit < 1 {
-		return exit.UsageError(fmt.Errorf("--limit: %d, want 1 or more", c.Limit))
+		return exit.UsageError(fmt.Errorf("--limit: %d, but it must be 1 or more", c.Limit))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		jobs, err := c.list(ctx, to)
@@ -256,7 +256,8 @@ type proofsCancelCmd struct {
 }
 
 func (c *proofsCancelCmd) Help() string {
-	return "A job that others have asked for too goes on for them.\n\nExample:\n  rpp-node validator proofs cancel 9f2c... --as me"
+	return "If other clients have requested the same proof, the job continues for them.\n\nExample:\n  rpp-node " +
+		"validator proofs cancel 9f2c... --as me"
 }
 
 func (c *proofsCancelCmd) Run(e *cli.Env) error {
@@ -283,7 +284,7 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 type proofsFetchCmd struct {
 	remote.Flags
 	jobFlags
-	Out string `short:"o" help:"Proof file to write." required:"" type:"output"`
+	Out string `short:"o" help:"Proof file to write. Required." required:"" type:"output"`
 }
 
 func (c *proofsFetchCmd) Help() string {

@@ -28,7 +28,7 @@ import (
 // runBundle is submit for a chain of witnesses.
 func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	if n := len(c.Children); c.Witness != "" || n < 1 || n > bundle.MaxChildren {
-		return exit.UsageError(fmt.Errorf("--bundle: %d files, want 1 to %d, and no --witness", n, bundle.MaxChildren))
+		return exit.UsageError(fmt.Errorf("--bundle: got %d files, but it requires 1 to %d files and cannot be used with --witness", n, bundle.MaxChildren))
 	}
 	to, err := c.OpenWith(true)
 	if err != nil {
@@ -48,7 +48,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	chain, err := c.proveBundle(ctx, n, to, witnesses)
 	switch n.Clear(); {
 	case err != nil && ctx.Err() != nil:
-		return cli.InterruptError("interrupted; what was accepted goes on, and the same command finds it")
+		return cli.InterruptError("interrupted; the accepted jobs continue, and running the same command again finds them")
 	case err != nil:
 		return c.nameChild(remote.ContextError(ctx, err))
 	}

@@ -22,16 +22,15 @@ const coveragePause = 250 * time.Millisecond
 
 type proofsPreloadCmd struct {
 	remote.Flags
-	Backend string   `help:"plonky3." enum:"plonky3" default:"plonky3"`
-	Family  []string `help:"Only these families." placeholder:"FAMILY"`
-	Wait    bool     `help:"Wait until every node holds them, ten minutes at most."`
+	Backend string   `help:"Proving backend. The only value, and the default, is plonky3." enum:"plonky3" default:"plonky3"`
+	Family  []string `help:"Circuit families whose keys to load, separated by commas. Default: all families." placeholder:"FAMILY"`
+	Wait    bool     `help:"Wait until every node has the keys, for up to ten minutes."`
 }
 
 func (c *proofsPreloadCmd) Help() string {
-	return "Keys are derived once and pulled by the other nodes.\n\n" +
-		"Examples:\n" +
-		"  rpp-node validator proofs preload --backend plonky3 --wait --as me\n" +
-		"  rpp-node validator proofs preload --backend plonky3 --family pruning --as me --json"
+	return "The keys are derived once, and the other nodes download them.\n\nExamples:\n  rpp-node validator proofs " +
+		"preload --backend plonky3 --wait --as me\n  rpp-node validator proofs preload --backend plonky3 --family " +
+		"pruning --as me --json"
 }
 
 func (c *proofsPreloadCmd) Run(e *cli.Env) error {
@@ -49,7 +48,7 @@ func (c *proofsPreloadCmd) Run(e *cli.Env) error {
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(m))
 		}
-		fmt.Fprintf(e.Out, "%d keys derived, %d were there\n", m.Derived, m.Present)
+		fmt.Fprintf(e.Out, "%d keys derived, %d already present\n", m.Derived, m.Present)
 		return keycmd.PrintCoverage(e.Out, m.Keys)
 	})
 }
@@ -63,7 +62,7 @@ func (c *proofsPreloadCmd) awaitKeys(ctx context.Context, e *cli.Env, to *caller
 		if ready == wanted {
 			return keys, nil
 		}
-		if now := fmt.Sprintf("%d of %d copies of keys are in place", ready, wanted); now != last {
+		if now := fmt.Sprintf("%d of %d key copies are in place", ready, wanted); now != last {
 			last = now
 			n.Say(now)
 		}

@@ -25,27 +25,27 @@ import (
 
 type proofsSubmitCmd struct {
 	remote.Flags
-	Family   string   `help:"Circuit family; see 'circuits list'. By default, the family that the witness file names."`
-	Witness  string   `help:"Witness file, JSON or binary; - for standard input." placeholder:"FILE" type:"path"`
-	Bundle   bool     `help:"Instead of --witness: the files that follow are a chain, each beginning where the one before ends. They are proved side by side, into one file. Implies --retry."`
-	Children []string `arg:"" optional:"" help:"With --bundle: witness files, in order."`
-	Profile  string   `help:"production, production-fast, fast or bench." default:"production"`
-	Hash     string   `help:"poseidon2 or keccak: tree and transcript." default:"poseidon2"`
-	ChainID  *uint64  `name:"chain-id" help:"Chain that the proof is bound to; the cluster's if not given." placeholder:"N"`
-	Key      string   `name:"idempotency-key" help:"Name of the request: submitting it again finds the same job." placeholder:"KEY"`
-	Tenant   string   `help:"Of an operator: whose job it is." placeholder:"TENANT"`
-	Retry    bool     `help:"Wait as the cluster asks to when it has too much to do, or no device for the job; otherwise that is an error that says when to try again."`
+	Family   string   `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
+	Witness  string   `help:"Witness file (the input of the proof), JSON or binary, or - for standard input. Required unless --bundle is given." placeholder:"FILE" type:"path"`
+	Bundle   bool     `help:"Prove a chain of witnesses, given as arguments instead of --witness. Each witness must start where the previous one ends. They are proved in parallel, and the proofs are written to one bundle file. Implies --retry."`
+	Children []string `arg:"" optional:"" help:"With --bundle: the witness files, in chain order."`
+	Profile  string   `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
+	Hash     string   `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
+	ChainID  *uint64  `name:"chain-id" help:"ID of the chain that the proof is bound to. Default: the cluster's chain." placeholder:"N"`
+	Key      string   `name:"idempotency-key" help:"A name of your choice for this request. Submitting again with the same name returns the same job." placeholder:"KEY"`
+	Tenant   string   `help:"For operators: the tenant on whose behalf the job is submitted." placeholder:"TENANT"`
+	Retry    bool     `help:"If the cluster is overloaded or has no device for the job, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait     bool     `help:"Wait until the proof is released."`
-	Out      string   `short:"o" help:"Proof file to write; implies --wait." placeholder:"FILE" type:"output"`
+	Out      string   `short:"o" help:"Proof file to write. Implies --wait." placeholder:"FILE" type:"output"`
 }
 
 func (c *proofsSubmitCmd) Help() string {
-	return "When it returns, the job survives the loss of any minority of voters.\n\n" +
-		"Examples:\n" +
-		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
-		"  rpp-node validator proofs submit --family pruning --witness block.json --wait -o block.proof --as me\n" +
-		"  rpp-node validator proofs submit --family pruning --witness block.json --idempotency-key block-17 --as me --json\n" +
-		"  rpp-node validator proofs submit --family state --bundle segment-*.bin -o block.bundle --as me"
+	return "Once the cluster has accepted the job, the job survives the loss of any minority of the voters. Without " +
+		"--wait or --out, the command returns at that point.\n\nExamples:\n  rpp-node witness sample --family " +
+		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit --family pruning --witness block.json " +
+		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
+		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
+		"segment-*.bin -o block.bundle --as me"
 }
 
 func (c *proofsSubmitCmd) Run(e *cli.Env) error {
@@ -53,7 +53,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env) error {
 	case c.Bundle:
 		return c.runBundle(e)
 	case len(c.Children) > 0:
-		return exit.UsageError(fmt.Errorf("unexpected argument %s: one witness goes after --witness, several after --bundle", plaintext.Quote(c.Children[0])))
+		return exit.UsageError(fmt.Errorf("unexpected argument %s: pass one witness with --witness, or several with --bundle", plaintext.Quote(c.Children[0])))
 	case c.Witness == "":
 		return exit.UsageError(errors.New("missing flags: --witness=FILE"))
 	}
@@ -86,7 +86,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller
 	defer cancel()
 	resp, err := to.Submit(submitting, c.request(to, witness))
 	if ctx.Err() != nil {
-		return cli.InterruptError("interrupted before the cluster had answered: it may have the job; see 'rpp-node validator proofs list" + c.ShellArgs() + "'")
+		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node validator proofs list" + c.ShellArgs() + "'")
 	}
 	if err != nil {
 		return err
@@ -102,7 +102,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller
 		}
 		known := ""
 		if resp.Existing {
-			known = ", known already"
+			known = ", already submitted"
 		}
 		_, err := fmt.Fprintf(e.Out, "job %x is %s%s\n", job.Id, StateName(job.State), known)
 		return err
@@ -123,7 +123,8 @@ func (c *proofsSubmitCmd) goesOn(id []byte) error {
 	if out == "" || out == "-" {
 		out = "FILE"
 	}
-	return cli.InterruptError(fmt.Sprintf("interrupted; job %x goes on. Once it is released, fetch its proof:\n  rpp-node validator proofs watch %x%s\n  rpp-node validator proofs fetch %x -o %s%s",
+	return cli.InterruptError(fmt.Sprintf("interrupted; job %x continues. Once it is released, fetch its proof:\n  rpp-node validator proofs watch "+
+		"%x%s\n  rpp-node validator proofs fetch %x -o %s%s",
 		id, id, c.ShellArgs(), id, cli.ShellQuote(out), c.ShellArgs()))
 }
 
@@ -226,8 +227,9 @@ type proofsWatchCmd struct {
 }
 
 func (c *proofsWatchCmd) Help() string {
-	return "Ends with the job: exit 0 if it is released, otherwise as its code says. With --json one line for each change.\n\n" +
-		"Example:\n  rpp-node validator proofs watch 9f2c... --as me"
+	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
+		" the job's error code. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
+		" proofs watch 9f2c... --as me"
 }
 
 func (c *proofsWatchCmd) Run(e *cli.Env) error {
@@ -245,7 +247,7 @@ func (c *proofsWatchCmd) Run(e *cli.Env) error {
 			return err
 		})
 		if ctx.Err() != nil {
-			return cli.InterruptError("interrupted; the job goes on")
+			return cli.InterruptError("interrupted; the job continues")
 		}
 		if err != nil {
 			return err

@@ -26,7 +26,8 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	}
 	m := resp.Msg
 	if m.Timeline == nil {
-		fmt.Fprintln(e.Err, "no timeline: the job had no device, or the voter that led at its end is away or of an earlier release")
+		fmt.Fprintln(e.Err, "no timeline: the job never ran on a device, or the voter that was the leader when the job ended is "+
+			"unreachable or runs an older version")
 	}
 	if c.Trace != "" && m.Timeline != nil {
 		b, err := ChromeTrace(m.Timeline)

@@ -28,16 +28,17 @@ import (
 // proofsVerifyCmd has a node verify a proof file or a bundle.
 type proofsVerifyCmd struct {
 	remote.Flags
-	Proof      string `arg:"" help:"Proof file, or the file of a bundle." type:"path"`
-	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Refuse superseded circuit versions below N. The cluster's own minimum applies too."`
+	Proof      string `arg:"" help:"Proof file or bundle file to verify." type:"path"`
+	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N. The cluster's own minimum always applies too. Default: only the cluster's minimum."`
 
 	keys derive.Keeper
 }
 
 func (c *proofsVerifyCmd) Help() string {
-	return "The node that is asked verifies, by the cluster's key; 'rpp-node verify' does the same here, offline. " +
-		"A bundle is sent child by child, and its links are checked here.\n\n" +
-		"Examples:\n  rpp-node validator proofs verify block.proof --as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me"
+	return "The node that receives the request verifies the proof with the cluster's verifying key. To verify offline" +
+		" on this machine, use 'rpp-node verify'. The proofs of a bundle are sent one by one, and the links " +
+		"between them are checked on this machine.\n\nExamples:\n  rpp-node validator proofs verify block.proof " +
+		"--as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me"
 }
 
 func (c *proofsVerifyCmd) Run(e *cli.Env) error {
@@ -86,7 +87,7 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byt
 	}
 	// A node of an earlier release neither names the version nor knows the minimum.
 	if len(s.GetKeyFingerprint()) != len(key.Digest{}) {
-		return nil, fault.New(fault.CodeInternal, "the answer names no key")
+		return nil, fault.New(fault.CodeInternal, "the response does not identify a verifying key")
 	}
 	vk, err := c.keys.Named(s.Family, s.Variant, s.Profile, s.Hash, key.Digest(s.KeyFingerprint))
 	if err != nil {

@@ -17,27 +17,26 @@ import (
 
 // Cmd is what a validator does with a cluster.
 type Cmd struct {
-	Proofs proofsCmd `cmd:"" help:"Submit, watch and fetch proofs."`
-	VRF    vrfCmd    `cmd:"" name:"vrf" help:"Keys of a validator: rotate, inspect, export, sign."`
-	Health healthCmd `cmd:"" help:"Say how a node, or the cluster, is: exit 0 healthy, 20 degraded, 21 unhealthy."`
+	Proofs proofsCmd `cmd:"" help:"Submit proving jobs, follow them and download their proofs."`
+	VRF    vrfCmd    `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
+	Health healthCmd `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
 }
 
 // healthCmd is made for probes.
 type healthCmd struct {
-	HTTP string   `help:"Local status port of a node, to ask for that node's health." placeholder:"HOST:PORT" default:"127.0.0.1:7402" env:"RPP_HTTP"`
-	As   string   `help:"Ask for the whole cluster's health instead, as this identity." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
-	API  []string `name:"api" help:"With --as: nodes to call." env:"RPP_API" placeholder:"HOST:PORT,..."`
-	JSON bool     `help:"Print the answer as JSON."`
+	HTTP string   `help:"Address of the local status port of the node to check. Default: 127.0.0.1:7402." placeholder:"HOST:PORT" default:"127.0.0.1:7402" env:"RPP_HTTP"`
+	As   string   `help:"Directory of the identity with which to check the whole cluster. Default: check only the node at --http." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
+	API  []string `name:"api" help:"With --as: API addresses of the nodes to call. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
+	JSON bool     `help:"Print the result as JSON."`
 	remote.HealthWait
 }
 
 func (c *healthCmd) Help() string {
-	return "A node that does not answer within five seconds is unhealthy. With --http the exit code is that of the node itself: a voter " +
-		"also prints the problems of the cluster, but stays healthy while only workers are missing. With --as it is that of the cluster.\n\n" +
-		"Examples:\n" +
-		"  rpp-node validator health --http 127.0.0.1:7402\n" +
-		"  rpp-node validator health --http 127.0.0.1:7402 --wait-healthy 5m\n" +
-		"  rpp-node validator health --as me --json"
+	return "A node that does not answer within five seconds is unhealthy. With --http, the exit code describes only " +
+		"that node: a voter also prints the cluster's problems, but stays healthy if only workers are missing. " +
+		"With --as, the exit code describes the whole cluster.\n\nExamples:\n  rpp-node validator health --http " +
+		"127.0.0.1:7402\n  rpp-node validator health --http 127.0.0.1:7402 --wait-healthy 5m\n  rpp-node validator" +
+		" health --as me --json"
 }
 
 func (c *healthCmd) Run(e *cli.Env) error {
@@ -90,7 +89,7 @@ func (c *healthCmd) askNode(ctx context.Context) (h health.Health, err error) {
 	}
 	defer resp.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&h); err != nil {
-		return h, fmt.Errorf("%s answers what is no health (HTTP %d): %w", c.HTTP, resp.StatusCode, err)
+		return h, fmt.Errorf("%s did not return a valid health report (HTTP %d): %w", c.HTTP, resp.StatusCode, err)
 	}
 	return h, nil
 }

@@ -27,10 +27,10 @@ import (
 
 // vrfCmd is about a validator's keys: for its VRF, and for its votes.
 type vrfCmd struct {
-	Rotate  vrfRotateCmd  `cmd:"" help:"Make new keys and register their roots; they serve two epochs later."`
-	Inspect vrfInspectCmd `cmd:"" help:"Show the keys that are registered, and which of them are here."`
-	Export  vrfExportCmd  `cmd:"" help:"Write what others must know of the keys, without secrets."`
-	Sign    vrfSignCmd    `cmd:"" help:"Sign a vote; no leaf of a key ever signs twice."`
+	Rotate  vrfRotateCmd  `cmd:"" help:"Generate new keys and register their Merkle roots. The keys become active two epochs later."`
+	Inspect vrfInspectCmd `cmd:"" help:"List the registered keys, and show which of their secrets are on this machine."`
+	Export  vrfExportCmd  `cmd:"" help:"Export the public parts of the registered keys."`
+	Sign    vrfSignCmd    `cmd:"" help:"Sign a vote with a one-time key (a leaf of the voting key), which never signs twice."`
 }
 
 // votekeys are the caller's keys, beside the identity that registers them.
@@ -66,18 +66,17 @@ func registered(ctx context.Context, to *caller.Caller) ([]*rppv1.ValidatorKeys,
 
 type vrfRotateCmd struct {
 	remote.Flags
-	Epoch  *uint64 `help:"The chain's present epoch; without it the one after that of the last rotation." placeholder:"N"`
-	Revoke string  `help:"Revoke the former keys at once, for this reason: they were seen by others. Until the new ones serve there are none." placeholder:"REASON"`
+	Epoch  *uint64 `help:"Current epoch of the chain. Default: the epoch after that of the last rotation." placeholder:"N"`
+	Revoke string  `help:"Revoke the previous keys immediately and record this reason. Use it if the keys were exposed. The validator then has no active keys until the new keys become active." placeholder:"REASON"`
 }
 
 func (c *vrfRotateCmd) Help() string {
-	return "The new keys serve from two epochs later on, and the former ones no more from then. " +
-		"The secrets stay in the folder 'validator' beside the identity: keep a copy of it. " +
-		"The keys belong to the identity that runs the command, so an operator cannot rotate a validator's keys.\n\n" +
-		"With --revoke the keys are always new. If the epoch already has keys, those are revoked too, and the new keys take the next epoch.\n\n" +
-		"Examples:\n" +
-		"  rpp-node validator vrf rotate --epoch 812 --as me\n" +
-		"  rpp-node validator vrf rotate --epoch 812 --revoke 'disk was stolen' --as me --json"
+	return "The new keys become active two epochs later, and replace the previous keys at that point. The secret keys" +
+		" are stored in the directory 'validator' next to the identity: keep a backup of it. The keys belong to " +
+		"the identity that runs the command, so an operator cannot rotate a validator's keys.\n\nWith --revoke, " +
+		"the command always generates new keys. If the epoch already has keys, those are revoked too, and the new " +
+		"keys are registered for the next epoch.\n\nExamples:\n  rpp-node validator vrf rotate --epoch 812 --as " +
+		"me\n  rpp-node validator vrf rotate --epoch 812 --revoke 'disk was stolen' --as me --json"
 }
 
 func (c *vrfRotateCmd) Run(e *cli.Env) error {
@@ -103,18 +102,18 @@ func (c *vrfRotateCmd) Run(e *cli.Env) error {
 		if c.Epoch != nil && r.Keys.GetEpoch() != *c.Epoch {
 			fmt.Fprintf(e.Err, "note: epoch %d already had keys, so the new keys are registered for epoch %d\n", r.Keys.GetEpoch()-1, r.Keys.GetEpoch())
 		}
-		former := "no others were registered"
+		former := "no previous keys were registered"
 		switch {
 		case r.Unchanged:
 			former = "they were already registered, and nothing has changed"
 		case r.Revoked > 0:
-			former = fmt.Sprintf("%d former ones are revoked", r.Revoked)
+			former = fmt.Sprintf("%d previous keys are revoked", r.Revoked)
 		case r.Earlier > 0 && c.Revoke != "":
-			former = "the former ones are revoked"
+			former = "the previous keys are revoked"
 		case r.Earlier > 0:
-			former = "the former ones serve until then"
+			former = "the previous keys stay active until then"
 		}
-		return c.Show(e, r.RegisterValidatorResponse, "keys of    %s\npublic key %x\nvrf root   %x\nthey serve from epoch %d on; %s",
+		return c.Show(e, r.RegisterValidatorResponse, "keys of    %s\npublic key %x\nvrf root   %x\nthe keys are active from epoch %d; %s",
 			owner, r.Keys.GetPublicKey(), r.Keys.GetVrfRoot(), r.Keys.GetServesFrom(), former)
 	})
 }
@@ -137,7 +136,8 @@ func (r keyRegistry) Register(ctx context.Context, req *rppv1.RegisterValidatorR
 type vrfInspectCmd struct{ remote.Flags }
 
 func (c *vrfInspectCmd) Help() string {
-	return "NEXT LEAF is the first leaf of the signing key that has not signed.\n\nExample:\n  rpp-node validator vrf inspect --as me"
+	return "A voting key consists of one-time keys, called leaves. The column NEXT LEAF shows the first leaf that has" +
+		" not signed yet.\n\nExample:\n  rpp-node validator vrf inspect --as me"
 }
 
 func (c *vrfInspectCmd) Run(e *cli.Env) error {
@@ -161,7 +161,7 @@ func (c *vrfInspectCmd) Run(e *cli.Env) error {
 			if r.Revoked {
 				state = "revoked: " + r.Reason
 			} else if fsm.Exhausted(r.NextLeaf) {
-				state = "from a backup, cannot sign: rotate"
+				state = "restored from a backup, cannot sign: rotate the keys"
 			}
 			t.Row(r.ServesFrom, output.ShortHex(r.PublicKey), output.ShortHex(r.VrfRoot), output.Timestamp(r.RegisteredMs), r.NextLeaf, secret, state)
 		}
@@ -171,12 +171,13 @@ func (c *vrfInspectCmd) Run(e *cli.Env) error {
 
 type vrfExportCmd struct {
 	remote.Flags
-	Out string `short:"o" help:"File to write; standard output if not given." placeholder:"FILE" type:"output"`
+	Out string `short:"o" help:"File to write. Default: standard output." placeholder:"FILE" type:"output"`
 }
 
 func (c *vrfExportCmd) Help() string {
-	return "JSON with every registration that is not revoked, for whoever keeps the chain's set of validators.\n\n" +
-		"Example:\n  rpp-node validator vrf export -o validator.json --as me"
+	return "Writes every key registration that is not revoked as JSON, without secrets. Give the output to the " +
+		"maintainer of the chain's validator set.\n\nExample:\n  rpp-node validator vrf export -o validator.json " +
+		"--as me"
 }
 
 // exportedKeys is what others must know of a registration.

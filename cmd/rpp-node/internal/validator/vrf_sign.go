@@ -24,13 +24,14 @@ import (
 
 type vrfSignCmd struct {
 	remote.Flags
-	Vote string `arg:"" help:"Vote as JSON: chain, block, height, epoch, slot, round, phase; - for standard input." type:"path"`
+	Vote string `arg:"" help:"JSON file with the vote (chain, block, height, epoch, slot, round and phase), or - for standard input." type:"path"`
 }
 
 func (c *vrfSignCmd) Help() string {
-	return "The key is the one that serves in the vote's epoch. Each slot, round and phase has a leaf of its own, which signs once: " +
-		"the cluster notes it before the signature is made, so that a copy of the keys can't sign with it again. Votes are signed in their order.\n\n" +
-		"Example:\n  rpp-node validator vrf sign vote.json --as me --json"
+	return "The command uses the key that is active in the vote's epoch. Each combination of slot, round and phase " +
+		"has its own one-time key (leaf). The cluster records the leaf as used before the signature is made, so " +
+		"that a copy of the keys cannot sign with it again. Votes must be signed in order.\n\nExample:\n  rpp-node" +
+		" validator vrf sign vote.json --as me --json"
 }
 
 // maxVoteBytes bounds the file of a vote.
@@ -52,7 +53,7 @@ func (c *vrfSignCmd) read() (v validator.Vote, err error) {
 	case err != nil:
 		return v, exit.UsageError(fmt.Errorf("%s: %w", c.Vote, err))
 	case v.Slot >= validator.SlotsPerEpoch || v.Round >= validator.Rounds || v.Phase >= validator.Phases:
-		return v, exit.UsageError(fmt.Errorf("%s: slot %d, round %d, phase %d: want below %d, %d, %d", c.Vote, v.Slot, v.Round, v.Phase, validator.SlotsPerEpoch, validator.Rounds, validator.Phases))
+		return v, exit.UsageError(fmt.Errorf("%s: slot %d, round %d, phase %d: the values must be below %d, %d and %d", c.Vote, v.Slot, v.Round, v.Phase, validator.SlotsPerEpoch, validator.Rounds, validator.Phases))
 	}
 	return v, nil
 }
@@ -72,7 +73,7 @@ func (c *vrfSignCmd) Run(e *cli.Env) error {
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		if v.Chain != to.Membership.ChainID {
-			return exit.UsageError(fmt.Errorf("%s: of chain %d, this cluster is of chain %d", c.Vote, v.Chain, to.Membership.ChainID))
+			return exit.UsageError(fmt.Errorf("%s: the vote is for chain %d, but this cluster is for chain %d", c.Vote, v.Chain, to.Membership.ChainID))
 		}
 		list, err := registered(ctx, to)
 		if err != nil {
@@ -80,12 +81,12 @@ func (c *vrfSignCmd) Run(e *cli.Env) error {
 		}
 		r := serving(list, v.Epoch)
 		if r == nil {
-			return exit.UsageError(fmt.Errorf("no key of this validator serves in epoch %d: 'rpp-node validator vrf inspect' shows them", v.Epoch))
+			return exit.UsageError(fmt.Errorf("this validator has no active key in epoch %d: 'rpp-node validator vrf inspect' lists its keys", v.Epoch))
 		}
 		keys := votekeys(&c.Flags)
 		k, err := keys.Load(r.Epoch, r.PublicKey)
 		if errors.Is(err, fs.ErrNotExist) {
-			return exit.UsageError(fmt.Errorf("the secret of the key that serves in epoch %d is not in %s", v.Epoch, keys.Path))
+			return exit.UsageError(fmt.Errorf("the secret of the key that is active in epoch %d is not in %s", v.Epoch, keys.Path))
 		}
 		if err != nil {
 			return err

@@ -26,7 +26,7 @@ const format = "rpp-validator-key-1"
 const maxBytes = 4 << 10
 
 // ErrDamaged says that a file is no key, or not the one that it says.
-var ErrDamaged = errors.New("no sound validator key: take it from a backup, or rotate")
+var ErrDamaged = errors.New("damaged validator key: restore it from a backup, or rotate the keys")
 
 // Key is the key of one registration.
 type Key struct {
@@ -133,7 +133,7 @@ func (d Dir) read(name string, epoch uint64) (*Key, error) {
 	}
 	k, err := d.derive(&f)
 	if err == nil && (k.Public != f.Public || k.VRF != f.VRF) {
-		err = fmt.Errorf("%s: %w: the seed makes another key", name, ErrDamaged)
+		err = fmt.Errorf("%s: %w: the seed produces a different key", name, ErrDamaged)
 	}
 	return k, err
 }

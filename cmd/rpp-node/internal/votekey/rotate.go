@@ -48,7 +48,7 @@ func (d Dir) Rotate(ctx context.Context, registry Registry, epoch *uint64, revok
 		switch {
 		case epoch == nil || revokeReason != "" || next > last.Epoch:
 		case next < last.Epoch:
-			return nil, fmt.Errorf("%w: %d, keys were registered in epoch %d already", ErrEpoch, next, last.Epoch)
+			return nil, fmt.Errorf("%w: %d, but keys were already registered in epoch %d", ErrEpoch, next, last.Epoch)
 		case !last.Revoked && !fsm.Exhausted(last.NextLeaf):
 			return d.unchanged(list)
 		}
@@ -75,7 +75,7 @@ func (d Dir) unchanged(list []*rppv1.ValidatorKeys) (*Rotated, error) {
 	last := list[len(list)-1]
 	_, err := d.Load(last.Epoch, last.PublicKey)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w: keys were registered in epoch %d already, and their secret is not in %s: rotate with a later epoch", ErrEpoch, last.Epoch, d.Path)
+		return nil, fmt.Errorf("%w: keys were already registered in epoch %d, and their secret is not in %s: rotate with a later epoch", ErrEpoch, last.Epoch, d.Path)
 	}
 	if err != nil {
 		return nil, err

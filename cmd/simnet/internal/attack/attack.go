@@ -80,7 +80,7 @@ func (a *Attacker) Try(lie *consensustest.Forgery, w *consensus.Witness, honest 
 		Device: a.cpu, Plan: shard.DefaultPlan(), Consume: true, Force: true,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%s: the prover would not go on: %w", lie.Name(), err)
+		return nil, fmt.Errorf("%s: the prover refused to continue: %w", lie.Name(), err)
 	}
 	vk := a.Keys.VK
 	file := container.File{
@@ -92,7 +92,7 @@ func (a *Attacker) Try(lie *consensustest.Forgery, w *consensus.Witness, honest 
 	for _, claim := range []struct {
 		what    string
 		publics [][]field.Elem
-	}{{"what the liar claims", c.Publics}, {"the honest statement", honest.Publics}} {
+	}{{"the forged statement", c.Publics}, {"the honest statement", honest.Publics}} {
 		asked := *honest
 		asked.Publics, file.Publics = claim.publics, claim.publics
 		err := a.Judge.Judge(vk, &asked, file.Encode())
@@ -102,7 +102,7 @@ func (a *Attacker) Try(lie *consensustest.Forgery, w *consensus.Witness, honest 
 			o.Accepted, o.Why = true, "accepted as a proof of "+claim.what
 			return o, nil
 		case !errors.As(err, &refused):
-			return nil, fmt.Errorf("%s: not judged: %w", lie.Name(), err)
+			return nil, fmt.Errorf("%s: verification gave no verdict: %w", lie.Name(), err)
 		case o.Why == "":
 			o.Why = string(refused.Code)
 		}

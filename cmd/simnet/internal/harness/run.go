@@ -150,7 +150,7 @@ func (l *load) prove(ctx context.Context, a *asked, submitted func(client.ID)) (
 		return nil, api.FromError(err)
 	}
 	if id != client.ID(a.spec.ID()) {
-		return nil, fmt.Errorf("the cluster took it for job %s, want %x", id, a.spec.ID())
+		return nil, fmt.Errorf("the cluster assigned job ID %s, but %x was expected", id, a.spec.ID())
 	}
 	if submitted != nil {
 		submitted(id)

@@ -18,7 +18,7 @@ import (
 )
 
 // errNotKept is wrapped where a cluster did not take an operation as it should.
-var errNotKept = errors.New("not kept")
+var errNotKept = errors.New("condition not met")
 
 func notKept(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", errNotKept, fmt.Sprintf(format, args...))
@@ -35,28 +35,28 @@ type operation struct {
 
 var operations = map[string]operation{
 	scenario.LeaderRotation: {
-		condition: "each time another voter leads",
+		condition: "a different voter becomes the leader each time",
 		step:      (*operating).rotateLeader,
 	},
 	scenario.WorkerLoss: {
-		condition: "the other workers do what a killed one had",
+		condition: "the other workers take over the jobs of a killed worker",
 		step:      (*operating).loseWorker,
 	},
 	scenario.Partition: {
-		condition: "the others elect a leader without the one that is cut off, which follows when it is back",
+		condition: "the other voters elect a new leader, and the isolated voter follows it after reconnecting",
 		step:      (*operating).isolateLeader,
 	},
 	scenario.RollingRestart: {
-		condition: "every node comes back and does its part",
+		condition: "every node restarts and resumes its work",
 		step:      (*operating).restartNode,
 	},
 	scenario.ValidatorRotation: {
-		condition: "each epoch's proofs are of its own set, and a vote of the last epoch is refused",
+		condition: "each epoch's proofs use that epoch's validator set, and a vote from the previous epoch is refused",
 		elsewhere: true,
 		step:      (*operating).nextEpoch,
 	},
 	scenario.Soak: {
-		condition: "memory in the last part is less than 1.5 times that after the first",
+		condition: "memory usage in the last period is less than 1.5 times the usage after the first period",
 		elsewhere: true,
 		step:      (*operating).soak,
 	},
@@ -103,9 +103,9 @@ func (o *operating) once(ctx context.Context, op operation, began time.Time) err
 	if err != nil {
 		return err
 	}
-	measured := "longest silence"
+	measured := "longest gap between proofs"
 	if s.Operation.Kind != scenario.Soak {
-		measured = "proved again after"
+		measured = "proving resumed after"
 		resumed, err := o.pulse.after(ctx, at)
 		if err != nil {
 			return err
@@ -134,7 +134,7 @@ func (o *operating) leader(ctx context.Context, not string) (*node.Node, error) 
 		}
 		select {
 		case <-ctx.Done():
-			return nil, notKept("nobody leads but %q", not)
+			return nil, notKept("no voter other than %q became the leader", not)
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
@@ -161,7 +161,7 @@ func (o *operating) rotateLeader(ctx context.Context, _ int) (string, func() err
 	if err != nil {
 		return "", nil, fmt.Errorf("%w (%v)", err, api.FromError(failed))
 	}
-	return old.Name() + " hands over to " + successor.Name(), nil, nil
+	return old.Name() + " transfers leadership to " + successor.Name(), nil, nil
 }
 
 func (o *operating) loseWorker(ctx context.Context, i int) (string, func() error, error) {
@@ -177,7 +177,7 @@ func (o *operating) isolateLeader(ctx context.Context, _ int) (string, func() er
 		return "", nil, err
 	}
 	o.cluster.net.cut(old.Name(), old.APIAddress())
-	return old.Name() + " is cut off", func() error {
+	return old.Name() + " is isolated", func() error {
 		o.cluster.net.heal()
 		if _, err := o.leader(ctx, old.Name()); err != nil {
 			return err
@@ -220,7 +220,7 @@ func (o *operating) nextEpoch(ctx context.Context, _ int) (string, func() error,
 		return "", nil, err
 	}
 	if before.Set == after.Set {
-		return "", nil, notKept("epoch %d has the set of the one before", now.Vote.Epoch)
+		return "", nil, notKept("epoch %d has the same validator set as the previous epoch", now.Vote.Epoch)
 	}
 	taken, err := o.takes(ctx, now.Witness, func(w *consensus.Witness) {
 		w.Ballots[0].Signature, w.Ballots[0].VRF = old.Ballots[0].Signature, old.Ballots[0].VRF
@@ -229,9 +229,9 @@ func (o *operating) nextEpoch(ctx context.Context, _ int) (string, func() error,
 		return "", nil, err
 	}
 	if taken {
-		return "", nil, notKept("epoch %d: a vote of the last epoch counts", now.Vote.Epoch)
+		return "", nil, notKept("epoch %d: a vote from the previous epoch was accepted", now.Vote.Epoch)
 	}
-	return fmt.Sprintf("epoch %d has other validators", now.Vote.Epoch), nil, nil
+	return fmt.Sprintf("epoch %d has a new validator set", now.Vote.Epoch), nil, nil
 }
 
 // soak lets a part of the time pass, and looks at silences and memory.
@@ -252,7 +252,7 @@ func (o *operating) soak(ctx context.Context, i int) (string, func() error, erro
 		o.soaked = now
 	}
 	if i == s.Operation.Expected-1 && now > o.soaked/2*3 {
-		return "", nil, notKept("%d MiB, after the first part %d", now>>20, o.soaked>>20)
+		return "", nil, notKept("memory usage is %d MiB, but was %d MiB after the first period", now>>20, o.soaked>>20)
 	}
 	return fmt.Sprintf("%d MiB", now>>20), nil, nil
 }

@@ -60,7 +60,7 @@ func (t *tampering) tamper(ctx context.Context, a *asked) (string, error) {
 			said = append(said, fmt.Sprintf("%s: %s: ACCEPTED, %s", k.name, o.Lie, o.Why))
 		case taken:
 			k.counted.UnexpectedAccepts++
-			said = append(said, k.name+": a spoilt witness was PROVED")
+			said = append(said, k.name+": an invalid witness was PROVED")
 		default:
 			k.counted.Rejected++
 			said = append(said, fmt.Sprintf("%s: %s: refused (%s)", k.name, o.Lie, o.Why))

@@ -20,7 +20,7 @@ const MaxBytes = 1 << 20
 // named, with its line, and so is a value that makes no sense.
 func Read(b []byte) (*Scenario, error) {
 	if len(b) > MaxBytes {
-		return nil, fmt.Errorf("more than %d bytes", MaxBytes)
+		return nil, fmt.Errorf("the file has more than %d bytes", MaxBytes)
 	}
 	b, err := plaintext.UTF8(b)
 	if err != nil {
@@ -51,7 +51,7 @@ func Decode(b []byte, v any, known bool) error {
 		return explain(err)
 	}
 	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return errors.New("something follows behind the end")
+		return errors.New("unexpected data after the end of the scenario")
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func explain(err error) error {
 	var lines []string
 	for _, e := range all.Errors {
 		if m := unknownKey.FindStringSubmatch(e); m != nil {
-			e = fmt.Sprintf("line %s: there is no key %s here", m[1], plaintext.Quote(m[2]))
+			e = fmt.Sprintf("line %s: unknown key %s", m[1], plaintext.Quote(m[2]))
 		}
 		e = goType.ReplaceAllStringFunc(e, func(t string) string {
 			t = strings.TrimPrefix(t, " into ")

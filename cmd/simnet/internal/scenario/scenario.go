@@ -142,20 +142,20 @@ func (s *Scenario) Check() error {
 		{"consensus.tamper.every_n", c.Tamper.EveryN, 1, MaxRuns},
 	} {
 		if n.is < n.least || n.is > n.top {
-			return wrong(n.key, "%d, want %d to %d", n.is, n.least, n.top)
+			return wrong(n.key, "%d, but it must be from %d to %d", n.is, n.least, n.top)
 		}
 	}
 	switch {
 	case s.Slug() == "":
-		return wrong("name", "%s, want letters or digits", plaintext.Quote(s.Name))
+		return wrong("name", "%s, but it must contain letters or digits", plaintext.Quote(s.Name))
 	case s.DurationSecs > maxSeconds:
-		return wrong("duration_secs", "%d, want %d at most", s.DurationSecs, maxSeconds)
+		return wrong("duration_secs", "%d, but it must be at most %d", s.DurationSecs, maxSeconds)
 	case !(s.Resources.MemoryGB >= 0 && s.Resources.MemoryGB < 1<<20):
-		return wrong("resources.memory_gb", "%g, want 0 or more", s.Resources.MemoryGB)
+		return wrong("resources.memory_gb", "%g, but it must be 0 or more", s.Resources.MemoryGB)
 	case len(s.Nodes) > 0 || len(s.Wallets) > 0:
-		return wrong("nodes, wallets", "want none: simnet starts its own cluster (key cluster), or is told of one with --data")
+		return wrong("nodes, wallets", "must be empty: simnet starts its own cluster (see the key cluster), or uses the cluster given by --data")
 	case s.P2P != nil:
-		return wrong("p2p", "want null: key operation says what is done to the cluster")
+		return wrong("p2p", "must be null: use the key operation to say what is done to the cluster")
 	}
 	if err := s.checkOperation(); err != nil {
 		return err
@@ -165,7 +165,7 @@ func (s *Scenario) Check() error {
 	}
 	for _, f := range []struct{ key, path string }{{"consensus.summary_path", c.SummaryPath}, {"consensus.csv_path", c.CSVPath}} {
 		if f.path != "" && !filepath.IsLocal(f.path) && !filepath.IsAbs(f.path) {
-			return wrong(f.key, "%s leads out of the artifacts directory", plaintext.Quote(f.path))
+			return wrong(f.key, "%s is outside the artifacts directory", plaintext.Quote(f.path))
 		}
 	}
 	return nil
@@ -176,15 +176,15 @@ func (s *Scenario) checkOperation() error {
 	switch kind := s.Operation.Kind; {
 	case kind == "":
 	case !slices.Contains(Operations(), kind):
-		return wrong("operation.kind", "%s, want one of: %s", plaintext.Quote(kind), strings.Join(Operations(), ", "))
+		return wrong("operation.kind", "%s, but it must be one of: %s", plaintext.Quote(kind), strings.Join(Operations(), ", "))
 	case s.Cluster.Voters < 3 && slices.Contains([]string{LeaderRotation, Partition, RollingRestart}, kind):
-		return wrong("cluster.voters", "%d, want 3 at least for %s", s.Cluster.Voters, kind)
+		return wrong("cluster.voters", "%d, but it must be at least 3 for %s", s.Cluster.Voters, kind)
 	case s.Cluster.Workers < 2 && kind == WorkerLoss:
-		return wrong("cluster.workers", "%d, want 2 at least for %s", s.Cluster.Workers, kind)
+		return wrong("cluster.workers", "%d, but it must be at least 2 for %s", s.Cluster.Workers, kind)
 	case s.DurationSecs == 0 && kind == Soak:
-		return wrong("duration_secs", "0, want how long the %s lasts", kind)
+		return wrong("duration_secs", "0, but it must give the duration of the %s", kind)
 	case s.DurationSecs > 0 && kind != Soak:
-		return wrong("duration_secs", "%d, want 0: %s takes as long as it takes", s.DurationSecs, kind)
+		return wrong("duration_secs", "%d, but it must be 0: %s has no fixed duration", s.DurationSecs, kind)
 	}
 	return nil
 }
@@ -211,7 +211,7 @@ func (s *Scenario) LogLevel() (slog.Level, error) {
 		}[strings.ToLower(strings.TrimSpace(name))]
 		switch {
 		case !ok && strings.TrimSpace(name) != "":
-			return 0, wrong("env.RUST_LOG", "%s, want off, error, warn, info, debug or trace", plaintext.Quote(value))
+			return 0, wrong("env.RUST_LOG", "%s, but it must be off, error, warn, info, debug or trace", plaintext.Quote(value))
 		case ok && !targeted:
 			level = l
 		}

@@ -100,7 +100,7 @@ func Judge(s *Found, l Limits) *Judgement {
 	case "":
 		j.network(s, l)
 	default:
-		j.fail("kind is %q, want %s or %s", kind, KindConsensus, KindOperation)
+		j.fail("kind is %q, but it must be %s or %s", kind, KindConsensus, KindOperation)
 	}
 	return j
 }
@@ -133,7 +133,7 @@ func (j *Judgement) figure(name string, v *float64, limit float64, unit string) 
 	case v == nil:
 		j.fail("%s: missing", name)
 	case math.IsNaN(*v) || math.IsInf(*v, 0) || *v <= 0:
-		j.fail("%s: %g%s is no measurement", name, *v, unit)
+		j.fail("%s: %g%s is not a valid measurement", name, *v, unit)
 	case !(*v <= limit):
 		j.fail("%s: %.2f%s exceeds the limit of %.2f%s", name, *v, unit, limit, unit)
 	default:
@@ -166,7 +166,7 @@ func (j *Judgement) tampers(s *Found, l Limits) {
 			j.fail("%s: the block is missing", t.key)
 			continue
 		case f.Attempts == nil || f.Rejected == nil || f.Unexpected == nil:
-			j.fail("%s: wants attempts, rejected and unexpected_accepts", t.key)
+			j.fail("%s: requires attempts, rejected and unexpected_accepts", t.key)
 			continue
 		}
 		if *f.Attempts <= 0 {
@@ -189,11 +189,11 @@ func (j *Judgement) tampers(s *Found, l Limits) {
 func (j *Judgement) operation(o *FoundOperation) {
 	switch {
 	case o == nil || o.Kind == nil || o.Expected == nil || o.Done == nil || o.Condition == nil || o.Kept == nil:
-		j.fail("operation: wants kind, expected, done, condition and kept")
+		j.fail("operation: requires kind, expected, done, condition and kept")
 	case *o.Done <= 0 || *o.Done < *o.Expected:
 		j.fail("operation %s: done %d times, expected %d", *o.Kind, *o.Done, *o.Expected)
 	case !*o.Kept:
-		j.fail("operation %s: not kept: %s", *o.Kind, *o.Condition)
+		j.fail("operation %s: condition not met: %s", *o.Kind, *o.Condition)
 	default:
 		j.say("%s, %d times: %s", *o.Kind, *o.Done, *o.Condition)
 	}
@@ -210,7 +210,7 @@ func (j *Judgement) network(s *Found, l Limits) {
 	case s.Recovery == nil:
 		j.fail("recovery: the block is missing")
 	case s.Recovery.Latencies == nil || len(*s.Recovery.Latencies) == 0:
-		j.fail("recovery: nothing was resumed")
+		j.fail("recovery: proving never resumed")
 	default:
 		j.figure("longest resume latency", s.Recovery.Max, l.ResumeLatencyMS, " ms")
 	}

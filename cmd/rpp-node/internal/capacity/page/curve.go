@@ -13,20 +13,20 @@ import (
 // plan, and shows the intervals that the plan was decided on.
 func curve(c capacity.Curve, count int, target float64) Section {
 	s := Section{
-		Title: "What each further " + c.Kind + " gains", Text: []string{"Each further device still helps at the end of the curve."},
-		Heads: []string{"count", "p95 of " + c.Class, "gain each", "refused", "busy", "cost an hour", "times", "note"},
+		Title: "Gain from each additional " + c.Kind + " gains", Text: []string{"An additional device still lowers p95 at the end of the curve."},
+		Heads: []string{"count", "p95 of " + c.Class, "gain each", "refused", "busy", "cost per hour", "times", "note"},
 	}
 	if c.Knee != nil {
-		s.Text[0] = fmt.Sprintf("The knee is at %d: a further step lowers p95 by less than %s.", *c.Knee, percent(capacity.KneeGain))
+		s.Text[0] = fmt.Sprintf("The knee of the curve is at %d: the next step lowers p95 by less than %s.", *c.Knee, percent(capacity.KneeGain))
 	}
 	s.Text[0] += fmt.Sprintf(" Each p95 is the median of %d runs.", capacity.CurveSeeds)
 	if target > 0 {
-		s.Text = append(s.Text, "The plan is decided on the intervals: a fleet meets the target only if their upper ends do, whatever its median is.")
+		s.Text = append(s.Text, "The plan uses the intervals, not the medians: a fleet meets the target only if the upper ends of its intervals meet it.")
 		s.Heads = slices.Insert(s.Heads, 2, "interval", "target")
 	}
 	across := "devices of " + c.Kind
 	latency := plot{title: "p95, by " + basis(c.Points[len(c.Points)-1].Assumed) + " times", across: across, unit: millis, target: target}
-	cost := plot{title: "cost an hour", across: across, unit: money}
+	cost := plot{title: "cost per hour", across: across, unit: money}
 	for _, p := range c.Points {
 		var marks []string
 		if p.Count == count {

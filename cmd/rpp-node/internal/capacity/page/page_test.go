@@ -47,7 +47,7 @@ func TestPlanLeadsWithItsAnswerAndDrawsIntervals(t *testing.T) {
 		}}},
 	}}).HTML())
 	rest := html
-	for _, part := range []string{"<h1>Use 1 × card, at 3.80 an hour.</h1>", ">10 s</text>", "<title>0: 2 s to 9 s</title>", "<title>1: 300 ms to 500 ms</title>", "<table>", "missed: p95", "<td>met</td>"} {
+	for _, part := range []string{"<h1>Use 1 × card, at a cost of 3.80 per hour.</h1>", ">10 s</text>", "<title>0: 2 s to 9 s</title>", "<title>1: 300 ms to 500 ms</title>", "<table>", "missed: p95", "<td>met</td>"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, part); !found {
 			t.Fatalf("%q is missing or out of order in\n%s", part, html)

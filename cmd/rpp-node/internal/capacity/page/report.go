@@ -15,7 +15,7 @@ func OfReport(r *capacity.Report) *Page {
 	for _, c := range append([]capacity.Served{r.All}, r.Classes...) {
 		head.served(c.Class, c)
 	}
-	p := &Page{Title: "Capacity report", Headline: fmt.Sprintf("From %s to %s UTC: %s proofs an hour.",
+	p := &Page{Title: "Capacity report", Headline: fmt.Sprintf("From %s to %s UTC: %s proofs per hour.",
 		moment(r.FromMS, time.DateTime), moment(r.ToMS, time.DateTime), number(r.ProofsPerHour))}
 	return p.add(head, devices(r.Devices), times(r.Times), model(r.Model), periods(r))
 }

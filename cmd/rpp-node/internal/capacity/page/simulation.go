@@ -16,27 +16,27 @@ func OfSimulation(s *capacity.Simulation) *Page {
 // OfPlan says which fleet to have.
 func OfPlan(plan *capacity.Plan) *Page {
 	t := plan.Target
-	text := []string{fmt.Sprintf("Target: p95 of %s jobs within %s and at most %s refused, 9 times in 10.", t.Class, millis(t.P95), percent(t.Refused))}
+	text := []string{fmt.Sprintf("Target: in 9 of 10 runs, the p95 latency of %s jobs is at most %s, and at most %s of jobs are refused.", t.Class, millis(t.P95), percent(t.Refused))}
 	p := &Page{Title: "Capacity plan", Headline: "Use " + plan.Fleet.Devices.String() + "."}
 	if cost := plan.Fleet.CostPerHour; cost > 0 {
-		p.Headline = fmt.Sprintf("Use %s, at %s an hour.", plan.Fleet.Devices, money(cost))
+		p.Headline = fmt.Sprintf("Use %s, at a cost of %s per hour.", plan.Fleet.Devices, money(cost))
 	}
 	switch {
 	case plan.Wanted == nil:
 		p.Headline = "No fleet of these kinds meets the target."
-		text = append(text, "No fleet meets it. The largest is "+summary(plan.Fleet)+misses(plan.Misses))
+		text = append(text, "No fleet meets the target. The largest fleet is "+summary(plan.Fleet)+misses(plan.Misses))
 	case plan.Cheaper == nil:
-		text = append(text, "The cheapest possible fleet meets it: "+summary(plan.Fleet))
+		text = append(text, "The cheapest possible fleet meets the target: "+summary(plan.Fleet))
 	default:
-		text = append(text, "The cheapest that meets it is "+summary(plan.Fleet), "The next cheaper is "+summary(plan.Cheaper)+misses(plan.Misses))
+		text = append(text, "The cheapest fleet that meets the target is "+summary(plan.Fleet), "The next cheaper fleet is "+summary(plan.Cheaper)+misses(plan.Misses))
 	}
 	return p.add(Section{Text: append(text, plan.Notes...)}).details(plan.Simulation, t.P95)
 }
 
 func summary(f *capacity.Forecast) string {
-	text := fmt.Sprintf("%s, by %s times: p95 %s, %s refused, %s busy", f.Devices, basis(f.Assumed), millis(f.All.P95.Value), percent(f.All.Refused.Value), percent(f.Busy.Value))
+	text := fmt.Sprintf("%s, based on %s times: p95 %s, %s refused, %s busy", f.Devices, basis(f.Assumed), millis(f.All.P95.Value), percent(f.All.Refused.Value), percent(f.Busy.Value))
 	if f.CostPerHour > 0 {
-		text += fmt.Sprintf("; it costs %s an hour, %s a proof", money(f.CostPerHour), money(f.CostPerProof))
+		text += fmt.Sprintf("; it costs %s per hour and %s per proof", money(f.CostPerHour), money(f.CostPerProof))
 	}
 	return text + "."
 }
@@ -48,12 +48,12 @@ func misses(list []capacity.Miss) string {
 		case m.What == "refused":
 			words = append(words, "up to "+percent(m.High)+" refused")
 		case m.High == 0:
-			words = append(words, "no such job released")
+			words = append(words, "no released job of this class")
 		default:
 			words = append(words, "a p95 of up to "+millis(m.High))
 		}
 	}
-	return " It misses with " + strings.Join(words, " and ") + "."
+	return " It misses the target with " + strings.Join(words, " and ") + "."
 }
 
 func (p *Page) details(s *capacity.Simulation, target float64) *Page {
@@ -67,11 +67,11 @@ func figures(sim *capacity.Simulation) Section {
 	f := sim.Fleet
 	s := Section{
 		Title: "Prediction",
-		Text:  []string{fmt.Sprintf("%d jobs in %s, %d seeds. Each interval holds 8 outcomes of 10.", f.All.Jobs, lasting(sim.Seconds), sim.Seeds)},
+		Text:  []string{fmt.Sprintf("%d jobs in %s, simulated with %d seeds. Each interval contains 80%% of the outcomes.", f.All.Jobs, lasting(sim.Seconds), sim.Seeds)},
 		Heads: []string{"figure", "median", "interval", "by arrivals", "by service times"},
 	}
 	if f.Assumed {
-		s.Title = "If the assumed times hold"
+		s.Title = "Results if the assumed times are correct"
 	}
 	row := func(name string, f capacity.Figure, unit func(float64) string) {
 		s.row(name, unit(f.Value), between(f.Interval, unit), between(f.Arrivals, unit), between(f.Service, unit))
@@ -95,16 +95,17 @@ func figures(sim *capacity.Simulation) Section {
 }
 
 func model(b *capacity.Backtest) Section {
-	text := "Not yet tested against reality: that takes a recording with ten proofs or more."
+	text := "The model has not been checked against real results. The check needs a recording with at least ten proofs."
 	if b != nil {
-		text = fmt.Sprintf("%s of p95: the recording, simulated with the devices that it had, gives %s and %s refused; it was %s and %s.",
+		text = fmt.Sprintf("The error of p95 is %s. Simulating the recording with its own devices gives a p95 of %s with %s refused. "+
+			"The recorded values were %s and %s.",
 			signed(b.Error), millis(b.SimulatedP95), percent(b.SimulatedRefused), millis(b.Observed.P95), percent(b.Observed.Refused))
 	}
 	return Section{Title: "Error of the model", Text: []string{text}}
 }
 
 func times(list []capacity.Time) Section {
-	s := Section{Title: "Times of one proof", Heads: []string{"kind", "job", "mean", "p95", "source"}}
+	s := Section{Title: "Time per proof", Heads: []string{"kind", "job", "mean", "p95", "source"}}
 	for _, t := range list {
 		s.row(t.Kind, t.Key, millis(t.Mean), millis(t.P95), basis(t.Assumed)+" ("+t.Source+")")
 	}
