@@ -16,7 +16,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// ClusterCmd operates a cluster.
+// ClusterCmd is 'rpp-node cluster', the group of commands that administer a cluster.
 type ClusterCmd struct {
 	Status     clusterStatusCmd     `cmd:"" help:"Show the cluster's health, members, devices, job queue, scheduling decisions and keys."`
 	Members    clusterMembersCmd    `cmd:"" help:"List the nodes of the cluster, with their role and health."`

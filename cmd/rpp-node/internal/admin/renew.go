@@ -15,7 +15,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// RenewCmd renews a person's certificate. Nodes renew their own.
+// RenewCmd is 'rpp-node renew', which renews a user's certificate. Nodes renew their certificates
+// automatically.
 type RenewCmd struct{ remote.Flags }
 
 func (c *RenewCmd) Help() string {

@@ -22,7 +22,7 @@ import (
 	"rpp-node/store/audit"
 )
 
-// Cmd is about a node's audit log.
+// Cmd is 'rpp-node audit', the group of commands that read and verify a node's audit log.
 type Cmd struct {
 	Show   auditShowCmd   `cmd:"" help:"Show the latest audit records of a running node."`
 	Export auditExportCmd `cmd:"" help:"Write the audit records of a running node to a file."`

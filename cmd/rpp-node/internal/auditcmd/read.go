@@ -66,7 +66,7 @@ func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Mem
 	return nil, fault.New(fault.CodeNoMember, "the cluster has no node %q", name)
 }
 
-// Read hands over the records, JSON lines, as they come.
+// Read streams audit records from a node, and passes them to each as JSON lines.
 func Read(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
 	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
 	if err != nil {
@@ -81,7 +81,7 @@ func Read(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, e
 	return stream.Err()
 }
 
-// Range chooses records by time.
+// Range holds the flags that select audit records by time.
 type Range struct {
 	Since cli.Time `help:"Include only records after this time: a duration before now (such as 24h) or a timestamp. Default: no limit." placeholder:"24h|TIME"`
 	Until cli.Time `help:"Include only records before this time, in the same format as --since. Default: no limit." placeholder:"1h|TIME"`
@@ -193,7 +193,7 @@ func (c *auditExportCmd) Run(e *cli.Env) error {
 	})
 }
 
-// Table makes an export one for spreadsheets.
+// Table converts exported JSON lines to CSV.
 func Table(lines []byte) ([]byte, error) {
 	var b bytes.Buffer
 	t := csv.NewWriter(&b)
@@ -205,7 +205,7 @@ func Table(lines []byte) ([]byte, error) {
 	return b.Bytes(), errors.Join(err, t.Error())
 }
 
-// Cells keeps text as text in spreadsheets, which take what begins so for a formula.
+// Cells escapes the values that a spreadsheet would otherwise interpret as formulas.
 func Cells(list ...string) []string {
 	for i, s := range list {
 		if strings.ContainsAny(s[:min(len(s), 1)], "=+-@\t\r") {

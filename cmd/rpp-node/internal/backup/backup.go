@@ -167,7 +167,7 @@ func fetchBackup(ctx context.Context, from *caller.Caller) (b, digest []byte, er
 	return b, digest, nil
 }
 
-// RestoreCmd puts a backup in place of the replicated state.
+// RestoreCmd is 'rpp-node cluster restore', which replaces the replicated state with a backup.
 type RestoreCmd struct {
 	remote.Flags
 	File   string `arg:"" help:"Backup file, written by 'cluster backup'." type:"path"`
@@ -253,7 +253,7 @@ func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Ca
 	}
 }
 
-// Open opens a backup file. The caller ends reading with close.
+// Open opens a backup file. The caller must call close when it has finished reading.
 func Open(name string) (f *backup.File, close func() error, err error) {
 	r, err := os.Open(name)
 	if err != nil {

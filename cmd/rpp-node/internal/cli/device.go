@@ -15,8 +15,8 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// UseDevice makes the device of that name the one that runs: "cpu" is the fastest kernel
-// set that this processor has, or the one that the environment variable asks for.
+// UseDevice selects the CPU kernels with the given name. The name "cpu" selects the kernels that
+// the environment variable requests, or else the fastest kernels that this CPU supports.
 func UseDevice(name string) error {
 	if name == "cpu" || gpu.Name(name) != "" {
 		if err := kernels.Err(); err != nil {
@@ -33,7 +33,7 @@ func UseDevice(name string) error {
 	return exit.UsageError(fmt.Errorf("--device: %q is not a device of this machine; use one of: cpu, %s, or a GPU shown by 'gpu list'", name, strings.Join(CPUNames(), ", ")))
 }
 
-// CPUNames are the names of the devices of this machine, slowest first.
+// CPUNames returns the names of the CPU kernel sets that this machine supports, slowest first.
 func CPUNames() []string {
 	var names []string
 	for _, s := range kernels.Supported() {
@@ -42,7 +42,7 @@ func CPUNames() []string {
 	return names
 }
 
-// CPU is the CPU with n workers, or with one for each core if n is 0.
+// CPU returns a CPU device with n threads, or with one thread per core if n is 0.
 func CPU(n int) (*device.CPU, error) {
 	if n < 0 || n > 1024 {
 		return nil, exit.UsageError(fmt.Errorf("--threads: %d is out of range; expected 0 to 1024", n))
@@ -53,8 +53,8 @@ func CPU(n int) (*device.CPU, error) {
 	return device.NewCPU(n), nil
 }
 
-// OpenGPU opens what --device names for a command that proves in this process. Nodes leave that to their
-// devices' processes; any other command would ignore it.
+// OpenGPU opens the GPU that --device names, for a command that proves in this process. Nodes open
+// GPUs in their device processes instead. Other commands would ignore a GPU, so they get an error.
 func (e *Env) OpenGPU(command string) (err error) {
 	switch {
 	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device"}, command):
@@ -66,7 +66,7 @@ func (e *Env) OpenGPU(command string) (err error) {
 	return err
 }
 
-// CPUDevice is --device for what runs on the processor.
+// CPUDevice returns the --device value for work that runs on the CPU.
 func (e *Env) CPUDevice() string {
 	if gpu.Name(e.Device) != "" {
 		return "cpu"
@@ -74,7 +74,7 @@ func (e *Env) CPUDevice() string {
 	return e.Device
 }
 
-// Prover returns the GPU that is open, if one is, and the name of what proves.
+// Prover returns the open GPU, if there is one, and the name of the device that proves.
 func (e *Env) Prover(cpu *device.CPU) (shard.Accelerator, string) {
 	if e.GPU == nil {
 		return nil, cpu.Name()
@@ -82,7 +82,8 @@ func (e *Env) Prover(cpu *device.CPU) (shard.Accelerator, string) {
 	return e.GPU, e.GPU.Name
 }
 
-// GPUUsage is what the GPU has done, nil without one. It warns if the processor had to take over.
+// GPUUsage returns the GPU's statistics, or nil without a GPU. It prints a warning if work fell
+// back to the CPU.
 func (e *Env) GPUUsage() *gpu.Usage {
 	if e.GPU == nil {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// Env is what commands see of the world.
+// Env is the environment that a command runs in: its output streams, log and global flags.
 type Env struct {
 	Out, Err io.Writer
 	Log      *slog.Logger   // of prover and verifier
@@ -24,13 +24,13 @@ type Env struct {
 	Exit     func(code int) // ends the process at once
 }
 
-// Fail says why a command has failed.
+// Fail prints the error code and message of a failed command.
 func (e *Env) Fail(code string, err error) {
 	fmt.Fprintf(e.Err, "rpp-node: %s: %s\n", code, plaintext.Screen(exit.Explain(err), output.MaxMessageBytes))
 }
 
-// PrepareOutputs looks whether outputs can be written. If one goes to standard output, what
-// the command says goes to standard error.
+// PrepareOutputs checks that the command's output files can be written. If one of them is standard
+// output, it redirects the command's messages to standard error.
 func (e *Env) PrepareOutputs(ctx *kong.Context) error {
 	for _, f := range ctx.Flags() {
 		name, ok := f.Target.Interface().(string)

@@ -13,7 +13,8 @@ import (
 	"rpp-node/prover/soundness"
 )
 
-// RequireFlags is the parser's refusal of missing flags, for flags that only one form of a command needs.
+// RequireFlags reports missing flags in the same way as the parser. It is for flags that only one
+// form of a command requires.
 func RequireFlags(ctx *kong.Context, names ...string) error {
 	var missing []string
 	for _, f := range ctx.Flags() {

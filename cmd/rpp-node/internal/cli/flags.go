@@ -18,9 +18,9 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// Mappers are the mappers of what people type, in flags, arguments and the environment.
-// Digits are decimal whatever they begin with, durations have a unit, nothing is negative
-// unless its tag says signed, and a path may begin with ~/ where no shell has expanded it.
+// Mappers returns the parsers for flags, arguments and environment variables. Numbers are decimal
+// even with leading zeros, durations need a unit, negative values need the tag signed, and a
+// leading ~/ in a path is expanded.
 func Mappers() []kong.Option {
 	options := []kong.Option{
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), mapper("duration", func(_ *kong.Value, text string, to reflect.Value) error {
@@ -104,8 +104,8 @@ func setPath(_ *kong.Value, text string, to reflect.Value) error {
 	return err
 }
 
-// ExpandHome puts a home directory in place of a leading ~ or ~user, as shells do where they
-// see it: not in --data=~/x, nor in a configuration file.
+// ExpandHome replaces a leading ~ or ~user with the home directory. Shells do not expand it in
+// --data=~/x or in a configuration file.
 func ExpandHome(path string) (string, error) {
 	rest, ok := strings.CutPrefix(path, "~")
 	if !ok {
@@ -126,7 +126,7 @@ func ExpandHome(path string) (string, error) {
 	return filepath.Join(home, rest), nil
 }
 
-// ShellQuote writes a word for a shell, in a command that a person is to copy.
+// ShellQuote quotes a word for use in a suggested shell command.
 func ShellQuote(word string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_@%+=:,./-"
 	if word != "" && strings.Trim(word, plain) == "" {

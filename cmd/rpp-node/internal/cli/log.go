@@ -7,8 +7,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 )
 
-// NewLogger is the log of prover and verifier: every line has target=plonky3, by which the
-// runbook filters.
+// NewLogger returns the logger of the prover and the verifier. Every line has target=plonky3, which
+// the runbook uses as a filter.
 func NewLogger(w io.Writer, level string) *slog.Logger {
 	if level == "off" {
 		return slog.New(slog.DiscardHandler)
@@ -20,7 +20,7 @@ func NewLogger(w io.Writer, level string) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: l})).With("target", "plonky3")
 }
 
-// LogFailure logs how a command ended that did not succeed, with its stable code.
+// LogFailure logs the error of a failed command, with its stable code.
 func LogFailure(log *slog.Logger, command string, err error) {
 	code, exitCode := exit.Classify(err)
 	if exitCode == exit.Rejected {

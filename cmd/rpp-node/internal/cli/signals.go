@@ -6,15 +6,16 @@ import (
 	"syscall"
 )
 
-// SignalContext is a context that ends with the first SIGINT or SIGTERM. The second ends the
-// program, whatever it waits for.
+// SignalContext returns a context that the first SIGINT or SIGTERM cancels. A second signal ends
+// the program immediately.
 func SignalContext() (context.Context, context.CancelFunc) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)
 	return ctx, stop
 }
 
-// InterruptError ends a command that a signal has ended, and says what that leaves behind.
+// InterruptError is the error of a command that a signal has interrupted. It describes the state
+// that the command leaves behind.
 type InterruptError string
 
 func (i InterruptError) Error() string { return string(i) }

@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// Time is a point in time as people type it: how long ago, a date, or a time as our own
-// tables show it, in UTC unless it names another zone.
+// Time is a flag value for a point in time: a duration before now, a date, or a timestamp as this
+// program prints it. The default time zone is UTC.
 type Time struct{ time.Time }
 
 var timeLayouts = []string{

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/gpu"
 )
 
-// GPUCmd looks at the GPUs of this machine.
+// GPUCmd is 'rpp-node gpu', the group of commands that list and test the GPUs of this machine.
 type GPUCmd struct {
 	List  gpuListCmd  `cmd:"" help:"List the GPUs of this machine, or explain why no GPU was found."`
 	Check gpuCheckCmd `cmd:"" help:"Test a GPU: run every step of some small proofs on both the GPU and the CPU, and compare the results."`

@@ -23,7 +23,7 @@ import (
 // gpuPatience bounds a question to a driver, with the compiling of its kernels.
 const gpuPatience = 5 * time.Minute
 
-// ChooseGPUs lets --device override the configuration, and spells its names alike.
+// ChooseGPUs lets --device override the configured GPUs, and normalises their names.
 func ChooseGPUs(d *config.Devices, flag string) error {
 	if gpu.Name(flag) != "" {
 		d.UseGPU, d.GPUs = true, []string{flag}
@@ -52,8 +52,8 @@ func askGPUs(answer any, args ...string) error {
 	return cmp.Or(err, json.Unmarshal(out, answer))
 }
 
-// NodeGPUs are the cards that a node is to use and that give known answers, and what its health says of them.
-// Without any it works with its processor.
+// NodeGPUs returns the configured GPUs that pass the self-test, and the GPU section of the node's
+// health report. A node without a usable GPU proves on its CPU.
 func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about health.GPU) {
 	if off := os.Getenv(health.GPUSwitch); !d.UseGPU || health.GPUDisabled(off) {
 		return nil, health.NewGPU(d.UseGPU, off, nil)

@@ -43,7 +43,7 @@ func (c *ProcessCmd) Run(e *cli.Env) error {
 	return gpus.Serve(gpu.Name(e.Device), device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
 }
 
-// Share is what one device of a node may use.
+// Share describes the resources that one device of a node may use.
 type Share struct {
 	Count   int
 	Threads int
@@ -52,7 +52,8 @@ type Share struct {
 	GPURoom int64 // memory of the card, if the device is one
 }
 
-// Shares divides the machine among a node's devices, as far as the configuration does not.
+// Shares divides the machine's cores and memory among a node's devices, except where the
+// configuration sets them.
 func Shares(d config.Devices, worker bool, cards int) Share {
 	s := Share{Count: d.Count, Threads: d.Threads, Memory: int64(d.Memory)}
 	if s.Count < 0 {
@@ -94,7 +95,8 @@ func Open(ctx context.Context, name, kernel string, s Share, log *slog.Logger) (
 	return d, nil
 }
 
-// OpenReference starts a device with the portable kernels, which decides disputes.
+// OpenReference starts a device with the portable kernels. Its result decides when other devices
+// disagree.
 func OpenReference(ctx context.Context, log *slog.Logger) (worker.Device, error) {
 	return Open(ctx, "reference", proverdevice.CPUName(kernels.Portable), Share{Threads: 1}, log)
 }

@@ -22,7 +22,7 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// Format is the only version.
+// Format identifies the only version of the bundle format.
 const Format = "rpp-evidence-1"
 
 // Bounds of a bundle.
@@ -37,10 +37,10 @@ const (
 	entryBytes = 4 * 512
 )
 
-// ErrBundle is wrapped by errors about a file that is no sound bundle.
+// ErrBundle is wrapped by every error that reports a malformed or modified bundle.
 var ErrBundle = errors.New("invalid evidence bundle")
 
-// File is one piece.
+// File describes one file in a bundle.
 type File struct {
 	Name   string `json:"name"`
 	Bytes  int    `json:"bytes"`
@@ -49,7 +49,7 @@ type File struct {
 	Content []byte `json:"-"`
 }
 
-// Manifest says what is in a bundle.
+// Manifest lists the contents of a bundle.
 type Manifest struct {
 	Format   string `json:"format"`
 	Cluster  string `json:"cluster"`
@@ -75,13 +75,14 @@ const (
 
 func message(manifest []byte) []byte { return append([]byte(Format+"\n"), manifest...) }
 
-// Add puts a file in.
+// Add adds a file to the bundle.
 func (m *Manifest) Add(name string, content []byte) {
 	sum := sha256.Sum256(content)
 	m.Files = append(m.Files, File{Name: name, Bytes: len(content), SHA256: hex.EncodeToString(sum[:]), Content: content})
 }
 
-// Room is the size of the largest file that can still be added. It is negative if none can.
+// Room returns the size of the largest file that can still be added. It is negative if the bundle
+// is full.
 func (m *Manifest) Room() int64 {
 	if len(m.Files) >= maxFiles {
 		return -1
@@ -151,14 +152,14 @@ func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, cha
 	return errors.Join(t.Close(), z.Close())
 }
 
-// Signer is who vouches for a bundle.
+// Signer identifies the user who signed a bundle.
 type Signer struct {
 	identity.Identity
 	Root [32]byte // SHA-256 of the cluster's root certificate
 }
 
-// Verify reads a bundle and compares everything with what was signed. Whether the root is the
-// cluster's is for the caller to say.
+// Verify reads a bundle and checks its contents against the signed manifest. The caller must check
+// that the signer's root is the root of the expected cluster.
 func Verify(in io.Reader) (*Manifest, *Signer, error) {
 	m, who, err := verify(bufio.NewReader(in))
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package evidence writes and reads bundles: files with a manifest of their digests, signed by
-// whoever collected them. docs/formats/evidence.md has the bytes.
+// Package evidence writes and reads evidence bundles. A bundle is an archive of files with a
+// manifest of their digests, signed by the user who collected them. docs/formats/evidence.md
+// specifies the format.
 //
-// Called by the command line. Functions of their arguments; no goroutines.
+// The package is used by the command line. It has no global state and starts no goroutines.
 package evidence

@@ -26,10 +26,11 @@ func (e startUpError) Unwrap() error { return e.error }
 // StartUpError marks err as the reason why a node did not start, which ends the command with exit code 3.
 func StartUpError(err error) error { return startUpError{err} }
 
-// Status ends a command that has said all there is to say with an exit code of its own.
+// Status is an error that only sets the exit code, for a command that has already printed its
+// result.
 type Status int
 
 func (e Status) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
 
-// ErrRejected is wrapped by rejections that no package below has a type for.
+// ErrRejected is wrapped by rejections for which no lower-level package defines an error.
 var ErrRejected = errors.New("rejected")

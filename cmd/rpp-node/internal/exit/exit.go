@@ -163,7 +163,7 @@ func Classify(err error) (code string, exit int) {
 	return "E400-runtime", Runtime
 }
 
-// Explain is what an error says behind its code.
+// Explain returns the message that is printed after an error's code.
 func Explain(err error) string {
 	text := err.Error()
 	var f *fault.Error

@@ -31,8 +31,8 @@ type Input struct {
 // HeadBytes is how much of a file is read to check its header.
 const HeadBytes = 4096
 
-// Open opens a file, - being standard input. A file that is not there, is a directory or
-// may not be read is a mistake in the command line; a failing disk is not.
+// Open opens a file, or standard input if name is -. A file that is missing, unreadable or a
+// directory is a usage error; an I/O failure is not.
 func Open(name string) (*Input, error) {
 	f, in := os.Stdin, &Input{name: "standard input", size: -1, Close: func() {}}
 	if name != "-" {
@@ -46,7 +46,7 @@ func Open(name string) (*Input, error) {
 	if in.Head, err = io.ReadAll(io.LimitReader(f, HeadBytes)); err != nil {
 		in.Close()
 		if errors.Is(err, syscall.EISDIR) {
-			err = exit.UsageError(fmt.Errorf("%s: is a directory, want a file", in.name))
+			err = exit.UsageError(fmt.Errorf("%s: is a directory, not a file", in.name))
 		}
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (in *Input) ReadAll(limit int64) ([]byte, error) {
 		b, err = io.ReadAll(io.LimitReader(in, limit+1))
 	}
 	if max(in.size, int64(len(b))) > limit {
-		return nil, exit.UsageError(fmt.Errorf("%s: more than %d bytes", in.name, limit))
+		return nil, exit.UsageError(fmt.Errorf("%s: larger than the limit of %d bytes", in.name, limit))
 	}
 	return b, err
 }
@@ -114,13 +114,14 @@ func ReadJSON(name string, limit int64, format string, invalid error) ([]byte, e
 			return fmt.Errorf("%w: %w", invalid, err)
 		}
 		if format != "" && named != "" && !strings.EqualFold(strings.TrimSpace(named), format) {
-			return fmt.Errorf("%w: format: %s, want %q", invalid, plaintext.Quote(named), format)
+			return fmt.Errorf("%w: format: found %s, expected %q", invalid, plaintext.Quote(named), format)
 		}
 		return nil
 	})
 }
 
-// ReadText is Read for what people write, in the encodings that their editors use.
+// ReadText is like Read, for text files that users write. It accepts the encodings that common
+// editors use.
 func ReadText(name string, limit int64) ([]byte, error) {
 	b, err := Read(name, limit)
 	if err != nil {
@@ -132,8 +133,8 @@ func ReadText(name string, limit int64) ([]byte, error) {
 	return b, nil
 }
 
-// Write writes an output, - being standard output. A file is replaced whole, or not at
-// all, also behind symbolic links; a device or a pipe is written into.
+// Write writes a file, or standard output if name is -. It replaces a regular file atomically, even
+// behind a symbolic link, and writes directly to a device or a pipe.
 func Write(name string, b []byte) error {
 	return WriteStream(name, func(w io.Writer) error {
 		_, err := w.Write(b)
@@ -141,7 +142,7 @@ func Write(name string, b []byte) error {
 	})
 }
 
-// WriteStream is Write for what may be larger than memory. write may be called again.
+// WriteStream is like Write, for data that may not fit in memory. It may call write more than once.
 func WriteStream(name string, write func(io.Writer) error) error {
 	err := put(name, write)
 	if err != nil {
@@ -160,7 +161,7 @@ func put(name string, write func(io.Writer) error) error {
 	}
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
-		return exit.UsageError(errors.New("is a directory, want a file"))
+		return exit.UsageError(errors.New("is a directory, not a file"))
 	}
 	if err == nil && !info.Mode().IsRegular() {
 		return open(name, 0, write)
@@ -207,8 +208,8 @@ func writeInto(f *os.File, write func(io.Writer) error) error {
 // StdoutFD is the descriptor that - stands for.
 const StdoutFD = 1
 
-// Descriptor finds the open file that a name stands for. Opened by its name, a file that
-// the shell appends to would be replaced.
+// Descriptor returns the open file descriptor that a name refers to. Opening such a file by name
+// would replace a file that the shell is appending to.
 func Descriptor(name string) (fd int, ok bool) {
 	switch name {
 	case "-", "/dev/stdout":
@@ -243,15 +244,15 @@ func behindLinks(name string) (string, error) {
 	return "", syscall.ELOOP
 }
 
-// CheckOutput looks, before work that may take minutes, whether its result can be written
-// at all.
+// CheckOutput checks that a file can be written, so that a command can fail before it does minutes
+// of work.
 func CheckOutput(name string) error {
 	if _, ok := Descriptor(name); ok {
 		return nil
 	}
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
-		return exit.UsageError(fmt.Errorf("%s: is a directory, want a file", name))
+		return exit.UsageError(fmt.Errorf("%s: is a directory, not a file", name))
 	}
 	if name, err = behindLinks(name); err == nil {
 		_, err = os.Stat(filepath.Dir(name))

@@ -31,7 +31,7 @@ func OpenSized(name, prefix string, limit int64) (*Sized, error) {
 	return &Sized{bytes.NewReader(b), int64(len(b)), func() {}}, err
 }
 
-// ReadSized has read decode a file, and puts the file's name before its errors.
+// ReadSized opens a file and decodes it with read. It prefixes errors with the file name.
 func ReadSized[T any](name, prefix string, limit int64, read func(io.ReaderAt, int64) (T, error)) (result T, err error) {
 	f, err := OpenSized(name, prefix, limit)
 	if err != nil {

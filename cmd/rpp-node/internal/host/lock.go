@@ -9,8 +9,9 @@ import (
 	"rpp-node/cluster/datadir"
 )
 
-// CheckNotRunning says which process runs the node of a data directory, nil if none does. The
-// kernel knows who holds the lock on the node's store, which ends with the process.
+// CheckNotRunning returns an error that names the process if the node of a data directory is
+// running. It asks the kernel which process holds the lock on the node's store; the lock is
+// released when that process exits.
 func CheckNotRunning(data string) error {
 	f, err := os.Open(datadir.LockFile(data))
 	if err != nil {

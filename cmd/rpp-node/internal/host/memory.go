@@ -19,15 +19,16 @@ func ResourceUsage() (cpu float64, peak int64) {
 	return seconds(u.Utime) + seconds(u.Stime), child.PeakBytes(&u)
 }
 
-// ResetPeakMemory lowers this process's peak resident size to its present size: until it
-// executes its program, a child lives in its parent's memory, and Linux counts the
-// parent's peak as the child's own. A child's figure means something only above ours.
+// ResetPeakMemory resets this process's peak resident size to its current size. A child process
+// shares its parent's memory until it calls exec, so Linux counts the parent's peak as the child's
+// peak. A child's figure is therefore meaningful only if it exceeds the parent's.
 func ResetPeakMemory() {
 	// "5" resets the peak (proc(5)). Where it cannot be written, more figures are unknown.
 	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)
 }
 
-// PeakMemory is this process's peak since ResetPeakMemory. The one of getrusage never falls.
+// PeakMemory returns this process's peak resident size since ResetPeakMemory. The peak that
+// getrusage reports cannot be reset.
 func PeakMemory() int64 {
 	if status, err := os.ReadFile("/proc/self/status"); err == nil {
 		if _, rest, ok := strings.Cut(string(status), "VmHWM:"); ok {
@@ -41,7 +42,8 @@ func PeakMemory() int64 {
 	return peak
 }
 
-// TotalMemory is the memory of this machine, or what its container or unit leaves the process.
+// TotalMemory returns the memory of this machine, or the limit of the process's container or
+// systemd unit if that is lower.
 func TotalMemory() int64 {
 	total, err := physicalMemory()
 	if err != nil {

@@ -22,7 +22,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// DiagCmd looks for causes.
+// DiagCmd is 'rpp-node diag', the group of commands that diagnose performance problems.
 type DiagCmd struct {
 	Latency diagLatencyCmd `cmd:"" help:"Find out why proofs are slow: check keys, witness sizes, disks, GPUs and device speeds."`
 }

@@ -28,7 +28,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// EvidenceCmd is for auditors.
+// EvidenceCmd is 'rpp-node evidence', the group of commands that collect and verify signed bundles
+// for auditors.
 type EvidenceCmd struct {
 	Collect evidenceCollectCmd `cmd:"" help:"Collect the cluster's status, metrics and audit logs into an archive (a bundle) that is signed with your identity."`
 	Verify  evidenceVerifyCmd  `cmd:"" help:"Verify an evidence bundle. Exits with code 1 if anything in the bundle was changed."`

@@ -15,7 +15,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// Cmd is for when something false was accepted.
+// Cmd is 'rpp-node incident', the group of commands for responding to a suspected invalid proof.
 type Cmd struct {
 	Contain incidentContainCmd `cmd:"" help:"Open an incident: freeze a circuit family, and verify its released proofs again."`
 	Lift    incidentLiftCmd    `cmd:"" help:"End an incident, so that the cluster proves jobs of the frozen family again."`
@@ -75,7 +75,8 @@ func (c *incidentContainCmd) Run(e *cli.Env) error {
 	})
 }
 
-// Recheck follows the voters until all proofs are judged.
+// Recheck has the voters verify the proofs of an incident again, and waits until they have
+// finished.
 func Recheck(ctx context.Context, to *caller.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
 	stream, err := to.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
 	if err != nil {

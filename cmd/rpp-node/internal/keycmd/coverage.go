@@ -37,5 +37,5 @@ func PrintCoverage(w io.Writer, keys []*rppv1.KeyCoverage) error {
 	return t.Flush()
 }
 
-// Ready is what a node that holds a key is said to be.
+// Ready is the state that a node reports for a key that it has.
 const Ready = "ready"

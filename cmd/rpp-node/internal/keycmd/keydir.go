@@ -19,7 +19,7 @@ import (
 // keyDir is the key directory with what the stored bytes mean.
 type keyDir struct{ *keydir.Dir }
 
-// OpenDir opens the key directory, making it if need be.
+// OpenDir opens the key directory, and creates it if necessary.
 func OpenDir(dir string) (*keyDir, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, exit.UsageError(fmt.Errorf("--keys: %w", err))
@@ -61,8 +61,8 @@ func deriveBlob(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, kind 
 	return vk.Fingerprint(), derive.Encode(vk, pk), nil
 }
 
-// Verifying returns a verifying key from the directory, derived and stored if what lies
-// there is damaged, or not the key that this release derives.
+// Verifying returns a verifying key from the directory. It derives and stores the key if the stored
+// file is damaged or differs from the key that this version derives.
 func (d *keyDir) Verifying(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, dev device.Device) (*key.Verifying, keydir.Result, error) {
 	vk, err := derive.Verifying(v, p, hash, dev)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 	"rpp-node/store/keydir"
 )
 
-// Cmd works on the key directory, and on the keys of a cluster.
+// Cmd is 'rpp-node keys', the group of commands for the local key directory and the keys of a
+// cluster.
 type Cmd struct {
 	Derive   keysDeriveCmd   `cmd:"" help:"Derive proving and verifying keys from the built-in circuits, and store them. Valid existing keys are kept."`
 	List     keysListCmd     `cmd:"" help:"List the keys of a cluster, or the files in the local key directory."`

@@ -32,8 +32,8 @@ func (c *keysListCmd) Help() string {
 		"--keys /var/lib/rpp/keys --json"
 }
 
-// AfterApply looks whether a flag was typed that only a cluster needs. Where an identity comes
-// from the environment, the command goes on being about the directory.
+// AfterApply selects the cluster's keys if --as, --api or --data is on the command line. An
+// identity that comes only from the environment does not have this effect.
 func (c *keysListCmd) AfterApply(k *kong.Context) error {
 	for _, p := range k.Path {
 		if p.Flag != nil && slices.Contains([]string{"as", "api", "data"}, p.Flag.Name) {

@@ -23,7 +23,8 @@ func verifyingKey(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, dir
 	return vk, err
 }
 
-// ProvingKey finds a variant's proving key for a chain in the same way.
+// ProvingKey returns a variant's keys for a chain. It uses the key directory dir, or derives the
+// keys if dir is empty.
 func ProvingKey(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, chainID uint64, dir string, dev device.Device) (*key.Verifying, *stark.Key, error) {
 	if dir != "" {
 		d, err := OpenDir(dir)

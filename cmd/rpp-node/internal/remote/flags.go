@@ -23,10 +23,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// LongTimeout bounds the calls that wait for other nodes.
+// LongTimeout is the time limit of calls that wait for other nodes.
 const LongTimeout = 10 * time.Minute
 
-// Flags say as whom a command calls a cluster, and where.
+// Flags select the identity with which a command calls a cluster, and the addresses that it calls.
 type Flags struct {
 	As   string   `help:"Directory with your identity (certificate and private key), created by 'rpp-node join'. Default: the operator identity of the voter in --data, which is created on first use." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`
 	API  []string `name:"api" help:"API addresses of the nodes to call; one address is enough. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
@@ -38,7 +38,7 @@ type Flags struct {
 	observer bool // see observing
 }
 
-// IdentityDir is the directory of the identity.
+// IdentityDir returns the directory of the selected identity.
 func (f *Flags) IdentityDir() string {
 	if f.As != "" {
 		return f.As
@@ -53,10 +53,10 @@ func (f *Flags) DataDir() string {
 	return DefaultDataDir()
 }
 
-// Open makes the access. The caller closes it.
+// Open returns a client for the cluster. The caller must close it.
 func (f *Flags) Open() (*caller.Caller, error) { return f.OpenWith(false) }
 
-// OpenWith is open; a patient caller waits when the cluster has too much to do.
+// OpenWith is like Open. If patient is true, the client waits while the cluster is overloaded.
 func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	with, err := f.Options()
 	if err != nil {
@@ -77,7 +77,7 @@ func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
 	return c, err
 }
 
-// Options says how to call as the identity.
+// Options returns the settings for calling the cluster with the selected identity.
 func (f *Flags) Options() (caller.Options, error) {
 	addresses, err := f.addresses()
 	return caller.Options{Dir: f.IdentityDir(), Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP}, err
@@ -100,8 +100,8 @@ func (f *Flags) addresses() ([]string, error) {
 	return nil, nil
 }
 
-// ParseAddresses reads the addresses that a flag names, or its variable, which may come from a
-// file, with a line end.
+// ParseAddresses parses the addresses of a flag or its environment variable. It accepts a trailing
+// newline, because the value may come from a file.
 func ParseAddresses(flag string, list []string) (clean []string, err error) {
 	for _, text := range list {
 		if strings.TrimSpace(text) == "" {
@@ -116,7 +116,7 @@ func ParseAddresses(flag string, list []string) (clean []string, err error) {
 	return clean, nil
 }
 
-// ShellArgs are the flags that call as the same person, for commands to copy.
+// ShellArgs returns the flags that select the same identity, for use in a suggested command.
 func (f *Flags) ShellArgs() string {
 	to := ""
 	if len(f.API) > 0 {
@@ -128,8 +128,7 @@ func (f *Flags) ShellArgs() string {
 	return to + " --as " + cli.ShellQuote(f.As)
 }
 
-// Call runs what a command does with its access, until it is interrupted or its time is
-// over.
+// Call opens a client and runs do, until do returns, a signal arrives or the timeout expires.
 func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
 	return f.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 		ctx, cancel := context.WithTimeout(ctx, f.Timeout)
@@ -138,13 +137,13 @@ func (f *Flags) Call(do func(context.Context, *caller.Caller) error) error {
 	})
 }
 
-// CallLong is calling for what waits for other nodes.
+// CallLong is like Call, with a longer time limit for calls that wait for other nodes.
 func (f *Flags) CallLong(do func(context.Context, *caller.Caller) error) error {
 	f.Timeout = max(f.Timeout, LongTimeout)
 	return f.Call(do)
 }
 
-// CallUnbounded is calling without an end.
+// CallUnbounded is like Call, but has no time limit.
 func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) error {
 	c, err := f.Open()
 	if err != nil {
@@ -163,7 +162,8 @@ func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) er
 	return ContextError(ctx, err)
 }
 
-// ContextError prefers an interruption to the error that it made.
+// ContextError returns the interruption that cancelled ctx, if there was one, instead of the error
+// that it caused.
 func ContextError(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() == nil {
 		return err
@@ -177,7 +177,7 @@ func ContextError(ctx context.Context, err error) error {
 	return cli.InterruptError("interrupted")
 }
 
-// Show prints an answer: as JSON, or in words.
+// Show prints a response: m as JSON with --json, and the formatted text otherwise.
 func (f *Flags) Show(e *cli.Env, m proto.Message, format string, args ...any) error {
 	if f.JSON {
 		return output.WriteJSON(e.Out, output.ProtoJSON(m))
@@ -190,7 +190,7 @@ func (f *Flags) Show(e *cli.Env, m proto.Message, format string, args ...any) er
 // command is run: a third of the seven days that it lasts.
 const renewBefore = identity.PersonLifetimeDefault / 3
 
-// HealthTimeout is when a node that does not answer is unhealthy.
+// HealthTimeout is the time after which a node that does not answer counts as unhealthy.
 const HealthTimeout = 5 * time.Second
 
 func ClusterStatus(ctx context.Context, c *caller.Caller) (*rppv1.StatusResponse, error) {

@@ -95,7 +95,7 @@ func renewBriefly(ctx context.Context, with caller.Options) (*caller.Caller, err
 	return caller.OpenRenewed(ctx, with)
 }
 
-// NoIdentity is the error of a data directory that holds neither an operator nor a node.
+// NoIdentity returns the error for a data directory that contains neither an operator nor a node.
 func (f *Flags) NoIdentity() error {
 	return exit.UsageError(fmt.Errorf("no identity in %s: name an identity directory with --as or RPP_IDENTITY, or the data directory of a voter with --data or RPP_DATA", f.IdentityDir()))
 }
@@ -141,8 +141,9 @@ func lockOperator(data string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// NotDirectoryError is said of a data directory that is a file: such as this program, where it was
-// built into the current directory, which has the name of the default.
+// NotDirectoryError returns the error for a data directory that is a file. This happens when the
+// program was built into the current directory, because it has the same name as the default data
+// directory.
 func NotDirectoryError(data string) error {
 	return exit.UsageError(fmt.Errorf("%s is a file: name a directory with --data", data))
 }

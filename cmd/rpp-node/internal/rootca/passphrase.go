@@ -25,7 +25,8 @@ type PassphraseFlag struct {
 	Passphrase string `name:"passphrase-file" help:"File that contains the passphrase of the sealed root (root.sealed). Default: the value of RPP_PASSPHRASE, or else a prompt." placeholder:"FILE" type:"path"`
 }
 
-// MaxPassphraseFile bounds the file: 1024 bytes are a passphrase, in UTF-16 twice as many.
+// MaxPassphraseFile is the size limit of a passphrase file. A passphrase has at most 1024 bytes,
+// which take twice as much space in UTF-16.
 const MaxPassphraseFile = 4 << 10
 
 // read finds the passphrase. A text may have been sealed as it stands in its file, with
@@ -48,8 +49,9 @@ func (f PassphraseFlag) read(of string) (readings []string, err error) {
 	return []string{text}, nil
 }
 
-// PassphraseCandidates reads a passphrase file: the text without what editors add, then with the
-// spaces around it, then the bytes as they are, as far as these differ.
+// PassphraseCandidates returns the distinct ways to interpret a passphrase file, in this order: the
+// text without the characters that editors add, the text with its surrounding spaces, and the raw
+// bytes.
 func PassphraseCandidates(file []byte) []string {
 	raw := strings.TrimRight(string(file), "\r\n")
 	text, err := plaintext.UTF8(file)
@@ -102,7 +104,7 @@ func promptPassword(prompt string) (string, error) {
 // maxSealedRoot bounds the file of a sealed root.
 const maxSealedRoot = 16 << 10
 
-// ReadSealedRoot reads a sealed root, which takes no passphrase.
+// ReadSealedRoot reads a sealed root file without decrypting it, so it needs no passphrase.
 func ReadSealedRoot(file string) (*identity.SealedRoot, error) {
 	b, err := fileio.Read(file, maxSealedRoot)
 	if err != nil {
@@ -115,7 +117,7 @@ func ReadSealedRoot(file string) (*identity.SealedRoot, error) {
 	return s, nil
 }
 
-// Unseal opens a root.
+// Unseal decrypts a sealed root. It returns the root CA and the passphrase that decrypted it.
 func (f PassphraseFlag) Unseal(s *identity.SealedRoot, file string) (*identity.CA, []byte, error) {
 	readings, err := f.read(file)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// Cmd is about a cluster's sealed root.
+// Cmd is 'rpp-node root', the group of commands that use a cluster's sealed root CA.
 type Cmd struct {
 	Show    rootShowCmd    `cmd:"" help:"Show which cluster a sealed root belongs to, and when its certificate expires."`
 	Sign    rootSignCmd    `cmd:"" help:"Use the root CA to renew the voters' intermediate CA certificates (issuers)."`

@@ -160,8 +160,8 @@ func awaitEnd(ctx context.Context, c *local.Cluster) error {
 	}
 }
 
-// LocalOptions are those of a cluster in this process, whose device processes are this
-// program.
+// LocalOptions returns the options for a cluster that runs in this process. Its devices are child
+// processes of this program.
 func LocalOptions(e *cli.Env, dir, name string, voters, workers, threadsEach int) (local.Options, error) {
 	dev, err := cli.CPU(threadsEach)
 	if err != nil {

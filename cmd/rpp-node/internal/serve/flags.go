@@ -21,7 +21,7 @@ import (
 // configFile is the configuration in a data directory.
 const configFile = "config.toml"
 
-// PortsBehind is how many ports follow the one of --listen.
+// PortsBehind is the number of ports after the --listen port that a node also uses.
 const PortsBehind = 2
 
 // nodeFlags say which node a command is about: a configuration, and what the command line

@@ -24,7 +24,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
-// InitCmd founds a cluster.
+// InitCmd is 'rpp-node init', which creates a cluster and the data directory of its first voter.
 type InitCmd struct {
 	nodeFlags
 	Cluster    string   `help:"ID of the new cluster, in lower-case letters, digits and hyphens. Default: rpp." default:"rpp"`

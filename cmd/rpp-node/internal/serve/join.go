@@ -24,7 +24,7 @@ import (
 // joinTimeout bounds the asking for a certificate.
 const joinTimeout = 60 * time.Second
 
-// JoinCmd joins a cluster.
+// JoinCmd is 'rpp-node join', which exchanges a join token for the identity of a node or a user.
 type JoinCmd struct {
 	nodeFlags
 	Token string `arg:"" help:"Join token from 'rpp-node cluster token create', or - to read the token from standard input."`

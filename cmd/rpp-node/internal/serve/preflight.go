@@ -27,7 +27,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// PreflightCmd checks what a node needs.
+// PreflightCmd is 'rpp-node preflight', which checks that a node can start on this machine.
 type PreflightCmd struct {
 	nodeFlags
 	JSON bool `help:"Print the results of the checks as JSON."`

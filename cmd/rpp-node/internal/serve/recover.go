@@ -20,7 +20,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
-// RecoverCmd brings a cluster back that has lost every voter.
+// RecoverCmd is 'rpp-node recover', which rebuilds a cluster from a backup after the loss of every
+// voter.
 type RecoverCmd struct {
 	nodeFlags
 	Backup  string   `help:"Backup file, written by 'rpp-node cluster backup'." required:"" placeholder:"FILE" type:"path"`

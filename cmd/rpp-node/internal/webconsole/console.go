@@ -20,19 +20,21 @@ import (
 // ConsoleCmd serves the console to one browser of this machine.
 type ConsoleCmd struct {
 	remote.Flags
-	Port      uint16        `help:"Port on 127.0.0.1; 0 takes a free one." default:"0"`
-	Idle      time.Duration `help:"How long a session lasts while its page is closed or hidden." default:"30m"`
-	NoBrowser bool          `help:"Only print the address."`
+	Port      uint16        `help:"Port on 127.0.0.1 on which to serve the console. Default: 0, which selects a free port." default:"0"`
+	Idle      time.Duration `help:"How long a session lasts while its page is closed or hidden; at least 5s. Default: 30m." default:"30m"`
+	NoBrowser bool          `help:"Print the console's address, but do not open a browser."`
 }
 
 func (c *ConsoleCmd) Help() string {
-	return "The address works once, and your certificate stays in this process. Runs until SIGTERM or SIGINT.\n\n" +
-		"Examples:\n  rpp-node console --as me\n  rpp-node console --data a --port 7499 --no-browser"
+	return "The command serves a web console on this machine, and calls the cluster with your identity. The link that" +
+		" it prints works only once, for one browser. Your certificate stays in this process and is not given to " +
+		"the browser. The command runs until it receives SIGTERM or SIGINT (Ctrl-C).\n\nExamples:\n  rpp-node " +
+		"console --as me\n  rpp-node console --data a --port 7499 --no-browser"
 }
 
 func (c *ConsoleCmd) Run(e *cli.Env) error {
 	if c.Idle < 5*time.Second {
-		return exit.UsageError(fmt.Errorf("--idle: %v, want 5s or more", c.Idle))
+		return exit.UsageError(fmt.Errorf("--idle: %v is too short; the minimum is 5s", c.Idle))
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
@@ -44,7 +46,7 @@ func (c *ConsoleCmd) Run(e *cli.Env) error {
 	if c.JSON {
 		err = output.WriteJSON(e.Out, map[string]string{"address": address})
 	} else {
-		err = output.Line(e.Out, 0, "the console, for one browser: %s", address)
+		err = output.Line(e.Out, 0, "web console (the link works once): %s", address)
 	}
 	if err != nil {
 		return err
@@ -53,7 +55,7 @@ func (c *ConsoleCmd) Run(e *cli.Env) error {
 		file, err := openBrowser(address)
 		defer os.Remove(file)
 		if err != nil {
-			fmt.Fprintf(e.Err, "open it yourself: %v\n", err)
+			fmt.Fprintf(e.Err, "cannot start a browser, so open the link yourself: %v\n", err)
 		}
 	}
 	<-ctx.Done()
@@ -76,7 +78,7 @@ func (c *ConsoleCmd) serve(ctx context.Context, e *cli.Env) (address string, end
 		if next := "http://" + l.Addr().String() + path; address == "" {
 			address = next
 		} else {
-			fmt.Fprintln(e.Err, "the console's session has ended; for a new one:", next)
+			fmt.Fprintln(e.Err, "the console session has ended; to start a new session, open", next)
 		}
 	})
 	go server.Serve(l)
