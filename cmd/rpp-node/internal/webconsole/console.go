@@ -85,7 +85,8 @@ func (c *ConsoleCmd) serve(ctx context.Context, e *cli.Env) (address string, end
 	return address, func() { server.Close(); to.Close() }, nil
 }
 
-// ServeLocal serves that of the operator of a cluster in this process.
+// ServeLocal serves the console for a cluster that runs in this process, using the identity of its
+// operator.
 func ServeLocal(ctx context.Context, e *cli.Env, dir string, voters []string) (address string, end func(), err error) {
 	c := ConsoleCmd{Flags: remote.Flags{Data: filepath.Join(dir, "voter-1"), API: voters, Timeout: 30 * time.Second}, Idle: 30 * time.Minute}
 	return c.serve(ctx, e)
