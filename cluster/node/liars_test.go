@@ -24,6 +24,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/node"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
 	"rpp-node/prover/circuit"
 	"rpp-node/store"
@@ -52,24 +53,11 @@ func voters(t *testing.T, count int) (context.Context, *local.Cluster) {
 	return ctx, c
 }
 
-func eventually(ctx context.Context, t *testing.T, what string, ok func() error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
-	defer cancel()
-	for err := ok(); err != nil; err = ok() {
-		select {
-		case <-ctx.Done():
-			t.Fatalf("%s: %v", what, err)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
-}
-
 // leader waits for one.
 func leader(ctx context.Context, t *testing.T, c *local.Cluster) *node.Node {
 	t.Helper()
 	var n *node.Node
-	eventually(ctx, t, "a leader", func() error {
+	poll.Until(ctx, t, "a leader", poll.DefaultLimit, func() error {
 		if n = c.Leader(); n == nil {
 			return errors.New("none")
 		}
@@ -140,7 +128,7 @@ func TestLeaderLies(t *testing.T) {
 	})
 
 	// It is a quorum alone for a moment: honest voters do not hand out what it releases.
-	eventually(ctx, t, "it releases before the pilot gives a vote back", func() error {
+	poll.Until(ctx, t, "it releases before the pilot gives a vote back", poll.DefaultLimit, func() error {
 		return liar.ReleaseAlone(ctx, job, []byte("this is no proof at all"))
 	})
 	for _, name := range c.Names() {
@@ -155,7 +143,7 @@ func TestLeaderLies(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer to.Close()
-		eventually(ctx, t, name+" refuses to hand out what is no proof", func() error {
+		poll.Until(ctx, t, name+" refuses to hand out what is no proof", poll.DefaultLimit, func() error {
 			p, err := to.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job[:]}))
 			if err == nil {
 				t.Fatalf("%s hands out %q", name, p.Msg.ProofFile)
@@ -171,7 +159,7 @@ func TestLeaderLies(t *testing.T) {
 	}
 
 	// It is fifty years later: the others do not agree, and go on without it.
-	eventually(ctx, t, "the votes are back", func() error {
+	poll.Until(ctx, t, "the votes are back", poll.DefaultLimit, func() error {
 		votes := 0
 		liar.View(func(s *fsm.State) { votes = len(s.Voters()) })
 		if votes < 3 {
@@ -216,7 +204,7 @@ func TestLeaderLies(t *testing.T) {
 		}
 		cancel()
 	}
-	eventually(ctx, t, "another leader", func() error {
+	poll.Until(ctx, t, "another leader", poll.DefaultLimit, func() error {
 		if n := c.Leader(); n == nil || n == liar {
 			return errors.New("not yet")
 		}
@@ -256,7 +244,7 @@ func TestAuditLogIsRewritten(t *testing.T) {
 		}
 		return nil
 	}
-	eventually(ctx, t, "an anchor", read)
+	poll.Until(ctx, t, "an anchor", poll.DefaultLimit, read)
 	data := c.Node(name).Dir()
 	if err := c.Stop(name); err != nil {
 		t.Fatal(err)
@@ -269,7 +257,7 @@ func TestAuditLogIsRewritten(t *testing.T) {
 	if err := c.Restart(ctx, name); err != nil {
 		t.Fatal(err)
 	}
-	eventually(ctx, t, "the node complains", func() error {
+	poll.Until(ctx, t, "the node complains", poll.DefaultLimit, func() error {
 		if all := strings.Join(c.Node(name).Complaints(), "\n"); !strings.Contains(all, "audit log was rewritten") {
 			return fmt.Errorf("it says %q", all)
 		}
