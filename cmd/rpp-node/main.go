@@ -7,10 +7,13 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -103,8 +106,8 @@ func main() {
 }
 
 // newParser makes the parser of a command line; exit is told the code that help ends with.
-func newParser(c *commands, e *cli.Env, exit func(int)) (*kong.Kong, error) {
-	return kong.New(c, append(cli.Mappers(),
+func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
+	return kong.New(c, append(append(cli.Mappers(), more...),
 		kong.Name("rpp-node"),
 		kong.Description("A distributed Plonky3 proving cluster. Proofs are succinct, not hiding.\n\nExit codes: 0 ok, 1 proof or check rejected, 2 usage or configuration, 3 start-up, 4 runtime."),
 		kong.Writers(e.Out, e.Err),
@@ -114,6 +117,31 @@ func newParser(c *commands, e *cli.Env, exit func(int)) (*kong.Kong, error) {
 		kong.Help(printHelp),
 		commandGroups,
 	)...)
+}
+
+// skipOtherCommands returns the parser option that leaves out all top-level commands except the
+// one that args begin with. Reading the flags of all commands takes most of the start-up time.
+// Commands that describe other commands get the whole tree.
+func skipOtherCommands(args []string) []kong.Option {
+	if len(args) == 0 || args[0] == "man" || args[0] == "complete" {
+		return nil
+	}
+	var others []string
+	found := false
+	for field := range reflect.TypeFor[commands]().Fields() {
+		if _, isCommand := field.Tag.Lookup("cmd"); !isCommand {
+			continue
+		}
+		if args[0] == cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name)) {
+			found = true
+		} else {
+			others = append(others, field.Name)
+		}
+	}
+	if !found {
+		return nil
+	}
+	return []kong.Option{kong.IgnoreFields(`^commands\.(` + strings.Join(others, "|") + `)$`)}
 }
 
 // forgetOtherCommands leaves them to the collector: their flags and help take a megabyte, which
@@ -128,7 +156,7 @@ func forgetOtherCommands(ctx *kong.Context) {
 func run(args []string, e *cli.Env) int {
 	var c commands
 	code := -1
-	parser, err := newParser(&c, e, func(n int) { code = n })
+	parser, err := newParser(&c, e, func(n int) { code = n }, skipOtherCommands(args)...)
 	if err != nil {
 		fmt.Fprintln(e.Err, "rpp-node:", err)
 		return exit.StartUp

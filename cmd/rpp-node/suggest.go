@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/help"
 )
 
@@ -43,7 +44,11 @@ func suggestCommand(err error) error {
 	if at := parse.Context.Selected(); at != nil && len(at.Children) == 0 {
 		return err // The word is a surplus argument of a complete command.
 	}
-	found := commandsNamed(parse.Context.Model.Node, m[1])
+	all, parserErr := newParser(&commands{}, &cli.Env{}, func(int) {}) // The first parser may lack commands.
+	if parserErr != nil {
+		return err
+	}
+	found := commandsNamed(all.Model.Node, m[1])
 	if command, ok := synonyms[m[1]]; ok && len(found) == 0 {
 		found = []string{"rpp-node " + command}
 	}
