@@ -25,7 +25,7 @@ func TestCurvesAgreeWithThePlan(t *testing.T) {
 			t.Errorf("%d devices: %+v, want %+v; the plan is %v", point.Count, v, want, p.Wanted)
 		}
 	}
-	if notes := strings.Join(p.Notes, " "); strings.Contains(notes, "fewer than") || !strings.Contains(notes, "typed") {
+	if notes := strings.Join(p.Notes, " "); strings.Contains(notes, "fewer than") || !strings.Contains(notes, "manually entered") {
 		t.Errorf("typed times are described as: %s", notes)
 	}
 }

@@ -20,7 +20,7 @@ func TestDemoFailsIfAnythingDiffers(t *testing.T) {
 		verdict  string
 		shown    string
 	}{
-		"all well":       {2, sound, demoRight, "2 jobs, 2 proofs released, each once; killed w and v; x leads"},
+		"all well":       {2, sound, demoRight, "2 jobs, 2 proofs released, each once; killed w and v; x is now the leader"},
 		"other bytes":    {2, demoOutcome{Family: "pruning"}, demoWrong, "NO (equal: false; )"},
 		"rejected":       {2, demoOutcome{Family: "pruning", Equal: true, Rejection: "V051"}, demoWrong, "NO (equal: true; V051)"},
 		"released twice": {3, sound, demoWrong, "yes"},
