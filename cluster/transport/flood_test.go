@@ -2,6 +2,7 @@ package transport_test
 
 import (
 	"crypto/tls"
+	"io"
 	"net"
 	"net/http"
 	"runtime"
@@ -129,10 +130,11 @@ func TestGoodClientIsServedWhileHandshakesPourIn(t *testing.T) {
 					continue
 				}
 				c.Write(hello)
-				if open = append(open, c); len(open) > 64 {
-					open[0].Close()
-					open = open[1:]
-				}
+				open = append(open, c)
+				flood.Go(func() { // Only the server ends a connection before the flood stops.
+					io.Copy(io.Discard, c)
+					c.Close()
+				})
 			}
 		})
 	}

@@ -25,6 +25,13 @@ func openUnkillable(t *testing.T) (r *rig, end func()) {
 	if err := p.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
+	// Until the signal takes effect, the process can still see the end of its input and exit.
+	var status syscall.WaitStatus
+	for !status.Stopped() {
+		if _, err := syscall.Wait4(p.cmd.Process.Pid, &status, syscall.WUNTRACED, nil); err != nil && err != syscall.EINTR {
+			t.Fatal(err)
+		}
+	}
 	end = func() {
 		mortal.Store(true)
 		p.kill()

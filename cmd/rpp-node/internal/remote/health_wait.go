@@ -31,20 +31,29 @@ func (w HealthWait) Repeat(ctx context.Context, try func() (done bool)) {
 
 // RequireWorkers makes a status degraded while a worker takes no work yet. A worker that has
 // just started reports itself as healthy while it measures its devices, but a cluster without
-// another worker refuses jobs until it has finished.
+// another worker refuses jobs until it has finished. A worker can also open its session before
+// its first report, and until that report the leader knows neither its health nor its keys.
 func RequireWorkers(s *rppv1.StatusResponse) {
 	if s.Capacity == nil { // The leader is of a release that does not report who takes work.
 		return
 	}
 	for _, m := range s.Members {
+		if m.Liveness == "alive" && m.Health == "" && s.Admission != nil { // Earlier versions set no Admission.
+			degrade(s, m.Name+" has not reported its health yet")
+			continue
+		}
 		expected := m.Liveness == "alive" && !m.Draining && !m.Quarantined &&
 			slices.ContainsFunc(m.Devices, func(d *rppv1.Device) bool { return !d.Quarantined })
 		if !expected || slices.ContainsFunc(s.Capacity.Workers, func(w *rppv1.WorkerCapacity) bool { return w.Name == m.Name }) {
 			continue
 		}
-		s.Reasons = append(s.Reasons, m.Name+" does not accept work yet")
-		if s.Health == health.Healthy.String() {
-			s.Health = health.Degraded.String()
-		}
+		degrade(s, m.Name+" does not accept work yet")
+	}
+}
+
+func degrade(s *rppv1.StatusResponse, reason string) {
+	s.Reasons = append(s.Reasons, reason)
+	if s.Health == health.Healthy.String() {
+		s.Health = health.Degraded.String()
 	}
 }

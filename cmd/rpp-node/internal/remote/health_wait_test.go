@@ -56,3 +56,17 @@ func TestHealthWaitRequiresWorkers(t *testing.T) {
 		t.Errorf("%s: %q, want degraded by the worker that is starting", s.Health, s.Reasons)
 	}
 }
+
+func TestHealthWaitRequiresEveryRunningNodeToReport(t *testing.T) {
+	s := &rppv1.StatusResponse{
+		Health: "healthy", Admission: &rppv1.Admission{}, Capacity: &rppv1.Capacity{},
+		Members: []*rppv1.Member{{Name: "voter", Liveness: "alive", Health: "healthy"}, {Name: "stopped", Liveness: "left"}},
+	}
+	if RequireWorkers(s); s.Health != "healthy" {
+		t.Errorf("%s: %q, want healthy", s.Health, s.Reasons)
+	}
+	s.Members = append(s.Members, &rppv1.Member{Name: "w", Liveness: "alive", Session: true})
+	if RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"w has not reported its health yet"}) {
+		t.Errorf("%s: %q, want degraded by the worker that has only a session", s.Health, s.Reasons)
+	}
+}
