@@ -1,8 +1,9 @@
 package node
 
 import (
-"runtime/metrics"
-"testing"
+	"runtime"
+	"runtime/metrics"
+	"testing"
 )
 
 func TestVoterHasRoomForGarbage(t *testing.T) {
