@@ -158,7 +158,7 @@ func (c *Cluster) start(ctx context.Context, members []string) error {
 
 // AwaitAll waits until all voters vote and all workers are connected.
 func (c *Cluster) AwaitAll(ctx context.Context) error {
-	return c.await(ctx, "every voter's vote and every worker's session", func(s *rppv1.StatusResponse) bool {
+	return c.await(ctx, "all voters to have a vote and all workers to connect", func(s *rppv1.StatusResponse) bool {
 		voting, working, leader := 0, 0, c.Node(s.Node)
 		for _, m := range s.Members {
 			if m.RaftState == "leader" || m.RaftState == "follower" {
@@ -174,7 +174,7 @@ func (c *Cluster) AwaitAll(ctx context.Context) error {
 
 // leaveOut ends a node that has been removed from the cluster: its certificate is void.
 func (c *Cluster) leaveOut(name string) {
-	c.opt.Progress(name + " has been removed from the cluster and stays out")
+	c.opt.Progress(name + " was removed from the cluster and no longer runs")
 	c.Kill(name)
 	c.names = slices.DeleteFunc(c.names, func(n string) bool { return n == name })
 	if name[0] == 'w' {

@@ -126,7 +126,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if w.log.count(`msg="another voter leads before this one stops"`) == 0 {
+			if w.log.count(`msg="transferred leadership before shutdown"`) == 0 {
 				t.Error("all voters were stopped, and none has handed over")
 			}
 			w.serves(ctx, t, dir)

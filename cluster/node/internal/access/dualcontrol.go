@@ -31,9 +31,10 @@ type Control struct {
 	mu sync.Mutex // held while the approvers change, and while a token that needs approval is created
 }
 
-// RequireApproval stands before every dangerous act, which it is told in the words that approvers
-// read. Under dual control it uses up the caller's approval of that very act, or asks for one
-// and refuses. The approval goes before the act, so that two calls at once cannot share it.
+// RequireApproval must be called before every dangerous action. format and args describe the action to the
+// approvers. Under dual control, it consumes the caller's approval of exactly that action. If there is no such
+// approval, it requests approval and returns an error. The approval is consumed before the action runs, so that
+// two concurrent calls cannot share it.
 func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, format string, args ...any) error {
 	if len(ctl.dualControl().Approvers) == 0 {
 		return nil
@@ -51,8 +52,8 @@ func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, form
 	if !asked.Existing {
 		ctl.Recorder.Record(caller, "control.ask", fmt.Sprint(r.ID), "act", r.Act)
 	}
-	refusal := fault.New(fault.CodeApproval, "request %d (%s) has the consent of %d of %d approvers", r.ID, r.Act, len(r.Consents), fsm.ConsentsNeeded)
-	refusal.Remedy = fmt.Sprintf("have approvers run 'rpp-node cluster dual-control approve %d', then do this again", r.ID)
+	refusal := fault.New(fault.CodeApproval, "request %d (%s) has %d of the %d required approvals", r.ID, r.Act, len(r.Consents), fsm.ConsentsNeeded)
+	refusal.Remedy = fmt.Sprintf("ask the approvers to run 'rpp-node cluster dual-control approve %d', then repeat this command", r.ID)
 	return refusal
 }
 
@@ -61,7 +62,7 @@ func (ctl *Control) dualControl() (c fsm.DualControl) {
 	return c
 }
 
-// decide commits a command about a request, and records it.
+// decide commits a command that approves or closes a request, and writes an audit record.
 func (ctl *Control) decide(ctx context.Context, caller api.Caller, action string, c fsm.Command) (*rppv1.Approval, error) {
 	done, err := ctl.Commit.Propose(ctx, caller, c)
 	if err != nil {
@@ -90,6 +91,7 @@ func (ctl *Control) namesOf(ids []fsm.NodeID) (names []string) {
 	return names
 }
 
+// GetControl returns the approvers, the requests that have not expired, and the users who could be approvers.
 func (ctl *Control) GetControl(ctx context.Context, caller api.Caller, _ *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error) {
 	if err := ctl.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -112,8 +114,10 @@ func (ctl *Control) GetControl(ctx context.Context, caller api.Caller, _ *rppv1.
 	return resp, nil
 }
 
+// SetApprovers replaces the approvers. An empty list turns dual control off. Turning dual control on revokes the
+// usable voter and operator tokens, because they were created without approval.
 func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error) {
-	// A change that found dual control off must not land after one that turned it on.
+	// A change that saw dual control turned off must not commit after a change that turned it on.
 	ctl.mu.Lock()
 	defer ctl.mu.Unlock()
 	if err := ctl.Commit.Linearize(ctx); err != nil {
@@ -147,12 +151,12 @@ func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rp
 	return resp, nil
 }
 
-// approversOf finds the people of a policy, and refuses one that could not work.
+// approversOf resolves the names of approvers to sorted IDs. It rejects a set of approvers that could not work.
 func (ctl *Control) approversOf(names []string) (ids []fsm.NodeID, err error) {
 	for _, name := range names {
 		m, err := ctl.View.Member(name)
 		if err != nil {
-			return nil, fault.New(fault.CodeField, "approvers: nobody is called %q: see 'rpp-node cluster dual-control show'", name)
+			return nil, fault.New(fault.CodeField, "approvers: no member is named %q; see 'rpp-node cluster dual-control show'", name)
 		}
 		ids = append(ids, m.ID)
 	}
@@ -165,6 +169,7 @@ func (ctl *Control) approversOf(names []string) (ids []fsm.NodeID, err error) {
 	return ids, err
 }
 
+// Approve records the caller's consent to a request, or the root CA's consent if the call has its signature.
 func (ctl *Control) Approve(ctx context.Context, caller api.Caller, req *rppv1.ApproveRequest) (*rppv1.ApproveResponse, error) {
 	root := len(req.RootSignature) > 0
 	if root {
@@ -177,13 +182,14 @@ func (ctl *Control) Approve(ctx context.Context, caller api.Caller, req *rppv1.A
 			return nil, err
 		}
 		if !identity.Consents(ctl.Keeper.Current().Roots(), text, req.RootSignature, ctl.Self.Now()) {
-			return nil, fault.New(fault.CodeNoApprover, "no root of this cluster has signed request %d", req.Id)
+			return nil, fault.New(fault.CodeNoApprover, "the signature for request %d is not from a root CA of this cluster", req.Id)
 		}
 	}
 	m, err := ctl.decide(ctx, caller, "control.approve", &fsm.Approve{ID: req.Id, By: fsm.NodeID(caller.ID), Root: root})
 	return &rppv1.ApproveResponse{Request: m}, err
 }
 
+// Reject closes a request for approval, so that its action does not run.
 func (ctl *Control) Reject(ctx context.Context, caller api.Caller, req *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
 	m, err := ctl.decide(ctx, caller, "control.reject", &fsm.CloseRequest{ID: req.Id, By: fsm.NodeID(caller.ID)})
 	return &rppv1.RejectResponse{Request: m}, err

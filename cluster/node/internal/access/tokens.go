@@ -13,23 +13,24 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
+// CreateToken creates a join token. Under dual control, a token for a voter or an operator needs approval.
 func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rppv1.CreateTokenRequest) (*rppv1.CreateTokenResponse, error) {
 	role, err := identity.ParseRole(req.Role)
 	if err != nil {
 		return nil, fault.New(fault.CodeField, "role: %w", err)
 	}
 	if (role == identity.Validator) != (req.Tenant != "") {
-		return nil, fault.New(fault.CodeField, "tenant: needed for validators, and for nobody else")
+		return nil, fault.New(fault.CodeField, "tenant: required for the validator role, and not allowed for other roles")
 	}
 	ttl := time.Duration(req.TtlMs) * time.Millisecond
 	if ttl == 0 {
 		ttl = tokenLifetime
 	}
 	if role == identity.Voter && ctl.Identity.Issuer() == nil {
-		return nil, fault.New(fault.CodeIssuer, "this node has no issuer to let a voter in")
+		return nil, fault.New(fault.CodeIssuer, "this node cannot admit a voter because it has no intermediate CA")
 	}
 	if needsApproval(fsm.Role(role)) {
-		// Dual control must not be turned on between the check and the token.
+		// Dual control must not be turned on between the approval check and the creation of the token.
 		ctl.mu.Lock()
 		defer ctl.mu.Unlock()
 		if err := ctl.RequireApproval(ctx, caller, "create a token for one %s, good for %s", role, ttl); err != nil {
@@ -45,7 +46,7 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 		ID: t.ID.String(), SecretHash: t.SecretHash(), Role: fsm.Role(role), Tenant: req.Tenant, ExpiresMS: expires.UnixMilli(),
 	}
 	if req.Pool != "" {
-		// A new cluster puts its log version in force a moment after its first election.
+		// A new cluster activates its log version shortly after its first election.
 		if err := ctl.Commit.Founded(ctx); err != nil {
 			return nil, err
 		}
@@ -61,7 +62,7 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 // needsApproval reports whether dual control covers the tokens for a role.
 func needsApproval(role fsm.Role) bool { return role == fsm.RoleVoter || role == fsm.RoleOperator }
 
-// revokeTokens revokes the tokens that match and that somebody could still join with.
+// revokeTokens revokes the matching tokens that can still be used to join.
 func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why string, match func(fsm.Token) bool) (ids []string, err error) {
 	var tokens []fsm.Token
 	ctl.Machine.View(func(s *fsm.State) {
@@ -88,6 +89,7 @@ func (ctl *Control) RevokeTokensOf(ctx context.Context, caller api.Caller, membe
 	})
 }
 
+// ListTokens lists the join tokens, without their secrets.
 func (ctl *Control) ListTokens(ctx context.Context, _ api.Caller, _ *rppv1.ListTokensRequest) (*rppv1.ListTokensResponse, error) {
 	if err := ctl.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -108,6 +110,7 @@ func (ctl *Control) ListTokens(ctx context.Context, _ api.Caller, _ *rppv1.ListT
 	return resp, nil
 }
 
+// RevokeToken revokes a join token.
 func (ctl *Control) RevokeToken(ctx context.Context, caller api.Caller, req *rppv1.RevokeTokenRequest) (*rppv1.RevokeTokenResponse, error) {
 	if _, err := ctl.Commit.Propose(ctx, caller, &fsm.RevokeToken{ID: req.Id}); err != nil {
 		return nil, err

@@ -30,6 +30,7 @@ type Service struct {
 	Replica   Replica
 }
 
+// Snapshot takes a Raft snapshot on this node.
 func (bs *Service) Snapshot(ctx context.Context, caller api.Caller, _ *rppv1.SnapshotRequest) (*rppv1.SnapshotResponse, error) {
 	index, size, err := bs.Raft.Snapshot(ctx)
 	if err != nil {
@@ -39,6 +40,7 @@ func (bs *Service) Snapshot(ctx context.Context, caller api.Caller, _ *rppv1.Sna
 	return &rppv1.SnapshotResponse{Node: bs.Self.Name, Index: index, Bytes: uint64(size)}, nil
 }
 
+// Backup streams a backup of the replicated state. The last message carries the BLAKE3 digest of the backup.
 func (bs *Service) Backup(ctx context.Context, caller api.Caller, _ *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error {
 	bs.Authority.RecordRoots(ctx)
 	sum := blake3.New()
@@ -57,12 +59,13 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, _ *rppv1.Backu
 	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil)})
 }
 
-// sender cuts what is written into messages.
+// sender is an io.Writer that splits its input into messages.
 type sender struct {
 	buffer []byte
 	send   func([]byte) error
 }
 
+// Write buffers p and sends every complete chunk.
 func (s *sender) Write(p []byte) (int, error) {
 	s.buffer = append(s.buffer, p...)
 	for len(s.buffer) >= backupChunkBytes {

@@ -17,7 +17,8 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// Check says whether bytes are a state of this cluster.
+// Check returns a function that validates a snapshot: it must belong to cluster and satisfy the invariants of the
+// state machine.
 func Check(cluster string) func(io.Reader) error {
 	return func(r io.Reader) error {
 		s, err := fsm.ReadSnapshot(r)
@@ -32,16 +33,17 @@ func Check(cluster string) func(io.Reader) error {
 }
 
 func errOtherCluster(got, want string) error {
-	return fault.New(fault.CodeWrongCluster, "it is of cluster %q, this is %q", got, want)
+	return fault.New(fault.CodeWrongCluster, "the backup belongs to cluster %q, but this is cluster %q", got, want)
 }
 
+// Restore receives a backup and replaces the replicated state with it. Under dual control, it needs approval.
 func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error) {
 	first, err := receive()
 	if err != nil {
 		return nil, err
 	}
 	if first.Size > maxBackupBytes {
-		return nil, fault.New(fault.CodeTooBig, "a backup of more than %d bytes", maxBackupBytes)
+		return nil, fault.New(fault.CodeTooBig, "the backup exceeds the limit of %d bytes", maxBackupBytes)
 	}
 	r := &receiver{pending: first.Data, receive: receive}
 	b, err := raft.ReadBackup(r)
@@ -49,20 +51,20 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 		return nil, cmp.Or(r.failed, err)
 	}
 	if d := fsm.DigestOf(b.Bytes); uint64(len(b.Bytes)) != first.Size || string(d[:]) != string(first.Digest) {
-		return nil, fault.New(fault.CodeBackup, "the backup is not what its digest says: it was damaged on the way")
+		return nil, fault.New(fault.CodeBackup, "the backup does not match its digest; it was damaged in transit")
 	}
 	if err := bs.Access.RequireApproval(ctx, caller, "restore the backup with digest %x", first.Digest); err != nil {
 		return nil, err
 	}
 	bs.Retention.Hold(bs.Self.Now())
-	// What outlives the restore must be all that there is: nothing is proposed meanwhile.
+	// Pause proposals, so that the state that is carried over the restore is complete.
 	bs.Commit.Pause()
 	defer bs.Commit.Resume()
 	if err := bs.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
 	if err := bs.Raft.Restore(ctx, bytes.NewReader(b.Bytes)); err != nil {
-		return nil, err // Raft tells a bad backup from a lost leadership
+		return nil, err // Raft's error distinguishes an invalid backup from lost leadership
 	}
 	resp := &rppv1.RestoreResponse{Index: bs.Raft.AppliedIndex()}
 	bs.Machine.View(func(s *fsm.State) {
@@ -73,8 +75,8 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	return resp, nil
 }
 
-// RestoreProof stores a proof ahead of the restore that refers to it. The other voters fetch it
-// after the restore. A proof that no restored job refers to is collected.
+// RestoreProof stores a proof before the restore that refers to it. The other voters fetch it after the restore. A
+// proof that no restored job refers to is garbage-collected.
 func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	d := artifact.Digest(req.Digest)
 	bs.Retention.Hold(bs.Self.Now())
@@ -83,7 +85,7 @@ func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.Rest
 		return &rppv1.RestoreProofResponse{Stored: stored}, err
 	}
 	if artifact.Digest(fsm.DigestOf(req.ProofFile)) != d {
-		return nil, fault.New(fault.CodeBackup, "the proof is not what its digest says: it was damaged on the way")
+		return nil, fault.New(fault.CodeBackup, "the proof does not match its digest; it was damaged in transit")
 	}
 	err := bs.Replica.Admit(int64(len(req.ProofFile)))
 	if err == nil {
@@ -92,8 +94,8 @@ func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.Rest
 	return &rppv1.RestoreProofResponse{Stored: err == nil}, bs.Replica.DiskError(err)
 }
 
-// Adapt makes of a backup's state the one that the cluster goes on with. A job whose witness
-// or proof is gone fails, so that it can be submitted again.
+// Adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof
+// is missing fails, so that it can be submitted again.
 func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	s, err := fsm.ReadSnapshot(bytes.NewReader(state))
 	if err != nil {
@@ -117,13 +119,14 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// receiver reads messages as a stream of bytes.
+// receiver is an io.Reader over a stream of messages.
 type receiver struct {
 	pending []byte
 	receive func() (*rppv1.RestoreRequest, error)
-	failed  error // of the stream, as opposed to the backup in it
+	failed  error // an error of the stream, as opposed to an error in the backup
 }
 
+// Read implements io.Reader.
 func (r *receiver) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
 		m, err := r.receive()

@@ -34,10 +34,10 @@ type Recorder struct {
 	Peers   Peers
 	View    View
 
-	mu sync.Mutex // held while records are between the leader and the disk, where a reader would miss them
+	mu sync.Mutex // held while records move from the leader to the disk, when a reader would miss them
 }
 
-// machines are those that gossip has told of.
+// machines returns the machine of each node, as known from gossip.
 func (lr *Recorder) machines() usage.Machines {
 	on := usage.Machines{}
 	for _, g := range lr.Gossip.Members() {
@@ -51,17 +51,17 @@ func (lr *Recorder) machines() usage.Machines {
 }
 
 const (
-	// loadPause is how much of its recording a leader may lose with its term.
+	// loadPause is the interval between writes. A leader may lose that much of its records when its term ends.
 	loadPause = time.Second
-	// loadPatience is how long another voter may be silent about its lines.
+	// loadPatience is how long to wait for the next message of another voter's records.
 	loadPatience = 5 * time.Second
-	// loadMessageBytes of lines make a message.
+	// loadMessageBytes is the size of the records that are sent in one message.
 	loadMessageBytes = 256 << 10
 )
 
 func (lr *Recorder) shelf() usage.Shelf { return usage.Shelf{DB: lr.Stores.Data} }
 
-// Run takes the leader's lines to the disk.
+// Run writes the leader's load records to disk periodically, until ctx is done.
 func (lr *Recorder) Run(ctx context.Context) {
 	for {
 		select {
@@ -81,14 +81,16 @@ func (lr *Recorder) store(ctx context.Context) {
 	defer lr.mu.Unlock()
 	lines := lr.Leader.TakeLoad(ctx, lr.machines())
 	lr.History.Observe(lines)
-	if len(lines) == 0 || lr.Stores.Data.Admit(0) != nil { // the last of a disk is for what was promised
+	if len(lines) == 0 || lr.Stores.Data.Admit(0) != nil { // the remaining disk space is reserved for accepted jobs
 		return
 	}
 	if err := lr.shelf().Put(lines); err != nil {
-		lr.Self.Log.Warn("load not recorded", "error", err)
+		lr.Self.Log.Warn("failed to store the load records", "error", err)
 	}
 }
 
+// ReadLoad streams this voter's load records and, unless req.Own is set, those of the other voters. The stream
+// names each voter whose records could not be read completely.
 func (lr *Recorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
 	lr.store(ctx)
 	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), loadMessageBytes, func(lines []byte) error {
@@ -105,7 +107,7 @@ func (lr *Recorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadL
 	return err
 }
 
-// relayLoad passes another voter's lines on, and says whether they were all.
+// relayLoad forwards another voter's records, and reports whether it forwarded all of them.
 func (lr *Recorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) bool {
 	c, ok := lr.Peers.Of(voter)
 	if !ok {
@@ -128,5 +130,5 @@ func (lr *Recorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rppv1.
 	return stream.Err() == nil
 }
 
-// Expire deletes the records that are past their retention.
+// Expire deletes the records whose retention period has ended.
 func (lr *Recorder) Expire(now time.Time) error { return lr.shelf().Expire(now) }

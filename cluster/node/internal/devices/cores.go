@@ -9,8 +9,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Machine is where this node's devices compute; nil if it has none, or the system does not say.
-// Containers have names and addresses of their own, but the boot of their host.
+// Machine identifies the machine and the cores that this node's devices run on. It returns nil if the node has no
+// devices or the operating system does not provide the information. The ID comes from the boot ID, because
+// containers have their own names and addresses but share the boot ID of their host.
 func (dh *Host) Machine() *rppv1.Machine {
 	if len(dh.devices) == 0 {
 		return nil

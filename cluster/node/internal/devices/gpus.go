@@ -13,10 +13,10 @@ import (
 	"rpp-node/scheduler"
 )
 
-// gpuWindow is about how far back a GPU's utilisation looks.
+// gpuWindow is the time constant of the moving average of GPU utilisation.
 const gpuWindow = time.Minute
 
-// gpuMeters count what the GPUs of a node do, by their kinds.
+// gpuMeters holds the usage counters of a node's GPUs, by device kind.
 type gpuMeters struct {
 	mu     sync.Mutex
 	meters map[string]gpuMeter // guarded by mu
@@ -28,13 +28,13 @@ type gpuMeter struct {
 	at               time.Time
 }
 
-// then is the utilisation at a later time, with that much work in between.
+// then returns the utilisation at now, if the GPU was busy for the given time since the last update.
 func (m gpuMeter) then(now time.Time, busy time.Duration) float64 {
 	left := func(d time.Duration) float64 { return math.Exp(-float64(d) / float64(gpuWindow)) }
 	return min(m.utilisation*left(now.Sub(m.at))+1-left(busy), 1)
 }
 
-// countGPU takes what a device says of a task.
+// countGPU records the GPU usage that a device reports for a task.
 func (dh *Host) countGPU(i worker.Info, w device.GPUWork) {
 	if !scheduler.IsGPU(i.Kind) {
 		return
@@ -48,12 +48,12 @@ func (dh *Host) countGPU(i worker.Info, w device.GPUWork) {
 	m.tasks, m.utilisation, m.at = m.tasks+uint64(w.Tasks), m.then(now, w.Busy), now
 	if w.Failure != "" {
 		m.fallbacks++
-		dh.Self.Log.Warn("a GPU has failed, and the processor has taken over", "target", "plonky3", "device", i.Name, "error", w.Failure)
+		dh.Self.Log.Warn("a GPU has failed; the device has fallen back to the CPU", "target", "plonky3", "device", i.Name, "error", w.Failure)
 	}
 	dh.gpus.meters[i.Kind] = m
 }
 
-// GPUHealth says whether GPUs are used, and what they have done.
+// GPUHealth returns whether GPUs are in use, and their usage counters.
 func (dh *Host) GPUHealth() health.GPU {
 	h := dh.GPUs
 	if !h.Enabled && h.Reason == "" {

@@ -31,11 +31,11 @@ type Host struct {
 	Replica   Replica
 	View      View
 
-	// NewDevice makes the device with an index below Count.
+	// NewDevice creates the device with the given index, which is less than Count.
 	NewDevice func(ctx context.Context, index int) (worker.Device, error)
 	Count     int
 	GPUs      health.GPU
-	// Report sends a report to the leader now, whose answer lists the agreed keys.
+	// Report sends a report to the leader immediately. The response lists the registered keys.
 	Report func(context.Context) bool
 
 	// Open sets these two fields.
@@ -45,31 +45,10 @@ type Host struct {
 	gpus    gpuMeters
 	cpu     atomic.Int64           // the CPU time of all devices, in nanoseconds
 	turn    atomic.Uint64          // selects the voter that the next session is opened with
-	advised atomic.Pointer[string] // the address that a voter gave as the leader's; it is tried once
+	advised atomic.Pointer[string] // the leader's address according to a voter; it is tried once
 }
 
-// Findings reports devices that are stuck, and GPUs that the node was told to use and does
-// not use. A node whose GPUs are switched off has no such problem.
-func (dh *Host) Findings() (list []health.Finding) {
-	if missing := dh.GPUs.Missing; missing != "" {
-		list = append(list, health.Finding{Level: health.Degraded, Cause: health.GPUMissing, Reason: "a GPU that the node was told to use is missing: " + missing})
-	}
-	if stuck := dh.stuckDevices(); len(stuck) > 0 {
-		list = append(list, health.Finding{
-			Level: health.Degraded, Cause: health.DeviceStuck,
-			Reason: "a device process hangs and cannot be killed, so no work goes to " + strings.Join(stuck, ", "),
-		})
-	}
-	return list
-}
-
-func (dh *Host) stuckDevices() []string {
-	if dh.worker == nil {
-		return nil
-	}
-	return dh.worker.StuckDevices()
-}
-
+// Open creates the devices and the worker that runs them. Without devices, it creates no worker.
 func (dh *Host) Open() error {
 	for i := range dh.Count {
 		d, err := dh.NewDevice(dh.Tasks.Context(), i)
@@ -96,12 +75,45 @@ func (dh *Host) Open() error {
 	return nil
 }
 
-// calibrationCells bounds the proofs that a device is measured by before it works: they
-// take a fraction of a second.
+// Run proves jobs and preloads keys until ctx ends. It returns at once on a node without devices.
+func (dh *Host) Run(ctx context.Context) {
+	if dh.worker == nil {
+		return
+	}
+	dh.Tasks.Go(dh.preload)
+	if err := dh.worker.Run(ctx); err != nil && ctx.Err() == nil {
+		dh.Tasks.Fail(err)
+	}
+}
+
+// Findings reports stuck devices, and GPUs that are configured but not in use. GPUs that are switched off are not
+// a finding.
+func (dh *Host) Findings() (list []health.Finding) {
+	if missing := dh.GPUs.Missing; missing != "" {
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.GPUMissing, Reason: "a configured GPU is missing: " + missing})
+	}
+	if stuck := dh.stuckDevices(); len(stuck) > 0 {
+		list = append(list, health.Finding{
+			Level: health.Degraded, Cause: health.DeviceStuck,
+			Reason: "a device process is stuck and cannot be killed, so no work goes to " + strings.Join(stuck, ", "),
+		})
+	}
+	return list
+}
+
+func (dh *Host) stuckDevices() []string {
+	if dh.worker == nil {
+		return nil
+	}
+	return dh.worker.StuckDevices()
+}
+
+// calibrationCells limits the size of the proofs that calibrate a device before it accepts work. Such proofs take
+// a fraction of a second.
 const calibrationCells = 1 << 20
 
-// quickFamilies are those that a device is measured by. Of the others the scheduler learns
-// from their first proofs.
+// quickFamilies returns the families that are used for calibration. The scheduler learns a device's speed for the
+// other families from its first proofs.
 func quickFamilies() []string {
 	var list []string
 	for _, f := range circuit.Families() {
@@ -122,18 +134,19 @@ func (dh *Host) closeDevices() {
 // provingKeys finds proving keys for the worker.
 type provingKeys struct{ dh *Host }
 
+// Proving returns the encoded proving key with the given fingerprint.
 func (p provingKeys) Proving(ctx context.Context, fingerprint [32]byte) ([]byte, error) {
 	b, err := p.dh.Keys.Proving(ctx, fingerprint)
 	if fault.Is(err, fault.CodeKeyMissing) && p.dh.Self.Role == identity.Worker {
-		// The key is younger than what the leader has told this node: ask.
+		// The key may be newer than the leader's last response, so ask the leader again.
 		p.dh.Report(ctx)
 		b, err = p.dh.Keys.Proving(ctx, fingerprint)
 	}
 	return b, err
 }
 
-// Drain has the node's devices take no more work: what waits is handed back. It returns
-// when what runs has been reported to the leader, or with ctx's error.
+// Drain stops the node's devices from accepting work, and returns waiting jobs to the leader. It returns when the
+// running jobs have been reported to the leader, or when ctx is done.
 func (dh *Host) Drain(ctx context.Context) error {
 	if dh.worker == nil {
 		return nil
@@ -141,22 +154,11 @@ func (dh *Host) Drain(ctx context.Context) error {
 	return dh.worker.Drain(ctx)
 }
 
-// Reclaim says that the machine will be gone at that time: the devices drain, and what they
-// will not have proved by then is handed back at once.
+// Reclaim announces that the machine will be shut down at the given time. The devices drain, and jobs that cannot
+// finish by then are returned to the leader immediately.
 func (dh *Host) Reclaim(at time.Time) {
 	if dh.worker != nil {
 		dh.worker.Reclaim(at)
-	}
-}
-
-// Run proves jobs and preloads keys until ctx ends. It returns at once on a node without devices.
-func (dh *Host) Run(ctx context.Context) {
-	if dh.worker == nil {
-		return
-	}
-	dh.Tasks.Go(dh.preload)
-	if err := dh.worker.Run(ctx); err != nil && ctx.Err() == nil {
-		dh.Tasks.Fail(err)
 	}
 }
 
@@ -183,6 +185,7 @@ func (dh *Host) NotReady() string {
 // leasedWitnesses downloads from the leader the witnesses that are too large to come with a grant.
 type leasedWitnesses struct{ dh *Host }
 
+// Fetch downloads the witness of a grant.
 func (w leasedWitnesses) Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error) {
 	return w.dh.Replica.FetchLeased(ctx, w.dh.Peers.Leader(), g)
 }

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// observed counts what a device proves.
+// observed wraps a device to record metrics, traces and audit records for its tasks.
 type observed struct {
 	worker.Device
 	dh *Host
@@ -22,6 +22,7 @@ func (o observed) Stuck() (stuck bool, changed <-chan struct{}) {
 	return false, nil
 }
 
+// Run runs a task on the device and records the result.
 func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {
 	began := o.dh.Self.Now()
 	r, err := o.Device.Run(ctx, t, begin)
@@ -41,7 +42,7 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	switch {
 	case t.Role&device.Helps != 0 && err == nil:
 		o.dh.cpu.Add(int64(r.Usage.CPU))
-	case errors.As(err, &failed) && failed.Outcome == device.TimeLimit && t.Role&device.Helps != 0: // it has waited for its conductor
+	case errors.As(err, &failed) && failed.Outcome == device.TimeLimit && t.Role&device.Helps != 0: // the helper timed out waiting for its coordinator
 	case errors.As(err, &failed) && (failed.Outcome == device.Orphaned || failed.Usage.Journal.GetSpoiled()): // not this device's fault, as far as is known
 	case err == nil:
 		o.dh.Telemetry.Tracker.Proved(family, took, len(r.ProofFile))

@@ -10,10 +10,10 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// busyPause is when a device is asked again that had something better to do.
+// busyPause is the delay before a busy device is asked again to load a key.
 const busyPause = time.Second
 
-// preload has the devices take the cluster's keys into memory whenever somebody asks for it.
+// preload loads the cluster's keys into the devices' memory on every preload request.
 func (dh *Host) preload(ctx context.Context) {
 	for {
 		select {
@@ -24,10 +24,10 @@ func (dh *Host) preload(ctx context.Context) {
 		all := dh.View.Keys()
 		for _, k := range all {
 			if err := dh.preloadKey(ctx, k); err != nil && ctx.Err() == nil {
-				dh.Self.Log.Warn("key not preloaded", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "epoch", k.Epoch, "error", err)
+				dh.Self.Log.Warn("failed to preload a proving key", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "epoch", k.Epoch, "error", err)
 			}
 		}
-		dh.Self.Log.Info("devices have keys in memory, as far as there is room", "target", "plonky3", "keys", len(all))
+		dh.Self.Log.Info("preloaded the proving keys that fit in device memory", "target", "plonky3", "keys", len(all))
 	}
 }
 

@@ -59,6 +59,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	return made, err
 }
 
+// Prove proves a job on a reference device and returns the digest of the proof file.
 func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
 	made, err := ref.run(ctx, j, device.Whole)
 	if err != nil {
@@ -67,6 +68,7 @@ func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error)
 	return fsm.DigestOf(made.ProofFile), nil
 }
 
+// Audit proves a job on a reference device in the coordinator's role, and returns the journal of that run.
 func (ref *Reference) Audit(ctx context.Context, j *fsm.Job) (*internalv1.Journal, error) {
 	made, err := ref.run(ctx, j, device.Conducts)
 	if err != nil {

@@ -16,16 +16,17 @@ import (
 	"rpp-node/cluster/worker"
 )
 
-// sessions opens sessions with whoever leads.
+// sessions opens worker sessions with the current leader.
 type sessions struct{ dh *Host }
 
+// Session opens a session with the voter that is most likely the leader.
 func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 	candidates := s.dh.Peers.VoterHints()
 	if len(candidates) == 0 {
-		return nil, fault.New(fault.CodeNoLeader, "no voter is known")
+		return nil, fault.New(fault.CodeNoLeader, "no voter address is known")
 	}
-	// The first is the leader, as far as is known. After a failure it is another's turn,
-	// until somebody tells who leads.
+	// The first candidate is the last known leader. After a failure, the next candidate is tried, until a voter
+	// names the leader.
 	turn := s.dh.turn.Load()
 	address := candidates[turn%uint64(len(candidates))]
 	if advised := s.dh.advised.Swap(nil); advised != nil {
@@ -49,7 +50,8 @@ type session struct {
 	cancel context.CancelFunc
 }
 
-// Send leaves it to Receive to say why the leader has ended the stream, and who leads instead.
+// Send sends a message. If the leader has ended the stream, Send returns io.EOF, and Receive returns the reason
+// and the new leader.
 func (s *session) Send(m *internalv1.WorkerMessage) error {
 	err := s.stream.Send(m)
 	if errors.Is(err, io.EOF) {
@@ -58,25 +60,26 @@ func (s *session) Send(m *internalv1.WorkerMessage) error {
 	return s.failed(err)
 }
 
+// Receive returns the next message from the leader.
 func (s *session) Receive() (*internalv1.LeaderMessage, error) {
 	m, err := s.stream.Receive()
 	return m, s.failed(err)
 }
 
-// failed makes it another node's turn.
+// failed makes the next session try another voter if err is not nil. It returns the converted error.
 func (s *session) failed(err error) error {
 	if err == nil {
 		return nil
 	}
 	if leader := api.LeaderIn(err); leader != "" {
-		s.dh.advised.Store(&leader) // for one try: it may be wrong
+		s.dh.advised.Store(&leader) // tried only once, because it may be wrong
 	}
 	s.dh.turn.CompareAndSwap(s.turn, s.turn+1)
 	return api.FromError(err)
 }
 
-// Close ends the stream both ways. Without the end of the request, net/http would wait for
-// more of it, whatever the context says.
+// Close closes both directions of the stream. Unless the request is closed, net/http keeps waiting for more of the
+// request body even after the context is cancelled.
 func (s *session) Close() error {
 	s.cancel()
 	return s.stream.CloseRequest()

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/worker"
 )
 
+// Conduct serves a coordinator's stream, on which this node helps with a sharded proof.
 func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.ShardStream) error {
 	if dh.worker == nil {
 		return fault.New(fault.CodeNoLease, "this node has no devices")
@@ -23,9 +24,10 @@ func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.Shard
 	return dh.worker.Help(ctx, caller.ID, stream)
 }
 
-// helpers calls the workers that a grant names, and takes no other node for them.
+// helpers connects to the workers that a grant names, and checks the identity of each.
 type helpers struct{ dh *Host }
 
+// Conduct opens a stream from this coordinator to a helper.
 func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link, error) {
 	if len(to.Node) != len(identity.NodeID{}) || to.Address == "" {
 		return nil, fault.New(fault.CodeNoMember, "the worker of %s has no address", to.Device)
@@ -39,7 +41,7 @@ func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link,
 	return &link{BidiStreamForClient: client.Shards.Conduct(open), cancel: cancel}, nil
 }
 
-// link is a conductor's end of a stream to a helper.
+// link is a coordinator's end of a stream to a helper.
 type link struct {
 	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
 	cancel  context.CancelFunc
@@ -47,6 +49,7 @@ type link struct {
 	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
 }
 
+// Receive returns the next piece from the helper.
 func (l *link) Receive() (*internalv1.Piece, error) {
 	l.reading.Lock()
 	defer l.reading.Unlock()
@@ -57,16 +60,17 @@ func (l *link) Receive() (*internalv1.Piece, error) {
 	return m, nil
 }
 
-// linger is how long a helper has to read the end of a stream before that is reset.
+// linger is how long a helper has to read the end of a stream before the stream is reset.
 const linger = time.Second
 
+// Close closes the sending side immediately, and resets the stream after linger.
 func (l *link) Close() {
 	l.closed.Do(func() {
 		time.AfterFunc(linger, func() {
 			l.cancel() // ends a Receive that is waiting
 			l.reading.Lock()
 			defer l.reading.Unlock()
-			_ = l.CloseResponse() // gives the connection's window back
+			_ = l.CloseResponse() // releases the connection's flow-control window
 		})
 		_ = l.CloseRequest() // the reset ends it in any case
 	})

@@ -27,7 +27,7 @@ type Collector struct {
 // the leader's housekeeping.
 func (ex *Collector) Run(ctx context.Context) {
 	if keep := time.Duration(ex.Self.Config.Store.KeepProofs); fsm.RetentionMS(keep) < keep.Milliseconds() {
-		ex.Self.Log.Warn("store.keep_proofs exceeds the longest retention, which applies instead", "longest", time.Duration(fsm.RetentionMS(keep))*time.Millisecond)
+		ex.Self.Log.Warn("store.keep_proofs exceeds the maximum retention period; using the maximum", "longest", time.Duration(fsm.RetentionMS(keep))*time.Millisecond)
 	}
 	for last := ex.Self.Now(); ; {
 		select {
@@ -43,7 +43,7 @@ func (ex *Collector) Run(ctx context.Context) {
 		}
 		last = now
 		if err := ex.Collect(ctx, now); err != nil && ctx.Err() == nil {
-			ex.Self.Log.Warn("collecting artifacts", "error", err)
+			ex.Self.Log.Warn("failed to delete expired artifacts", "error", err)
 		}
 		if !ex.Stores.Data.BallastHeld() {
 			ex.Stores.Data.RestoreBallast()
@@ -58,10 +58,10 @@ func (ex *Collector) Collect(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	if err := ex.Timelines.Expire(now); err != nil {
-		ex.Self.Log.Warn("expiring timelines", "error", err)
+		ex.Self.Log.Warn("failed to delete expired timelines", "error", err)
 	}
 	if err := ex.Load.Expire(now); err != nil {
-		ex.Self.Log.Warn("expiring the recorded load", "error", err)
+		ex.Self.Log.Warn("failed to delete expired load records", "error", err)
 	}
 	cached, err := ex.Stores.KeyIndex.Blobs()
 	if err != nil {

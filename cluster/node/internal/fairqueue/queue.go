@@ -6,25 +6,25 @@ import (
 	"sync"
 )
 
-// Queue gives out the slots of what takes a core for long. The node's own work goes first.
-// Others are served one tenant after the other: who asks for much waits for himself. How many
-// may wait is bounded where calls come in.
+// Queue hands out a fixed number of slots for CPU-heavy work. The node's own work goes first. Tenants are served
+// round-robin, so a tenant with many calls mainly delays itself. The API layer limits the number of waiting calls.
 type Queue struct {
 	mu     sync.Mutex // guards the rest
 	free   int
 	own    []chan struct{}
-	queues []*tenantQueue // of tenants that wait, the next one first
+	queues []*tenantQueue // the waiting tenants, in the order in which they are served
 }
 
-// tenantQueue is what one tenant waits for. A call goes on when its channel is closed.
+// tenantQueue holds the waiting calls of one tenant. A call proceeds when its channel is closed.
 type tenantQueue struct {
 	tenant string
 	calls  []chan struct{}
 }
 
+// New returns a Queue with the given number of slots.
 func New(slots int) *Queue { return &Queue{free: slots} }
 
-// Acquire waits for a slot; done gives it back. The node's own work has no tenant.
+// Acquire waits for a slot. The caller must call done to release it. An empty tenant means the node's own work.
 func (t *Queue) Acquire(ctx context.Context, tenant string) (done func(), err error) {
 	t.mu.Lock()
 	if t.free > 0 {
@@ -43,7 +43,7 @@ func (t *Queue) Acquire(ctx context.Context, tenant string) (done func(), err er
 	t.mu.Lock()
 	gone := t.forget(turn)
 	t.mu.Unlock()
-	if !gone { // it had its turn in the same moment
+	if !gone { // the call got a slot just as it was cancelled
 		t.next()
 	}
 	return nil, ctx.Err()
@@ -63,7 +63,7 @@ func (t *Queue) wait(tenant string, turn chan struct{}) {
 	t.queues = append(t.queues, &tenantQueue{tenant, []chan struct{}{turn}})
 }
 
-// next hands a slot on.
+// next passes a released slot to the next waiting call, or marks the slot as free.
 func (t *Queue) next() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -83,7 +83,7 @@ func (t *Queue) next() {
 	}
 }
 
-// forget takes back a wait, and says whether there was one.
+// forget removes a waiting call, and reports whether it was still waiting.
 func (t *Queue) forget(turn chan struct{}) bool {
 	is := func(c chan struct{}) bool { return c == turn }
 	if i := slices.IndexFunc(t.own, is); i >= 0 {
@@ -101,7 +101,7 @@ func (t *Queue) forget(turn chan struct{}) bool {
 	return false
 }
 
-// KeyOf names whose turn a person's call is: a tenant's, or that of who has none.
+// KeyOf returns the queue key for a user's call: the tenant, or a key made from who if there is no tenant.
 func KeyOf(tenant, who string) string {
 	if tenant != "" {
 		return tenant

@@ -33,18 +33,19 @@ type Service struct {
 	View      View
 }
 
-// frozenPrefix begins the name of an incident that is only a frozen family: all that version 1
-// of the log can say of one.
+// frozenPrefix starts the ID of an incident that is stored only as a frozen family. Log version 1 cannot store
+// more about an incident.
 const frozenPrefix = "frozen-"
 
-// Contain must work in the middle of an upgrade, too.
+// Contain opens an incident and freezes its family. It must also work during an upgrade, so it only freezes the
+// family if the log version does not support incidents yet.
 func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.ContainRequest) (*rppv1.ContainResponse, error) {
 	now := svc.Self.Now()
 	if req.SinceMs > now.UnixMilli() {
-		return nil, fault.New(fault.CodeField, "since_ms: lies %s ahead", time.Duration(req.SinceMs-now.UnixMilli())*time.Millisecond)
+		return nil, fault.New(fault.CodeField, "since_ms: the time is %s in the future", time.Duration(req.SinceMs-now.UnixMilli())*time.Millisecond)
 	}
 	if strings.HasPrefix(req.Id, frozenPrefix) {
-		return nil, fault.New(fault.CodeField, "id: %q is kept for families: choose another", req.Id)
+		return nil, fault.New(fault.CodeField, "id: %q is reserved for frozen families; choose another ID", req.Id)
 	}
 	id := cmp.Or(req.Id, fmt.Sprintf("%s-%s", req.Family, now.UTC().Format("20060102-150405")))
 	_, err := svc.Commit.Propose(ctx, caller, &fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason})
@@ -59,14 +60,14 @@ func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.C
 	svc.Self.Log.Error("a family is frozen", "target", "plonky3", "family", req.Family, "incident", id, "by", commit.Actor(caller))
 	found, err := svc.find(id)
 	if found != nil && found.SinceMS == 0 {
-		found.SinceMS = req.SinceMs // of one that the cluster cannot remember
+		found.SinceMS = req.SinceMs // the state has no start time for a family that is only frozen
 	}
 	return &rppv1.ContainResponse{Incident: incidentMessage(found)}, err
 }
 
 func stamp(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
 
-// all lists the incidents that are remembered, and the families that are frozen without one.
+// all returns the stored incidents, plus one entry for each family that is frozen without an open incident.
 func (svc *Service) all() (list []*fsm.Incident) {
 	svc.Machine.View(func(s *fsm.State) {
 		list = s.Incidents()
@@ -89,9 +90,10 @@ func (svc *Service) find(id string) (*fsm.Incident, error) {
 			return x, nil
 		}
 	}
-	return nil, fault.New(fault.CodeNoEntry, "no incident %q: see 'rpp-node incident list'", id)
+	return nil, fault.New(fault.CodeNoEntry, "incident %q not found; see 'rpp-node incident list'", id)
 }
 
+// ListIncidents lists the incidents, including families that are frozen without an incident.
 func (svc *Service) ListIncidents(ctx context.Context, _ api.Caller, _ *rppv1.ListIncidentsRequest) (*rppv1.ListIncidentsResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -103,6 +105,7 @@ func (svc *Service) ListIncidents(ctx context.Context, _ api.Caller, _ *rppv1.Li
 	return resp, nil
 }
 
+// Lift lifts an incident. Under dual control, lifting an open incident needs approval.
 func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.LiftRequest) (*rppv1.LiftResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -125,7 +128,7 @@ func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.Lift
 	}
 	svc.Recorder.Record(caller, "incident.lift", req.Id, "family", before.Family)
 	after, err := svc.find(req.Id)
-	if err != nil { // a frozen family is no incident any more
+	if err != nil { // an incident that was only a frozen family disappears when it is lifted
 		after = before
 		after.LiftedBy, after.LiftedMS = commit.Actor(caller), svc.Self.Now().UnixMilli()
 	}

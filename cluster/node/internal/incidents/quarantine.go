@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
+// ListQuarantine lists the quarantine entries.
 func (svc *Service) ListQuarantine(ctx context.Context, _ api.Caller, _ *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -27,6 +28,7 @@ func (svc *Service) ListQuarantine(ctx context.Context, _ api.Caller, _ *rppv1.L
 	return resp, nil
 }
 
+// LiftQuarantine removes a quarantine entry. Under dual control, it needs approval.
 func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error) {
 	whose := ""
 	if req.Tenant != "" {
@@ -39,7 +41,7 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 		return &rppv1.LiftQuarantineResponse{}, svc.liftWitness(ctx, caller, req.Subject)
 	}
 	if m, err := svc.View.Member(req.Subject); err == nil && req.Kind == fsm.QuarantinedNode.String() {
-		req.Subject = m.ID.String() // it may be known by its name
+		req.Subject = m.ID.String() // the subject may be the node's name
 	}
 	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
 		if k.String() == req.Kind {
@@ -50,9 +52,10 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 			return &rppv1.LiftQuarantineResponse{}, err
 		}
 	}
-	return nil, fault.New(fault.CodeField, "kind: %q, want witness, spec, device, node or tenant", req.Kind)
+	return nil, fault.New(fault.CodeField, "kind: %q is not one of witness, spec, device, node or tenant", req.Kind)
 }
 
+// Quarantine quarantines a witness, a spec, a device or a node. The response counts the jobs that this ended.
 func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv1.QuarantineRequest) (*rppv1.QuarantineResponse, error) {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -78,8 +81,8 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	return resp, nil
 }
 
-// unmatched returns a warning if a quarantine command matches nothing that the cluster knows. Such
-// an entry is still added, because it also applies to what comes later.
+// unmatched returns a warning if a quarantine command matches nothing that the cluster knows. The entry is still
+// added, because it also applies to future jobs and devices.
 func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning string) {
 	if c, ok := c.(*fsm.QuarantineDevice); ok {
 		view, _ := svc.Leader.View(ctx)
@@ -102,7 +105,7 @@ func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning strin
 			}
 		case *fsm.QuarantineNode:
 			if m, ok := s.Member(c.Node); ok && m.Role != fsm.RoleWorker && m.Role != fsm.RoleVoter {
-				warning = fmt.Sprintf("%s is not a node and has no devices; to shut it out, run 'rpp-node cluster remove'", m.Name)
+				warning = fmt.Sprintf("%s is not a node and has no devices; to revoke its access, run 'rpp-node cluster remove'", m.Name)
 			}
 		}
 	})
@@ -120,7 +123,7 @@ func (svc *Service) witnessOf(d fsm.Digest) fsm.Digest {
 	return d
 }
 
-// quarantineCommand is the command that a request comes to.
+// quarantineCommand converts a quarantine request to a command.
 func (svc *Service) quarantineCommand(req *rppv1.QuarantineRequest) (fsm.Command, error) {
 	switch req.Kind {
 	case "witness", "spec":
@@ -135,7 +138,7 @@ func (svc *Service) quarantineCommand(req *rppv1.QuarantineRequest) (fsm.Command
 	case "device":
 		name, _, ok := strings.Cut(req.Subject, "/")
 		if !ok {
-			return nil, fault.New(fault.CodeField, "subject: %q, want a device such as worker-1/0; a whole worker is a node", req.Subject)
+			return nil, fault.New(fault.CodeField, "subject: %q is not a device name such as worker-1/0; to quarantine a whole worker, use the kind node", req.Subject)
 		}
 		m, err := svc.View.Member(name)
 		if err != nil {
@@ -153,7 +156,7 @@ func (svc *Service) quarantineCommand(req *rppv1.QuarantineRequest) (fsm.Command
 func hexDigest(s string) (d fsm.Digest, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(d) {
-		return d, fault.New(fault.CodeField, "subject: %.70q, want %d hexadecimal digits", s, 2*len(d))
+		return d, fault.New(fault.CodeField, "subject: %.70q must be %d hexadecimal digits", s, 2*len(d))
 	}
 	return fsm.Digest(b), nil
 }

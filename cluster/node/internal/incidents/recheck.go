@@ -14,11 +14,11 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// recheckJobs is how many proofs are with the voters at a time: they have other work.
+// recheckJobs limits how many proofs are rechecked concurrently, because the voters have other work.
 const recheckJobs = 4
 
-// Recheck has every voter judge the proofs in doubt as if they came from a worker: what it
-// remembers of them does not count.
+// Recheck makes every voter verify the proofs that an incident covers, as if they had just come from a worker. The
+// voters ignore their earlier results.
 func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.RecheckRequest, send func(*rppv1.RecheckResponse) error) error {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return err
@@ -49,7 +49,7 @@ func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.R
 	return send(&rppv1.RecheckResponse{Done: total, Total: total, Incident: incidentMessage(incident)})
 }
 
-// verdict is what the voters said of one released proof.
+// verdict is the result of rechecking one released proof.
 type verdict struct {
 	job     *fsm.Job
 	answers int // voters that gave an answer
@@ -82,7 +82,7 @@ func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*
 			}
 		}
 	}()
-	defer cancel() // before the wait
+	defer cancel() // must run before workers.Wait
 	for k := range jobs {
 		var v verdict
 		select {
@@ -105,7 +105,7 @@ func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*
 	return check, nil
 }
 
-// recheckJob asks all voters about a released proof.
+// recheckJob asks every voter to verify a released proof again.
 func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 	v := verdict{job: j}
 	d := j.Release.ProofDigest
@@ -116,7 +116,7 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 		}
 	}
 	if err != nil {
-		svc.Self.Log.Warn("a released proof is not there to be verified again", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
+		svc.Self.Log.Warn("cannot recheck a released proof because its file is unavailable", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
 		return v
 	}
 	for _, voter := range svc.Commit.Voters() {
@@ -135,7 +135,7 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 				}
 			}
 		default:
-			svc.Self.Log.Warn("a voter could not verify a proof again", "target", "plonky3", "voter", voter, "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
+			svc.Self.Log.Warn("a voter failed to recheck a proof", "target", "plonky3", "voter", voter, "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
 		}
 	}
 	return v

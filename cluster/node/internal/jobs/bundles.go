@@ -11,6 +11,8 @@ import (
 	"rpp-node/prover/spec"
 )
 
+// GetBundle checks that the given jobs form a chain, and returns them with their combined state and the values at
+// both ends of the chain.
 func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
 	if err := js.Commit.CatchUp(ctx); err != nil {
 		return nil, err
@@ -35,7 +37,7 @@ func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBu
 	return resp, nil
 }
 
-// follows refuses a spec that does not begin where a job ends, if one is named.
+// follows returns an error if next does not start where job id ends. An empty id is not checked.
 func (js *Service) follows(id []byte, next *spec.Spec) error {
 	if len(id) == 0 {
 		return nil
@@ -45,14 +47,14 @@ func (js *Service) follows(id []byte, next *spec.Spec) error {
 		return err
 	}
 	if err := bundle.Follows(before, statementOf(next)); err != nil {
-		return fault.New(fault.CodeLink, "after job %x: %w", id, err)
+		return fault.New(fault.CodeLink, "the job cannot follow job %x: %w", id, err)
 	}
 	return nil
 }
 
 func (js *Service) jobStatement(id []byte) (job *fsm.Job, s bundle.Statement, err error) {
 	if js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(id)) }); job == nil {
-		return nil, s, fault.New(fault.CodeNoJob, "no job %x", id)
+		return nil, s, fault.New(fault.CodeNoJob, "job %x not found", id)
 	}
 	asked, err := spec.Decode(job.Spec)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// jobMessage is a job as the API shows it: the replicated record, and what the scheduler
-// knows if this node leads.
+// jobMessage converts a job to its API message. On the leader, it adds the scheduler's information to the
+// replicated record.
 func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	m := &rppv1.Job{
 		Id: j.ID[:], State: rppv1.JobState(j.State), Code: string(j.Code), Reason: j.Reason,
@@ -43,7 +43,7 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		m.Attempts = uint32(js.Leader.Attempts(ctx, j.ID))
 	}
 	if j.State == fsm.Released {
-		m.Attempts = max(m.Attempts, 1) // another leader may have seen the first
+		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader
 	}
 	if j.Live() && js.Leader != nil {
 		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
@@ -57,7 +57,8 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	return m
 }
 
-// subscriptions are those of a tenant, or of all. The API puts a caller's own tenant into every request.
+// subscriptions returns up to 16 of a job's subscriptions: those of tenant, or of all tenants if tenant is empty.
+// The API layer sets the caller's own tenant in every request.
 func subscriptions(j *fsm.Job, tenant string) (list []*rppv1.Subscription) {
 	const most = 16
 	for _, s := range j.Subscriptions {
@@ -68,7 +69,7 @@ func subscriptions(j *fsm.Job, tenant string) (list []*rppv1.Subscription) {
 	return list
 }
 
-// running adds what the scheduler knows of a live job.
+// running adds the scheduler's information about an unfinished job.
 func running(m *rppv1.Job, v scheduler.JobView) {
 	m.Attempts, m.Decision = uint32(v.Attempts), v.Decision
 	switch v.State {

@@ -22,7 +22,7 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// Service implements JobService. Slots limits the witnesses that are read at the same time.
+// Service implements JobService. Slots limits how many witnesses are parsed concurrently.
 type Service struct {
 	Self       *self.Self
 	Tasks      *lifecycle.Group
@@ -44,11 +44,12 @@ type Service struct {
 	predictor proving.Predictor
 }
 
+// Tenants returns the tenants that subscribe to a job, and whether the job is known.
 func (js *Service) Tenants(ctx context.Context, id [32]byte) (tenants []string, known bool, err error) {
 	if js.Machine == nil {
-		return nil, false, fault.New(fault.CodeNoLeader, "a worker knows no jobs")
+		return nil, false, fault.New(fault.CodeNoLeader, "this node is a worker and has no job records")
 	}
-	if id == ([32]byte{}) { // of a decision about no job
+	if id == ([32]byte{}) { // a scheduler decision that concerns no job
 		return nil, false, nil
 	}
 	find := func() {
@@ -64,7 +65,7 @@ func (js *Service) Tenants(ctx context.Context, id [32]byte) (tenants []string, 
 	if find(); known {
 		return tenants, true, nil
 	}
-	// It may have been accepted by another leader, or by ours, a moment ago.
+	// This leader or another leader may have accepted the job a moment ago.
 	if err := js.Commit.CatchUp(ctx); err != nil {
 		return nil, false, err
 	}
@@ -72,7 +73,7 @@ func (js *Service) Tenants(ctx context.Context, id [32]byte) (tenants []string, 
 	return tenants, known, nil
 }
 
-// find looks a job up by its identifier or by a tenant's key.
+// find looks up a job by its ID, or by a tenant's idempotency key.
 func (js *Service) find(ctx context.Context, id []byte, key, tenant string) (*fsm.Job, error) {
 	if err := js.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -89,13 +90,14 @@ func (js *Service) find(ctx context.Context, id []byte, key, tenant string) (*fs
 	case job != nil:
 		return job, nil
 	case len(id) > 0:
-		return nil, fault.New(fault.CodeNoJob, "no job %x", id)
+		return nil, fault.New(fault.CodeNoJob, "job %x not found", id)
 	case tenant == "":
-		return nil, fault.New(fault.CodeField, "tenant: empty; an idempotency key belongs to a tenant")
+		return nil, fault.New(fault.CodeField, "tenant: required to look up a job by its idempotency key")
 	}
-	return nil, fault.New(fault.CodeNoJob, "tenant %s has no job under the key %q", tenant, key)
+	return nil, fault.New(fault.CodeNoJob, "tenant %s has no job with the idempotency key %q", tenant, key)
 }
 
+// Get returns a job, with its timeline if req.Timeline is set.
 func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	job, err := js.find(ctx, req.Id, req.IdempotencyKey, req.Tenant)
 	if err != nil {
@@ -109,6 +111,7 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 	return resp, nil
 }
 
+// List returns one page of the jobs that match the request.
 func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {
 	if err := js.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -117,7 +120,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	if req.Page != "" {
 		var err error
 		if page, err = strconv.ParseUint(req.Page, 10, 64); err != nil {
-			return nil, fault.New(fault.CodeField, "page: %q is not what an earlier answer gave", req.Page)
+			return nil, fault.New(fault.CodeField, "page: %q is not a page token from an earlier response", req.Page)
 		}
 	}
 	limit := int(req.Limit)
@@ -145,7 +148,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	return resp, nil
 }
 
-// stored is the state under which the state machine keeps jobs of an API state.
+// stored maps an API job state to the job state in the state machine.
 func stored(s rppv1.JobState) fsm.JobState {
 	if s == rppv1.JobState_JOB_STATE_RUNNING || s == rppv1.JobState_JOB_STATE_ASSEMBLED {
 		return fsm.Accepted
@@ -153,13 +156,14 @@ func stored(s rppv1.JobState) fsm.JobState {
 	return fsm.JobState(s)
 }
 
+// Cancel cancels a tenant's subscription to a job, or all active subscriptions if the request has no tenant.
 func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.CancelRequest) (*rppv1.CancelResponse, error) {
 	job, err := js.find(ctx, req.Id, req.IdempotencyKey, req.Tenant)
 	if err != nil {
 		return nil, err
 	}
 	tenants := []string{req.Tenant}
-	if req.Tenant == "" { // who may act for all withdraws for all
+	if req.Tenant == "" { // a caller who may act for all tenants cancels for all of them
 		tenants = nil
 		for _, s := range job.Subscriptions {
 			if s.Interest == fsm.Active {
@@ -179,6 +183,8 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 	return &rppv1.CancelResponse{Job: js.jobMessage(ctx, job)}, nil
 }
 
+// FetchProof returns the proof file of a released job. It fetches the file from another voter if the local copy is
+// missing or corrupt, and returns only a file that this voter has verified.
 func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
 	var job *fsm.Job
 	read := func() { js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) }) }
@@ -190,7 +196,7 @@ func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.Fetc
 	}
 	switch {
 	case job == nil:
-		return nil, fault.New(fault.CodeNoJob, "no job %x", req.Id)
+		return nil, fault.New(fault.CodeNoJob, "job %x not found", req.Id)
 	case job.Release == nil:
 		return nil, fault.New(fault.CodeNotReleased, "job %s is %s", job.ID, job.State)
 	}
@@ -211,14 +217,15 @@ func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.Fetc
 	return &rppv1.FetchProofResponse{ProofFile: b, Digest: d[:]}, nil
 }
 
+// Watch sends the job's state, and then every change, until the job ends or this node loses leadership.
 func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error {
 	events := js.Machine.SubscribeJob(fsm.JobID(req.Id))
 	defer events.Close()
 	var job *fsm.Job
 	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
 	if job == nil || !job.Live() {
-		// A job that is live here may have ended by the word of another leader: then this
-		// node leads no more, and the stream ends. Anything else has to be the latest.
+		// A job that is unfinished here may have ended under another leader. In that case this node is no longer
+		// the leader, and the stream ends. Every other answer needs a linearizable read.
 		var err error
 		if job, err = js.find(ctx, req.Id, "", ""); err != nil {
 			return err
@@ -242,14 +249,14 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 		if api.Final(m.State) {
 			return nil
 		}
-		if !js.Leader.Leading() { // a follower knows only half of it
-			return fault.New(fault.CodeNoLeader, "this node leads no more: watch again")
+		if !js.Leader.Leading() { // a follower lacks the scheduler's information
+			return fault.New(fault.CodeNoLeader, "this node is no longer the leader; watch the job again")
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-js.Tasks.Context().Done():
-			return fault.New(fault.CodeStarting, "the node stops")
+			return fault.New(fault.CodeStarting, "the node is shutting down")
 		case <-js.Tasks.Next(watchPause):
 		case <-events.C:
 		}
@@ -262,7 +269,7 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 			}
 		})
 		if !found {
-			return fault.New(fault.CodeNoJob, "job %s is past its retention", job.ID)
+			return fault.New(fault.CodeNoJob, "the retention period of job %s has ended", job.ID)
 		}
 	}
 }

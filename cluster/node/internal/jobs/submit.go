@@ -27,16 +27,16 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Submit takes a job: what it asks for is settled, its place is reserved, its witness is
-// stored on a quorum, and then the cluster agrees to it.
+// Submit accepts a job. It determines the job's spec, reserves a place in the queue, stores the witness on a
+// quorum of voters, and then commits the job.
 func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest) (_ *rppv1.SubmitResponse, refusal error) {
 	began := js.Self.Now()
 	defer func() { js.Telemetry.CountRefusal(ctx, refusal) }()
 	if req.Tenant == "" {
-		return nil, fault.New(fault.CodeField, "tenant: empty; an operator names the tenant whose job it is")
+		return nil, fault.New(fault.CodeField, "tenant: required; an operator must name the tenant that the job belongs to")
 	}
 	if req.ChainId != js.Self.ChainID {
-		return nil, fault.New(fault.CodeChain, "chain_id: %d, this cluster proves for chain %d", req.ChainId, js.Self.ChainID)
+		return nil, fault.New(fault.CodeChain, "chain_id: the request is for chain %d, but this cluster proves for chain %d", req.ChainId, js.Self.ChainID)
 	}
 	if err := js.shed(ctx, req); err != nil {
 		return nil, err
@@ -65,12 +65,12 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	return &rppv1.SubmitResponse{Job: js.jobMessage(ctx, result.Job), Existing: result.Existing}, nil
 }
 
-// shed refuses what is too much before anything is computed for it: finding out which job
-// is asked for takes as long as a good part of its proof, and many may ask. A call under a
-// key that is known has its job already.
+// shed rejects a submission early if the queue is full. Determining the job's spec takes a large fraction of the
+// proving time, and many clients may submit at once. A call with a known idempotency key is not rejected, because
+// its job already exists.
 func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest) error {
 	if req.IdempotencyKey == "" {
-		return nil // it is known by its job only
+		return nil // without a key, only the job ID can identify a retry
 	}
 	known := false
 	js.Machine.View(func(s *fsm.State) { _, known = s.ByKey(req.Tenant, req.IdempotencyKey) })
@@ -80,8 +80,8 @@ func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest) error {
 	return js.Leader.Full(ctx, req.Tenant, keys.ClassOf(req.Family))
 }
 
-// Submitted finds what the same call has brought about before: it is answered as it was,
-// however full the cluster is by now.
+// Submitted returns the job that an identical earlier call created, or nil. A retry therefore gets the same
+// response even if the cluster has become full.
 func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key string) (*fsm.Job, error) {
 	find := func() (found *fsm.Job) {
 		js.Machine.View(func(s *fsm.State) {
@@ -100,7 +100,7 @@ func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key stri
 	return find(), err
 }
 
-// order is what a submission comes to.
+// order is a resolved submission.
 type order struct {
 	variant fsm.VariantID
 	spec    *spec.Spec
@@ -109,8 +109,8 @@ type order struct {
 	class   scheduler.Class
 }
 
-// prepare finds out which circuit a witness is for, and what it proves: a good part of the work
-// of a proof.
+// prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
+// proof.
 func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*proving.Prepared, error) {
 	done, err := js.Slots.Acquire(ctx, fairqueue.KeyOf(req.Tenant, ""))
 	if err != nil {
@@ -120,12 +120,12 @@ func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*prov
 	return proving.PrepareWithin(req.Family, req.Witness, keys.Allowed(js.View.LogVersion()))
 }
 
-// resolve reads the witness and settles variant, key, public values and cost.
+// resolve parses the witness and determines the variant, the key, the public values and the cost.
 func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*order, error) {
 	p, err := js.prepare(ctx, req)
 	var invalid *proving.InvalidWitness
 	switch {
-	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // decoders know every variant
+	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // the decoders know every variant, even those that are not allowed yet
 		return nil, fault.New(fault.CodeNotFinalised, "%w", err)
 	case errors.As(err, &invalid):
 		return nil, fault.New(fault.CodeWitness, "witness: %w", err)
@@ -161,12 +161,13 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	return o, js.checkFloor(p, vk, o.cost)
 }
 
-// checkFloor refuses specs that prove too little, naming the term that binds.
+// checkFloor rejects a spec whose proven security is below the cluster's floor. The error names the limiting term
+// of the soundness analysis.
 func (js *Service) checkFloor(p *proving.Prepared, vk *key.Verifying, c proving.Cost) error {
 	if c.Bits >= js.Self.SecurityFloor {
 		return nil
 	}
-	why := fmt.Sprintf("%.2f bits are proven", c.Bits)
+	why := fmt.Sprintf("the proven security is %.2f bits", c.Bits)
 	if s, err := vk.System(p.Variant.Circuit(), js.Self.ChainID); err == nil {
 		if r, err := vk.Analyse(s); err == nil {
 			if err := soundness.CheckFloor(r, js.Self.SecurityFloor); err != nil {
@@ -174,14 +175,13 @@ func (js *Service) checkFloor(p *proving.Prepared, vk *key.Verifying, c proving.
 			}
 		}
 	}
-	return fault.New(fault.CodeFloor, "profile %s: %s; the cluster's floor is %g", vk.Profile.Name, why, js.Self.SecurityFloor)
+	return fault.New(fault.CodeFloor, "profile %s: %s; the cluster's security floor is %g bits", vk.Profile.Name, why, js.Self.SecurityFloor)
 }
 
-// accept makes the job durable and has the cluster agree to it.
+// accept stores the witness durably and commits the job.
 func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest, id fsm.JobID, o *order) (*fsm.Result, error) {
 	digest := fsm.Digest(o.spec.Witness)
-	// A majority could store the witness without this node, but it must not run out of
-	// space while it leads.
+	// A majority could store the witness without this node, but the leader must not run out of disk space.
 	if err := js.Replica.Admit(int64(len(o.witness))); err != nil {
 		return nil, js.Replica.DiskError(err)
 	}
@@ -196,7 +196,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		Command: c, More: req.More, Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			if !js.Tasks.Go(func(ctx context.Context) { done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness)) }) {
-				done(fault.New(fault.CodeStarting, "the node stops"))
+				done(fault.New(fault.CodeStarting, "the node is shutting down"))
 			}
 		},
 	})

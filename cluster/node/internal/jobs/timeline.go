@@ -12,10 +12,11 @@ import (
 	"rpp-node/cluster/internal/timeline"
 )
 
-// timelineTimeout is how long another voter may take to say whether it has a timeline.
+// timelineTimeout is how long to wait for another voter's response to a timeline request.
 const timelineTimeout = time.Second
 
-// timelineOf finds a job's timeline: in this term, on this disk, or with the voter that led at its end.
+// timelineOf returns a job's timeline. It looks in the leader's memory, then on the local disk, and then asks the
+// other voters, because the voter that was the leader when the job ended has stored it.
 func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
 	if t := js.Leader.Timeline(ctx, j.ID); t != nil {
 		return t

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/node/internal/storage"
 )
 
-// Timelines stores the timelines of finished jobs on the voter that led when they finished.
+// Timelines stores the timeline of each finished job on the voter that was the leader when the job finished.
 type Timelines struct {
 	Self    *self.Self
 	Machine *fsm.Machine // nil on a worker
@@ -23,13 +23,14 @@ type Timelines struct {
 
 func (tl *Timelines) shelf() timeline.Shelf { return timeline.Shelf{DB: tl.Stores.Data} }
 
+// Store saves the timeline of a finished job. A failure is only logged.
 func (tl *Timelines) Store(j *fsm.Job, t *rppv1.Timeline) {
 	if err := tl.shelf().Put(j.ID, j.FinishedMS, t); err != nil {
-		tl.Self.Log.Warn("timeline not stored", "job", j.ID, "error", err)
+		tl.Self.Log.Warn("failed to store a job's timeline", "job", j.ID, "error", err)
 	}
 }
 
-// stored is what this voter has stored of a job; nil if nothing that can be read.
+// stored returns a job's encoded timeline from this voter's disk, or nil if it is missing or unreadable.
 func (tl *Timelines) stored(id fsm.JobID) (b []byte) {
 	var j *fsm.Job
 	if tl.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) }); j != nil && !j.Live() {
@@ -38,14 +39,15 @@ func (tl *Timelines) stored(id fsm.JobID) (b []byte) {
 	return b
 }
 
+// Timeline serves a stored timeline to another voter.
 func (tl *Timelines) Timeline(_ context.Context, _ api.Caller, req *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
 	if tl.Machine == nil {
-		return nil, fault.New(fault.CodeDenied, "only voters keep timelines")
+		return nil, fault.New(fault.CodeDenied, "only voters store timelines")
 	}
 	return &internalv1.TimelineResponse{Timeline: tl.stored(fsm.JobID(req.Job))}, nil
 }
 
-// Expire deletes those whose jobs are past their retention.
+// Expire deletes the timelines of jobs whose retention period has ended.
 func (tl *Timelines) Expire(now time.Time) error {
 	var retention int64
 	tl.Machine.View(func(s *fsm.State) { retention = s.Configuration().RetentionMS })

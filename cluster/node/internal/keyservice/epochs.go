@@ -14,8 +14,8 @@ import (
 	"rpp-node/prover/circuit"
 )
 
-// Rotate begins the next epoch of a family's keys. They are derived again, which makes the same
-// ones unless somebody has registered others.
+// Rotate starts the next key epoch of a family. The keys are derived again, which gives the same keys unless
+// different keys had been registered.
 func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
 	f, err := circuit.ByName(req.Family)
 	if err != nil {
@@ -36,7 +36,7 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 		until = ks.formerGrace(now)
 		ks.Recorder.Record(caller, "key.rotate", f.Name, "epoch", fmt.Sprint(now.Epoch), "repeated", "true")
 	case req.Epoch != 0 && req.Epoch != next:
-		return nil, fault.New(fault.CodeField, "epoch: %d, but the next epoch of %s is %d", req.Epoch, f.Name, next)
+		return nil, fault.New(fault.CodeField, "epoch: the request is for epoch %d, but the next epoch of %s is %d", req.Epoch, f.Name, next)
 	default:
 		if err := ks.Access.RequireApproval(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
 			return nil, err
@@ -51,9 +51,9 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 	for _, id := range keys.Wanted(f, ks.View.LogVersion()) {
 		_, err := ks.EnsureKey(ctx, id)
 		if err != nil && fault.KindOf(fault.Of(err).Code) == fault.Unavailable {
-			// The rotation is committed. A client would answer this error by calling again, and
-			// so begin yet another epoch. The keys are derived at their first use instead.
-			ks.Self.Log.Warn("the keys of the new epoch are not derived yet", "family", f.Name, "epoch", now.Epoch, "error", err)
+			// The rotation is committed. A client would retry after this error and so start another epoch. The
+			// keys are derived on first use instead.
+			ks.Self.Log.Warn("failed to derive the keys of the new epoch; they will be derived on first use", "family", f.Name, "epoch", now.Epoch, "error", err)
 			break
 		}
 		if err != nil {
@@ -63,9 +63,9 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 	return &rppv1.RotateResponse{Epoch: now.Epoch, RotatedMs: now.RotatedMS, GraceUntilMs: until}, nil
 }
 
-// formerGrace is when the grace of the epoch before a family's present one ends.
+// formerGrace returns the end of the grace period of a family's previous epoch.
 func (ks *Service) formerGrace(f fsm.Family) int64 {
-	until := f.RotatedMS // it is over if the keys of that epoch are forgotten
+	until := f.RotatedMS // the grace period is over if the keys of that epoch have been dropped
 	ks.Machine.View(func(s *fsm.State) {
 		for _, k := range s.Keys() {
 			if k.Family == f.Name {
@@ -76,7 +76,7 @@ func (ks *Service) formerGrace(f fsm.Family) int64 {
 	return until
 }
 
-// FamilyOf is how a family's keys stand; zero if it has none yet.
+// FamilyOf returns the key state of a family, or the zero value if the family has none yet.
 func (ks *Service) FamilyOf(name string) (family fsm.Family) {
 	ks.Machine.View(func(s *fsm.State) {
 		for _, f := range s.Families() {
@@ -88,11 +88,10 @@ func (ks *Service) FamilyOf(name string) (family fsm.Family) {
 	return family
 }
 
-// overdueAtOnce is how many jobs are failed side by side, so that they share writes to the
-// log.
+// overdueAtOnce is how many jobs are failed concurrently, so that they share writes to the log.
 const overdueAtOnce = 64
 
-// FailOverdueJobs fails the live jobs of epochs that are over.
+// FailOverdueJobs fails the unfinished jobs whose key epoch has expired.
 func (ks *Service) FailOverdueJobs(ctx context.Context) {
 	for ctx.Err() == nil {
 		var jobs []*fsm.Job

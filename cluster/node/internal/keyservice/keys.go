@@ -29,8 +29,7 @@ type Service struct {
 	View     View
 }
 
-// EnsureKey returns the cluster's present key of a variant, which the leader derives and
-// registers if there is none.
+// EnsureKey returns the cluster's current key for a variant. If there is none, it derives and registers the key.
 func (ks *Service) EnsureKey(ctx context.Context, id fsm.VariantID) (fsm.Key, error) {
 	if _, _, _, err := keys.Find(id); err != nil {
 		return fsm.Key{}, err
@@ -60,8 +59,8 @@ func (ks *Service) EnsureKey(ctx context.Context, id fsm.VariantID) (fsm.Key, er
 	return k, nil
 }
 
-// KeyToSubmit is the key for a new job: after a rotation, the former one until the next is
-// there.
+// KeyToSubmit returns the key for a new job. After a rotation, it returns the previous key until the new key is
+// registered.
 func (ks *Service) KeyToSubmit(ctx context.Context, id fsm.VariantID) (fsm.Key, error) {
 	var former fsm.Key
 	ks.Machine.View(func(s *fsm.State) {
@@ -82,9 +81,8 @@ func (ks *Service) KeyToSubmit(ctx context.Context, id fsm.VariantID) (fsm.Key, 
 	return ks.EnsureKey(ctx, id)
 }
 
-// haveKey sees to it that this node holds a key that the cluster has agreed on. Whoever
-// derived it may have died before others had pulled it: then it is derived again, which
-// makes the same one.
+// haveKey ensures that this node holds a registered key. The node that derived the key may have died before other
+// nodes fetched it. In that case the key is derived again, which gives the same key.
 func (ks *Service) haveKey(ctx context.Context, k fsm.Key) error {
 	if ks.Keys.Holds(k) {
 		return nil
@@ -95,17 +93,19 @@ func (ks *Service) haveKey(ctx context.Context, k fsm.Key) error {
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
-	ks.Self.Log.Warn("nobody answers with a key: it is derived again", "key", k.VariantID, "error", err)
+	ks.Self.Log.Warn("failed to fetch a circuit key from other nodes; deriving it again", "key", k.VariantID, "error", err)
 	put, err := ks.Keys.Derive(ctx, k.VariantID, ks.Self.Build)
 	if err != nil {
 		return err
 	}
 	if put.Fingerprint != k.Fingerprint {
-		return fault.New(fault.CodeKeyChanged, "the key of %s is %s here, the cluster's is %s", k.VariantID, put.Fingerprint, k.Fingerprint)
+		return fault.New(fault.CodeKeyChanged, "the key of %s has fingerprint %s on this node, but the cluster has registered %s", k.VariantID, put.Fingerprint, k.Fingerprint)
 	}
 	return nil
 }
 
+// Preload ensures that the keys of the requested families (by default, all families) exist, and asks the nodes to
+// load them. If req.Wait is set, it waits until every node holds them.
 func (ks *Service) Preload(ctx context.Context, caller api.Caller, req *rppv1.PreloadRequest) (*rppv1.PreloadResponse, error) {
 	resp := &rppv1.PreloadResponse{}
 	var wanted []fsm.VariantID
@@ -152,7 +152,7 @@ func (ks *Service) Preload(ctx context.Context, caller api.Caller, req *rppv1.Pr
 	}
 }
 
-// covered says whether every node holds the keys of the variants.
+// covered reports whether every node holds the keys of the wanted variants.
 func covered(list []*rppv1.KeyCoverage, wanted []fsm.VariantID) bool {
 	for _, id := range wanted {
 		id, version := keys.Shown(id)
@@ -175,6 +175,7 @@ func covered(list []*rppv1.KeyCoverage, wanted []fsm.VariantID) bool {
 	return true
 }
 
+// Coverage returns which nodes hold which keys, and the key epoch of each family.
 func (ks *Service) Coverage(ctx context.Context, _ api.Caller, _ *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
 	if err := ks.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -188,8 +189,8 @@ func (ks *Service) Coverage(ctx context.Context, _ api.Caller, _ *rppv1.Coverage
 	return resp, nil
 }
 
-// KeyCoverage says which node holds which key, by what the nodes have reported to this
-// leader. A node that has not reported lately is unknown, and a worker that is gone is left out.
+// KeyCoverage returns which nodes hold which keys, based on their reports to this leader. A node without a recent
+// report has the state "unknown". Workers that are gone are omitted.
 func (ks *Service) KeyCoverage() []*rppv1.KeyCoverage {
 	var list []fsm.Key
 	var members []*fsm.Member

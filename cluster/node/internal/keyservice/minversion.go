@@ -16,7 +16,7 @@ import (
 // minimum weakens what the cluster guarantees, so it needs approval under dual control.
 func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
 	if newest := circuit.NewestVersion(); req.Version < 1 || req.Version > newest {
-		return nil, fault.New(fault.CodeField, "version: %d, want 1 to %d, the newest circuit version of this release", req.Version, newest)
+		return nil, fault.New(fault.CodeField, "version: %d is not between 1 and %d, the newest circuit version of this release", req.Version, newest)
 	}
 	if err := ks.Commit.Linearize(ctx); err != nil {
 		return nil, err

@@ -10,6 +10,8 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
+// RegisterValidator registers the calling validator's keys for an epoch, and revokes earlier VRF roots if the
+// request asks for that. A repeated call performs only the steps that are still missing.
 func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
 	id := fsm.ValidatorID(caller.ID)
 	if err := ks.Commit.Linearize(ctx); err != nil {
@@ -44,7 +46,7 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 		if err != nil {
 			return nil, err
 		}
-		if len(done.Changes) == 0 { // an equal call at the same time took this step first
+		if len(done.Changes) == 0 { // a concurrent identical call performed this step first
 			continue
 		}
 		if revoke, ok := step.(*fsm.RevokeVRFRoot); ok {
@@ -56,14 +58,16 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 	}
 }
 
+// SpendLeaf records that the calling validator has used a leaf of its key.
 func (ks *Service) SpendLeaf(ctx context.Context, caller api.Caller, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {
 	_, err := ks.Commit.Propose(ctx, caller, &fsm.SpendLeaf{ID: fsm.ValidatorID(caller.ID), PublicKey: req.PublicKey, Leaf: req.Leaf})
 	return &rppv1.SpendLeafResponse{}, err
 }
 
-// listedValidators bounds an answer.
+// listedValidators is the maximum number of validators in a response.
 const listedValidators = 1000
 
+// ListValidators lists the registered keys of all validators, or only the caller's if req.Own is set.
 func (ks *Service) ListValidators(ctx context.Context, caller api.Caller, req *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error) {
 	if err := ks.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -79,7 +83,7 @@ func (ks *Service) ListValidators(ctx context.Context, caller api.Caller, req *r
 		}
 		all := st.Validators()
 		if len(all) > listedValidators {
-			err = fault.New(fault.CodeTooBig, "%d validators, an answer has %d at most: ask for your own", len(all), listedValidators)
+			err = fault.New(fault.CodeTooBig, "the cluster has %d validators, but a response can list at most %d; request only your own keys", len(all), listedValidators)
 			return
 		}
 		for _, v := range all {

@@ -11,9 +11,9 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// reassignAddress takes an address away from the members that the state machine has there, because
-// another node says that the address is its own. The word alone does not count: the node has
-// to answer there.
+// reassignAddress removes an address from the members that have it in the replicated state, because node id claims
+// the address. The claim alone is not enough: the node must answer at that address. The result reports whether the
+// node may use the address.
 func (mgr *Manager) reassignAddress(ctx context.Context, id fsm.NodeID, role fsm.Role, api string) bool {
 	var there []*fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { there = membersAt(s, id, api) })
@@ -25,7 +25,7 @@ func (mgr *Manager) reassignAddress(ctx context.Context, id fsm.NodeID, role fsm
 	defer cancel()
 	c, err := mgr.Dialer.Dial(ctx, api, transport.ProtocolHTTP2, transport.WantNode(identity.NodeID(id)))
 	if err != nil {
-		mgr.Self.Log.Warn("a node names another's address as its own", "node", id, "address", api, "other", there[0].Name, "error", err)
+		mgr.Self.Log.Warn("a node claims another member's address but does not answer there", "node", id, "address", api, "other", there[0].Name, "error", err)
 		return false
 	}
 	c.Close()
@@ -37,15 +37,14 @@ func (mgr *Manager) reassignAddress(ctx context.Context, id fsm.NodeID, role fsm
 	return true
 }
 
-// membersAt finds the other members whose API is at an address.
+// membersAt returns the members other than id that have the API address api.
 func membersAt(s *fsm.State, id fsm.NodeID, api string) []*fsm.Member {
 	return slices.DeleteFunc(s.Members(), func(m *fsm.Member) bool { return m.ID == id || api == "" || m.APIAddress != api })
 }
 
-// mayShareAddress reports whether a node of a role may have the same address as a member.
-// Workers may, because machines behind different NAT gateways have the same private addresses,
-// and whoever calls a worker checks its certificate. In a cluster on one machine's loopback
-// interface, an equal address is a mistake.
+// mayShareAddress reports whether a node with the given role may have the same address as holder. Two workers may,
+// because machines behind different NAT gateways can have the same private address, and every caller checks the
+// worker's certificate. In a cluster on one machine's loopback interface, a shared address is a mistake.
 func (mgr *Manager) mayShareAddress(role fsm.Role, holder *fsm.Member) bool {
 	return role == fsm.RoleWorker && holder.Role == fsm.RoleWorker && !(onLoopback(holder.APIAddress) && onLoopback(mgr.Self.APIAddress))
 }

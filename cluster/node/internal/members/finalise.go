@@ -13,13 +13,14 @@ import (
 	"rpp-node/cluster/gossip"
 )
 
+// Finalise raises the log version to the highest version that all voters support.
 func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error) {
 	if err := mgr.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
 	var former, readable uint32
 	mgr.Machine.View(func(s *fsm.State) { former, readable = s.CommandVersion(), s.Announced() })
-	// A later leader may know more than this one: it is then its release that finalises.
+	// The other voters may support a higher version than this leader. A later leader then finalises that version.
 	next := max(former, min(readable, fsm.CommandVersion))
 	if next > former {
 		if err := mgr.LeavesBehind(next); err != nil && !req.Force {
@@ -36,8 +37,8 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 	return &rppv1.FinaliseResponse{LogVersion: next, Former: former}, nil
 }
 
-// LeavesBehind refuses a version that would leave workers without most of the work: they lack
-// the circuits that new jobs are for from then on. Workers that are gone do not count.
+// LeavesBehind returns an error if finalising version would exclude some workers from most jobs, because they lack
+// the circuits that new jobs then use. Workers that are gone are ignored.
 func (mgr *Manager) LeavesBehind(version uint32) error {
 	var old []string
 	mgr.Machine.View(func(s *fsm.State) { old = s.Behind(version) })
@@ -50,7 +51,7 @@ func (mgr *Manager) LeavesBehind(version uint32) error {
 		case mgr.Gone(m) && !alive:
 			old = slices.DeleteFunc(old, func(name string) bool { return name == m.Name })
 		case slices.Contains(old, m.Name):
-		// The state may not know yet that the worker went back to an earlier release.
+		// The replicated state may not show yet that the worker was downgraded.
 		case reported && r.LogVersion < version, !reported && heard && alive && uint32(g.Meta.Command) < version:
 			old = append(old, m.Name)
 		}
@@ -62,10 +63,10 @@ func (mgr *Manager) LeavesBehind(version uint32) error {
 	if more := len(old) - shownMembers; more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
 	}
-	err := fault.New(fault.CodeNotFinalised, "%s: of a release that can't read version %d of the log, by the latest word", names, version)
-	err.Remedy = "upgrade or remove them, or finalise with --force: then they get only jobs whose circuits they have"
+	err := fault.New(fault.CodeNotFinalised, "%s: last seen running a release that cannot read log version %d", names, version)
+	err.Remedy = "upgrade or remove these nodes, or finalise with --force, after which they get only jobs whose circuits they support"
 	return err
 }
 
-// shownMembers is how many members a message names.
+// shownMembers is the maximum number of members that one message names.
 const shownMembers = 10

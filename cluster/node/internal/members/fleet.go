@@ -11,7 +11,7 @@ import (
 	"rpp-node/cluster/internal/fleet"
 )
 
-// WatchFleet is the leader's loop that notices workers that are gone.
+// WatchFleet detects workers that are gone, while this node is the leader. It runs until ctx is done.
 func (mgr *Manager) WatchFleet(ctx context.Context) {
 	for {
 		if mgr.View.Leading() {
@@ -19,7 +19,7 @@ func (mgr *Manager) WatchFleet(ctx context.Context) {
 			mgr.observeFleet(workers)
 			mgr.recordDepartures(ctx, workers)
 			if err := mgr.retire(ctx, mgr.fleet.Due(time.Duration(mgr.Self.Config.Limits.PoolTimeout))); err != nil {
-				mgr.Self.Log.Debug("retiring pool workers", "error", err)
+				mgr.Self.Log.Debug("failed to remove pool workers that are gone", "error", err)
 			}
 			mgr.forgetFormerMembers()
 		} else {
@@ -37,7 +37,7 @@ func (mgr *Manager) WatchFleet(ctx context.Context) {
 // is the absence of an address, which every version of the log can express.
 func departed(m *fsm.Member) bool { return m.Role == fsm.RoleWorker && m.APIAddress == "" }
 
-// observeFleet gives the watch the members, and what gossip knows about them.
+// observeFleet passes the workers and their gossip liveness to the fleet watch.
 func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	heard := map[fsm.NodeID]gossip.Member{}
 	for _, g := range mgr.Gossip.Members() {
@@ -46,7 +46,7 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	list := make([]fleet.Worker, len(workers))
 	for i, m := range workers {
 		g := heard[m.ID]
-		// A worker that came back may still lack its address, which the first release never reports.
+		// A worker that has returned may still have no address, because the first release never reports it.
 		alive := g.Liveness == gossip.Alive
 		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m) && !alive, Gossips: alive}
 		// Earlier releases announce a shutdown by gossip only.
@@ -57,8 +57,8 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	mgr.fleet.Tick(mgr.Raft.Term(), mgr.Self.Now(), list)
 }
 
-// HeardWorker notes a worker's report. The last report of a worker that shuts down is dropped,
-// so that the leader does not restore the worker's address from it.
+// HeardWorker records that a worker has reported. The last report of a worker that is shutting down is dropped, so
+// that the leader does not restore the worker's address from it.
 func (mgr *Manager) HeardWorker(id fsm.NodeID, leaving bool) {
 	mgr.fleet.Heard(id, leaving)
 	if leaving {
@@ -66,7 +66,7 @@ func (mgr *Manager) HeardWorker(id fsm.NodeID, leaving bool) {
 	}
 }
 
-// recordDepartures replicates that workers have shut down, so that later leaders know it too.
+// recordDepartures records in the replicated state which workers have shut down, for later leaders.
 func (mgr *Manager) recordDepartures(ctx context.Context, workers []*fsm.Member) {
 	for _, m := range workers {
 		if !departed(m) && mgr.fleet.Presence(m.ID) == fleet.Left {
@@ -75,10 +75,10 @@ func (mgr *Manager) recordDepartures(ctx context.Context, workers []*fsm.Member)
 	}
 }
 
-// withoutAddress is the command that takes a member's addresses away.
+// withoutAddress returns the command that clears a member's addresses.
 func withoutAddress(m *fsm.Member) fsm.Command { return updateOf(m, "", "", m.Version) }
 
-// updateOf is the command that gives a member new addresses and a new version.
+// updateOf returns the command that sets a member's addresses and software version.
 func updateOf(m *fsm.Member, api, gossip, version string) fsm.Command {
 	put := fsm.PutMember{
 		NodeID: m.ID, Name: m.Name, Role: m.Role, Tenant: m.Tenant, PublicKey: m.PublicKey, APIAddress: api, GossipAddress: gossip, Version: version,
@@ -86,7 +86,7 @@ func updateOf(m *fsm.Member, api, gossip, version string) fsm.Command {
 	if m.Pool != "" {
 		return &fsm.UpdateMember{PutMember: put}
 	}
-	return &put // a removal leaves a revocation, which refuses this command
+	return &put // if the member was removed, its revocation rejects this command
 }
 
 // Gone reports whether a member is a worker that nothing should wait for.
@@ -113,13 +113,13 @@ func (mgr *Manager) retire(ctx context.Context, workers []fsm.NodeID) error {
 		}
 		for some := range slices.Chunk(names, shownMembers) {
 			mgr.Recorder.RecordAs(mgr.Self.Name, "node.retire", some[0], "workers", strings.Join(some, " "))
-			mgr.Self.Log.Info("pool workers that are gone were removed", "workers", some)
+			mgr.Self.Log.Info("removed pool workers that are gone", "workers", some)
 		}
 	}
 	return nil
 }
 
-// evict removes a worker that is gone, because a newcomer needs its name or its place.
+// evict removes a worker that is gone, because a joining node needs its name or its membership slot.
 func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error {
 	if m.Pool != "" {
 		return mgr.retire(ctx, []fsm.NodeID{m.ID})
@@ -128,7 +128,7 @@ func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error 
 		return err
 	}
 	mgr.Recorder.RecordAs(mgr.Self.Name, "node.remove", m.Name, "id", m.ID.String(), "reason", why)
-	mgr.Self.Log.Info("a worker that is gone was removed", "worker", m.Name, "reason", why)
+	mgr.Self.Log.Info("removed a worker that is gone", "worker", m.Name, "reason", why)
 	return nil
 }
 

@@ -28,7 +28,7 @@ type Admission struct {
 	View      View
 }
 
-// newcomer is a node or a person that has shown a usable token.
+// newcomer is a joining node or user that has presented a usable token.
 type newcomer struct {
 	*internalv1.JoinRequest
 	id    fsm.NodeID
@@ -36,11 +36,11 @@ type newcomer struct {
 	token fsm.Token
 }
 
-// Join lets a newcomer in whose token is the first to be spent, or is a pool's. Each step can
-// be taken again by the same newcomer, so that a join that broke off is repeated, not lost.
+// Join admits a node or user that has an unused token or a pool token. Every step is idempotent for the same
+// caller, so an interrupted join can be retried.
 func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	if adm.Identity.Issuer() == nil {
-		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", adm.Self.Name)
+		return nil, fault.New(fault.CodeIssuer, "node %s cannot issue certificates", adm.Self.Name)
 	}
 	c, err := adm.identify(ctx, req)
 	if err != nil {
@@ -72,7 +72,7 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	return resp, err
 }
 
-// commands are those that make the newcomer a member.
+// commands returns the commands that make the newcomer a member.
 func (c *newcomer) commands(name string) []fsm.Command {
 	t := c.token
 	if t.Pool != "" {
@@ -90,14 +90,14 @@ func (c *newcomer) commands(name string) []fsm.Command {
 	}
 }
 
-// identify checks the newcomer's key, token and request. Nothing is changed for a caller that fails here.
+// identify validates the newcomer's public key, token and request. It changes no state.
 func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest) (*newcomer, error) {
 	t, err := identity.ParseToken(req.Token)
 	if err != nil {
 		return nil, err
 	}
 	if t.Cluster != adm.Self.Cluster {
-		return nil, fault.New(fault.CodeWrongCluster, "the token is for cluster %q, this is %q", t.Cluster, adm.Self.Cluster)
+		return nil, fault.New(fault.CodeWrongCluster, "the token is for cluster %q, but this is cluster %q", t.Cluster, adm.Self.Cluster)
 	}
 	key, spki, err := certs.KeyOfRequest(req.Csr)
 	if err != nil {
@@ -118,7 +118,7 @@ func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest)
 		default:
 			c.token, refusal = s.UsableToken(t.ID.String(), t.SecretHash(), c.id, adm.Self.Now().UnixMilli())
 		}
-		if refusal == nil && s.Orphaned(c.token) { // before version 4, the state machine does not check it
+		if refusal == nil && s.Orphaned(c.token) { // the state machine checks this only from log version 4
 			refusal = fsm.OrphanedToken(c.token.ID)
 		}
 	})
@@ -132,12 +132,13 @@ func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest)
 		}
 	}
 	if role != t.Role {
-		return nil, fault.New(fault.CodeToken, "the token's text names role %s, it was made for another", t.Role)
+		return nil, fault.New(fault.CodeToken, "the token names role %s, but it was created for a different role", t.Role)
 	}
 	return c, nil
 }
 
-// issueCredentials issues what the newcomer needs.
+// issueCredentials issues the newcomer's certificate. A node also gets the gossip keys and seeds, and a voter also
+// gets an intermediate CA certificate.
 func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	chain, err := adm.Identity.Issuer().Issue(req.Csr, identity.Grant{Role: role, Tenant: tenant})
 	if err != nil {

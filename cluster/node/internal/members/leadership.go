@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/raft"
 )
 
+// TransferLeadership makes the requested voter the leader, or any other voter if the request names none.
 func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, req *rppv1.TransferLeadershipRequest) (*rppv1.TransferLeadershipResponse, error) {
 	id := ""
 	if req.Node != "" {
@@ -30,8 +31,7 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 	return &rppv1.TransferLeadershipResponse{Leader: mgr.View.NameOf(mgr.successor(ctx))}, nil
 }
 
-// successor waits until another node is known to lead, and says which; empty if that takes
-// too long.
+// successor waits until another node is the leader and returns its ID. It returns "" after a timeout.
 func (mgr *Manager) successor(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -47,11 +47,11 @@ func (mgr *Manager) successor(ctx context.Context) string {
 	}
 }
 
-// handOverTimeout is how long a leader that stops tries to have another voter lead.
+// handOverTimeout is how long a leader that is shutting down tries to transfer leadership.
 const handOverTimeout = 3 * time.Second
 
-// HandOver has another voter lead before this node goes. Left to themselves, the others would
-// wait until its heartbeats have been missing for a while, and release nothing meanwhile.
+// HandOver transfers leadership to another voter before this node shuts down. Otherwise the other voters would
+// wait for the heartbeat timeout, and the cluster would release no proofs during that time.
 func (mgr *Manager) HandOver() {
 	if mgr.Raft == nil || mgr.Raft.State() != raft.Leader || len(mgr.Commit.Voters()) < 2 {
 		return
@@ -59,9 +59,9 @@ func (mgr *Manager) HandOver() {
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
 	if err := mgr.Raft.TransferLeadership(ctx, ""); err != nil {
-		mgr.Self.Log.Info("no other voter takes the lead over", "error", err)
+		mgr.Self.Log.Info("failed to transfer leadership before shutdown", "error", err)
 		return
 	}
-	// Then workers and clients that still ask here are told whom to ask.
-	mgr.Self.Log.Info("another voter leads before this one stops", "leader", mgr.View.NameOf(mgr.successor(ctx)))
+	// Wait for the new leader, so that workers and clients that still call this node are redirected to it.
+	mgr.Self.Log.Info("transferred leadership before shutdown", "leader", mgr.View.NameOf(mgr.successor(ctx)))
 }

@@ -12,12 +12,11 @@ import (
 	"rpp-node/cluster/internal/fleet"
 )
 
-// placePause is when a newcomer should ask again whose place is held by a worker that may
-// just have died.
+// placePause is the retry delay for a newcomer that conflicts with a worker that may just have died.
 const placePause = time.Second
 
-// makePlace refuses a newcomer that could not be a member, before its token is spent. Workers
-// that are gone give way: the newcomer gets their name, their address or their seat.
+// makePlace rejects a newcomer that cannot become a member, before its token is spent. If a worker that is gone
+// holds the name, the address or the membership slot that the newcomer needs, the newcomer gets it.
 func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
 	if err := adm.freeSeat(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
 		return err
@@ -31,28 +30,29 @@ func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
 func (adm *Admission) checkNode(c *newcomer) error {
 	switch {
 	case !config.Name.MatchString(c.Name):
-		return fault.New(fault.CodeField, "name: %q, want lower-case letters, digits and dashes, at most 32", c.Name)
+		return fault.New(fault.CodeField, "name: %q is invalid; use at most 32 lower-case letters, digits and dashes", c.Name)
 	case c.ApiAddress == "":
-		return fault.New(fault.CodeField, "api_address: empty; others must reach a node")
+		return fault.New(fault.CodeField, "api_address: required, so that other nodes can reach this node")
 	case c.token.Role == fsm.RoleVoter && len(c.IssuerCsr) == 0:
-		return fault.New(fault.CodeField, "issuer_csr: empty; a voter issues certificates")
+		return fault.New(fault.CodeField, "issuer_csr: required, because a voter issues certificates")
 	case c.id == adm.Self.ID:
 		return nil
-	// The founder has its name and address even before the state machine knows.
+	// Protect the founder's name and address even before they are in the replicated state.
 	case c.Name == adm.Self.Name:
 		return nameTaken(c.Name)
 	case c.ApiAddress == adm.Self.APIAddress:
-		return fault.New(fault.CodeField, "api_address: %s is node %s's; listen elsewhere with --listen", c.ApiAddress, adm.Self.Name)
+		return fault.New(fault.CodeField, "api_address: %s is in use by node %s; choose another address with --listen", c.ApiAddress, adm.Self.Name)
 	}
 	return nil
 }
 
 func nameTaken(name string) *fault.Error {
-	return fault.New(fault.CodeField, "name: %q is another node's; choose another with --name, or, if that node's data is lost, run 'rpp-node cluster remove %s' first", name, name)
+	return fault.New(fault.CodeField, "name: %q is in use by another node; choose another name with --name or, if that node's data is lost, run "+
+		"'rpp-node cluster remove %s' first", name, name)
 }
 
-// heldBy completes the refusal of something that a member holds. If the member is a worker
-// that may turn out to be gone within seconds, the newcomer is asked to try again.
+// heldBy returns the error for a name or address that member m holds. If m is a worker that may be declared gone
+// within seconds, the error tells the newcomer to retry.
 func (adm *Admission) heldBy(m *fsm.Member, refusal *fault.Error) error {
 	if m.Role == fsm.RoleWorker && adm.Manager.fleet.Presence(m.ID) == fleet.Quiet {
 		return refusal.After(placePause)
@@ -86,27 +86,28 @@ func (adm *Admission) freeAddress(ctx context.Context, c *newcomer) error {
 	for _, m := range holders {
 		switch {
 		case adm.Manager.mayShareAddress(c.token.Role, m):
-		case m.Name == c.Name: // the same machine with a new disk: freeName decides, and names the remedy
+		case m.Name == c.Name: // the same machine with a new disk: freeName decides, and its error has the remedy
 		case adm.Manager.Gone(m):
 			if _, err := adm.Commit.ProposeAs(ctx, adm.Self.Name, withoutAddress(m)); err != nil {
 				return err
 			}
 		default:
-			return adm.heldBy(m, fault.New(fault.CodeField, "api_address: %s is node %s's; listen elsewhere with --listen, or remove that node first if it is gone for good", c.ApiAddress, m.Name))
+			return adm.heldBy(m, fault.New(fault.CodeField, "api_address: %s is in use by node %s; choose another address with --listen, or remove that node first if it is permanently gone", c.ApiAddress, m.Name))
 		}
 	}
 	return nil
 }
 
-// freeSeat makes room in the newcomer's pool and in the cluster, where a limit is reached. The
-// worker that has been gone longest gives way, a pool worker before any other.
+// freeSeat frees a membership slot if the newcomer's pool or the cluster is full. In a full pool, it removes all
+// workers that are gone. In a full cluster, it removes the worker that has been gone longest, preferring pool
+// workers.
 func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
 	var member, poolFull, clusterFull, workersOnly bool
 	adm.Machine.View(func(s *fsm.State) {
 		_, member = s.Member(c.id)
 		poolFull = c.token.Pool != "" && s.PoolSize(c.token.Pool) >= int(c.token.Limit)
 		clusterFull = !s.HasRoom(c.token.Role)
-		workersOnly = s.CommandVersion() >= 4 // a worker's seat is of use only to a worker
+		workersOnly = s.CommandVersion() >= 4 // from log version 4, only a worker can use a worker's slot
 	})
 	if member || !poolFull && !clusterFull {
 		return nil
@@ -123,14 +124,14 @@ func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
 	switch {
 	case poolFull && len(gone) == 0:
 		return fsm.PoolFull(c.token).After(placePause)
-	case poolFull: // all at once, so that newcomers that arrive together do not compete for one seat
+	case poolFull: // remove them all, so that concurrent newcomers do not compete for one slot
 		ids = ids[:0]
 		for _, m := range gone {
 			ids = append(ids, m.ID)
 		}
 		return adm.Manager.retire(ctx, ids)
 	case len(gone) == 0 || workersOnly && c.token.Role != fsm.RoleWorker:
-		return fault.New(fault.CodeTooBig, "the cluster has reached its limit of members: remove some with 'rpp-node cluster remove'")
+		return fault.New(fault.CodeTooBig, "the cluster has reached its limit of members; remove some with 'rpp-node cluster remove'")
 	}
 	first := max(slices.IndexFunc(gone, func(m *fsm.Member) bool { return m.Pool != "" }), 0)
 	return adm.Manager.evict(ctx, gone[first], "the cluster reached its limit of members")

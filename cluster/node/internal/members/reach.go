@@ -21,18 +21,18 @@ import (
 const (
 	// probeTimeout is how long a worker may take to accept the leader's connection.
 	probeTimeout = 2 * time.Second
-	// recentReport is how long a report shows that a worker without a session is alive.
+	// recentReport is how long a report counts as evidence that a worker without a session is alive.
 	recentReport = 2*reports.Interval + time.Second
 )
 
-// probeWhenDue finds out in the background whether a worker accepts connections.
+// probeWhenDue checks in the background whether a worker accepts connections, if a check is due.
 func (mgr *Manager) probeWhenDue(id fsm.NodeID) {
 	if address := mgr.View.APIAddressOf(id); address != "" && mgr.Reach.Due(id, address, mgr.Self.Now()) {
 		mgr.Tasks.Go(func(ctx context.Context) { mgr.probe(ctx, id, address) })
 	}
 }
 
-// probe says whether a worker answers at an address, and records the outcome.
+// probe reports whether a worker answers at an address, and records the result.
 func (mgr *Manager) probe(ctx context.Context, id fsm.NodeID, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -44,17 +44,18 @@ func (mgr *Manager) probe(ctx context.Context, id fsm.NodeID, address string) bo
 	case changed && err == nil:
 		mgr.Self.Log.Info("a worker accepts connections again", "worker", mgr.View.NameOf(id.String()), "address", address)
 	case changed:
-		mgr.Self.Log.Info("a worker accepts no connections, so it gets whole jobs only", "worker", mgr.View.NameOf(id.String()), "address", address, "error", err)
+		mgr.Self.Log.Info("a worker accepts no inbound connections, so it gets only unsharded jobs", "worker", mgr.View.NameOf(id.String()), "address", address, "error", err)
 	}
 	return err == nil
 }
 
-// OnlyDialsOut says whether a member is a worker that is present but cannot be called.
+// OnlyDialsOut reports whether a member is a worker that is present but accepts no inbound connections.
 func (mgr *Manager) OnlyDialsOut(ctx context.Context, m *fsm.Member) bool {
 	return m.Role == fsm.RoleWorker && mgr.fleet.Presence(m.ID) == fleet.Present && !mgr.probe(ctx, m.ID, m.APIAddress)
 }
 
-// AddSessions adds to the answer to a report what the leader knows of connections.
+// AddSessions adds the workers that have a session to the response to a voter's report. For a worker's report, it
+// starts a connection probe instead, if a probe is due.
 func (mgr *Manager) AddSessions(caller identity.Identity, resp *internalv1.ReportResponse) {
 	if caller.Role == identity.Worker {
 		mgr.probeWhenDue(fsm.NodeID(caller.ID))
@@ -65,7 +66,7 @@ func (mgr *Manager) AddSessions(caller identity.Identity, resp *internalv1.Repor
 	}
 }
 
-// LearnSessions takes in what tellReach has added.
+// LearnSessions stores the list of sessions that the leader added with AddSessions.
 func (mgr *Manager) LearnSessions(resp *internalv1.ReportResponse) {
 	var workers []fsm.NodeID
 	for _, id := range resp.Sessions {
@@ -76,8 +77,8 @@ func (mgr *Manager) LearnSessions(resp *internalv1.ReportResponse) {
 	mgr.Reach.SetSessions(workers, mgr.Self.Now())
 }
 
-// OverlaySessions corrects what gossip says of the workers. v is the leader's view, if this node
-// leads; a follower goes by what the leader has told it.
+// OverlaySessions corrects the workers' gossip liveness in resp with what is known about their sessions. v is the
+// leader's view, or nil on a follower, which uses the sessions that the leader has sent it.
 func (mgr *Manager) OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	now := mgr.Self.Now()
 	told, reports := mgr.Reach.Sessions(now), mgr.Reports.Fresh(now)
@@ -105,7 +106,7 @@ func (mgr *Manager) OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.V
 	}
 }
 
-// settleLiveness settles a worker's liveness on the leader. r is zero without a fresh report.
+// settleLiveness determines a worker's liveness on the leader. r is zero if there is no recent report.
 func (mgr *Manager) settleLiveness(m *rppv1.Member, id fsm.NodeID, r reports.Report, now time.Time) {
 	gossiped := gossip.Liveness(m.Liveness)
 	switch {
@@ -123,7 +124,7 @@ func (mgr *Manager) settleLiveness(m *rppv1.Member, id fsm.NodeID, r reports.Rep
 	}
 }
 
-// LivenessCounts counts the nodes that this node knows of, by liveness.
+// LivenessCounts returns the number of known nodes in each liveness state.
 func (mgr *Manager) LivenessCounts() map[string]int {
 	count := map[string]int{"alive": 0, "suspect": 0, "dead": 0, "left": 0}
 	sessions := mgr.Reach.Sessions(mgr.Self.Now())

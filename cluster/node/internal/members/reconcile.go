@@ -12,22 +12,16 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
-// registerOperator makes the first operator a member, as those are who join with a token:
-// only members may renew their certificates.
-func (mgr *Manager) registerOperator(ctx context.Context) {
-	c, err := identity.OpenDir(mgr.Self.Disk, datadir.Dir(datadir.OperatorDir(string(mgr.Self.Dir))).Identity()).Load(mgr.Self.Cluster)
-	if err != nil {
-		mgr.Self.Log.Warn("the first operator is not registered", "error", err)
-		return
-	}
-	id := fsm.NodeID(c.Identity().ID)
-	mgr.Commit.Try(ctx, &fsm.PutMember{
-		NodeID: id, Name: view.UserName(identity.Operator, id), Role: fsm.RoleOperator, PublicKey: fsm.SPKI(certs.PublicKey(c.Key())), Version: mgr.Self.Version,
-	})
+// Reconcile brings the replicated state and Raft's configuration up to date with the nodes' reports.
+func (mgr *Manager) Reconcile(ctx context.Context, now time.Time) {
+	mgr.registerSelf(ctx)
+	mgr.updateRecords(ctx, now)
+	mgr.admitVoters(ctx, now)
+	mgr.announceVersions(ctx, now)
 }
 
-// registerSelf makes the founder a member, which has let itself in, and follows changes of its
-// addresses.
+// registerSelf adds the founder, which joined without a token, as a member. It also updates this node's member
+// record when its addresses or its version change.
 func (mgr *Manager) registerSelf(ctx context.Context) {
 	var m *fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { m, _ = s.Member(mgr.Self.ID) })
@@ -47,8 +41,21 @@ func (mgr *Manager) registerSelf(ctx context.Context) {
 	})
 }
 
-// updateRecords keeps the records of nodes that have moved, or run another release, by their own
-// word.
+// registerOperator makes the first operator a member, like the users who join with a token. Only members may renew
+// their certificates.
+func (mgr *Manager) registerOperator(ctx context.Context) {
+	c, err := identity.OpenDir(mgr.Self.Disk, datadir.Dir(datadir.OperatorDir(string(mgr.Self.Dir))).Identity()).Load(mgr.Self.Cluster)
+	if err != nil {
+		mgr.Self.Log.Warn("failed to register the first operator", "error", err)
+		return
+	}
+	id := fsm.NodeID(c.Identity().ID)
+	mgr.Commit.Try(ctx, &fsm.PutMember{
+		NodeID: id, Name: view.UserName(identity.Operator, id), Role: fsm.RoleOperator, PublicKey: fsm.SPKI(certs.PublicKey(c.Key())), Version: mgr.Self.Version,
+	})
+}
+
+// updateRecords updates the member records of nodes that report a new address or software version.
 func (mgr *Manager) updateRecords(ctx context.Context, now time.Time) {
 	said := mgr.Reports.Fresh(now)
 	var members []*fsm.Member
@@ -65,16 +72,16 @@ func (mgr *Manager) updateRecords(ctx context.Context, now time.Time) {
 	}
 }
 
-// admitVoters gives the log to voters that have joined and are up. They get a vote when
-// they have caught up, which is the pilot's business.
+// admitVoters adds voters that have joined and are running to Raft as non-voting servers. The autopilot gives them
+// a vote when they have caught up with the log.
 func (mgr *Manager) admitVoters(ctx context.Context, now time.Time) {
 	known := map[string]bool{}
 	for _, s := range mgr.Raft.Servers() {
 		known[s.ID] = true
-		// One that is being removed may just have been given the log again.
+		// A voter may have been added to Raft again while it was being removed.
 		if id, err := identity.ParseNodeID(s.ID); err == nil && mgr.View.Revoked(id) {
 			if err := mgr.Raft.Remove(ctx, s.ID); err != nil {
-				mgr.Self.Log.Warn("a voter that was removed still gets the log", "voter", s.ID, "error", err)
+				mgr.Self.Log.Warn("failed to remove a former voter from the Raft configuration", "voter", s.ID, "error", err)
 			}
 		}
 	}
@@ -86,12 +93,12 @@ func (mgr *Manager) admitVoters(ctx context.Context, now time.Time) {
 			continue
 		}
 		if err := mgr.Raft.AddNonvoter(ctx, m.ID.String(), m.APIAddress); err != nil {
-			mgr.Self.Log.Warn("a voter that joined does not get the log yet", "voter", m.Name, "error", err)
+			mgr.Self.Log.Warn("failed to add a new voter to the Raft configuration", "voter", m.Name, "error", err)
 		}
 	}
 }
 
-// announceVersions announces which commands each voter executes.
+// announceVersions records in the replicated state which log version each node supports.
 func (mgr *Manager) announceVersions(ctx context.Context, now time.Time) {
 	announced := mgr.Reports.Fresh(now)
 	announced[mgr.Self.ID] = reports.Report{LogVersion: fsm.CommandVersion}
@@ -102,12 +109,4 @@ func (mgr *Manager) announceVersions(ctx context.Context, now time.Time) {
 			mgr.Commit.Try(ctx, &fsm.AnnounceVersion{NodeID: m.ID, CommandVersion: r.LogVersion})
 		}
 	}
-}
-
-// Reconcile brings the replicated state and Raft's configuration up to date with the nodes' reports.
-func (mgr *Manager) Reconcile(ctx context.Context, now time.Time) {
-	mgr.registerSelf(ctx)
-	mgr.updateRecords(ctx, now)
-	mgr.admitVoters(ctx, now)
-	mgr.announceVersions(ctx, now)
 }

@@ -45,6 +45,8 @@ type Manager struct {
 	removals removals
 }
 
+// Drain stops giving work to a node, or resumes if req.Undo is set. The response counts the jobs that were waiting
+// and running on the node's devices.
 func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.DrainRequest) (*rppv1.DrainResponse, error) {
 	m, err := mgr.View.Member(req.Node)
 	if err != nil {
@@ -67,6 +69,8 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 	return resp, nil
 }
 
+// Remove removes a member and revokes the tokens that it created. Under dual control, removing a voter needs
+// approval. If the request has an ID that is not a member's, Remove revokes that ID.
 func (mgr *Manager) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveRequest) (*rppv1.RemoveResponse, error) {
 	m, err := mgr.View.Member(req.Node)
 	if err != nil {
@@ -76,14 +80,14 @@ func (mgr *Manager) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 		return nil, err
 	}
 	if m.ID == mgr.Self.ID {
-		return nil, fault.New(fault.CodeLastVoter, "node %s leads: transfer leadership first ('rpp-node cluster transfer')", m.Name)
+		return nil, fault.New(fault.CodeLastVoter, "node %s is the leader; transfer leadership first with 'rpp-node cluster transfer'", m.Name)
 	}
 	if m.Role == fsm.RoleVoter {
 		if err := mgr.Access.RequireApproval(ctx, caller, "remove voter %s (%s)", m.Name, m.ID); err != nil {
 			return nil, err
 		}
 	}
-	// Until it is no member any more, nobody gives it the log back.
+	// Keep admitVoters from adding the voter to Raft again before its membership has ended.
 	mgr.removals.add(m.ID)
 	defer mgr.removals.remove(m.ID)
 	if m.Role == fsm.RoleVoter {
@@ -102,11 +106,12 @@ func (mgr *Manager) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 	return &rppv1.RemoveResponse{RevokedTokens: tokens}, nil
 }
 
+// Session serves a worker's session with the leader until the stream ends.
 func (mgr *Manager) Session(ctx context.Context, caller api.Caller, stream api.WorkerStream) error {
 	var m *fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { m, _ = s.Member(fsm.NodeID(caller.ID)) })
 	if m == nil {
-		return fault.New(fault.CodeUnauthenticated, "node %s is no member", caller.ID)
+		return fault.New(fault.CodeUnauthenticated, "node %s is not a member", caller.ID)
 	}
 	defer mgr.fleet.Connect(m.ID)()
 	return mgr.Leader.Session(ctx, m.ID, m.Name, stream)
@@ -141,7 +146,7 @@ func (l *removals) has(id fsm.NodeID) bool {
 	return l.all[id] > 0
 }
 
-// revokeNonMember revokes the certificates of an ID that is not a member's.
+// revokeNonMember revokes the certificates of an ID that does not belong to a member.
 func (mgr *Manager) revokeNonMember(ctx context.Context, caller api.Caller, id fsm.NodeID) (*rppv1.RemoveResponse, error) {
 	if _, err := mgr.Commit.Propose(ctx, caller, &fsm.RevokeStranger{NodeID: id}); err != nil {
 		return nil, err

@@ -44,16 +44,40 @@ type Reporter struct {
 	Recorder  Recorder
 	View      View
 
-	mu    sync.Mutex // held during ReportNow, so that its answers are applied in order
+	mu    sync.Mutex // held during ReportNow, so that the responses are applied in order
 	began time.Time  // the start of the latest report; guarded by mu
 	ok    bool       // whether the leader answered that report; guarded by mu
 
 	leaving atomic.Bool // the node is shutting down
 }
 
-// checkRemoved asks whether this node was removed, when no voter takes its reports. Nobody who was
-// removed gets through a handshake to be told: so it asks as a stranger who wants to join, with
-// a token that the cluster does not know. Of all answers one is of interest.
+// Run reports to the leader periodically until ctx is done. It stops the node if the node was removed.
+func (rp *Reporter) Run(ctx context.Context) {
+	for failures := 1; ; failures++ {
+		pause := reports.Interval
+		if rp.ReportNow(ctx) {
+			failures = 0
+		} else {
+			pause = reportAgain
+		}
+		if failures%standingAfter == standingAfter-1 {
+			if err := rp.checkRemoved(ctx); err != nil {
+				rp.Tasks.Fail(err)
+				return
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}
+
+// checkRemoved returns an error if this node was removed from the cluster. It is called when no voter accepts the
+// node's reports. A removed node fails the TLS handshake and so cannot be told why. It therefore sends a join
+// request without a client certificate, with a token that the cluster does not know, and ignores every response
+// except "revoked" and "retired".
 func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	root := rp.Keeper.Current().Roots()[0]
 	t, err := identity.NewToken(rp.Self.Cluster, rp.Self.Role, identity.RootDigest(root), rp.Self.Now().Add(time.Minute), view.Seeds(hosts.Union(rp.Self.Peers, rp.View.VoterAddresses())), rp.Self.Rand)
@@ -79,32 +103,11 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	if !fault.Is(api.FromError(err), fault.CodeRevoked) {
 		return nil
 	}
-	return fault.New(fault.CodeRevoked, "%s was removed from cluster %s; neither a start nor --join brings this data directory back", rp.Self.Name, rp.Self.Cluster)
+	return fault.New(fault.CodeRevoked, "%s was removed from cluster %s; this data directory cannot rejoin, either by a restart or with --join", rp.Self.Name, rp.Self.Cluster)
 }
 
-// Run tells the leader what this node holds, and learns what it should hold.
-func (rp *Reporter) Run(ctx context.Context) {
-	for failures := 1; ; failures++ {
-		pause := reports.Interval
-		if rp.ReportNow(ctx) {
-			failures = 0
-		} else {
-			pause = reportAgain
-		}
-		if failures%standingAfter == standingAfter-1 {
-			if err := rp.checkRemoved(ctx); err != nil {
-				rp.Tasks.Fail(err)
-				return
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pause):
-		}
-	}
-}
-
+// Send sends one report and applies the response. It reports whether the leader answered. On the leader it does
+// nothing and returns true.
 func (rp *Reporter) Send(ctx context.Context) bool {
 	if rp.View.Leading() {
 		return true
@@ -154,7 +157,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	return true
 }
 
-// learn takes in what a leader has told.
+// learn applies the voters, revocations and circuit keys in the leader's response.
 func (rp *Reporter) learn(m *internalv1.ReportResponse) {
 	t := &view.Told{Voters: m.Voters, RotatedMS: m.LastKeyRotationMs, RecoveredMS: m.RecoveredMs, Revoked: map[fsm.NodeID]struct{}{}}
 	for _, r := range m.Revoked {
@@ -164,7 +167,7 @@ func (rp *Reporter) learn(m *internalv1.ReportResponse) {
 	}
 	for _, k := range m.Keys {
 		if len(k.Fingerprint) != 32 || len(k.VerifyingBlob) != 32 || len(k.ProvingBlob) != 32 {
-			rp.Self.Log.Warn("the leader names a key whose digests are not 32 bytes", "family", k.Family)
+			rp.Self.Log.Warn("ignoring a circuit key from the leader because its digests are not 32 bytes long", "family", k.Family)
 			continue
 		}
 		t.Keys = append(t.Keys, fsm.Key{
@@ -202,7 +205,7 @@ func (rp *Reporter) ReportNow(ctx context.Context) bool {
 	return rp.ok
 }
 
-// ReportShutdown tells the leader that this worker shuts down, so that nothing waits for it.
+// ReportShutdown tells the leader that this worker is shutting down, so that nothing waits for it.
 func (rp *Reporter) ReportShutdown() {
 	if rp.Self.Role != identity.Worker || rp.View.Told() == nil || rp.Tasks.Err() != nil || rp.leaving.Swap(true) {
 		return

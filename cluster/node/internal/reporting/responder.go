@@ -30,32 +30,23 @@ type Responder struct {
 	View      View
 }
 
-// assessmentFor returns the latest assessment for the answer to a report. Only voters get it.
-func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
-	h, ok := rs.Telemetry.Monitor.Cluster()
-	if !ok || m.Role != fsm.RoleVoter {
-		return nil
-	}
-	return &internalv1.Assessment{Findings: health.Messages(h.Findings)}
-}
-
-// Report takes a node's word and answers with what it should know.
+// Report stores a node's report and responds with the cluster state that the node needs.
 func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
 	if len(req.Keys) > reportedKeys {
-		return nil, fault.New(fault.CodeTooBig, "keys: %d, at most %d", len(req.Keys), reportedKeys)
+		return nil, fault.New(fault.CodeTooBig, "keys: the report lists %d keys, but the limit is %d", len(req.Keys), reportedKeys)
 	}
 	rep := reports.Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
-			return nil, fault.New(fault.CodeField, "keys: a fingerprint of %d bytes", len(k))
+			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))
 		}
 		rep.Held[fsm.Digest(k)] = true
 	}
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
 	}
-	if rep.Settled = len(req.Instance) != len(reports.Instance{}); !rep.Settled { // an older release does not say
+	if rep.Settled = len(req.Instance) != len(reports.Instance{}); !rep.Settled { // older releases send no instance
 		if fsm.NodeID(caller.ID) == rs.Self.ID {
 			rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
 		}
@@ -84,7 +75,16 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	return resp, nil
 }
 
-// clusterFacts is what a node without a state machine needs to know of it.
+// assessmentFor returns the latest health assessment for the response to a report. Only voters get it.
+func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
+	h, ok := rs.Telemetry.Monitor.Cluster()
+	if !ok || m.Role != fsm.RoleVoter {
+		return nil
+	}
+	return &internalv1.Assessment{Findings: health.Messages(h.Findings)}
+}
+
+// clusterFacts returns the parts of the replicated state that a node without a state machine needs.
 func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
 	resp := &internalv1.ReportResponse{PreloadedMs: rs.View.PreloadedMS()}
 	var members []*fsm.Member
@@ -115,7 +115,7 @@ func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
 	return resp
 }
 
-// addRoster adds the roster to the answer for a worker that lacks the present one.
+// addRoster adds the list of workers to the response, unless has is the digest of the current list.
 func (rs *Responder) addRoster(has []byte, resp *internalv1.ReportResponse) {
 	var ids [][]byte
 	for _, m := range rs.View.Workers() {

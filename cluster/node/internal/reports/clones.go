@@ -12,24 +12,26 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// Instance names one run of a node: when it began, and chance.
+// Instance identifies one run of a node. It consists of the start time and random bytes.
 type Instance [16]byte
 
+// NewInstance returns the Instance of a run that started at began.
 func NewInstance(began time.Time, random io.Reader) (i Instance, err error) {
 	binary.BigEndian.PutUint64(i[:8], uint64(began.UnixMilli()))
 	_, err = io.ReadFull(random, i[8:])
 	return i, err
 }
 
-// Clones tell apart the processes that run with one node's identity, from copies of one disk. A
-// node that was started again is never heard of as it was before; if two take turns, both are
-// alive, and the one that began later is in the wrong.
+// Clones detects processes that run with the same node identity, from copies of one disk. After a restart, a
+// node's previous instance never reports again. So if two instances alternate, both are running, and the instance
+// that started later must stop.
 type Clones struct {
 	mu  sync.Mutex
 	all map[fsm.NodeID]*runs // guarded by mu
 }
 
-// runs are the latest of a node. others is when another one than the last spoke.
+// runs holds the latest instances of one node. others is when an instance other than last most recently reported,
+// and wrong is the instance that must stop.
 type runs struct {
 	last, before Instance
 	lastAt       time.Time
@@ -37,15 +39,15 @@ type runs struct {
 	wrong        Instance
 }
 
-// Keep forgets the nodes that are not wanted.
+// Keep forgets every node for which wanted returns false.
 func (t *Clones) Keep(wanted func(fsm.NodeID) bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	maps.DeleteFunc(t.all, func(id fsm.NodeID, _ *runs) bool { return !wanted(id) })
 }
 
-// Observe takes a word from one run of a node. It is an error if that must stop. sure is false
-// while another one may still be alive: then where the node is remains open.
+// Observe records a report from instance i of a node. It returns an error if that instance must stop. sure is
+// false while another instance may still be running, and the node's address is then uncertain.
 func (t *Clones) Observe(id fsm.NodeID, i Instance, now time.Time) (sure bool, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -58,7 +60,7 @@ func (t *Clones) Observe(id fsm.NodeID, i Instance, now time.Time) (sure bool, e
 		t.all[id] = r
 	}
 	if i != r.last && i != r.wrong {
-		if i == r.before { // it goes on beside the one that came after it
+		if i == r.before { // the earlier instance is still running beside its successor
 			r.wrong = i
 			if bytes.Compare(r.last[:], i[:]) > 0 {
 				r.wrong = r.last
@@ -69,7 +71,7 @@ func (t *Clones) Observe(id fsm.NodeID, i Instance, now time.Time) (sure bool, e
 		}
 	}
 	if i == r.wrong {
-		return false, fault.New(fault.CodeTwin, "another process runs as node %s, from a copy of this one's data directory, and began earlier", id)
+		return false, fault.New(fault.CodeTwin, "another process is already running as node %s, from a copy of the same data directory", id)
 	}
 	r.lastAt = now
 	return now.Sub(r.others) > 2*Interval || r.before == r.wrong, nil

@@ -11,39 +11,41 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// What a node may say of a key.
+// The states of a circuit key on a node.
 const (
 	KeyReady   = "ready"
 	KeyMissing = "missing"
 	keyUnknown = "unknown"
 )
 
-// Table is what nodes have told this leader of themselves, over their authenticated
-// connections. It is not replicated: a new leader is told anew within seconds.
+// Table holds the latest report that each node has sent to this leader over an authenticated connection. It is not
+// replicated, because a new leader receives new reports within seconds.
 type Table struct {
 	mu  sync.Mutex
 	all map[fsm.NodeID]Report
 }
 
+// Report is what a node has reported about itself.
 type Report struct {
 	At            time.Time
 	Held          map[fsm.Digest]bool
 	LogVersion    uint32
 	AuditSequence uint64
 	AuditHead     fsm.Digest
-	Release       string // of the program
-	Settled       bool   // no other process may be the node: where it is counts
-	APIAddress    string // addresses, empty if it does not say
+	Release       string // the software version
+	Settled       bool   // no clone of the node can be running, so its addresses are reliable
+	APIAddress    string // empty if the node does not report its addresses
 	GossipAddress string
 
-	HasHealth bool // the node has told its health; an older release does not
+	HasHealth bool // false for older releases, which do not report their health
 	Findings  []*rppv1.HealthFinding
 	Status    []byte // a worker's description of itself, as in gossip
 }
 
-// MaxAge is when a report says nothing any more.
+// MaxAge is the age at which a report expires.
 const MaxAge = 5 * Interval
 
+// Put replaces a node's report.
 func (r *Table) Put(id fsm.NodeID, rep Report) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -53,7 +55,7 @@ func (r *Table) Put(id fsm.NodeID, rep Report) {
 	r.all[id] = rep
 }
 
-// Last is when a node reported last.
+// Last returns the time of a node's latest report.
 func (r *Table) Last(id fsm.NodeID) (at time.Time, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -61,14 +63,14 @@ func (r *Table) Last(id fsm.NodeID) (at time.Time, ok bool) {
 	return rep.At, ok
 }
 
-// Keep forgets the reports of the nodes that are not wanted.
+// Keep forgets the report of every node for which wanted returns false.
 func (r *Table) Keep(wanted func(fsm.NodeID) bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.DeleteFunc(r.all, func(id fsm.NodeID, _ Report) bool { return !wanted(id) })
 }
 
-// KeyState says how a node stands with a key.
+// KeyState returns KeyReady or KeyMissing for a key on a node, or "unknown" if the node has no recent report.
 func (r *Table) KeyState(id fsm.NodeID, fingerprint fsm.Digest, now time.Time) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -82,7 +84,7 @@ func (r *Table) KeyState(id fsm.NodeID, fingerprint fsm.Digest, now time.Time) s
 	return KeyMissing
 }
 
-// Fresh lists the reports that still count.
+// Fresh returns the reports that have not expired.
 func (r *Table) Fresh(now time.Time) map[fsm.NodeID]Report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -95,7 +97,7 @@ func (r *Table) Fresh(now time.Time) map[fsm.NodeID]Report {
 	return out
 }
 
-// MergeDescription adds what a node says of itself by push and pull.
+// MergeDescription copies into m a node's encoded description of itself, as exchanged by gossip push/pull.
 func MergeDescription(m *rppv1.Member, payload []byte) {
 	said := &rppv1.Member{}
 	if proto.Unmarshal(payload, said) != nil {

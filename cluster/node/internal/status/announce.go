@@ -14,19 +14,20 @@ import (
 	"rpp-node/cluster/node/internal/self"
 )
 
-// Describe is what a worker's report says in place of gossip.
+// Describe returns the encoded description that a worker sends in its reports, for when gossip does not reach the
+// leader. It returns nil on a voter.
 func (loc *Local) Describe(h health.Health) []byte {
 	if loc.Self.Role != identity.Worker {
 		return nil
 	}
 	m, meta := loc.description(h), loc.Meta(h.Level)
 	m.KeysReady, m.KeysWanted, m.Weight = uint32(meta.KeysReady), uint32(meta.KeysWanted), float64(meta.Weight)
-	m.Reasons, m.Findings = nil, nil // the report has them
-	b, _ := proto.Marshal(m)         // without it the leader shows less of this worker
+	m.Reasons, m.Findings = nil, nil // the report carries them separately
+	b, _ := proto.Marshal(m)         // on error, the leader only shows less about this worker
 	return b
 }
 
-// description is what this node says of itself.
+// description returns this node's description of itself.
 func (loc *Local) description(h health.Health) *rppv1.Member {
 	m := &rppv1.Member{Version: loc.Self.Version, CertificateEndMs: loc.Keeper.NotAfter().UnixMilli(), Machine: loc.Devices.Machine()}
 	health.SetMember(m, h.Report())
@@ -39,16 +40,16 @@ func (loc *Local) description(h health.Health) *rppv1.Member {
 	return m
 }
 
-// Announce keeps gossip told.
+// Announce publishes this node's metadata and description by gossip periodically, until ctx is done.
 func (loc *Local) Announce(ctx context.Context) {
 	for {
 		h := loc.Health()
 		if err := loc.Gossip.SetMeta(loc.Meta(h.Level)); err != nil {
-			loc.Self.Log.Warn("gossip meta", "error", err)
+			loc.Self.Log.Warn("failed to publish the node's gossip metadata", "error", err)
 		}
 		if b, err := proto.Marshal(loc.description(h)); err == nil {
 			if err := loc.Gossip.SetStatus(b); err != nil {
-				loc.Self.Log.Warn("gossip status", "error", err)
+				loc.Self.Log.Warn("failed to publish the node's gossip status", "error", err)
 			}
 		}
 		select {
@@ -68,7 +69,7 @@ func BaseMeta(s *self.Self, level health.Level) gossip.Meta {
 	return m
 }
 
-// Meta is what every node knows of this one within seconds.
+// Meta returns this node's gossip metadata, which reaches every node within seconds.
 func (loc *Local) Meta(level health.Level) gossip.Meta {
 	m := BaseMeta(loc.Self, level)
 	for _, i := range loc.Devices.Infos() {

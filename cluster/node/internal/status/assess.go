@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/node/internal/reports"
 )
 
-// AssessLoop keeps a voter's assessment of the cluster current, so that problems get their times
-// even while nobody asks. A follower assesses only while it gets no assessment from a leader.
+// AssessLoop keeps a voter's assessment of the cluster's health current, so that findings get correct start times
+// even when nobody requests the status. A follower assesses only while it gets no assessment from a leader.
 func (cl *Cluster) AssessLoop(ctx context.Context) {
 	for {
 		select {
@@ -38,14 +38,14 @@ func (cl *Cluster) reassess(ctx context.Context) {
 	}
 }
 
-// followsAssessment reports whether this voter has a recent assessment from a leader that still leads.
+// followsAssessment reports whether there is a leader and this voter has recently adopted a leader's assessment.
 func (cl *Cluster) followsAssessment() bool {
 	leader, _ := cl.Raft.Leader()
 	return leader != "" && cl.Telemetry.Monitor.AdoptedWithin(reports.MaxAge, cl.Self.Now())
 }
 
-// assessed gathers the facts that health depends on, and judges them. v is the leader's view, if
-// this node leads.
+// assessed collects the status that health depends on, and assesses it. v is the leader's view, or nil if this
+// node is not the leader.
 func (cl *Cluster) assessed(v *leaderstate.View) *rppv1.StatusResponse {
 	resp := &rppv1.StatusResponse{Cluster: cl.Self.Cluster, ChainId: cl.Self.ChainID, Node: cl.Self.Name, NowMs: cl.Self.Now().UnixMilli()}
 	if cl.Machine != nil {
@@ -64,7 +64,8 @@ func (cl *Cluster) assessed(v *leaderstate.View) *rppv1.StatusResponse {
 	return resp
 }
 
-// assess judges a status. A worker does not follow the cluster's health, so it remembers nothing.
+// assess adds the health assessment to a status. A worker does not track the cluster's health, so it keeps no
+// state between assessments.
 func (cl *Cluster) assess(s *rppv1.StatusResponse) {
 	if cl.Raft == nil {
 		health.Assess(s, cl.Self.Now())
@@ -112,8 +113,8 @@ func (cl *Cluster) admission(v *leaderstate.View) *rppv1.Admission {
 	return a
 }
 
-// frozenFamilies adds the frozen families to a status. A family that was frozen before the log
-// had incidents has no incident, so the families are read.
+// frozenFamilies adds the frozen families to a status. It reads the families instead of the incidents, because a
+// family that was frozen before the log supported incidents has no incident.
 func frozenFamilies(resp *rppv1.StatusResponse, s *fsm.State) {
 	resp.FrozenSinceMs = map[string]int64{}
 	for _, f := range s.Families() {

@@ -49,6 +49,7 @@ type Cluster struct {
 	BodyBytes func() int64
 }
 
+// Status returns the cluster's status, or its recent history if the request asks for that.
 func (cl *Cluster) Status(ctx context.Context, _ api.Caller, req *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 	if req.GetHistory() != nil {
 		return cl.historyStatus(ctx, req.History)
@@ -56,6 +57,7 @@ func (cl *Cluster) Status(ctx context.Context, _ api.Caller, req *rppv1.StatusRe
 	return cl.ClusterStatus(ctx)
 }
 
+// Members returns the nodes that the cluster's status lists.
 func (cl *Cluster) Members(ctx context.Context, _ api.Caller, _ *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
 	s, err := cl.ClusterStatus(ctx)
 	if err != nil {
@@ -64,9 +66,8 @@ func (cl *Cluster) Members(ctx context.Context, _ api.Caller, _ *rppv1.MembersRe
 	return &rppv1.MembersResponse{Members: s.Members}, nil
 }
 
-// ClusterStatus is how the whole cluster stands, as far as this node can say: the leader
-// says it best, so it is asked; if it does not answer, gossip and what this node has
-// applied remain.
+// ClusterStatus returns the status of the whole cluster. It asks the leader, which has the best information. If
+// the leader does not answer, it uses gossip and the state that this node has applied.
 func (cl *Cluster) ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, error) {
 	if cl.View.Leading() {
 		if v, err := cl.Leader.View(ctx); err == nil {
@@ -77,7 +78,7 @@ func (cl *Cluster) ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, er
 	}
 	if ask, ok := cl.Peers.AskLeader(ctx); ok {
 		ask.Node = cl.Self.Name
-		if ask.Admission == nil { // The leader is of an older release, whose assessment has no findings.
+		if ask.Admission == nil { // The leader runs an older release, whose assessment has no findings.
 			cl.overlay(ask)
 			cl.assess(ask)
 		}
@@ -86,7 +87,8 @@ func (cl *Cluster) ClusterStatus(ctx context.Context) (*rppv1.StatusResponse, er
 	return cl.ownStatus(nil), nil
 }
 
-// ownStatus says what this node knows; v is the leader's view, if this node leads.
+// ownStatus builds the status from local information. v is the leader's view, or nil if this node is not the
+// leader.
 func (cl *Cluster) ownStatus(v *leaderstate.View) *rppv1.StatusResponse {
 	resp := cl.assessed(v)
 	if cl.Machine != nil {
@@ -99,7 +101,7 @@ func (cl *Cluster) ownStatus(v *leaderstate.View) *rppv1.StatusResponse {
 	return resp
 }
 
-// replicated adds what the state machine and Raft know.
+// replicated adds the information from the state machine and from Raft.
 func (cl *Cluster) replicated(resp *rppv1.StatusResponse) {
 	id, _ := cl.Raft.Leader()
 	resp.Leader, resp.Term = cl.View.NameOf(id), cl.Raft.Term()
@@ -139,14 +141,14 @@ func (cl *Cluster) replicated(resp *rppv1.StatusResponse) {
 	})
 }
 
-// overlay adds what gossip knows of each node.
+// overlay adds the gossip information about each node.
 func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 	for _, g := range cl.Gossip.Members() {
 		id := fsm.NodeID(g.Meta.ID).String()
 		i := slices.IndexFunc(resp.Members, func(m *rppv1.Member) bool { return m.Id == id || g.MetaErr != nil && m.Name == g.Name })
 		if i < 0 {
 			if cl.Machine != nil || cl.View.Leading() {
-				continue // not a member: gossip alone admits nobody
+				continue // gossip alone does not make a node a member
 			}
 			resp.Members = append(resp.Members, &rppv1.Member{Id: id, Name: g.Name, ApiAddress: g.Meta.APIAddress})
 			i = len(resp.Members) - 1
@@ -174,19 +176,19 @@ func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 	}
 }
 
-// settleHealth has a member be as well as it said last. The reasons that are known may be
-// older, and of another level: they take seconds longer from node to node.
+// settleHealth sets a member's health to the level that it announced last. The reasons spread more slowly, by some
+// seconds, so they are dropped if they belong to a different level.
 func settleHealth(m *rppv1.Member, level health.Level) {
 	if m.Health == level.String() {
 		return
 	}
 	m.Health, m.Reasons, m.Findings = level.String(), nil, nil
 	if level != health.Healthy {
-		m.Reasons = []string{"its reasons are on the way"}
+		m.Reasons = []string{"the reasons have not arrived yet"}
 	}
 }
 
-// queue adds the scheduler's figures.
+// queue adds the scheduler's queue statistics and recent decisions.
 func queue(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	q := resp.Queue
 	q.Waiting, q.Running, q.Assembled = uint32(v.Queued), uint32(v.Leased), uint32(v.Assembled+v.Ended)
@@ -206,7 +208,7 @@ func queue(resp *rppv1.StatusResponse, v *leaderstate.View) {
 
 func ms(d time.Duration) float64 { return d.Seconds() * 1000 }
 
-// deviceStates adds what the leader knows of the devices.
+// deviceStates adds the leader's information about the devices.
 func (cl *Cluster) deviceStates(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	index := map[string]int{}
 	for i, m := range resp.Members {

@@ -17,7 +17,7 @@ func TestSettleHealth(t *testing.T) {
 	}{
 		{"degraded", health.Degraded, []string{"disk"}},
 		{"degraded", health.Healthy, nil},
-		{"healthy", health.Unhealthy, []string{"its reasons are on the way"}},
+		{"healthy", health.Unhealthy, []string{"the reasons have not arrived yet"}},
 		{"", health.Healthy, nil},
 	} {
 		m := &rppv1.Member{Health: c.before, Reasons: []string{"disk"}}

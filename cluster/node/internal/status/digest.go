@@ -7,9 +7,9 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// stateDigest is the digest of the replicated state that pages show, with the index that it
-// is of. It costs as much as a snapshot, so it is made at most once in digestPause, and
-// only when something has been applied since.
+// stateDigest caches the digest of the replicated state that status pages show, with its log index. Computing the
+// digest costs as much as a snapshot, so it is recomputed at most once per digestPause, and only if the applied
+// index has changed.
 type stateDigest struct {
 	mu     sync.Mutex // guards the rest
 	made   time.Time

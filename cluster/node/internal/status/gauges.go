@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/node/internal/reports"
 )
 
-// refreshHealth sets the gauges of health.
+// refreshHealth sets the health gauges.
 func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
 	m.SetNodeHealth(int(cl.Local.Health().Level))
 	if cl.Raft == nil {
@@ -36,7 +36,7 @@ func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
 	}
 }
 
-// processCPU is the CPU time that this process has taken.
+// processCPU returns the CPU time that this process has used.
 func processCPU() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
@@ -45,7 +45,7 @@ func processCPU() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// SetGauges sets the gauges that are read, not counted.
+// SetGauges sets the metrics that are sampled from the current state instead of counted as events occur.
 func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	if cl.Tasks.Context().Err() != nil {
 		return
@@ -117,7 +117,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	}
 }
 
-// votersAlive counts the voters, and those that gossip says are alive.
+// votersAlive returns the number of voters, and how many of them are alive according to gossip.
 func (cl *Cluster) votersAlive() (voters, alive int) {
 	for _, s := range cl.Raft.Servers() {
 		if !s.Voter {

@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/api"
 )
 
+// Check implements the gRPC health check. The status is SERVING if the node is ready.
 func (loc *Local) Check(_ context.Context, req *grpchealth.CheckRequest) (*grpchealth.CheckResponse, error) {
 	if err := served(req.Service); err != nil {
 		return nil, err
@@ -23,7 +24,7 @@ func (loc *Local) Check(_ context.Context, req *grpchealth.CheckRequest) (*grpch
 	return &grpchealth.CheckResponse{Status: grpchealth.StatusServing}, nil
 }
 
-// Watch has the library look again every second; it tells the caller what differs.
+// Watch calls look every second, so that the gRPC health library checks again and sends any change to the client.
 func (loc *Local) Watch(_ context.Context, req *grpchealth.CheckRequest, look func()) (stop func(), err error) {
 	if err := served(req.Service); err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func (loc *Local) Watch(_ context.Context, req *grpchealth.CheckRequest, look fu
 	return sync.OnceFunc(func() { close(done) }), nil
 }
 
-// served refuses the name of a service that the node does not have.
+// served returns an error if the node does not have the named service. The empty name means the whole node.
 func served(service string) error {
 	if service == "" {
 		return nil
@@ -56,5 +57,5 @@ func served(service string) error {
 			return nil
 		}
 	}
-	return connect.NewError(connect.CodeNotFound, fmt.Errorf("no service %q", service))
+	return connect.NewError(connect.CodeNotFound, fmt.Errorf("unknown service %q", service))
 }

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/history"
 )
 
-// KeepHistory has a voter take samples while it leads, and copy the leader's samples while it does not.
+// KeepHistory takes samples while this node is the leader, and copies the leader's samples otherwise.
 func (cl *Cluster) KeepHistory(ctx context.Context) {
 	led := false
 	for {
@@ -36,7 +36,7 @@ func (cl *Cluster) KeepHistory(ctx context.Context) {
 	}
 }
 
-// copyLeadersHistory fetches the samples that this node lacks. A worker asks the voter that it takes for the leader.
+// copyLeadersHistory fetches the samples that this node lacks. A worker asks the last known leader.
 func (cl *Cluster) copyLeadersHistory(ctx context.Context) {
 	var address string
 	if cl.Raft != nil {
@@ -47,7 +47,8 @@ func (cl *Cluster) copyLeadersHistory(ctx context.Context) {
 	cl.copyHistory(ctx, address, cl.History.Latest(cl.Self.Now()))
 }
 
-// copyHistory adds a voter's samples. If the voter does not answer, or is of a release without a history, it adds none.
+// copyHistory merges a voter's samples into the local history. It adds nothing if the voter does not answer or
+// runs a release that keeps no history.
 func (cl *Cluster) copyHistory(ctx context.Context, address string, afterMS int64) {
 	if address == "" || address == cl.Self.APIAddress {
 		return
@@ -60,7 +61,7 @@ func (cl *Cluster) copyHistory(ctx context.Context, address string, afterMS int6
 	}
 }
 
-// RecentHistory is the last hour as far as this node can learn it.
+// RecentHistory returns the samples of the last hour that this node has or can fetch.
 func (cl *Cluster) RecentHistory(ctx context.Context, q *rppv1.HistoryQuery) (*rppv1.History, error) {
 	if !q.Own && !cl.View.Leading() {
 		cl.copyLeadersHistory(ctx)

@@ -40,11 +40,13 @@ type Local struct {
 	digest stateDigest
 }
 
-// Health is how the node judges itself. /health, gossip and the reports to the leader all carry it.
+// Health returns the node's assessment of its own health. /health, gossip and the reports to the leader all use
+// it.
 func (loc *Local) Health() health.Health {
 	return loc.Telemetry.Monitor.Node(loc.Self.Name, loc, loc.Telemetry.Tracker, loc.Self.Now())
 }
 
+// Facts returns the node's identity, disk usage, devices and Raft state for the health report.
 func (loc *Local) Facts() health.NodeFacts {
 	r := health.NodeFacts{
 		ID: loc.Self.ID.String(), Name: loc.Self.Name, Role: loc.Self.Role.String(), Cluster: loc.Self.Cluster, ChainID: loc.Self.ChainID,
@@ -72,6 +74,7 @@ func (loc *Local) Facts() health.NodeFacts {
 	return r
 }
 
+// Backend returns the state of the node's circuit keys and GPUs for the health report.
 func (loc *Local) Backend() health.BackendFacts {
 	count, bytes, _ := loc.Keys.Size()
 	b := health.BackendFacts{CachedCircuits: count / 2, Cache: health.Cache{Entries: count, Bytes: bytes}}
@@ -89,6 +92,7 @@ func (loc *Local) Backend() health.BackendFacts {
 	return b
 }
 
+// Ready returns the reasons why the node is not ready. The list is empty if the node is ready.
 func (loc *Local) Ready() (missing []string) {
 	if loc.Raft != nil {
 		if id, _ := loc.Raft.Leader(); id == "" {
@@ -105,6 +109,7 @@ func (loc *Local) Ready() (missing []string) {
 	return missing
 }
 
+// Findings returns the node's current health problems.
 func (loc *Local) Findings() (list []health.Finding) {
 	if err := loc.Tasks.Err(); err != nil {
 		list = append(list, health.Finding{Level: health.Unhealthy, Reason: err.Error()})
@@ -126,7 +131,7 @@ func (loc *Local) Findings() (list []health.Finding) {
 		list = append(list, health.Finding{Level: health.Degraded, Reason: reason})
 	}
 	if err := loc.Keeper.Err(); err != nil {
-		list = append(list, health.Finding{Level: health.Degraded, Cause: health.Certificate, Reason: "certificate not renewed: " + err.Error()})
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.Certificate, Reason: "certificate renewal failed: " + err.Error()})
 	}
 	list = append(list, loc.Identity.IssuerFindings()...)
 	list = append(list, loc.Devices.Findings()...)
@@ -137,11 +142,12 @@ func (loc *Local) Findings() (list []health.Finding) {
 		}
 	}
 	if missing > 0 {
-		list = append(list, health.Finding{Level: health.Degraded, Cause: health.KeysMissing, Reason: fmt.Sprintf("%d keys are not here yet", missing)})
+		list = append(list, health.Finding{Level: health.Degraded, Cause: health.KeysMissing, Reason: fmt.Sprintf("%d circuit keys are not on this node yet", missing)})
 	}
 	return list
 }
 
+// Families returns the names of all circuit families.
 func Families() []string {
 	var list []string
 	for _, f := range circuit.Families() {

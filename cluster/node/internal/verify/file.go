@@ -19,21 +19,8 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// minVersion is the cluster's minimum circuit version: the leader's if the leader answers, and
-// otherwise the last that this voter has applied. A worker has no state to fall back on.
-func (ver *Verifier) minVersion(ctx context.Context) (uint32, error) {
-	if !ver.View.Leading() {
-		if s, ok := ver.Peers.AskLeader(ctx); ok {
-			return s.MinCircuitVersion, nil
-		}
-	}
-	if ver.Machine == nil {
-		return 0, fault.New(fault.CodeNoLeader, "this worker cannot learn whether the cluster accepts a superseded circuit version")
-	}
-	return view.MinVersionIn(ver.Machine), nil
-}
-
-// Verify judges a proof file or a bundle by the keys that this node derives for what the file names.
+// Verify verifies a proof file or a bundle. This node derives the verifying keys of the circuits that the file
+// names.
 func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
 	if bundle.Is(req.ProofFile) {
 		return jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
@@ -54,10 +41,10 @@ func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.V
 	return ver.verifyFile(ctx, caller, f, req.MinVersion)
 }
 
-// verifyFile judges one proof. asked is the caller's minimum circuit version.
+// verifyFile verifies one proof. asked is the caller's minimum circuit version.
 func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *container.File, asked uint32) (*rppv1.VerifyResponse, error) {
 	resp := &rppv1.VerifyResponse{Spec: jobspec.OfFile(f)}
-	done, err := ver.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // for deriving its key, too
+	done, err := ver.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // the slot also covers key derivation
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +69,7 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 	if err != nil {
 		return resp, nil
 	}
-	// A sound proof of an old version is no sign of tampering, so its refusal is not counted as one.
+	// A valid proof of an old circuit version is not a sign of tampering, so its rejection is not counted as such.
 	if resp.Spec.Weakness != "" {
 		minimum, err := ver.minVersion(ctx)
 		if err != nil {
@@ -97,16 +84,29 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 	return resp, nil
 }
 
-// checkFile verifies a file that nobody has asked for: the key decides everything that the
-// file says about itself.
+// minVersion returns the cluster's minimum circuit version. It asks the leader, and falls back to the value that
+// this voter has applied. A worker has no state to fall back on.
+func (ver *Verifier) minVersion(ctx context.Context) (uint32, error) {
+	if !ver.View.Leading() {
+		if s, ok := ver.Peers.AskLeader(ctx); ok {
+			return s.MinCircuitVersion, nil
+		}
+	}
+	if ver.Machine == nil {
+		return 0, fault.New(fault.CodeNoLeader, "this worker cannot reach the leader to check whether the cluster accepts a superseded circuit version")
+	}
+	return view.MinVersionIn(ver.Machine), nil
+}
+
+// checkFile verifies a proof file that is not tied to a job. The file's metadata must match the verifying key.
 func checkFile(vk *key.Verifying, f *container.File, chainID uint64, floor float64) (bits float64, err error) {
 	switch {
 	case vk.Family != f.Family || vk.Variant != f.Variant:
-		return 0, &proving.Rejection{Code: proving.CodeFamily, Err: fmt.Errorf("the file says %s/%s, its key is of %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
+		return 0, &proving.Rejection{Code: proving.CodeFamily, Err: fmt.Errorf("the file names circuit %s/%s, but its verifying key is for %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
 	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
-		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file says %s, %s, %s, its key %s, %s, %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
+		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file has field %s, profile %s and hash %s, but its verifying key has %s, %s and %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
 	case f.ChainID != chainID:
-		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, this cluster is of chain %d", f.ChainID, chainID)}
+		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, but this cluster proves for chain %d", f.ChainID, chainID)}
 	}
 	judgement, err := proving.Begin(vk, chainID, f.LogHeights, floor)
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Verifier verifies proofs, at most one on each core at a time.
+// Verifier verifies proofs, at most one per core at a time.
 type Verifier struct {
 	Self      *self.Self
 	Machine   *fsm.Machine // nil on a worker
@@ -34,12 +34,43 @@ type Verifier struct {
 
 	Proofs *proving.Verifier
 
-	named    derive.Keeper // keys that files, and jobs of earlier epochs, refer to
+	named    derive.Keeper // keys for submitted files and for jobs of earlier epochs
 	verified verifiedSet
 }
 
-// verifyJob judges a proof file by a job. A file that is not what the job asks for is a
-// *release.Rejection.
+// VerifyProof verifies a proof file for a receipt, and remembers the result for CheckReleased.
+func (ver *Verifier) VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Digest, file []byte) error {
+	err := ver.verifyJob(ctx, j, file)
+	if err == nil {
+		ver.verified.add(verifiedProof{j.ID, digest})
+	} else {
+		ver.verified.forget(verifiedProof{j.ID, digest})
+	}
+	return err
+}
+
+// CheckReleased returns an error if a released file is not a valid proof of its job.
+func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte) error {
+	p := verifiedProof{j.ID, j.Release.ProofDigest}
+	if ver.verified.has(p) {
+		return nil
+	}
+	err := ver.verifyJob(ctx, j, file)
+	var rejection *release.Rejection
+	if errors.As(err, &rejection) {
+		ver.Telemetry.Metrics.TamperAccepted()
+		ver.Self.Log.Error("a job was released with an invalid proof; a voter is faulty or malicious", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "proof", p.proof, "code", rejection.Code, "receipts", len(j.Release.Receipts))
+		ver.Recorder.RecordAs(ver.Self.Name, "proof.false", j.ID.String(), "proof", p.proof.String(), "code", rejection.Code)
+		return fault.New(fault.CodeProofRejected, "job %s was released with an invalid proof: %s", j.ID, rejection.Reason)
+	}
+	if err == nil {
+		ver.verified.add(p)
+	}
+	return err
+}
+
+// verifyJob verifies a proof file against a job. It returns a *release.Rejection if the file is not a valid proof
+// of that job.
 func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) error {
 	s, err := spec.Decode(j.Spec)
 	if err != nil {
@@ -71,8 +102,7 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 	return nil
 }
 
-// rejectionCode is the stable code of a verdict against a proof file, empty if there is
-// none.
+// rejectionCode returns the stable code of a proof rejection, or "" if err is not a rejection.
 func rejectionCode(err error) string {
 	var r *proving.Rejection
 	if !errors.As(err, &r) {
@@ -85,31 +115,11 @@ func rejectionCode(err error) string {
 	return string(r.Code)
 }
 
-// CheckReleased refuses a released file that is no proof of its job.
-func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte) error {
-	p := verifiedProof{j.ID, j.Release.ProofDigest}
-	if ver.verified.has(p) {
-		return nil
-	}
-	err := ver.verifyJob(ctx, j, file)
-	var rejection *release.Rejection
-	if errors.As(err, &rejection) {
-		ver.Telemetry.Metrics.TamperAccepted()
-		ver.Self.Log.Error("a job was released with a file that is no proof of it: a voter lies", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "proof", p.proof, "code", rejection.Code, "receipts", len(j.Release.Receipts))
-		ver.Recorder.RecordAs(ver.Self.Name, "proof.false", j.ID.String(), "proof", p.proof.String(), "code", rejection.Code)
-		return fault.New(fault.CodeProofRejected, "job %s was released with a file that is no proof of it: %s", j.ID, rejection.Reason)
-	}
-	if err == nil {
-		ver.verified.add(p)
-	}
-	return err
-}
-
-// keyTimeout bounds the wait for a verifying key from other nodes, which may all be gone.
+// keyTimeout limits the wait for a verifying key from other nodes, which may all be down.
 const keyTimeout = 5 * time.Second
 
-// verifyingKey is the key that a job's proof is judged by. Those of former epochs are no longer
-// kept, and derived anew. So is a key that the other nodes do not deliver in time.
+// verifyingKey returns the key that verifies a job's proof. It derives the key again if the key belongs to an
+// earlier epoch and is no longer kept, or if the other nodes do not deliver it in time.
 func (ver *Verifier) verifyingKey(ctx context.Context, j *fsm.Job) (*key.Verifying, error) {
 	pull, cancel := context.WithTimeout(ctx, keyTimeout)
 	defer cancel()
@@ -119,15 +129,4 @@ func (ver *Verifier) verifyingKey(ctx context.Context, j *fsm.Job) (*key.Verifyi
 		return vk, err
 	}
 	return ver.named.Named(j.Family, j.Variant, j.Profile, j.Hash, key.Digest(j.Fingerprint))
-}
-
-// VerifyProof verifies a proof file for a receipt, and remembers the outcome for CheckReleased.
-func (ver *Verifier) VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Digest, file []byte) error {
-	err := ver.verifyJob(ctx, j, file)
-	if err == nil {
-		ver.verified.add(verifiedProof{j.ID, digest})
-	} else {
-		ver.verified.forget(verifiedProof{j.ID, digest})
-	}
-	return err
 }

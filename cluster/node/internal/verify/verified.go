@@ -6,14 +6,14 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// verifiedSet remembers proofs that this voter has verified itself, the latest of them. A release
-// says that a quorum did; but who leads can take the other voters' votes for a moment and be a
-// quorum alone, and Raft has no means against it. So no voter hands out what it has not seen
-// to be a proof of that job.
+// verifiedSet remembers the proofs that this voter has most recently verified itself. A release record says that a
+// quorum verified the proof. However, a Byzantine leader can briefly remove the other voters' votes and form a
+// quorum alone, and Raft cannot prevent that. A voter therefore serves only proofs that it has verified against
+// their jobs.
 type verifiedSet struct {
 	mu    sync.Mutex // guards the rest
 	known map[verifiedProof]struct{}
-	order []verifiedProof // a ring, once it is full
+	order []verifiedProof // a ring buffer once it is full
 	next  int
 }
 
@@ -22,7 +22,7 @@ type verifiedProof struct {
 	proof fsm.Digest
 }
 
-// maxVerified bounds them: one that is not remembered is verified again.
+// maxVerified is the capacity of a verifiedSet. An evicted proof is verified again when it is needed.
 const maxVerified = 1 << 14
 
 func (v *verifiedSet) has(p verifiedProof) bool {
@@ -50,7 +50,7 @@ func (v *verifiedSet) add(p verifiedProof) {
 	v.order[v.next], v.next = p, (v.next+1)%maxVerified
 }
 
-// Forget has a proof verified again before it is handed out.
+// forget removes a proof, so that it is verified again before it is served.
 func (v *verifiedSet) forget(p verifiedProof) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
