@@ -44,6 +44,7 @@ func voters(t *testing.T, count int) (context.Context, *local.Cluster) {
 		Log: func(string) *slog.Logger { return slog.New(slog.DiscardHandler) },
 		Adapt: func(_ string, c *config.Config) {
 			c.Advanced.Election, c.Advanced.Lease = config.Duration(time.Second), config.Duration(2*time.Second)
+			c.Limits.WaitForWorker = config.Duration(time.Hour) // Otherwise jobs are accepted only just after an election.
 		},
 	})
 	if err != nil {

@@ -42,7 +42,7 @@ func TestRunbookRecovers(t *testing.T) {
 	script := `
 PATH=.:$PATH
 wait_for() { for i in $(seq 600); do if eval "$1"; then return; fi; sleep 0.1; done; echo "never: $1"; exit 1; }
-printf '[store]\nmin_free = "1MiB"\nmin_free_share = 0.001\nballast = "1MiB"\n[log]\nlevel = "warn"\n' > small.toml
+printf '[store]\nmin_free = "1MiB"\nmin_free_share = 0.001\nballast = "1MiB"\n[limits]\nwait_for_worker = "1h"\n[log]\nlevel = "warn"\n' > small.toml
 export RPP_CONFIG=small.toml
 echo 'correct horse battery staple' > passphrase
 rpp-node init --data /var/lib/rpp --name a --cluster prod --chain-id 7 --listen 10.0.0.1:7400 --passphrase-file passphrase

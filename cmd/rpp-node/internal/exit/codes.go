@@ -2,7 +2,7 @@ package exit
 
 import "errors"
 
-//go:generate go run ./internal/gen
+//go:generate go run ../errorpage
 
 // Codes returns every error code that this package defines, with its exit code.
 func Codes() map[string]int {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity"
-	"rpp-node/cmd/rpp-node/internal/capacity/page"
+	"rpp-node/cmd/rpp-node/internal/capacitypage"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -34,7 +34,7 @@ func simulating() (context.Context, func()) {
 	return cli.SignalContext()
 }
 
-func (f *answerFlags) show(e *cli.Env, answer any, p *page.Page) error {
+func (f *answerFlags) show(e *cli.Env, answer any, p *capacitypage.Page) error {
 	if f.HTML != "" {
 		if err := fileio.Write(f.HTML, p.HTML()); err != nil {
 			return err
@@ -52,7 +52,7 @@ func (f *answerFlags) show(e *cli.Env, answer any, p *page.Page) error {
 	return nil
 }
 
-func printSection(w io.Writer, s page.Section) error {
+func printSection(w io.Writer, s capacitypage.Section) error {
 	if s.Title != "" {
 		fmt.Fprintln(w)
 		_ = output.Line(w, 0, "%s:", s.Title)

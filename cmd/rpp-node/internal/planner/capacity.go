@@ -11,7 +11,7 @@ import (
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/capacity"
-	"rpp-node/cmd/rpp-node/internal/capacity/page"
+	"rpp-node/cmd/rpp-node/internal/capacitypage"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -52,7 +52,7 @@ func (c *capacityReportCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return remote.ContextError(ctx, err)
 	}
-	return c.show(e, report, page.OfReport(report))
+	return c.show(e, report, capacitypage.OfReport(report))
 }
 
 // questionFlags are those of what has not happened.
@@ -124,7 +124,7 @@ func (c *capacitySimulateCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return c.show(e, s, page.OfSimulation(s))
+	return c.show(e, s, capacitypage.OfSimulation(s))
 }
 
 type capacityPlanCmd struct {
@@ -150,7 +150,7 @@ func (c *capacityPlanCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if err := c.show(e, p, page.OfPlan(p)); err != nil || p.Wanted != nil {
+	if err := c.show(e, p, capacitypage.OfPlan(p)); err != nil || p.Wanted != nil {
 		return err
 	}
 	return exit.ErrTargetMissed

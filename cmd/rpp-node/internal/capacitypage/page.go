@@ -1,4 +1,4 @@
-package page
+package capacitypage
 
 // Page is an answer. Its first section has no title, and explains the headline.
 type Page struct {

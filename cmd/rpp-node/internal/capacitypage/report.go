@@ -1,4 +1,4 @@
-package page
+package capacitypage
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-// Command gen writes docs/errors.md, the reference of exit codes and error codes. 'go generate'
+// Command errorpage writes docs/errors.md, the reference of exit codes and error codes. 'go generate'
 // runs it in the folder of package exit.
 //
 // The codes come from the packages that define them. The meaning of a cluster's code is the comment

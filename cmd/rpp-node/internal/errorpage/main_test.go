@@ -6,7 +6,7 @@ import (
 )
 
 func TestEveryCodeIsDescribed(t *testing.T) {
-	text, err := page("../../../../../..")
+	text, err := page("../../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
