@@ -36,4 +36,3 @@ func (i identity) spki() []byte { return fsm.SPKI(i.public()) }
 func (i identity) member() *fsm.PutMember {
 	return &fsm.PutMember{NodeID: i.id, Name: i.name, Role: i.role, PublicKey: i.spki(), APIAddress: i.name, Version: "1"}
 }
-
