@@ -110,6 +110,7 @@ var purityExceptions = []exception{
 	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
 	{"cmd/rpp-node/internal/capacity", "math/rand/v2", "draws from the seed that it is handed"},
 	{"prover/internal/asm", "os", "writes assembly at generation time; only generators import it"},
+	{"prover/internal/intern", "hash/maphash", "keys a hash table against crafted circuits, as a Go map does; no result depends on the key"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
