@@ -16,8 +16,8 @@ import (
 	"rpp-node/store/raftlog"
 )
 
-// ReadAnchor finds in a voter's own copy of the replicated log what was anchored of its audit
-// log. The node must be down. It is zero on a worker, which has no copy.
+// ReadAnchor returns the latest anchor of a voter's audit log, from the voter's own copy of the replicated log.
+// The node must be stopped. The result is zero for a worker, which has no copy of the log.
 func ReadAnchor(disk identity.FS, data string, log *slog.Logger) (anchor audit.Head, err error) {
 	l := datadir.Dir(data)
 	if _, err := os.Stat(l.Raft()); errors.Is(err, fs.ErrNotExist) {

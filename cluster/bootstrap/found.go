@@ -16,25 +16,27 @@ import (
 	"rpp-node/cluster/internal/secrets"
 )
 
-// Founding says what a new cluster is to be.
+// Founding describes a new cluster.
 type Founding struct {
 	Config     config.Config
-	Cluster    string // its id, a DNS label
-	Passphrase []byte // of the sealed root
+	Cluster    string // the cluster's ID, a DNS label
+	Passphrase []byte // encrypts the root key
 	Disk       identity.FS
 	Now        func() time.Time
 	Rand       io.Reader
 
-	// HandOver is given the sealed root before the cluster exists: whatever people must have
-	// in hand by then, it puts there. If it fails, or nobody comes back from it, the founding
-	// can be repeated. May be nil.
+	// HandOver, if it is not nil, receives the sealed root before the cluster exists. It stores everything that
+	// the operator must have by then. If it fails or never returns, the founding can be repeated.
 	HandOver func(sealed []byte) error
 }
 
-// Found makes the data directory of a cluster's first voter, with the cluster's CA and its
-// gossip key, and the identity of its first operator. It returns the sealed root, with which
-// new issuers are signed and a cluster is recovered that has lost every voter. A directory
-// that belongs to a cluster already is refused; one in which Found was interrupted is not.
+// Format prints only the cluster's ID, so that the passphrase never reaches a log.
+func (f Founding) Format(w fmt.State, _ rune) { fmt.Fprintf(w, "founding of %q", f.Cluster) }
+
+// Found creates the data directory of a cluster's first voter, with the cluster's CA and gossip key, and the
+// identity of the first operator. It returns the sealed root, which is needed to sign new issuers and to recover a
+// cluster that has lost every voter. Found refuses a directory that already belongs to a cluster, but accepts a
+// directory in which an earlier call was interrupted.
 func Found(f Founding) (sealed []byte, err error) {
 	if err := CheckUnfounded(f.Disk, f.Config.Node.Data); err != nil {
 		return nil, err
@@ -58,13 +60,13 @@ func Found(f Founding) (sealed []byte, err error) {
 	return sealed, m.Write(f.Disk, f.Config.Node.Data)
 }
 
-// CheckUnfounded refuses a directory that belongs to a cluster, or may have: a founding that
-// was interrupted leaves an identity, but no log, and no sealed root of another's.
+// CheckUnfounded returns an error if a directory belongs to a cluster, or may have belonged to one. An interrupted
+// founding is accepted: it leaves an identity, but no Raft log and no sealed root of another cluster.
 func CheckUnfounded(disk identity.FS, data string) error {
 	_, err := datadir.ReadMembership(disk, data)
 	switch {
 	case err == nil:
-		return fmt.Errorf("%s belongs to a cluster already: name another directory with --data", data)
+		return fmt.Errorf("%s already belongs to a cluster: choose another directory with --data", data)
 	case !errors.Is(err, datadir.ErrNotMember):
 		return err
 	}
@@ -75,14 +77,15 @@ func CheckUnfounded(disk identity.FS, data string) error {
 	}
 	switch {
 	case there(l.Raft()):
-		return fmt.Errorf("%s is a node's, whose %s is missing: restore that file, or name another directory with --data", data, l.MembershipFile())
+		return fmt.Errorf("%s contains a node's data, but %s is missing: restore that file, or choose another directory with --data", data, l.MembershipFile())
 	case there(datadir.RootFile(data)) && !there(filepath.Join(l.Identity(), "node.key")):
-		return fmt.Errorf("%s is the root of another cluster: to bring that back, use 'rpp-node recover'; to found one, move the file away first", datadir.RootFile(data))
+		return fmt.Errorf("%s is the root CA of another cluster: to recover that cluster, use 'rpp-node recover'; to create a new "+
+			"cluster, move the file away first", datadir.RootFile(data))
 	}
 	return nil
 }
 
-// foundVoter makes what the first voter and the first operator are known by, below a root.
+// foundVoter creates the identities of the first voter and the first operator under a root, and the gossip key.
 func foundVoter(f Founding, root *identity.CA) error {
 	l := datadir.Dir(f.Config.Node.Data)
 	issuer, err := foundIdentity(f, l, root)
@@ -102,7 +105,7 @@ func foundVoter(f Founding, root *identity.CA) error {
 	return secrets.GossipKeys{Keys: [][]byte{key}}.Write(f.Disk, l)
 }
 
-// membership is that of a founder. It is written last: where there is one, the rest is
+// membership returns the founder's membership. Its file is written last, so a directory that has the file is
 // complete.
 func (f Founding) membership() datadir.Membership {
 	return datadir.Membership{
@@ -112,7 +115,7 @@ func (f Founding) membership() datadir.Membership {
 	}
 }
 
-// foundIdentity makes the first voter's credential and its issuer.
+// foundIdentity creates the first voter's credential and its issuer.
 func foundIdentity(f Founding, l datadir.Dir, root *identity.CA) (*identity.CA, error) {
 	dir := identity.OpenDir(f.Disk, l.Identity())
 	key, err := dir.Key(f.Rand)
@@ -149,7 +152,7 @@ func foundIdentity(f Founding, l datadir.Dir, root *identity.CA) (*identity.CA, 
 	return issuer, dir.Save(c)
 }
 
-// foundOperator makes the first operator: somebody has to let the others in.
+// foundOperator creates the first operator, who is needed to admit all other members.
 func foundOperator(f Founding, issuer *identity.CA, root *identity.CA) error {
 	l := datadir.Dir(datadir.OperatorDir(f.Config.Node.Data))
 	dir := identity.OpenDir(f.Disk, l.Identity())
@@ -182,6 +185,3 @@ func foundOperator(f Founding, issuer *identity.CA, root *identity.CA) error {
 	}
 	return m.Write(f.Disk, string(l))
 }
-
-// Format keeps the passphrase out of logs, and the new key of a rotation.
-func (f Founding) Format(w fmt.State, _ rune) { fmt.Fprintf(w, "founding of %q", f.Cluster) }

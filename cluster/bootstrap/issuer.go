@@ -12,18 +12,18 @@ import (
 	"rpp-node/cluster/internal/certs"
 )
 
-// SignIssuerIn signs the issuer of a voter's data directory in place, for a cluster that
-// cannot be called since all its certificates have ended. The voter takes it up when it starts,
-// or within seconds, and the others from it.
+// SignIssuerIn signs a voter's issuer directly in the voter's data directory. It is for a cluster that cannot be
+// called because all its certificates have expired. The voter loads the issuer when it starts, or within seconds
+// if it is running. The other voters then renew their issuers from this voter.
 func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() time.Time, random io.Reader) (caller.SignedIssuer, error) {
 	m, err := datadir.ReadMembership(disk, data)
 	switch {
 	case err != nil:
 		return caller.SignedIssuer{}, err
 	case m.Role != identity.Voter.String():
-		return caller.SignedIssuer{}, fault.New(fault.CodeField, "%s holds a %s: only voters have issuers", data, m.Role)
+		return caller.SignedIssuer{}, fault.New(fault.CodeField, "%s has the role %s, but only voters have an issuer certificate", data, m.Role)
 	case m.Cluster != root.Cluster():
-		return caller.SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root is of cluster %s, %s of %s", root.Cluster(), data, m.Cluster)
+		return caller.SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root CA belongs to cluster %s, but %s belongs to cluster %s", root.Cluster(), data, m.Cluster)
 	}
 	dir := identity.OpenDir(disk, datadir.Dir(data).Identity())
 	own, err := dir.Load(m.Cluster)
@@ -58,6 +58,6 @@ func SignIssuerIn(data string, root *identity.CA, disk identity.FS, now func() t
 	if err != nil {
 		return caller.SignedIssuer{}, err
 	}
-	// The roots come first: without them nobody could read what they have signed.
+	// Save the roots first, because the issuer's chain cannot be verified without them.
 	return caller.SignedIssuer{Node: m.Name, NotAfter: ca.NotAfter().UTC()}, errors.Join(dir.Save(next), dir.SaveIssuer(ca))
 }

@@ -24,29 +24,28 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// Joining is what a newcomer, a node or a person, brings.
+// Joining holds what a node or a user needs to join a cluster.
 type Joining struct {
 	Token         identity.Token
-	Data          string // data directory of a node; of a person, the identity's directory
+	Data          string // a node's data directory, or a user's identity directory
 	Name          string
-	APIAddress    string // of a node: where others reach it
+	APIAddress    string // where other nodes reach a joining node
 	GossipAddress string
 	Version       string
 	Disk          identity.FS
 	Now           func() time.Time
 	Rand          io.Reader
 	Dial          func(ctx context.Context, address string) (net.Conn, error)
-	// Peers are addresses of voters, or of a load balancer before them, that are asked before
-	// those in the token. A worker and a person keep them for later calls.
+	// Peers are addresses of voters, or of a load balancer in front of them. They are tried before the addresses
+	// in the token. Workers and users store them for later calls.
 	Peers []string
-	// Again has a worker join with the data directory and key that it had before the leader
-	// retired it. The directory stays as it is if the cluster refuses.
+	// Again lets a worker that the leader has retired join with its old data directory and key. If the cluster
+	// refuses, the directory is not changed.
 	Again bool
 }
 
-// Join spends a token: it asks a node of the cluster for a certificate, and writes what it
-// gets to the directory. It may be repeated after a failure, with the same token: the key
-// stays.
+// Join uses a token to get a certificate from the cluster, and writes the result to the directory. After a failure
+// it can be repeated with the same token, because the key is kept.
 func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 	if err := j.Token.CheckTime(j.Now()); err != nil {
 		return nil, err
@@ -69,7 +68,7 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 		return nil, err
 	}
 	if !slices.ContainsFunc(roots, func(r *x509.Certificate) bool { return identity.RootDigest(r) == j.Token.Root }) {
-		return nil, fault.New(fault.CodeWrongCluster, "who answered is not of the cluster that the token is for")
+		return nil, fault.New(fault.CodeWrongCluster, "the node that answered does not belong to the token's cluster")
 	}
 	chain, err := identity.ParseChain(resp.Chain)
 	if err != nil {
@@ -101,7 +100,7 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 
 func (j Joining) prepare() (*identity.Dir, ed25519.PrivateKey, error) {
 	if _, err := datadir.ReadMembership(j.Disk, j.Data); err == nil && !j.Again {
-		return nil, nil, fmt.Errorf("%s belongs to a cluster already: name another directory with --data", j.Data)
+		return nil, nil, fmt.Errorf("%s already belongs to a cluster: choose another directory with --data", j.Data)
 	} else if err != nil && err != datadir.ErrNotMember {
 		return nil, nil, err
 	}
@@ -130,7 +129,7 @@ func (j Joining) request(dir *identity.Dir, key ed25519.PrivateKey) (*internalv1
 	return req, nil
 }
 
-// ask calls a node of the cluster, known by the root that the token pins.
+// ask sends the request to a voter, which it authenticates by the root that the token pins.
 func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	dial := j.Dial
 	if len(j.Peers) > 0 {
@@ -140,17 +139,17 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 		Base:     dial,
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: j.Token.Cluster, RootDigest: j.Token.Root, Now: j.Now}),
 	})
-	http := dialer.HTTPClient(transport.WantRole(identity.Voter)) // whoever gets the token could spend it
+	http := dialer.HTTPClient(transport.WantRole(identity.Voter)) // any receiver of the token could use it
 	defer http.CloseIdleConnections()
 	random := jitter.New(j.Rand)
 	voters := hosts.Union(j.Peers, j.Token.Seeds)
-	if len(j.Peers) > 0 { // they may come from the environment, and be another cluster's
+	if len(j.Peers) > 0 { // they may come from the environment and belong to another cluster
 		voters = dialer.Nearest(voters)
 	}
 	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: voters, Rand: jitter.New(j.Rand)})
-	// A node takes only so many strangers at once, and drops the others; an election may come
-	// in between. The token is spent on the newcomer's key, so it may ask again, whatever
-	// became of its first try.
+	// A node accepts a limited number of unauthenticated connections and drops the rest, and an election may
+	// interrupt the call. The token is bound to the new member's key when it is used, so a retry is safe whatever
+	// the outcome of the first attempt.
 	end, stop := context.WithTimeout(ctx, joinPatience)
 	defer stop()
 	for {
@@ -162,7 +161,7 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 		if e.RetryAfter == 0 && e.Code != fault.CodeUnreachable && e.Code != fault.CodeNoQuorum && e.Code != fault.CodeOverload {
 			return nil, e
 		}
-		http.CloseIdleConnections() // a fleet behind one address has few connections to share
+		http.CloseIdleConnections() // many nodes behind one address share few connections
 		select {
 		case <-end.Done():
 			return nil, api.FromError(err)
@@ -171,16 +170,16 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 	}
 }
 
-// keepSecrets writes what only nodes get.
+// keepSecrets writes the secrets that only nodes receive: the gossip keys and a voter's issuer.
 func (j Joining) keepSecrets(dir *identity.Dir, resp *internalv1.JoinResponse, roots []*x509.Certificate) error {
 	for _, k := range resp.GossipKeys {
 		if len(k) != gossip.KeyBytes {
-			return fault.New(fault.CodeField, "join: a gossip key of %d bytes", len(k))
+			return fault.New(fault.CodeField, "join: the answer has a gossip key with an invalid length of %d bytes", len(k))
 		}
 	}
 	g := secrets.GossipKeys{Version: resp.GossipVersion, Keys: resp.GossipKeys}
 	if len(g.Keys) == 0 || len(g.Keys) > gossip.KeyCountMax {
-		return fault.New(fault.CodeField, "join: %d gossip keys", len(g.Keys))
+		return fault.New(fault.CodeField, "join: the answer has an invalid number of gossip keys: %d", len(g.Keys))
 	}
 	if err := g.Write(j.Disk, datadir.Dir(j.Data)); err != nil {
 		return err

@@ -25,31 +25,31 @@ import (
 	"rpp-node/store/raftlog"
 )
 
-// Recovery says how a cluster comes back that has lost every voter.
+// Recovery describes how to recover a cluster that has lost every voter.
 type Recovery struct {
-	Founding              // of the voter that it begins with; the root is what names the cluster
-	Root     *identity.CA // unsealed
+	Founding              // describes the new first voter; the cluster's ID comes from Root
+	Root     *identity.CA // with its private key decrypted
 	Backup   *backup.File
-	ChainID  *uint64 // nil: the one of the jobs in the backup, or of the configuration
+	ChainID  *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
 	Log      *slog.Logger
-	// Keep is given the configuration with the cluster's chain, to write it down.
+	// Keep saves the configuration, after the cluster's chain ID has been set in it.
 	Keep func(config.Config) error
 }
 
-// Recovered is what has come back, and what has not.
+// Recovered reports what a recovery has restored and what is lost.
 type Recovered struct {
 	*fsm.Salvaged
 	ChainID uint64
 	TakenMS int64 // when the backup was taken, by the cluster's clock
 	Jobs    int
-	Proofs  int           // that have come back
-	Members []*fsm.Member // but for the new voter and its operator
+	Proofs  int           // the number of restored proofs
+	Members []*fsm.Member // without the new voter and its operator
 	// RootChecked is false if the backup is too old to name its roots.
 	RootChecked bool
 }
 
-// Recover makes the data directory of a voter that goes on as the cluster of a backup: with
-// its name, its root, members, keys and jobs. It may be interrupted and repeated.
+// Recover creates the data directory of a voter that continues the cluster of a backup, with the same name, root,
+// members, keys and jobs. An interrupted call can be repeated.
 func Recover(r Recovery) (*Recovered, error) {
 	l := datadir.Dir(r.Config.Node.Data)
 	r.Cluster = r.Root.Cluster()
@@ -64,15 +64,15 @@ func Recover(r Recovery) (*Recovered, error) {
 	case err != nil:
 		return nil, fault.New(fault.CodeBackup, "%w", err)
 	case state.Cluster() != r.Cluster:
-		return nil, fault.New(fault.CodeWrongCluster, "the backup is of cluster %s, the root of %s", state.Cluster(), r.Cluster)
+		return nil, fault.New(fault.CodeWrongCluster, "the backup belongs to cluster %s, but the root CA belongs to cluster %s", state.Cluster(), r.Cluster)
 	case len(state.Roots()) > 0 && !r.Root.Continues(state.Roots()):
-		refusal := fault.New(fault.CodeWrongCluster, "the root belongs to another cluster that is also named %s: no member of the backup would trust it", r.Cluster)
-		refusal.Remedy = "give --root the root.sealed of the cluster that made the backup"
+		refusal := fault.New(fault.CodeWrongCluster, "the root CA belongs to another cluster that is also named %s: no member in the backup would trust it", r.Cluster)
+		refusal.Remedy = "set --root to the root.sealed file of the cluster that made the backup"
 		return nil, refusal
 	}
 	for _, m := range state.Members() {
 		if m.Name == r.Config.Node.Name && m.Role != fsm.RoleVoter {
-			return nil, fault.New(fault.CodeNameTaken, "name %q is that of a %s in the backup", m.Name, m.Role)
+			return nil, fault.New(fault.CodeNameTaken, "the name %q already belongs to a member with the role %s in the backup", m.Name, m.Role)
 		}
 	}
 	out := &Recovered{TakenMS: state.NowMS(), RootChecked: len(state.Roots()) > 0}
@@ -93,18 +93,18 @@ func Recover(r Recovery) (*Recovered, error) {
 		return nil, err
 	}
 	m := r.membership()
-	m.Founder, m.Logged = false, true // its log begins with the backup
+	m.Founder, m.Logged = false, true // the voter's log starts with the backup
 	if err := m.Write(r.Disk, string(l)); err != nil {
 		return nil, err
 	}
 	return out, os.Remove(l.RecoveryMarker())
 }
 
-// clearRecovery refuses a directory that is somebody's, but for what a recovery has left that
-// was interrupted: that goes.
+// clearRecovery deletes the files of an interrupted recovery. It returns an error if the directory has any other
+// data of a node.
 func clearRecovery(disk identity.FS, l datadir.Dir) error {
 	if _, err := datadir.ReadMembership(disk, string(l)); err == nil {
-		return fmt.Errorf("%s belongs to a cluster already: name another directory with --data", l)
+		return fmt.Errorf("%s already belongs to a cluster: choose another directory with --data", l)
 	} else if !errors.Is(err, datadir.ErrNotMember) {
 		return err
 	}
@@ -115,7 +115,7 @@ func clearRecovery(disk identity.FS, l datadir.Dir) error {
 			continue
 		}
 		if !mine {
-			return fmt.Errorf("%s is there already: name an empty directory with --data", part)
+			return fmt.Errorf("%s already exists: choose an empty directory with --data", part)
 		}
 		if err := os.RemoveAll(part); err != nil {
 			return err
@@ -124,7 +124,7 @@ func clearRecovery(disk identity.FS, l datadir.Dir) error {
 	return nil
 }
 
-// chain is the chain that the cluster's proofs are bound to, which its jobs name.
+// chain returns the ID of the chain that the cluster's proofs are bound to. The jobs in the backup name it.
 func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 	var chains []uint64
 	for page := uint64(0); ; {
@@ -142,16 +142,17 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 	case len(chains) == 0 && r.ChainID == nil && r.Config.Cluster.ChainID != 0:
 		return r.Config.Cluster.ChainID, nil
 	case len(chains) == 0 && r.ChainID == nil:
-		return 0, fault.New(fault.CodeChain, "no job in the backup says which chain the cluster is for: name it with --chain-id")
+		return 0, fault.New(fault.CodeChain, "the backup has no job that names the cluster's chain: set the chain with --chain-id")
 	case len(chains) == 0:
 		return *r.ChainID, nil
 	case r.ChainID != nil && *r.ChainID != chains[0]:
-		return 0, fault.New(fault.CodeChain, "the jobs in the backup are of chain %d, not %d", chains[0], *r.ChainID)
+		return 0, fault.New(fault.CodeChain, "the jobs in the backup are for chain %d, not chain %d", chains[0], *r.ChainID)
 	}
 	return chains[0], nil
 }
 
-// fillStores fills the node's stores: the proofs first, for the state depends on which are there.
+// fillStores fills the node's stores. The proofs come first, because the recovered state depends on which proofs
+// exist.
 func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) error {
 	proofs, err := r.restoreProofs(l, state)
 	if err != nil {
@@ -190,7 +191,7 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	return errors.Join(err, db.Close())
 }
 
-// restoreProofs stores the proofs of the backup that a job in it refers to, and says which.
+// restoreProofs stores the backup's proofs that a job refers to, and returns their digests.
 func (r *Recovery) restoreProofs(l datadir.Dir, state *fsm.State) (map[artifact.Digest]bool, error) {
 	wanted := map[artifact.Digest]bool{}
 	state.References(func(k fsm.ArtifactKind, d fsm.Digest) {

@@ -21,7 +21,7 @@ import (
 	"rpp-node/store/raftlog"
 )
 
-// stopping is a disk on which only so many files can be written: the machine stopped then.
+// stopping is a disk that fails after a given number of writes, as if the machine had stopped.
 type stopping struct {
 	identity.FS
 	left int
@@ -37,8 +37,8 @@ func (s *stopping) WriteAtomic(path string, data []byte, perm fs.FileMode) error
 	return s.FS.WriteAtomic(path, data, perm)
 }
 
-// lost is a cluster of the first release that has lost its three voters: a backup, with two
-// released jobs and one that was under way, and the sealed root.
+// lost returns the backup and the root of a cluster of the first software version that has lost its three voters.
+// The backup has two released jobs and one job in progress.
 func lost(t *testing.T) (*backup.File, *identity.CA) {
 	t.Helper()
 	read := func(name string) []byte {
@@ -80,8 +80,8 @@ func recovery(t *testing.T, data string, disk identity.FS) Recovery {
 	}
 }
 
-// A recovery may stop anywhere and be run again. Its state has the old jobs and members, and
-// nobody of the lost voters.
+// A recovery can stop at any point and be run again. The recovered state has the old jobs and members, but none of
+// the lost voters.
 func TestRecoverIsRepeatable(t *testing.T) {
 	t.Parallel()
 	steps := 0
@@ -112,7 +112,7 @@ func TestRecoverIsRepeatable(t *testing.T) {
 	}
 }
 
-// checkRecovered reads the state that the voter will begin with.
+// checkRecovered checks the state that the voter will start with.
 func checkRecovered(t *testing.T, data string, got *Recovered) {
 	t.Helper()
 	m, err := datadir.ReadMembership(identity.OS, data)
@@ -169,7 +169,7 @@ func spent(list []fsm.Token) (out []fsm.Token) {
 	return out
 }
 
-// What does not fit together is refused before anything is made.
+// Inconsistent inputs are refused before any file is created.
 func TestRecoverRefuses(t *testing.T) {
 	other, err := identity.NewRoot("other", afterLoss, rand.Reader)
 	if err != nil {
@@ -180,9 +180,9 @@ func TestRecoverRefuses(t *testing.T) {
 		change func(*Recovery)
 		want   string
 	}{
-		"another's root":  {func(r *Recovery) { r.Root = other }, "the backup is of cluster prod, the root of other"},
-		"another chain":   {func(r *Recovery) { r.ChainID = &chain }, "are of chain 7, not 8"},
-		"a worker's name": {func(r *Recovery) { r.Config.Node.Name = "w" }, `name "w" is that of a worker`},
+		"another's root":  {func(r *Recovery) { r.Root = other }, "the backup belongs to cluster prod, but the root CA belongs to cluster other"},
+		"another chain":   {func(r *Recovery) { r.ChainID = &chain }, "are for chain 7, not chain 8"},
+		"a worker's name": {func(r *Recovery) { r.Config.Node.Name = "w" }, `name "w" already belongs to a member with the role worker`},
 	} {
 		data := filepath.Join(t.TempDir(), "a")
 		r := recovery(t, data, identity.OS)
@@ -194,12 +194,12 @@ func TestRecoverRefuses(t *testing.T) {
 			t.Errorf("%s: something was made", name)
 		}
 	}
-	// A directory that is somebody's stays as it is.
+	// A directory that is in use is not changed.
 	data := t.TempDir()
 	if err := os.MkdirAll(datadir.Dir(data).Raft(), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Recover(recovery(t, data, identity.OS)); err == nil || !strings.Contains(err.Error(), "is there already") {
+	if _, err := Recover(recovery(t, data, identity.OS)); err == nil || !strings.Contains(err.Error(), "already exists") {
 		t.Errorf("a log without a membership: %v", err)
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"rpp-node/prover/container"
 )
 
-// SubmitBundle submits witnesses as one chain, each as Submit does, and returns the identifiers of their
-// jobs. The request's idempotency key gets each child's number. A *bundle.ChildError names the child that
-// was refused; those before it go on, but their identifiers may not have been checked yet.
+// SubmitBundle submits witnesses as one chain, each in the same way as Submit, and returns the IDs of their jobs.
+// Each child's number is appended to the request's idempotency key. A *bundle.ChildError names the child that was
+// refused. The jobs before that child continue, but their IDs may not have been checked yet.
 func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, witnesses [][]byte, accepted func(count int)) (ids [][]byte, err error) {
 	if n := len(witnesses); n < 1 || n > bundle.MaxChildren {
-		return nil, fault.New(fault.CodeField, "%d children, want 1 to %d", n, bundle.MaxChildren)
+		return nil, fault.New(fault.CodeField, "the bundle has %d children, but must have 1 to %d", n, bundle.MaxChildren)
 	}
 	req := proto.CloneOf(like)
 	var jobs []*rppv1.Job
@@ -42,8 +42,8 @@ func (c *Caller) SubmitBundle(ctx context.Context, like *rppv1.SubmitRequest, wi
 	return ids, nil
 }
 
-// FetchBundle returns the file of jobs that are one chain: every proof verified here, and every link
-// checked. released waits for a job, and says why it has no proof if it has none.
+// FetchBundle returns the bundle file for jobs that form one chain. It verifies every proof locally and checks
+// every link. The function released waits for a job, and returns an error if the job has no proof.
 func (c *Caller) FetchBundle(ctx context.Context, ids [][]byte, released func(child int, id [32]byte) (*rppv1.Job, error)) ([]byte, error) {
 	files := make([][]byte, len(ids))
 	for i, id := range ids {
@@ -57,7 +57,7 @@ func (c *Caller) FetchBundle(ctx context.Context, ids [][]byte, released func(ch
 	}
 	file, err := bundle.Encode(files)
 	if err == nil {
-		_, err = bundle.Verify(file, func(*container.File) error { return nil }) // FetchProof has
+		_, err = bundle.Verify(file, func(*container.File) error { return nil }) // FetchProofOf has verified each proof
 	}
 	if err != nil {
 		return nil, err

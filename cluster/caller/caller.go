@@ -22,10 +22,7 @@ import (
 	"rpp-node/prover/proving"
 )
 
-// fixed is a credential that nobody renews.
-type fixed struct{ *identity.Credential }
-
-// Caller is somebody's access to a cluster, by the identity in a directory.
+// Caller is a client of a cluster. It authenticates with the identity in a directory.
 type Caller struct {
 	*api.Client
 	Membership datadir.Membership
@@ -33,60 +30,30 @@ type Caller struct {
 	http       *http.Client
 	credential *identity.Credential
 
-	keys     derive.Keeper // of what FetchProof got
+	keys     derive.Keeper // the keys of the proofs that were fetched
 	verifier *proving.Verifier
 }
 
-// Close ends the connections.
-func (c *Caller) Close() { c.http.CloseIdleConnections() }
-
-// Sign signs a message as the caller, and gives the certificates behind it, the root last.
-func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
-	return ed25519.Sign(c.credential.Key(), message), c.credential.Certificate().Certificate
-}
-
-// maxPageBytes bounds a page: the metrics of a node are the largest.
-const maxPageBytes = 16 << 20
-
-// Page gets a status page, or the metrics, of the node that an address names; an empty one is
-// that of whoever is called next.
-func (c *Caller) Page(ctx context.Context, address, path string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+cmp.Or(address, c.Address())+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := c.http.Do(req)
-	if err != nil {
-		return nil, fault.New(fault.CodeUnreachable, "%s: %w", path, err)
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxPageBytes))
-	if err == nil && resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusServiceUnavailable { // which is an unhealthy node's
-		err = fault.New(fault.CodeUnreachable, "%s answers %s", path, resp.Status)
-	}
-	return b, err
-}
-
-// Options says how to call.
+// Options configures a Caller.
 type Options struct {
-	Dir       string   // with the identity
-	Addresses []string // of nodes, in place of those in the directory
-	Patient   bool     // wait when the cluster has too much to do
-	Expired   bool     // call with a certificate that has ended: all that it can do is to be renewed
+	Dir       string   // the directory that holds the identity
+	Addresses []string // node addresses that replace those in the directory
+	Patient   bool     // wait and retry when the cluster is overloaded
+	Expired   bool     // allow an expired certificate, which can be used only to renew itself
 	Disk      identity.FS
 	Now       func() time.Time
 	Rand      io.Reader
 	Dial      func(ctx context.Context, address string) (net.Conn, error)
 }
 
-// ErrExpired says that a certificate has ended, which can be renewed for a while.
-var ErrExpired = errors.New("the certificate has ended: 'rpp-node renew' renews it")
+// ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
+var ErrExpired = errors.New("the certificate has expired: renew it with 'rpp-node renew'")
 
 // prematureMax is how far a caller's clock may be behind its certificate before the caller renews
 // it. Within that time the caller's own clock is more likely to be wrong, and the node decides.
 const prematureMax = time.Hour
 
-// Open opens a person's, or a node's, access to its cluster.
+// Open returns a client that calls the cluster as the user or node whose identity is in o.Dir.
 func Open(o Options) (*Caller, error) {
 	m, err := datadir.ReadMembership(o.Disk, o.Dir)
 	if err != nil {
@@ -100,17 +67,17 @@ func Open(o Options) (*Caller, error) {
 		return nil, fmt.Errorf("%s, %s: %w", o.Dir, end.Format(time.RFC3339), ErrExpired)
 	}
 	if c.Premature(o.Now().Add(prematureMax)) && !o.Expired {
-		return nil, fmt.Errorf("%s: by this machine's clock the certificate is not valid before %s: %w", o.Dir, c.ValidFrom().Format(time.RFC3339), ErrExpired)
+		return nil, fmt.Errorf("%s: according to this machine's clock, the certificate is not valid before %s: %w", o.Dir, c.ValidFrom().Format(time.RFC3339), ErrExpired)
 	}
-	entrances, err := datadir.ReadPeers(o.Disk, datadir.Dir(o.Dir))
+	peers, err := datadir.ReadPeers(o.Disk, datadir.Dir(o.Dir))
 	if err != nil {
 		return nil, err
 	}
 	addresses, dial := o.Addresses, o.Dial
 	if len(addresses) == 0 {
-		addresses = hosts.Union(entrances, m.Voters)
+		addresses = hosts.Union(peers, m.Voters)
 	}
-	if named := hosts.Union(o.Addresses, entrances); len(named) > 0 {
+	if named := hosts.Union(o.Addresses, peers); len(named) > 0 {
 		dial = transport.LimitDetours(named, dial)
 	}
 	dialer := transport.NewDialer(transport.DialerConfig{
@@ -122,7 +89,7 @@ func Open(o Options) (*Caller, error) {
 	client := api.NewClient(api.ClientConfig{HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient})
 	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
 		if len(o.Addresses) == 0 {
-			client.UpdateAddresses(hosts.Union(entrances, list))
+			client.UpdateAddresses(hosts.Union(peers, list))
 		}
 		if !c.Identity().Role.Node() { // a node keeps its own directory up to date
 			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
@@ -134,3 +101,36 @@ func Open(o Options) (*Caller, error) {
 		verifier: proving.NewVerifier(m.SecurityFloor),
 	}, nil
 }
+
+// Close closes the idle connections.
+func (c *Caller) Close() { c.http.CloseIdleConnections() }
+
+// Sign signs a message with the caller's key. It also returns the certificate chain, with the root last.
+func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
+	return ed25519.Sign(c.credential.Key(), message), c.credential.Certificate().Certificate
+}
+
+// maxPageBytes is the size limit of a page. The largest page is a node's metrics.
+const maxPageBytes = 16 << 20
+
+// Page fetches a status page or the metrics from the node at an address. An empty address means the node that the
+// client would call next.
+func (c *Caller) Page(ctx context.Context, address, path string) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+cmp.Or(address, c.Address())+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return nil, fault.New(fault.CodeUnreachable, "%s: %w", path, err)
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxPageBytes))
+	if err == nil && resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusServiceUnavailable { // an unhealthy node answers 503
+		err = fault.New(fault.CodeUnreachable, "the request for %s returned %s", path, resp.Status)
+	}
+	return b, err
+}
+
+// fixed is a credential that is never renewed.
+type fixed struct{ *identity.Credential }

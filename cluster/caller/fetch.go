@@ -14,9 +14,9 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// FetchProof gets the proof of a released job and believes nobody about it: it is the file
-// that was released, what the job says is what the job's name stands for, and this program
-// verifies the one by the other. The key is derived here, once for each that a caller meets.
+// FetchProof downloads the proof of a released job without trusting the cluster. It checks that the file has the
+// released digest, that the job's spec matches the job's ID, and that the proof verifies against the spec. Each
+// verifying key is derived locally, once per Caller.
 func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error) {
 	b, err := c.FetchFile(ctx, job.Id, job.ProofDigest)
 	if err != nil {
@@ -28,8 +28,8 @@ func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error)
 	return b, nil
 }
 
-// FetchFile gets the file that was released for a job, whatever it is. An empty digest is that
-// of whoever answers.
+// FetchFile downloads the file that was released for a job, and checks its digest but not its content. If digest
+// is empty, only the digest in the answer is checked.
 func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, error) {
 	resp, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job}))
 	if err != nil {
@@ -37,7 +37,7 @@ func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, err
 	}
 	b := resp.Msg.ProofFile
 	if sum := blake3.Sum256(b); !bytes.Equal(sum[:], resp.Msg.Digest) || len(digest) > 0 && !bytes.Equal(sum[:], digest) {
-		return nil, fault.New(fault.CodeCorrupt, "the proof of job %x has digest %x, not the released one", job, sum)
+		return nil, fault.New(fault.CodeCorrupt, "the proof of job %x has digest %x, which differs from the released digest", job, sum)
 	}
 	return b, nil
 }
@@ -45,7 +45,7 @@ func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, err
 func (c *Caller) checkProof(job *rppv1.Job, file []byte) error {
 	s := job.Spec
 	if len(s.GetKeyFingerprint()) != 32 || len(s.GetWitnessDigest()) != 32 {
-		return fault.New(fault.CodeField, "job %x: its spec is not whole", job.Id)
+		return fault.New(fault.CodeField, "job %x: the spec is incomplete", job.Id)
 	}
 	fingerprint := key.Digest(s.KeyFingerprint)
 	vk, err := c.keys.Named(s.Family, s.Variant, s.Profile, s.Hash, fingerprint)
@@ -60,10 +60,10 @@ func (c *Caller) checkProof(job *rppv1.Job, file []byte) error {
 		return fault.New(fault.CodeField, "job %x: %w", job.Id, err)
 	}
 	if id := asked.ID(); !bytes.Equal(id[:], job.Id) {
-		return fault.New(fault.CodeCorrupt, "job %x: what the cluster says of it is of job %s", job.Id, id)
+		return fault.New(fault.CodeCorrupt, "job %x: the cluster returned the spec of job %s", job.Id, id)
 	}
 	if err := c.verifier.Judge(vk, asked, file); err != nil {
-		return fault.New(fault.CodeProofRejected, "job %x was released with a file that is no proof of it: %w", job.Id, err)
+		return fault.New(fault.CodeProofRejected, "job %x was released with a file that is not a valid proof of the job: %w", job.Id, err)
 	}
 	return nil
 }

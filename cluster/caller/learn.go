@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// learningVoters carries a person's calls, and passes on the voters that the answers name
-// whenever they differ from the known ones.
+// learningVoters is the transport for a user's calls. It calls changed whenever an answer lists voters that differ
+// from the known voters.
 type learningVoters struct {
 	http.RoundTripper
 	changed func(voters []string) // called under mu
@@ -23,6 +23,7 @@ type learningVoters struct {
 	known []string // guarded by mu
 }
 
+// RoundTrip sends a request, and reads the list of voters from the answer.
 func (l *learningVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {
@@ -31,8 +32,8 @@ func (l *learningVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// learn takes in the header of an answer that came from an address. That address stays known
-// even if the cluster calls the voter by another one, because it evidently works.
+// learn processes the header of an answer that came from an address. That address stays in the list even if the
+// cluster knows the voter by another address, because it evidently works.
 func (l *learningVoters) learn(header, from string) {
 	voters := strings.SplitN(header, ",", fsm.MaxVoters+1)
 	if len(voters) > fsm.MaxVoters {
@@ -57,15 +58,15 @@ func (l *learningVoters) learn(header, from string) {
 // maxAddressBytes is the length of the longest host name with a port.
 const maxAddressBytes = 253 + len(":65535")
 
-// CloseIdleConnections is what http.Client calls.
+// CloseIdleConnections forwards the call of http.Client to the wrapped transport.
 func (l *learningVoters) CloseIdleConnections() {
 	if c, ok := l.RoundTripper.(interface{ CloseIdleConnections() }); ok {
 		c.CloseIdleConnections()
 	}
 }
 
-// storeVoters writes the voters into a person's directory. The file is read again first,
-// because the directory may have been given to another cluster since the caller opened it.
+// storeVoters writes the voters into a user's directory. The file is read again first, because the directory may
+// have been given to another cluster since the caller opened it.
 func storeVoters(disk identity.FS, dir, cluster string, voters []string) error {
 	m, err := datadir.ReadMembership(disk, dir)
 	if err != nil || m.Cluster != cluster {

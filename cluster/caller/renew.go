@@ -17,8 +17,8 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// Readmit gives the data directory of a voter an operator whose certificate is good, whatever
-// became of the one that it had: the cluster takes the voter's word. o.Dir is not used.
+// Readmit puts a valid operator certificate into a voter's data directory, whatever happened to the previous
+// operator. The voter's own certificate authorises the request. o.Dir is not used.
 func Readmit(ctx context.Context, data string, o Options) (identity.Identity, error) {
 	m, voter, err := asVoter(data, o)
 	if err != nil {
@@ -47,7 +47,7 @@ func Readmit(ctx context.Context, data string, o Options) (identity.Identity, er
 	}
 	resp, err := client.Peer.AdmitOperator(ctx, connect.NewRequest(&internalv1.AdmitOperatorRequest{Csr: csr}))
 	if fault.Is(err, fault.CodeRevoked) {
-		return identity.Identity{}, fmt.Errorf("the operator in %[1]s was removed from the cluster, and stays so: to have another, move %[1]s away and renew again: %[2]w", home, err)
+		return identity.Identity{}, fmt.Errorf("the operator in %[1]s was permanently removed from the cluster: to create a new operator, move %[1]s away and renew again: %[2]w", home, err)
 	}
 	if err != nil {
 		return identity.Identity{}, err
@@ -68,15 +68,15 @@ func Readmit(ctx context.Context, data string, o Options) (identity.Identity, er
 	return c.Identity(), nil
 }
 
-// asVoter is what the node of a data directory proves itself with. Its certificate may have
-// ended while the node was down: with its issuer it makes another, for this call.
+// asVoter returns the membership and the credential of the voter in a data directory. If the certificate has
+// expired while the node was down, the voter's issuer signs a temporary certificate for this call.
 func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential, error) {
 	m, err := datadir.ReadMembership(o.Disk, data)
 	if err != nil {
 		return nil, nil, err
 	}
 	if m.Role != identity.Voter.String() {
-		return nil, nil, fmt.Errorf("%s holds a %s: only a voter's directory brings an operator back", data, m.Role)
+		return nil, nil, fmt.Errorf("%s has the role %s, but only a voter's data directory can restore an operator", data, m.Role)
 	}
 	dir := identity.OpenDir(o.Disk, datadir.Dir(data).Identity())
 	c, err := dir.Load(m.Cluster)
@@ -99,7 +99,7 @@ func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential,
 	return m, c, err
 }
 
-// OpenRenewed is Call for whoever seldom calls: a certificate that has ended is renewed first.
+// OpenRenewed is like Open, but first renews a certificate that has expired. It suits users who seldom call.
 func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
 	c, err := Open(o)
 	if !errors.Is(err, ErrExpired) {
@@ -113,8 +113,8 @@ func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
 	return Open(o)
 }
 
-// Renew exchanges the certificate in a person's directory for one that lasts longer. One that
-// has ended can be renewed for as long as identity.ReturnMax.
+// Renew replaces the certificate in a user's directory by a certificate that expires later. A certificate can be
+// renewed until identity.ReturnMax after its expiry.
 func Renew(ctx context.Context, o Options) (identity.Identity, error) {
 	o.Expired = true
 	to, err := Open(o)

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/internal/certs"
 )
 
-// RootConsent is the root's signature for a request. The root stays here.
+// RootConsent signs an approval request with the root key. The key does not leave this process.
 func RootConsent(ctx context.Context, to *Caller, root *identity.CA, id uint64) ([]byte, error) {
 	control, err := to.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
 	if err != nil {
@@ -27,19 +27,19 @@ func RootConsent(ctx context.Context, to *Caller, root *identity.CA, id uint64) 
 	return root.Consent(text), nil
 }
 
-// SignedIssuer says whose issuer a root has signed, and how long that lasts.
+// SignedIssuer names the voter whose issuer the root has signed, and the time when the issuer expires.
 type SignedIssuer struct {
 	Node     string
 	NotAfter time.Time
 }
 
-// signTries is how often an issuer is signed while the leader changes.
+// signTries limits the attempts to sign an issuer when the leader changes in between.
 const signTries = 3
 
-// SignIssuer has the root sign the issuer of whoever leads. The root stays here.
+// SignIssuer signs the current leader's issuer with the root key. The key does not leave this process.
 func SignIssuer(ctx context.Context, to *Caller, root *identity.CA) (SignedIssuer, error) {
 	if root.Cluster() != to.Membership.Cluster {
-		return SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root is of cluster %s, this is %s", root.Cluster(), to.Membership.Cluster)
+		return SignedIssuer{}, fault.New(fault.CodeWrongCluster, "the root CA belongs to cluster %s, but this is cluster %s", root.Cluster(), to.Membership.Cluster)
 	}
 	var err error
 	for range signTries {
@@ -48,7 +48,7 @@ func SignIssuer(ctx context.Context, to *Caller, root *identity.CA) (SignedIssue
 			return SignedIssuer{}, api.FromError(err)
 		}
 		if len(asked.Msg.Owner) != len(identity.NodeID{}) {
-			return SignedIssuer{}, fault.New(fault.CodeField, "owner: %d bytes", len(asked.Msg.Owner))
+			return SignedIssuer{}, fault.New(fault.CodeField, "owner: invalid length of %d bytes", len(asked.Msg.Owner))
 		}
 		var chain []*x509.Certificate
 		if chain, err = root.IssueIssuer(asked.Msg.Csr, identity.NodeID(asked.Msg.Owner)); err != nil {

@@ -36,7 +36,7 @@ func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 		return nil, err
 	}
 	if job := resp.Msg.GetJob(); len(job.GetId()) != len(fsm.JobID{}) || len(job.GetSpec().GetKeyFingerprint()) != len(key.Digest{}) {
-		return nil, fault.New(fault.CodeInternal, "the answer names no job")
+		return nil, fault.New(fault.CodeInternal, "the cluster's answer does not contain a valid job")
 	}
 	return resp.Msg, nil
 }
@@ -66,7 +66,7 @@ func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rp
 	}
 	if vk.Version < p.Variant.Version {
 		if err := c.awaitsFinalise(ctx, p.Variant); err != nil {
-			return other("it uses circuit version %d, although the witness has what version %d needs: %w", vk.Version, p.Variant.Version, err)
+			return other("it uses circuit version %d, although the witness supports version %d: %w", vk.Version, p.Variant.Version, err)
 		}
 	}
 	job.Spec = jobspec.Message(want)
@@ -87,7 +87,7 @@ func (c *Caller) awaitsFinalise(ctx context.Context, newer *circuit.Variant) err
 	return err
 }
 
-// FetchProofOf is FetchProof for a job that the cluster gave as the one with that identifier.
+// FetchProofOf is like FetchProof, but first checks that the job has the expected ID.
 func (c *Caller) FetchProofOf(ctx context.Context, id []byte, job *rppv1.Job) ([]byte, error) {
 	if err := SameJob(id, job); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (c *Caller) FetchProofOf(ctx context.Context, id []byte, job *rppv1.Job) ([
 	return c.FetchProof(ctx, job)
 }
 
-// SameJob refuses an answer that is about another job than the one that was asked for.
+// SameJob returns an error if the job in an answer does not have the requested ID.
 func SameJob(id []byte, job *rppv1.Job) error {
 	if !bytes.Equal(id, job.GetId()) {
 		return fault.New(fault.CodeProofRejected, "the cluster was asked for job %x and answered with job %x", id, job.GetId())

@@ -30,7 +30,7 @@ func (f fixedJob) Submit(context.Context, *connect.Request[rppv1.SubmitRequest])
 	return connect.NewResponse(&rppv1.SubmitResponse{Job: f.job}), nil
 }
 
-// fixedLogVersion is a cluster that has that version of the log in force.
+// fixedLogVersion is a cluster that reports the given log version.
 type fixedLogVersion struct {
 	rppv1connect.ClusterServiceClient
 	version uint32

@@ -14,9 +14,9 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// onlyVoters carries people's calls: their tokens and witnesses go to voters and to nobody
-// else, whatever address somebody has named. A worker that was named is asked who leads, in a
-// call that holds nothing, and the answer is what the caller gets: it then calls that node.
+// onlyVoters is the transport for users' calls. It sends their tokens and witnesses only to voters, whatever
+// address was given. If the address is a worker's, the worker is asked for the leader in an empty request. The
+// caller receives the worker's redirect and then calls the leader.
 type onlyVoters struct {
 	http.RoundTripper
 	any *http.Client
@@ -31,6 +31,7 @@ func votersOnly(d *transport.Dialer, random *rand.Rand) *http.Client {
 	return c
 }
 
+// RoundTrip sends a request to a voter. If the node is not a voter, the error names the leader if possible.
 func (o *onlyVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := o.RoundTripper.RoundTrip(r)
 	if !errors.Is(err, transport.ErrRole) {
@@ -40,7 +41,7 @@ func (o *onlyVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	random := rand.New(rand.NewSource(o.rand.Int63()))
 	o.mu.Unlock()
 	c := api.NewClient(api.ClientConfig{HTTP: o.any, Addresses: []string{r.URL.Host}, Rand: random, Once: true})
-	// Everybody may ask for this, and only the leader answers it.
+	// Every role may make this call, and only the leader answers it. Other nodes redirect.
 	_, advice := c.Keys.Coverage(r.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
 	if api.LeaderIn(advice) != "" {
 		return nil, advice
@@ -48,7 +49,7 @@ func (o *onlyVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, err
 }
 
-// CloseIdleConnections is what http.Client calls.
+// CloseIdleConnections forwards the call of http.Client to both transports.
 func (o *onlyVoters) CloseIdleConnections() {
 	o.any.CloseIdleConnections()
 	if c, ok := o.RoundTripper.(interface{ CloseIdleConnections() }); ok {

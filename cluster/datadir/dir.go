@@ -2,31 +2,39 @@ package datadir
 
 import "path/filepath"
 
-// Dir names what lies in a data directory.
+// Dir is the path of a data directory. Its methods return the paths of the files and directories in it.
 type Dir string
 
+// Identity returns the directory of the private keys and certificates.
 func (l Dir) Identity() string { return filepath.Join(string(l), "identity") }
 
+// Raft returns the directory of a voter's Raft log.
 func (l Dir) Raft() string { return filepath.Join(string(l), "raft") }
 
+// Data returns the directory of the store for artifacts and the audit log.
 func (l Dir) Data() string { return filepath.Join(string(l), "data") }
 
+// MembershipFile returns the file that holds the Membership.
 func (l Dir) MembershipFile() string { return filepath.Join(string(l), "member.json") }
 
+// PeersFile returns the file that lists the addresses through which a worker or a user joined.
 func (l Dir) PeersFile() string { return filepath.Join(string(l), "peers.txt") }
 
+// GossipKeysFile returns the file of the gossip keys.
 func (l Dir) GossipKeysFile() string { return filepath.Join(string(l), "secrets", "gossip.keys") }
 
+// StoreKeyFile returns the file of the key that encrypts stored witnesses.
 func (l Dir) StoreKeyFile() string { return filepath.Join(string(l), "secrets", "store.key") }
 
-// RootFile is where the sealed root of a new cluster is put: to be moved to a safe place.
+// RecoveryMarker returns the file that exists while a recovery is in progress.
+func (l Dir) RecoveryMarker() string { return filepath.Join(string(l), "recovering") }
+
+// RootFile returns the path to which the sealed root of a new cluster is written. The operator should move the
+// file to a safe place.
 func RootFile(data string) string { return filepath.Join(data, "root.sealed") }
 
-// LockFile is the file that a running node holds a lock on.
+// LockFile returns the file that a running node locks.
 func LockFile(data string) string { return filepath.Join(Dir(data).Data(), "LOCK") }
 
-// OperatorDir is where the first operator's identity is put when a cluster is founded.
+// OperatorDir returns the directory to which the first operator's identity is written when a cluster is founded.
 func OperatorDir(data string) string { return filepath.Join(data, "operator") }
-
-// RecoveryMarker marks a directory in which a recovery is under way.
-func (l Dir) RecoveryMarker() string { return filepath.Join(string(l), "recovering") }

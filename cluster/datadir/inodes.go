@@ -5,11 +5,11 @@ import (
 	"syscall"
 )
 
-// filesMin is how many files must be possible: the store makes some as it goes.
+// filesMin is the minimum number of free inodes. The store creates files while it runs.
 const filesMin = 1000
 
-// InodeShortage says that a disk has room for bytes perhaps, and not for files: empty if it has. Some
-// file systems do not count them.
+// InodeShortage returns a message if the file system of dir has too few free inodes, and otherwise "". Some file
+// systems do not count inodes, and never have a shortage.
 func InodeShortage(dir string) string {
 	var s syscall.Statfs_t
 	if syscall.Statfs(dir, &s) != nil {
@@ -22,5 +22,5 @@ func inodeShortage(total, free uint64) string {
 	if total == 0 || free >= filesMin {
 		return ""
 	}
-	return fmt.Sprintf("the disk has inodes for %d more files only, %d are needed: delete small files, or use a file system with more inodes", free, filesMin)
+	return fmt.Sprintf("the disk has only %d free inodes, but %d are needed: delete small files, or use a file system with more inodes", free, filesMin)
 }

@@ -14,11 +14,14 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// membershipFormat names the version of the file.
+// membershipFormat names the version of the file format.
 const membershipFormat = "rpp-member-1"
 
-// Membership is what a node knows of the cluster that it belongs to before it has spoken
-// with anybody: docs/formats/member.md.
+// MaxMembershipBytes is the size limit of the membership file.
+const MaxMembershipBytes = 64 << 10
+
+// Membership is what a node knows about its cluster before it has contacted any other node. See
+// docs/formats/member.md.
 type Membership struct {
 	Format        string   `json:"format"`
 	Cluster       string   `json:"cluster"`
@@ -27,16 +30,16 @@ type Membership struct {
 	ChainID       uint64   `json:"chain_id"`
 	SecurityFloor float64  `json:"security_floor"`
 	Founder       bool     `json:"founder"`
-	Logged        bool     `json:"logged"` // the node's Raft log has begun: it must never be empty again
+	Logged        bool     `json:"logged"` // the Raft log has entries, and must never be empty again
 	Voters        []string `json:"voters"` // host:port of the API
 	Seeds         []string `json:"seeds"`  // host:port of gossip
-	Digest        string   `json:"digest"` // of the file, with an empty one in its place
+	Digest        string   `json:"digest"` // of the file, computed with this field empty
 }
 
-// ErrNotMember says that a data directory belongs to no cluster yet.
-var ErrNotMember = errors.New("this data directory belongs to no cluster: 'rpp-node init' founds one, 'rpp-node join' joins one")
+// ErrNotMember means that a data directory does not belong to a cluster yet.
+var ErrNotMember = errors.New("this data directory belongs to no cluster: create a cluster with 'rpp-node init', or join one with 'rpp-node join'")
 
-// ReadMembership reads it from a data directory.
+// ReadMembership reads the membership file of a data directory. It returns ErrNotMember if the file is missing.
 func ReadMembership(disk identity.FS, data string) (*Membership, error) {
 	b, _, err := disk.Read(Dir(data).MembershipFile(), MaxMembershipBytes)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -52,8 +55,8 @@ func ReadMembership(disk identity.FS, data string) (*Membership, error) {
 	return m, nil
 }
 
-// DecodeMembership takes a file that encode has made, and no other: a damaged name or
-// number would not be noticed otherwise.
+// DecodeMembership parses a membership file. It accepts only the exact bytes that Encode produces, so that a
+// damaged name or number is detected.
 func DecodeMembership(b []byte) (*Membership, error) {
 	m := &Membership{}
 	d := json.NewDecoder(bytes.NewReader(b))
@@ -62,15 +65,15 @@ func DecodeMembership(b []byte) (*Membership, error) {
 		return nil, err
 	}
 	if m.Format != membershipFormat {
-		return nil, fmt.Errorf("format %q, this release reads %q", m.Format, membershipFormat)
+		return nil, fmt.Errorf("the file has format %q, but this software version reads %q", m.Format, membershipFormat)
 	}
 	if again, err := m.Encode(); err != nil || !bytes.Equal(again, b) {
-		return nil, errors.New("it is not what its digest says: the file is damaged, or was edited")
+		return nil, errors.New("checksum mismatch: the file is damaged or was edited")
 	}
 	return m, nil
 }
 
-// Encode is the file, with its digest.
+// Encode returns the content of the membership file, including its digest.
 func (m *Membership) Encode() ([]byte, error) {
 	c := *m
 	c.Format, c.Digest = membershipFormat, ""
@@ -90,7 +93,7 @@ func (m *Membership) Encode() ([]byte, error) {
 	return append(b, '\n'), err
 }
 
-// Write makes it durable.
+// Write writes the membership file atomically and durably.
 func (m *Membership) Write(disk identity.FS, data string) error {
 	b, err := m.Encode()
 	if err != nil {
@@ -99,8 +102,5 @@ func (m *Membership) Write(disk identity.FS, data string) error {
 	return disk.WriteAtomic(Dir(data).MembershipFile(), b, 0o600)
 }
 
-// ParseRole is the role that the node joined in.
+// ParseRole returns the role with which the member joined.
 func (m *Membership) ParseRole() (identity.Role, error) { return identity.ParseRole(m.Role) }
-
-// MaxMembershipBytes is the size limit of the membership file.
-const MaxMembershipBytes = 64 << 10

@@ -12,14 +12,14 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// An entrance is an address at which some voter answers, although the cluster may not know
-// that address: typically a load balancer's. A worker or a person keeps the entrances that it
-// joined through in a file: docs/formats/member.md.
+// The peers file lists the addresses through which a worker or a user joined. Some voter answers at each address,
+// although the cluster may not know the address: typically it is a load balancer's. See docs/formats/member.md.
 const (
 	peersFormat   = "rpp-peers-1"
 	maxPeersBytes = 64 << 10
 )
 
+// EncodePeers returns the content of a peers file with the given addresses.
 func EncodePeers(list []string) []byte {
 	return []byte(peersFormat + "\n" + strings.Join(list, "\n") + "\n")
 }
@@ -27,7 +27,7 @@ func EncodePeers(list []string) []byte {
 func decodePeers(b []byte) ([]string, error) {
 	lines := strings.Fields(string(bytes.TrimPrefix(b, []byte("\ufeff"))))
 	if len(lines) == 0 || lines[0] != peersFormat {
-		return nil, fmt.Errorf("it does not begin with %q", peersFormat)
+		return nil, fmt.Errorf("the file does not begin with %q", peersFormat)
 	}
 	var list hosts.List
 	for _, line := range lines[1:] {
@@ -40,7 +40,7 @@ func decodePeers(b []byte) ([]string, error) {
 	return list, nil
 }
 
-// ReadPeers returns no addresses if the directory has no such file.
+// ReadPeers reads the peers file. It returns no addresses if the file is missing.
 func ReadPeers(disk identity.FS, l Dir) ([]string, error) {
 	b, _, err := disk.Read(l.PeersFile(), maxPeersBytes)
 	if errors.Is(err, fs.ErrNotExist) {

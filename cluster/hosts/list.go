@@ -11,9 +11,10 @@ func Union(lists ...[]string) []string {
 	return all
 }
 
-// List is a list without repetition.
+// List is a list of addresses without duplicates.
 type List []string
 
+// Add appends an address, unless it is empty or already in the list.
 func (l *List) Add(a string) {
 	if a != "" && !slices.Contains(*l, a) {
 		*l = append(*l, a)

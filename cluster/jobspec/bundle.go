@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/proving"
 )
 
-// VerifyChildren gathers the verdict on a bundle. walk is bundle.Verify or bundle.VerifyStream, and
-// verify judges one child. A bundle that proves nothing is a verdict, not an error.
+// VerifyChildren combines the results for a bundle's children. walk is bundle.Verify or bundle.VerifyStream, and
+// verify verifies one child. An invalid bundle is reported in the response, not as an error.
 func VerifyChildren(walk func(each func(*container.File) error) (bundle.Span, error), verify func(*container.File) (*rppv1.VerifyResponse, error)) (*rppv1.VerifyResponse, error) {
 	resp := &rppv1.VerifyResponse{}
 	span, err := walk(func(f *container.File) error {

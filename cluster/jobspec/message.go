@@ -8,15 +8,31 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// The profile and the Merkle hash of a job whose request names neither.
+// DefaultProfile and DefaultHash are the profile and the Merkle hash for a request that does not name them.
 const (
 	DefaultProfile = "production"
 	DefaultHash    = "poseidon2"
 )
 
-// Describe fills in the fields of a spec that are for people: the circuit version, its weakness
-// and the public values by name. A version of 0 means that the version is unknown. Whatever
-// this release cannot read stays empty.
+// Message converts a spec to its API form.
+func Message(s *spec.Spec) *rppv1.Spec {
+	return &rppv1.Spec{
+		Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash, ChainId: s.ChainID,
+		KeyFingerprint: s.Fingerprint[:], WitnessDigest: s.Witness[:], Publics: values(s.Field, s.Publics),
+	}
+}
+
+// OfFile returns the spec that a proof file claims to prove. It has no witness digest.
+func OfFile(f *container.File) *rppv1.Spec {
+	return &rppv1.Spec{
+		Family: f.Family, Variant: f.Variant, Profile: f.Profile, Hash: f.Hash, ChainId: f.ChainID,
+		KeyFingerprint: f.Fingerprint[:], Publics: values(f.Field, f.Publics),
+	}
+}
+
+// Describe fills in the human-readable fields of a spec: the circuit version, its weakness and the named public
+// values. A version of 0 means that the version is unknown. Fields that this software version cannot determine
+// stay empty.
 func Describe(s *rppv1.Spec, version uint32) {
 	f, err := circuit.ByName(s.GetFamily())
 	if err != nil {
@@ -37,34 +53,6 @@ func Describe(s *rppv1.Spec, version uint32) {
 	}
 }
 
-// Elements is the inverse of values.
-func Elements(name string, list []*rppv1.Values) [][]field.Elem {
-	f := field.ByName(name)
-	publics := make([][]field.Elem, len(list))
-	for i, v := range list {
-		publics[i] = make([]field.Elem, len(v.GetElements()))
-		for k, x := range v.GetElements() {
-			publics[i][k] = f.FromUint(uint64(x))
-		}
-	}
-	return publics
-}
-
-func Message(s *spec.Spec) *rppv1.Spec {
-	return &rppv1.Spec{
-		Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash, ChainId: s.ChainID,
-		KeyFingerprint: s.Fingerprint[:], WitnessDigest: s.Witness[:], Publics: values(s.Field, s.Publics),
-	}
-}
-
-// OfFile is what a proof file says that it states.
-func OfFile(f *container.File) *rppv1.Spec {
-	return &rppv1.Spec{
-		Family: f.Family, Variant: f.Variant, Profile: f.Profile, Hash: f.Hash, ChainId: f.ChainID,
-		KeyFingerprint: f.Fingerprint[:], Publics: values(f.Field, f.Publics),
-	}
-}
-
 func values(name string, publics [][]field.Elem) []*rppv1.Values {
 	f := field.ByName(name)
 	list := make([]*rppv1.Values, len(publics))
@@ -75,4 +63,17 @@ func values(name string, publics [][]field.Elem) []*rppv1.Values {
 		}
 	}
 	return list
+}
+
+// Elements converts public values from their API form to elements of the named field.
+func Elements(name string, list []*rppv1.Values) [][]field.Elem {
+	f := field.ByName(name)
+	publics := make([][]field.Elem, len(list))
+	for i, v := range list {
+		publics[i] = make([]field.Elem, len(v.GetElements()))
+		for k, x := range v.GetElements() {
+			publics[i][k] = f.FromUint(uint64(x))
+		}
+	}
+	return publics
 }

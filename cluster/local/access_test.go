@@ -155,7 +155,7 @@ func TestRolesAndTenants(t *testing.T) {
 		}},
 		"store a witness": {"voter", func(ctx context.Context, c *api.Client) error {
 			_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: []byte("w"), Digest: digest[:], Job: digest[:]}))
-			if fault.Is(err, fault.CodeCorrupt) || fault.Is(err, fault.CodeDenied) && strings.Contains(err.Error(), "only voters keep") {
+			if fault.Is(err, fault.CodeCorrupt) || fault.Is(err, fault.CodeDenied) && strings.Contains(err.Error(), "only voters store") {
 				return nil
 			}
 			return err

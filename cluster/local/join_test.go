@@ -167,7 +167,7 @@ func TestRefusedNewcomers(t *testing.T) {
 	// A directory that belongs to a cluster is not taken over.
 	j := joining(t, token(worker), "worker-9")
 	j.Data = filepath.Join(w.opt.Dir, "worker-1")
-	if err := joinFault(ctx, j); err == nil || !strings.Contains(err.Error(), "belongs to a cluster already") {
+	if err := joinFault(ctx, j); err == nil || !strings.Contains(err.Error(), "already belongs to a cluster") {
 		t.Errorf("into a member's directory: %v", err)
 	}
 }

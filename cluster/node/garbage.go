@@ -6,20 +6,21 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// garbageBytes is how much more garbage a voter's process gathers before it is collected.
-const garbageBytes = 48 << 20
+// ballastBytes is the size of the heap ballast: the additional garbage that a voter accumulates between two
+// garbage collections.
+const ballastBytes = 48 << 20
 
-// garbageRoom counts as live, and is never read or written. The collector runs when the heap has
-// grown by what is live; of a voter that is little, while proofs and witnesses pass through by the
-// megabyte. It would run every few jobs, and each time empty the pools of buffers and shrink the
-// stacks that the next job needs. The runtime has no setting for a least size of the heap, and a
-// higher percentage would multiply the memory of a voter that holds much.
-var garbageRoom = sync.OnceValue(func() []byte { return make([]byte, garbageBytes) })
+// heapBallast allocates memory that counts as live, but is never read or written. The garbage collector runs when
+// the heap has grown by the size of the live data. A voter has little live data, while megabytes of proofs and
+// witnesses pass through it. Without ballast the collector would run every few jobs, and each time empty the
+// buffer pools and shrink the stacks that the next job needs. The runtime has no setting for a minimum heap size,
+// and a higher GOGC would multiply the memory of a voter with a large state.
+var heapBallast = sync.OnceValue(func() []byte { return make([]byte, ballastBytes) })
 
-// openGarbageRoom leaves workers as they are: their memory is for their devices.
+// openGarbageRoom allocates the heap ballast on a voter. A worker needs its memory for its devices.
 func (n *Node) openGarbageRoom() error {
 	if n.self.Role == identity.Voter {
-		garbageRoom()
+		heapBallast()
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// upkeep is the leader's housekeeping, and each voter's.
+// upkeep runs a voter's periodic tasks until ctx is done. Most of them run only on the leader.
 func (n *Node) upkeep(ctx context.Context) {
 	var expired, anchored time.Time
 	for {
@@ -32,7 +32,7 @@ func (n *Node) upkeep(ctx context.Context) {
 	}
 }
 
-// expire forgets what is over.
+// expire removes expired entries from the replicated state, and fails overdue jobs.
 func (n *Node) expire(ctx context.Context) {
 	for r := n.commit.Try(ctx, &fsm.Expire{}); r != nil && r.Expired > 0; {
 		r = n.commit.Try(ctx, &fsm.Expire{})
@@ -40,7 +40,8 @@ func (n *Node) expire(ctx context.Context) {
 	n.services.keys.FailOverdueJobs(ctx)
 }
 
-// anchorAll fixes the heads of the audit chains, and says whether this node has a chain yet.
+// anchorAll records the heads of the nodes' audit logs in the replicated log. It reports whether this node's audit
+// log has any records yet.
 func (n *Node) anchorAll(ctx context.Context, now time.Time) bool {
 	h := n.recorder.VerifiedHead()
 	if h.Sequence > 0 {
@@ -54,8 +55,8 @@ func (n *Node) anchorAll(ctx context.Context, now time.Time) bool {
 	return n.stores.Audit.Head().Sequence > 0
 }
 
-// configure has the cluster agree on the limits of whoever leads: it is the leader's
-// scheduler, too, that admits.
+// configure copies the leader's configured limits into the replicated state. The leader's limits apply, because
+// the leader's scheduler also decides which jobs to admit.
 func (n *Node) configure(ctx context.Context) {
 	var now fsm.Configuration
 	n.machine.View(func(s *fsm.State) { now = s.Configuration() })

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// VotersHeader lists the API addresses of the voters, separated by commas, in a voter's
-// answers to people. Clients store the list, so they follow the cluster as voters are replaced.
+// VotersHeader lists the API addresses of the voters, separated by commas, in a voter's answers to users. Clients
+// store the list, so they follow the cluster as voters are replaced.
 const VotersHeader = "Rpp-Voters"
 
-// detourTimeout bounds the connecting to a node that the caller has not named.
+// detourTimeout limits the time to connect to a node that the caller has not named.
 const detourTimeout = 2 * time.Second
 
-// LimitDetours gives up soon on addresses other than the named ones. Behind a load balancer the
-// voters' own addresses may never answer, and a call must come back to the named ones in time.
+// LimitDetours wraps dial with a short timeout for all addresses except the named addresses. Behind a load
+// balancer the voters' own addresses may never answer, and a call must return to the named addresses in time.
 func LimitDetours(named []string, dial func(context.Context, string) (net.Conn, error)) func(context.Context, string) (net.Conn, error) {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		if !slices.Contains(named, address) {
@@ -27,11 +27,11 @@ func LimitDetours(named []string, dial func(context.Context, string) (net.Conn, 
 	}
 }
 
-// nearestTimeout is how long all nodes together may take to answer at all.
+// nearestTimeout limits the wait for the first node that answers.
 const nearestTimeout = 3 * time.Second
 
-// Nearest puts the first node that answers before the others: what is down, or gone without a
-// trace, would otherwise cost its timeout.
+// Nearest moves the first node that answers to the front of the list. Otherwise each node that is down or
+// unreachable would delay a call by its timeout.
 func (d *Dialer) Nearest(addresses []string) []string {
 	if len(addresses) < 2 {
 		return addresses
@@ -40,7 +40,7 @@ func (d *Dialer) Nearest(addresses []string) []string {
 	defer cancel()
 	c, first, err := d.DialFirst(ctx, addresses, ProtocolHTTP2, nil)
 	if err != nil {
-		return addresses // the call will say what is the matter
+		return addresses // the call itself will report the error
 	}
 	c.Close()
 	list := []string{first}

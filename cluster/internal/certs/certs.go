@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// ConsentText is what the root signs of a request. Its number alone could come again after a
-// recovery.
+// ConsentText returns the text that the root signs to approve a request. The text has more than the request's
+// number, because a number can be reused after a recovery.
 func ConsentText(control *rppv1.GetControlResponse, id uint64) (string, error) {
 	for _, r := range control.Requests {
 		if r.Id == id {
@@ -24,8 +24,8 @@ func ConsentText(control *rppv1.GetControlResponse, id uint64) (string, error) {
 	return "", fsm.NoRequest(id)
 }
 
-// KeyOfRequest is the key that a certificate is asked for. The CSR's signature is checked when it
-// is signed.
+// KeyOfRequest checks the signature of a certificate signing request (CSR). It returns the Ed25519 public key,
+// both raw and as a SubjectPublicKeyInfo.
 func KeyOfRequest(der []byte) (ed25519.PublicKey, []byte, error) {
 	csr, err := x509.ParseCertificateRequest(der)
 	if err == nil {
@@ -36,14 +36,15 @@ func KeyOfRequest(der []byte) (ed25519.PublicKey, []byte, error) {
 	}
 	key, ok := csr.PublicKey.(ed25519.PublicKey)
 	if !ok {
-		return nil, nil, fault.New(fault.CodeField, "csr: a key of type %T, want Ed25519", csr.PublicKey)
+		return nil, nil, fault.New(fault.CodeField, "csr: the key has type %T, but must be Ed25519", csr.PublicKey)
 	}
 	return key, fsm.SPKI(key), nil
 }
 
+// PublicKey returns the public key of a private key.
 func PublicKey(k ed25519.PrivateKey) ed25519.PublicKey { return k.Public().(ed25519.PublicKey) }
 
-// CredentialOf is the credential that a cluster has answered with to whoever pins some roots.
+// CredentialOf builds a credential from the cluster's answer. It trusts the pinned roots and their successors.
 func CredentialOf(cluster string, key ed25519.PrivateKey, answer interface {
 	GetChain() [][]byte
 	GetRoots() [][]byte
@@ -55,8 +56,7 @@ func CredentialOf(cluster string, key ed25519.PrivateKey, answer interface {
 	return identity.NewCredential(cluster, key, chain, identity.FollowRoots(pinned, roots, chain, now))
 }
 
-// ParseAnswer reads a chain and the roots of whoever signed it. What they are worth is still to
-// be checked.
+// ParseAnswer parses a certificate chain and the signer's roots. It does not verify them.
 func ParseAnswer(chain, roots [][]byte) (c, r []*x509.Certificate, err error) {
 	if c, err = identity.ParseChain(chain); err == nil && len(roots) > 0 {
 		r, err = identity.ParseChain(roots)
@@ -64,16 +64,16 @@ func ParseAnswer(chain, roots [][]byte) (c, r []*x509.Certificate, err error) {
 	return c, r, err
 }
 
-// SignedIssuer makes an issuer of what a root has signed, which must be a pinned one or its
-// successor, and says which roots to pin with it.
+// SignedIssuer builds an issuer from a chain that a root has signed, and returns the roots to pin with it. That
+// root must be a pinned root or its successor.
 func SignedIssuer(cluster string, key ed25519.PrivateKey, chain, pinned, offered []*x509.Certificate, now func() time.Time, random io.Reader) (*identity.CA, []*x509.Certificate, error) {
 	if !PublicKey(key).Equal(chain[0].PublicKey) {
-		return nil, nil, fault.New(fault.CodeIssuer, "the certificate is for another voter's issuer: another may lead since it was asked for")
+		return nil, nil, fault.New(fault.CodeIssuer, "the certificate is for another voter's issuer: the leader may have changed since the certificate was requested")
 	}
 	roots := identity.FollowRoots(pinned, offered, chain, now())
 	ca, err := identity.NewIssuer(cluster, key, chain, roots, now, random)
 	if err != nil {
-		return nil, nil, fault.New(fault.CodeWrongCluster, "the root that has signed is not this cluster's, nor the successor of that: %w", err)
+		return nil, nil, fault.New(fault.CodeWrongCluster, "the certificate is signed by neither this cluster's root CA nor its successor: %w", err)
 	}
 	return ca, roots, nil
 }

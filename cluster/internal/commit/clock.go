@@ -9,10 +9,10 @@ import (
 	"rpp-node/cluster/health"
 )
 
-// apply commits a command. If this node's clock is far ahead of the state's, as after months
-// in which the cluster was off, it has the clock told first: one command alone would be dated
-// by the clock as it stood, and what it ends would be forgotten at once. If the state's
-// clock is ahead, because the voters' clocks were, it has that clock set back first.
+// apply commits a command, after it has corrected the replicated clock if necessary. If this node's clock is far
+// ahead, for example after the cluster was off for months, the replicated clock is advanced first. Otherwise the
+// command would get the old time, and whatever it finishes would expire at once. If the replicated clock is ahead,
+// because the voters' clocks were wrong, it is set back first.
 func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
 	l.paused.RLock()
 	defer l.paused.RUnlock()
@@ -33,8 +33,8 @@ func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
 	return result, err
 }
 
-// clockCorrection is the command that brings the state's clock to this node's; nil if none is
-// needed, or if the log's version does not allow it yet.
+// clockCorrection returns the command that sets the replicated clock to this node's clock. It returns nil if no
+// correction is needed, or if the log version does not allow the correction yet.
 func (l *Log) clockCorrection() (c fsm.Command) {
 	h := fsm.Header{NowMS: l.Now().UnixMilli(), Actor: l.Name}
 	l.Machine.View(func(s *fsm.State) {
@@ -57,7 +57,7 @@ func (l *Log) ClockFindings() (list []health.Finding) {
 	l.Machine.View(func(s *fsm.State) {
 		if ahead := s.Ahead(now); ahead > 0 && s.Allows(&fsm.Rewind{}) != nil {
 			list = append(list, health.Finding{Level: health.Degraded, Cause: health.ClockAhead, Reason: fmt.Sprintf(
-				"the cluster's clock is %s ahead of this leader's clock, so new join tokens may be expired at once", ahead.Round(time.Minute))})
+				"the cluster's clock is %s ahead of this leader's clock, so new join tokens may expire immediately", ahead.Round(time.Minute))})
 		}
 	})
 	return list

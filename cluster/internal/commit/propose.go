@@ -32,6 +32,7 @@ func (l *Log) Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*f
 	return l.ProposeAs(ctx, Actor(caller), c)
 }
 
+// ProposeAs is like Propose, but takes the name of the actor.
 func (l *Log) ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error) {
 	*c.Stamp() = fsm.Header{NowMS: l.Now().UnixMilli(), Actor: who}
 	data, err := fsm.Encode(c)
@@ -56,15 +57,15 @@ func (l *Log) ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Re
 	}
 	r, ok := result.(fsm.Result)
 	if !ok {
-		return nil, fault.New(fault.CodeInternal, "the state machine answered with a %T", result)
+		return nil, fault.New(fault.CodeInternal, "the state machine returned a result of the unexpected type %T", result)
 	}
 	return &r, r.Err
 }
 
-// Actor is how a caller stands in commands and in the audit.
+// Actor returns the name of a caller in commands and in the audit log.
 func Actor(c api.Caller) string { return c.Identity.URI() }
 
-// Try proposes a command of the leader's own; nil if nothing came of it.
+// Try proposes a command on the leader's own behalf. It returns nil if the command failed.
 func (l *Log) Try(ctx context.Context, c fsm.Command) *fsm.Result {
 	r, err := l.ProposeAs(ctx, l.Name, c)
 	if err != nil {

@@ -43,9 +43,12 @@ type leaderLog struct {
 	log *Log
 }
 
+// Apply commits a command, after it has corrected the replicated clock if necessary.
 func (r leaderLog) Apply(ctx context.Context, command []byte) (any, error) {
 	return r.log.apply(ctx, command)
 }
+
+// Voters lists the voters of Raft's latest configuration.
 func (r leaderLog) Voters() []fsm.NodeID { return r.log.Voters() }
 
 // Machine adapts the state machine for Raft.

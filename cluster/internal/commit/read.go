@@ -6,27 +6,26 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Linearize makes what is read next as new as every answer that was given before.
+// Linearize waits until a read on the leader reflects every answer that the cluster has given before.
 func (l *Log) Linearize(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 	err := l.Raft.ReadBarrier(ctx)
 	if fault.Is(err, fault.CodeNoQuorum) {
-		// Nothing was to be done but to read: callers may ask again, whoever leads then.
+		// A read changes nothing, so the caller can safely retry with the next leader.
 		return fault.New(fault.CodeNoLeader, "%w", err)
 	}
 	return err
 }
 
-// CatchUp makes what is read next as new as every answer that the leader gave before, on any
-// voter.
+// CatchUp waits until a read reflects every answer that the leader has given before. It works on any voter.
 func (l *Log) CatchUp(ctx context.Context) error {
 	if l.View.Leading() {
 		return l.Linearize(ctx)
 	}
 	s, ok := l.Peers.AskLeader(ctx)
 	if !ok {
-		return fault.New(fault.CodeNoLeader, "this voter does not know how far the leader is")
+		return fault.New(fault.CodeNoLeader, "this voter could not get the leader's commit index")
 	}
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()

@@ -6,7 +6,7 @@ import (
 	mathrand "math/rand"
 )
 
-// New is a source for jitter, seeded from the random bytes that secrets come from.
+// New returns a random number generator for jitter. Its seed is read from r, or from crypto/rand if r is nil.
 func New(r io.Reader) *mathrand.Rand {
 	if r == nil {
 		r = rand.Reader

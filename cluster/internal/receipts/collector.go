@@ -21,6 +21,7 @@ type Collector struct {
 	Peers  Peers
 }
 
+// Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
 func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (r fsm.Receipt, err error) {
 	defer func() {
 		var rejection *release.Rejection
@@ -51,13 +52,13 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release
 	return col.checkReceipt(voter, ask, resp.Msg)
 }
 
-// checkReceipt reads a voter's answer.
+// checkReceipt converts a voter's answer to a receipt, and verifies the receipt.
 func (col *Collector) checkReceipt(voter fsm.NodeID, ask release.Ask, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
 	if m.Rejected != "" {
 		return fsm.Receipt{}, &release.Rejection{Code: m.Rejected, Reason: m.Reason}
 	}
 	if len(m.Signature) != 64 || len(m.Build) > receiptBuildBytes {
-		return fsm.Receipt{}, fault.New(fault.CodeReceipts, "voter %s: a signature of %d bytes, a build of %d", voter, len(m.Signature), len(m.Build))
+		return fsm.Receipt{}, fault.New(fault.CodeReceipts, "voter %s returned an invalid receipt: the signature has %d bytes and the build name has %d bytes", voter, len(m.Signature), len(m.Build))
 	}
 	r := fsm.Receipt{Voter: voter, Signature: [64]byte(m.Signature), Build: m.Build}
 	var err error

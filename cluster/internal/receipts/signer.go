@@ -26,13 +26,22 @@ type Signer struct {
 	Observer Observer
 }
 
+// Observer counts the events of this package.
+type Observer interface {
+	// Refused counts a proof file that does not match its digest.
+	Refused(what, family, why string, details ...any)
+	// ReceiptCame counts a voter's answer by its outcome.
+	ReceiptCame(outcome string)
+}
+
+// Receipt stores and verifies a proof, and answers with a signed receipt or a rejection.
 func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
 	if sg.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters sign receipts")
 	}
 	ask := release.Ask{Job: fsm.JobID(req.Job), File: req.ProofFile, Digest: fsm.Digest(req.ProofDigest)}
 	if err := ask.Check(); err != nil {
-		sg.Observer.Refused("proof", "", "it is not what its digest says")
+		sg.Observer.Refused("proof", "", "digest mismatch")
 		return nil, err
 	}
 	r, err := sg.sign(ctx, ask)
@@ -46,18 +55,10 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 	return &internalv1.ReceiptResponse{Voter: r.Voter[:], Signature: r.Signature[:], Build: r.Build}, nil
 }
 
-// sign is this voter's answer to a question that is checked.
+// sign stores and verifies the proof, and signs a receipt. The caller has checked the proof's digest.
 func (sg *Signer) sign(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
 	store := func() error { return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File) }
 	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, ask, store, func(j *fsm.Job) error {
 		return sg.Verifier.VerifyProof(ctx, j, ask.Digest, ask.File)
 	})
-}
-
-// Observer counts what this package notices.
-type Observer interface {
-	// Refused counts a proof file that does not match its digest.
-	Refused(what, family, why string, details ...any)
-	// ReceiptCame counts a voter's answer by its outcome.
-	ReceiptCame(outcome string)
 }

@@ -17,11 +17,11 @@ import (
 // pieceTime is how long one piece of a worker's download should take.
 const pieceTime = time.Second
 
-// download reads the chunks of one artifact. A worker asks for each chunk in pieces that suit its
-// link: a whole chunk could take longer than a call may, and hold up its session's renewals.
+// download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
+// link. A whole chunk could exceed the call's timeout, and delay the lease renewals of the worker's session.
 type download struct {
 	client *api.Client
-	window *pacing.Window // nil asks for whole chunks
+	window *pacing.Window // if nil, whole chunks are requested
 }
 
 func (rep *Replica) newDownload(client *api.Client) download {
@@ -76,13 +76,13 @@ func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*int
 	return resp.Msg, nil
 }
 
-// pieceOf cuts what a request asks for out of a chunk.
+// pieceOf returns the part of a chunk that req asks for, and the number of bytes after it.
 func pieceOf(chunk []byte, req *internalv1.ChunkRequest) (data []byte, remaining uint32, err error) {
 	if req.Length == 0 {
 		return chunk, 0, nil
 	}
 	if int64(req.Offset) > int64(len(chunk)) {
-		return nil, 0, fault.New(fault.CodeField, "offset: %d, the chunk has %d bytes", req.Offset, len(chunk))
+		return nil, 0, fault.New(fault.CodeField, "offset: %d is beyond the end of the chunk, which has %d bytes", req.Offset, len(chunk))
 	}
 	rest := chunk[req.Offset:]
 	data = rest[:min(int64(len(rest)), int64(req.Length))]

@@ -14,14 +14,14 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// Fetch gets an artifact that this node lacks from another one. Voters name no lease.
+// Fetch downloads an artifact from another node. The request names no lease, which voters do not need.
 func (rep *Replica) Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error {
 	return rep.FetchSized(ctx, kind, digest, 0)
 }
 
-// FetchSized asks one holder after the other for the whole artifact, until one has given what
-// the digest says. Only the whole can be checked, so bytes of two holders are never mixed: one
-// that serves wrong ones costs an attempt, not the artifact. size is 0 if it is not known.
+// FetchSized asks one holder after another for the whole artifact, until the bytes match the digest. size is 0 if
+// it is unknown. Only a whole artifact can be checked, so bytes from two holders are never mixed. A holder that
+// serves wrong bytes therefore costs only one attempt.
 func (rep *Replica) FetchSized(ctx context.Context, kind artifact.Kind, digest fsm.Digest, size int64) error {
 	err := error(fault.New(fault.CodeUnreachable, "no other node is known"))
 	for _, address := range rep.suspects.last(rep.Peers.Holders(), rep.Now()) {
@@ -33,7 +33,7 @@ func (rep *Replica) FetchSized(ctx context.Context, kind artifact.Kind, digest f
 		if errors.Is(failed, artifact.ErrDigest) {
 			rep.suspects.add(address, rep.Now())
 			rep.Observer.Refused(kind.String(), "", "served by "+address)
-			rep.Logger.Error("a node serves wrong bytes: the next one is asked", "address", address, "kind", kind, "artifact", digest)
+			rep.Logger.Error("a node served corrupt data; trying the next node", "address", address, "kind", kind, "artifact", digest)
 			err = fault.New(fault.CodeCorrupt, "%s: %w", address, failed)
 		}
 		if ctx.Err() != nil {
@@ -57,7 +57,7 @@ func (rep *Replica) fetchFrom(ctx context.Context, address string, kind artifact
 		return err
 	}
 	if size != 0 && int64(first.Size) != size {
-		return fault.New(fault.CodeCorrupt, "artifact %s has %d bytes at %s, the cluster agreed on %d: %w", digest, first.Size, address, size, artifact.ErrDigest)
+		return fault.New(fault.CodeCorrupt, "artifact %s has %d bytes at %s, but the cluster recorded %d bytes: %w", digest, first.Size, address, size, artifact.ErrDigest)
 	}
 	w, err := rep.Artifacts.NewWriter(kind, artifact.Digest(digest), int64(first.Size))
 	if err != nil {
@@ -66,7 +66,7 @@ func (rep *Replica) fetchFrom(ctx context.Context, address string, kind artifact
 	defer w.Abort()
 	for i, chunk := 0, first; ; {
 		if err := w.WriteChunk(i, chunk.Data); errors.Is(err, artifact.ErrChunk) {
-			return errors.Join(err, artifact.ErrDigest) // a chunk of another length
+			return errors.Join(err, artifact.ErrDigest) // the chunk has the wrong length
 		} else if err != nil {
 			return err
 		}
@@ -79,8 +79,33 @@ func (rep *Replica) fetchFrom(ctx context.Context, address string, kind artifact
 	}
 }
 
-// suspects remembers which addresses served bytes that were not what was asked for. They
-// are asked last for a while: the bytes may have been damaged on a disk or on the way.
+// FetchLeased downloads the witness of a grant that did not include it. It asks the leader, which knows the lease.
+func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error) {
+	req := &internalv1.ChunkRequest{Digest: g.WitnessDigest, Job: g.Job, Fence: g.Fence}
+	from := rep.newDownload(leader)
+	var b []byte
+	for count := uint32(1); req.Index < count; req.Index++ {
+		resp, err := from.chunk(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		if resp.Size > witnessBytes {
+			return nil, fault.New(fault.CodeTooBig, "the witness has %d bytes, but the limit is %d", resp.Size, witnessBytes)
+		}
+		count = resp.Count
+		b = append(b, resp.Data...)
+		if uint64(len(b)) > resp.Size {
+			return nil, fault.New(fault.CodeCorrupt, "the witness is longer than its declared size")
+		}
+	}
+	return b, nil
+}
+
+// maxSuspects limits the addresses that suspects remembers.
+const maxSuspects = 256
+
+// suspects remembers the addresses that have served wrong bytes. They are asked last for a while, but are not
+// excluded, because the bytes may have been damaged on a disk or in transit.
 type suspects struct {
 	mu sync.Mutex
 	at map[string]time.Time
@@ -95,7 +120,7 @@ func (w *suspects) add(address string, now time.Time) {
 	w.at[address] = now
 }
 
-// last puts those addresses behind the others.
+// last moves the suspect addresses to the end of the list.
 func (w *suspects) last(list []string, now time.Time) []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -109,29 +134,3 @@ func (w *suspects) rank(address string, now time.Time) int {
 	}
 	return 0
 }
-
-// FetchLeased gets the witness of a grant that came without: from the leader, who knows of the
-// lease.
-func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error) {
-	req := &internalv1.ChunkRequest{Digest: g.WitnessDigest, Job: g.Job, Fence: g.Fence}
-	from := rep.newDownload(leader)
-	var b []byte
-	for count := uint32(1); req.Index < count; req.Index++ {
-		resp, err := from.chunk(ctx, req)
-		if err != nil {
-			return nil, err
-		}
-		if resp.Size > witnessBytes {
-			return nil, fault.New(fault.CodeTooBig, "a witness of %d bytes, at most %d", resp.Size, witnessBytes)
-		}
-		count = resp.Count
-		b = append(b, resp.Data...)
-		if uint64(len(b)) > resp.Size {
-			return nil, fault.New(fault.CodeCorrupt, "a witness with more bytes than its size says")
-		}
-	}
-	return b, nil
-}
-
-// maxSuspects limits the addresses that suspects remembers.
-const maxSuspects = 256

@@ -9,7 +9,7 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// Referenced is the set of artifacts that the state needs.
+// Referenced returns the artifacts that the replicated state refers to.
 func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
 	set := map[artifact.Digest]artifact.Kind{}
 	rep.Machine.View(func(s *fsm.State) {
@@ -27,8 +27,8 @@ func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
 	return set
 }
 
-// RepairLoop gets what the state refers to and this node lacks: it was away, or in the
-// minority, when the bytes were handed out, or has lost them since.
+// RepairLoop fetches the artifacts that the state refers to and this node lacks. The node may have been down or in
+// a minority partition when they were replicated, or may have lost them since.
 func (rep *Replica) RepairLoop(ctx context.Context) {
 	events := rep.Machine.Subscribe(1024)
 	defer events.Close()
@@ -64,7 +64,7 @@ func (rep *Replica) RepairLoop(ctx context.Context) {
 	}
 }
 
-// repairJob says whether the node holds what the job needs.
+// repairJob fetches the artifact that a job needs if it is missing, and reports whether the node has it now.
 func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
 	var j *fsm.Job
 	rep.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
@@ -105,8 +105,7 @@ func (rep *Replica) repairAll(ctx context.Context) bool {
 	return whole
 }
 
-// CheckLoop reads, every hour, everything that the state refers to: what is damaged is set
-// aside, and fetched again.
+// CheckLoop runs Check every hour. Damaged artifacts are quarantined and fetched again.
 func (rep *Replica) CheckLoop(ctx context.Context) {
 	for {
 		select {
@@ -120,7 +119,7 @@ func (rep *Replica) CheckLoop(ctx context.Context) {
 	}
 }
 
-// Check reads everything that the state refers to and gets what is missing or damaged.
+// Check reads every artifact that the state refers to, and fetches the missing and damaged artifacts.
 func (rep *Replica) Check(ctx context.Context) error {
 	var refs []artifact.Digest
 	for d := range rep.Referenced() {

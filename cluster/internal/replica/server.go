@@ -21,19 +21,20 @@ type Server struct {
 	Replica  *Replica
 }
 
+// StoreWitness checks a witness against its digest and stores it on this voter.
 func (srv *Server) StoreWitness(_ context.Context, _ api.Caller, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
 	if srv.Replica.Machine == nil {
-		return nil, fault.New(fault.CodeDenied, "only voters keep witnesses")
+		return nil, fault.New(fault.CodeDenied, "only voters store witnesses")
 	}
 	d := fsm.DigestOf(req.Witness)
 	if string(d[:]) != string(req.Digest) {
-		srv.Replica.Observer.Refused("witness", "", "it is not what its digest says")
-		return nil, fault.New(fault.CodeCorrupt, "witness: it is not what its digest says")
+		srv.Replica.Observer.Refused("witness", "", "digest mismatch")
+		return nil, fault.New(fault.CodeCorrupt, "witness: digest mismatch")
 	}
 	return &internalv1.StoreWitnessResponse{}, srv.Replica.StoreWitness(d, req.Witness)
 }
 
-// Chunk serves a part of an artifact to whoever may have it.
+// Chunk serves a part of an artifact, if the caller may read the artifact.
 func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	d := artifact.Digest(req.Digest)
 	info, err := srv.Replica.Artifacts.Stat(d)
@@ -75,13 +76,13 @@ func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact
 		}
 		return identity.AllowHolder(caller.Identity, identity.ArtifactWitness, holds)
 	}
-	return fault.New(fault.CodeDenied, "nobody may read artifacts of kind %s", kind)
+	return fault.New(fault.CodeDenied, "artifacts of kind %s cannot be downloaded", kind)
 }
 
-// holdsLease says whether the caller was granted the job whose witness it asks for.
+// holdsLease returns an error unless the caller holds a lease on the job whose witness it requests.
 func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) error {
 	if srv.Leader == nil || len(req.Job) != 32 {
-		return fault.New(fault.CodeNoLease, "name the job and the fence of the lease, and ask the leader")
+		return fault.New(fault.CodeNoLease, "a request for a witness must go to the leader, and must name the job and the fence of the lease")
 	}
 	var name string
 	var matches bool
@@ -94,7 +95,7 @@ func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *inter
 		}
 	})
 	if !matches {
-		return fault.New(fault.CodeNoLease, "the witness is not the one of that job")
+		return fault.New(fault.CodeNoLease, "the witness does not belong to that job")
 	}
 	return srv.Leader.MayRead(ctx, name, fsm.JobID(req.Job), scheduler.Fence{Term: req.Fence.GetTerm(), Sequence: req.Fence.GetSequence()})
 }

@@ -37,7 +37,15 @@ type Replica struct {
 	suspects suspects
 }
 
-// ArtifactError is a store's error as users see it.
+// Observer counts the events of a Replica.
+type Observer interface {
+	// Refused counts an artifact that does not match its digest.
+	Refused(what, family, why string, details ...any)
+	// Recovered counts an artifact that was fetched from another node.
+	Recovered(kind, digest string)
+}
+
+// ArtifactError adds the error code for users to an error of the artifact store.
 func ArtifactError(err error) error {
 	switch {
 	case errors.Is(err, artifact.ErrNotFound):
@@ -48,8 +56,8 @@ func ArtifactError(err error) error {
 	return err
 }
 
-// StoreWitness stores a witness on this node and returns when the disk has synced. The digest
-// is one that this node has computed.
+// StoreWitness stores a witness on this node and returns when the disk has synced. This node must have computed
+// the digest itself.
 func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 	if err := rep.Admit(int64(len(b))); err != nil {
 		return rep.DiskError(err)
@@ -57,15 +65,15 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 	return rep.DiskError(rep.Artifacts.PutChecked(artifact.Witness, artifact.Digest(digest), b))
 }
 
-// Admit says whether there is space for a witness of that size, and for the proofs of all
-// jobs that have been accepted: what is accepted must be able to end.
+// Admit returns an error unless there is space for a witness of that size and for the proofs of all accepted jobs.
+// Every accepted job must be able to finish.
 func (rep *Replica) Admit(bytes int64) error {
 	live := 0
 	rep.Machine.View(func(s *fsm.State) { live = s.Counters().Live })
 	return rep.Data.Admit(bytes + int64(live+1)*owedProofBytes)
 }
 
-// DiskError is a full disk as users see it.
+// DiskError adds the error code for users to an error about a full disk or an exceeded quota.
 func (rep *Replica) DiskError(err error) error {
 	if errors.Is(err, store.ErrDiskFull) || errors.Is(err, artifact.ErrQuota) {
 		return fault.New(fault.CodeDiskFull, "node %s: %w", rep.Name, err).After(5 * time.Second)
@@ -73,6 +81,7 @@ func (rep *Replica) DiskError(err error) error {
 	return err
 }
 
+// StoreWitnessOn stores a witness on a voter, which may be this node.
 func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
@@ -90,6 +99,7 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fs
 	return nil
 }
 
+// Witness returns a witness. If the local copy is missing or damaged, it is fetched from another node.
 func (rep *Replica) Witness(ctx context.Context, digest fsm.Digest) ([]byte, error) {
 	b, err := rep.Artifacts.Get(artifact.Digest(digest))
 	if err == nil {
@@ -103,12 +113,4 @@ func (rep *Replica) Witness(ctx context.Context, digest fsm.Digest) ([]byte, err
 	}
 	b, err = rep.Artifacts.Get(artifact.Digest(digest))
 	return b, ArtifactError(err)
-}
-
-// Observer counts what a Replica notices.
-type Observer interface {
-	// Refused counts an artifact that does not match its digest.
-	Refused(what, family, why string, details ...any)
-	// Recovered counts an artifact that was fetched from another node.
-	Recovered(kind, digest string)
 }

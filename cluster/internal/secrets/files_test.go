@@ -53,7 +53,7 @@ func golden(t *testing.T, name string, got []byte) []byte {
 	return want
 }
 
-// Every bit of both files counts: a damaged one is never taken for another.
+// A flip of any bit in either file is detected.
 func TestFlippedBits(t *testing.T) {
 	member, err := sampleMembership().Encode()
 	if err != nil {
@@ -121,7 +121,7 @@ func TestFilesOnDisk(t *testing.T) {
 			t.Errorf("%s: %v, %v", file, info.Mode(), err)
 		}
 	}
-	// What goes wrong names the file and says what to do.
+	// Each error names the file and says what to do.
 	if err := os.Chmod(l.GossipKeysFile(), 0o640); err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func wantFault(t *testing.T, what string, err error, code fault.Code, parts ...s
 	}
 }
 
-// The store key is made once. A damaged one is not used, and one that is gone is replaced.
+// The store key is created once. A damaged key is not used, and a missing key is replaced.
 func TestStoreKey(t *testing.T) {
 	l := datadir.Dir(t.TempDir())
 	random := func(seed byte) *bytes.Reader { return bytes.NewReader(bytes.Repeat([]byte{seed}, 64)) }
@@ -185,7 +185,7 @@ func TestStoreKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, err = OpenSealer(identity.OS, l, random(2))
-	wantFault(t, "cut off", err, fault.CodeIdentityFile, l.StoreKeyFile(), "delete it")
+	wantFault(t, "cut off", err, fault.CodeIdentityFile, l.StoreKeyFile(), "delete the file")
 	if strings.Contains(err.Error(), hex.EncodeToString(first[:8])) {
 		t.Errorf("the error tells of the key: %v", err)
 	}
@@ -205,8 +205,8 @@ func TestStoreKey(t *testing.T) {
 	}
 }
 
-// A disk that fails is an error, never a file that is not there: that would found a second
-// cluster, or draw a second store key.
+// A disk failure is an error, and is never treated as a missing file. That mistake would found a second cluster or
+// create a second store key.
 func TestFailingDisk(t *testing.T) {
 	broken := errors.New("input/output error")
 	disk := failing{broken}

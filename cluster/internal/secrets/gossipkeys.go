@@ -18,23 +18,24 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// GossipKeys are the node's gossip keys, the one in use first, and the version of the
-// rotation that brought it.
+// GossipKeys holds a node's gossip keys, with the active key first, and the version of the rotation that
+// introduced the active key.
 type GossipKeys struct {
 	Version uint64
 	Keys    gossip.Keys
 }
 
-// Format and LogValue show the version only. A key in a field that is not exported has to be
-// kept back by the struct around it.
+// Format prints the version but no key. A struct that has GossipKeys in an unexported field must hide the keys
+// itself, because fmt does not call this method there.
 func (g GossipKeys) Format(f fmt.State, _ rune) { fmt.Fprintf(f, "version %d: %v", g.Version, g.Keys) }
 
+// LogValue returns the same text as Format.
 func (g GossipKeys) LogValue() slog.Value { return slog.StringValue(fmt.Sprint(g)) }
 
 // gossipKeysFormat is the first line of the file.
 const gossipKeysFormat = "rpp-gossip-keys-1"
 
-// ReadGossipKeys reads the file: docs/formats/member.md.
+// ReadGossipKeys reads the gossip key file. See docs/formats/member.md.
 func ReadGossipKeys(disk identity.FS, l datadir.Dir) (GossipKeys, error) {
 	b, mode, err := disk.Read(l.GossipKeysFile(), maxGossipKeysBytes)
 	if err != nil {
@@ -51,23 +52,23 @@ func ReadGossipKeys(disk identity.FS, l datadir.Dir) (GossipKeys, error) {
 }
 
 func openToOthers(file string, mode fs.FileMode) error {
-	return fault.New(fault.CodeIdentityFile, "%s: mode %04o lets others read it: chmod 600", file, mode.Perm())
+	return fault.New(fault.CodeIdentityFile, "%s: mode %04o gives other users access to the file: run chmod 600 on it", file, mode.Perm())
 }
 
-// decodeGossipKeys takes what encode has made, and no other.
+// decodeGossipKeys accepts only the exact bytes that Encode produces.
 func decodeGossipKeys(b []byte) (GossipKeys, error) {
 	var g GossipKeys
 	lines := strings.Split(string(b), "\n")
 	if lines[0] != gossipKeysFormat {
-		return g, fmt.Errorf("it does not begin with %q", gossipKeysFormat)
+		return g, fmt.Errorf("the file does not begin with %q", gossipKeysFormat)
 	}
-	// The format, the version, keys, the digest, and nothing after the last newline.
+	// The lines are the format, the version, the keys and the digest. Nothing follows the last newline.
 	if len(lines) < 5 || len(lines) > 4+gossip.KeyCountMax {
-		return g, fmt.Errorf("%d lines, want 1 to %d keys", len(lines)-1, gossip.KeyCountMax)
+		return g, fmt.Errorf("the file has %d lines, but must contain 1 to %d keys", len(lines)-1, gossip.KeyCountMax)
 	}
 	var err error
 	if g.Version, err = strconv.ParseUint(lines[1], 10, 64); err != nil {
-		return GossipKeys{}, errors.New("the second line is no version")
+		return GossipKeys{}, errors.New("the second line is not a version number")
 	}
 	for _, line := range lines[2 : len(lines)-2] {
 		key, err := hex.DecodeString(line)
@@ -77,12 +78,12 @@ func decodeGossipKeys(b []byte) (GossipKeys, error) {
 		g.Keys = append(g.Keys, key)
 	}
 	if !bytes.Equal(g.Encode(), b) {
-		return GossipKeys{}, errors.New("it is not what its digest says: the file is damaged, or was edited")
+		return GossipKeys{}, errors.New("checksum mismatch: the file is damaged or was edited")
 	}
 	return g, nil
 }
 
-// Encode is the file. Its digest says nothing of keys that are random.
+// Encode returns the content of the file. The digest in it reveals nothing, because the keys are random.
 func (g GossipKeys) Encode() []byte {
 	text := gossipKeysFormat + "\n" + strconv.FormatUint(g.Version, 10) + "\n"
 	for _, k := range g.Keys {
@@ -92,6 +93,7 @@ func (g GossipKeys) Encode() []byte {
 	return []byte(text + hex.EncodeToString(sum[:]) + "\n")
 }
 
+// Write writes the gossip key file atomically. Only its owner can read it.
 func (g GossipKeys) Write(disk identity.FS, l datadir.Dir) error {
 	return disk.WriteAtomic(l.GossipKeysFile(), g.Encode(), 0o600)
 }

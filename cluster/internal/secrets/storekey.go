@@ -17,7 +17,7 @@ import (
 // storeKeyBytes is the size of the file: the key and its digest.
 const storeKeyBytes = artifact.StoreKeyBytes + 32
 
-// OpenSealer reads the store key, or makes it.
+// OpenSealer reads the store key, or creates it if the file is missing. made reports whether the key is new.
 func OpenSealer(disk identity.FS, l datadir.Dir, random io.Reader) (s *artifact.Sealer, made bool, err error) {
 	b, mode, err := disk.Read(l.StoreKeyFile(), storeKeyBytes)
 	if made = errors.Is(err, fs.ErrNotExist); made {
@@ -33,7 +33,7 @@ func OpenSealer(disk identity.FS, l datadir.Dir, random io.Reader) (s *artifact.
 	defer clear(b)
 	key, ok := storeKeyOf(b)
 	if !ok {
-		return nil, false, fault.New(fault.CodeIdentityFile, "%s: it is not what its digest says; delete it, and this node gets another and its witnesses from the other voters", l.StoreKeyFile())
+		return nil, false, fault.New(fault.CodeIdentityFile, "%s: checksum mismatch; delete the file, and this node will create a new key and fetch its witnesses from the other voters", l.StoreKeyFile())
 	}
 	s, err = artifact.NewSealer(key)
 	return s, made, err
@@ -48,7 +48,7 @@ func newStoreKey(random io.Reader) ([]byte, error) {
 	return append(b, sum[:]...), nil
 }
 
-// storeKeyOf is the key in the file's bytes.
+// storeKeyOf returns the key in the content of the file, and reports whether its checksum is correct.
 func storeKeyOf(b []byte) (key []byte, ok bool) {
 	if len(b) != storeKeyBytes {
 		return nil, false

@@ -10,13 +10,13 @@ import (
 	"rpp-node/store/audit"
 )
 
-// VerifiedHead is the head of this node's audit log, to be anchored, or zero if the log lacks the
-// record that was anchored last: somebody has written it anew while the node was down. Then the
-// anchor stays what it is, which proves it, and the node says so wherever it says how it is.
+// VerifiedHead returns the head of this node's audit log, for anchoring. It returns zero if the log lacks the last
+// anchored record, which means that the log was rewritten while the node was down. The old anchor then stays as
+// evidence, and the node reports the problem in its health.
 func (rec *Recorder) VerifiedHead() audit.Head {
 	var anchor audit.Head
 	if rec.Raft != nil && !rec.Replayed() {
-		return anchor // the state may lack the anchor
+		return anchor // the state may not have the latest anchor yet
 	}
 	if a := rec.anchor.Load(); a != nil {
 		anchor = *a
@@ -35,7 +35,7 @@ func (rec *Recorder) VerifiedHead() audit.Head {
 	case holds:
 		return rec.Stores.Audit.Head()
 	}
-	why := fmt.Sprintf("the audit log was rewritten: it lacks record %d, which the cluster has an anchor of", anchor.Sequence)
+	why := fmt.Sprintf("the audit log was rewritten: it lacks record %d, which the cluster has anchored", anchor.Sequence)
 	if rec.forged.Swap(&why) == nil {
 		rec.Self.Log.Error(why, "digest", anchor.Digest)
 		rec.RecordAs(rec.Self.Name, "audit.forged", fmt.Sprint(anchor.Sequence), "digest", anchor.Digest.String())
@@ -43,7 +43,7 @@ func (rec *Recorder) VerifiedHead() audit.Head {
 	return audit.Head{}
 }
 
-// AwaitReplay waits until a voter has executed what its log held when it started.
+// AwaitReplay waits until a voter has executed all entries that its log held at the start.
 func (rec *Recorder) AwaitReplay(ctx context.Context) {
 	last := rec.Raft.LastIndex()
 	for ctx.Err() == nil {
@@ -51,23 +51,23 @@ func (rec *Recorder) AwaitReplay(ctx context.Context) {
 			rec.replayed.Store(true)
 			return
 		}
-		select { // it has failed: the node says why
+		select { // the wait has failed; the node reports the cause elsewhere
 		case <-ctx.Done():
 		case <-time.After(time.Second):
 		}
 	}
 }
 
-// AnchorBytes is a member's anchor as messages have it, empty before the first.
+// Replayed reports whether this voter has executed all entries that its log held at the start.
+func (rec *Recorder) Replayed() bool { return rec.replayed.Load() }
+
+// AnchorBytes returns a member's anchor for API messages, or nil if the member has no anchor yet.
 func AnchorBytes(m *fsm.Member) []byte {
 	if m.AuditSequence == 0 {
 		return nil
 	}
 	return m.AuditHead[:]
 }
-
-// Replayed reports whether this voter has executed all entries that its log held at the start.
-func (rec *Recorder) Replayed() bool { return rec.replayed.Load() }
 
 // SetAnchor stores the anchor that the leader has reported for this node.
 func (rec *Recorder) SetAnchor(head *audit.Head) { rec.anchor.Store(head) }

@@ -13,17 +13,17 @@ import (
 	"rpp-node/store/audit"
 )
 
-// auditPage is how many records go into one message.
+// auditPage is the maximum number of records in one message.
 const auditPage = 256
 
-// ReadAudit sends what can be read: a damaged record ends it with an error that names it.
+// ReadAudit streams the requested records. It stops at a damaged record, with an error that names the record.
 func (rec *Recorder) ReadAudit(ctx context.Context, _ api.Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error {
 	log := rec.Stores.Audit
 	from, to := max(req.From, 1), log.Head().Sequence
 	if req.To > 0 {
 		to = min(to, req.To)
 	}
-	// Times never go back in a log, so that a time is a place in it.
+	// The times in a log never decrease, so a binary search finds the position of a time.
 	if req.SinceMs > 0 {
 		from = max(from, firstAt(log, from, to, req.SinceMs))
 	}
@@ -62,8 +62,8 @@ func (rec *Recorder) ReadAudit(ctx context.Context, _ api.Caller, req *rppv1.Rea
 	return nil
 }
 
-// firstAt is the first record of that time or later. A record that cannot be read counts as
-// later: whoever reads on meets it.
+// firstAt returns the number of the first record at or after a time. An unreadable record counts as later, so that
+// the reader reaches it and reports it.
 func firstAt(log *audit.Log, from, to uint64, ms int64) uint64 {
 	if to < from {
 		return from

@@ -13,7 +13,7 @@ import (
 	"rpp-node/store/audit"
 )
 
-// A range of an audit log is chosen by number, by time, or from the end.
+// A range of an audit log can be selected by number, by time, or from the end.
 func TestReadAudit(t *testing.T) {
 	db, err := store.Open(store.Options{Dir: t.TempDir(), CacheBytes: 1 << 20, MemTableBytes: 1 << 18})
 	if err != nil {

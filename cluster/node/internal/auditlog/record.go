@@ -30,26 +30,39 @@ type Recorder struct {
 	replayed atomic.Bool                // see Replayed
 }
 
-// batch are lines of the audit log that wait to be written together. There are several for
-// each job, and nobody waits for them: one by one they would cost a third of a busy node's
-// syncs. A loss of power takes those of the last notePause along.
+// Record adds a record to this node's audit log. details are pairs of names and values. If the write fails, the
+// recorded action still succeeds, and the node logs an error.
+func (rec *Recorder) Record(caller api.Caller, action, subject string, details ...string) {
+	rec.RecordAs(commit.Actor(caller), action, subject, details...)
+}
+
+// RecordAs is like Record, but takes the name of the actor.
+func (rec *Recorder) RecordAs(who, action, subject string, details ...string) {
+	if _, err := rec.Stores.Audit.Append(rec.event(who, action, subject, details)); err != nil {
+		rec.Self.Log.Error("audit", "action", action, "subject", subject, "error", err)
+	}
+}
+
+// batch holds audit records that wait to be written together. Each job causes several records, and no caller waits
+// for them. Written one by one, they would cause a third of a busy node's syncs. A power failure loses the records
+// of the last batchPause.
 type batch struct {
 	mu   sync.Mutex
 	list []audit.Event // guarded by mu
 }
 
-// RecordLater is recordAs for what happens to jobs all the time.
+// RecordLater is like RecordAs, but writes the record in a batch. It is for the frequent events of jobs.
 func (rec *Recorder) RecordLater(who, action, subject string, details ...string) {
 	e := rec.event(who, action, subject, details)
 	rec.batch.mu.Lock()
 	defer rec.batch.mu.Unlock()
 	rec.batch.list = append(rec.batch.list, e)
 	if len(rec.batch.list) == 1 && !rec.Tasks.Go(rec.writeBatch) {
-		rec.batch.list = nil // the node stops
+		rec.batch.list = nil // the node is stopping
 	}
 }
 
-// writeBatch writes what has come together in a while.
+// writeBatch waits for batchPause and then writes the collected records.
 func (rec *Recorder) writeBatch(ctx context.Context) {
 	select {
 	case <-ctx.Done():
@@ -61,18 +74,6 @@ func (rec *Recorder) writeBatch(ctx context.Context) {
 	rec.batch.mu.Unlock()
 	if err := rec.Stores.Audit.AppendAll(list); err != nil {
 		rec.Self.Log.Error("audit", "records", len(list), "error", err)
-	}
-}
-
-// Record adds a line to this node's audit log. A log that fails does not fail what it was
-// to record: it is reported as a fault of the node.
-func (rec *Recorder) Record(caller api.Caller, action, subject string, details ...string) {
-	rec.RecordAs(commit.Actor(caller), action, subject, details...)
-}
-
-func (rec *Recorder) RecordAs(who, action, subject string, details ...string) {
-	if _, err := rec.Stores.Audit.Append(rec.event(who, action, subject, details)); err != nil {
-		rec.Self.Log.Error("audit", "action", action, "subject", subject, "error", err)
 	}
 }
 

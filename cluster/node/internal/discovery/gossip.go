@@ -8,8 +8,8 @@ import (
 	"rpp-node/cluster/gossip"
 )
 
-// JoinGossip joins gossip, and joins again when this node is alone. It also has the data directory
-// name who there is to be met.
+// JoinGossip joins the gossip network, and joins again whenever this node sees no other live node. It also keeps
+// the voters' addresses in the data directory up to date.
 func (fd *Finder) JoinGossip(ctx context.Context) {
 	var kept time.Time
 	for {
@@ -40,12 +40,12 @@ func (fd *Finder) JoinGossip(ctx context.Context) {
 	}
 }
 
-// GossipSeeds are where gossip of others may be found.
+// GossipSeeds lists the addresses at which other nodes may answer gossip.
 func (fd *Finder) GossipSeeds() []string {
 	seeds := fd.Self.Membership().Seeds
 	if fd.Machine != nil {
 		fd.Machine.View(func(s *fsm.State) {
-			var workers []string // every one that is gone costs a timeout
+			var workers []string // limited, because each worker that is gone costs a timeout
 			for _, m := range s.Members() {
 				switch {
 				case m.GossipAddress == "" || m.ID == fd.Self.ID:

@@ -27,12 +27,12 @@ type Finder struct {
 	found addressBook
 }
 
-// addressBook are addresses at which voters have answered this node while nobody led: all of
-// them may have moved at once, and then the state machine, which knows the former ones only,
-// cannot be told. They are hints: whoever dials one wants a certain node's certificate there.
+// addressBook holds the addresses at which voters have answered this node while there was no leader. If all voters
+// move at once, the state machine has only their old addresses, and cannot be updated without a leader. The
+// addresses are only hints: a connection to them still requires the expected node's certificate.
 type addressBook struct {
 	mu   sync.Mutex
-	seen map[fsm.NodeID]string // of APIs; guarded by mu
+	seen map[fsm.NodeID]string // API addresses; guarded by mu
 }
 
 func (w *addressBook) put(id fsm.NodeID, address string) {
@@ -50,7 +50,7 @@ func (w *addressBook) of(id fsm.NodeID) string {
 	return w.seen[id]
 }
 
-// OtherAddresses lists where a node may be beside where the state machine says.
+// OtherAddresses lists the addresses that a node may have besides its address in the replicated state.
 func (fd *Finder) OtherAddresses(id identity.NodeID) (list []string) {
 	if m, ok := fd.Gossip.Member(gossip.ID(id)); ok && m.Meta.APIAddress != "" {
 		list = append(list, m.Meta.APIAddress)
@@ -61,8 +61,8 @@ func (fd *Finder) OtherAddresses(id identity.NodeID) (list []string) {
 	return list
 }
 
-// FindVoters asks who is at each address that this node was told of, for as long as nobody leads.
-// With what it finds Raft reaches the others, and the leader writes down where they are.
+// FindVoters identifies the voter at each known address, for as long as there is no leader. Raft uses the results
+// to reach the other voters, and the new leader then records their addresses.
 func (fd *Finder) FindVoters(ctx context.Context) {
 	for {
 		if id, _ := fd.View.RaftLeader(); id == "" {
@@ -95,13 +95,13 @@ func (fd *Finder) identify(ctx context.Context, address string) {
 	c.Close()
 	if id := fsm.NodeID(who.ID); fd.found.of(id) != address {
 		fd.found.put(id, address)
-		fd.Self.Log.Info("a voter was found", "id", id, "address", address)
+		fd.Self.Log.Info("found a voter", "id", id, "address", address)
 	}
 }
 
-// storeVoterAddresses has the data directory, and the first operator's, name the voters that there
-// are: whoever calls from here finds the others when this node is down, and this node finds
-// them when it comes back.
+// storeVoterAddresses writes the current voters into the data directory and the first operator's directory.
+// Commands on this machine can then reach the other voters while this node is down, and this node finds them after
+// a restart.
 func (fd *Finder) storeVoterAddresses() {
 	var voters, seeds []string
 	if fd.Machine != nil {
@@ -124,9 +124,9 @@ func (fd *Finder) storeVoterAddresses() {
 				seeds = append(seeds, p.GossipAddress)
 			}
 		}
-		slices.Sort(voters) // the leader comes first, and changes
+		slices.Sort(voters) // the leader is listed first, so the order changes with each election
 		slices.Sort(seeds)
-		if len(seeds) == 0 { // an older leader does not say
+		if len(seeds) == 0 { // a leader with older software sends no gossip addresses
 			seeds = fd.Self.Membership().Seeds
 		}
 	}
@@ -135,14 +135,14 @@ func (fd *Finder) storeVoterAddresses() {
 	}
 	if stored := fd.Self.Membership(); !slices.Equal(stored.Voters, voters) || !slices.Equal(stored.Seeds, seeds) {
 		if err := fd.Self.UpdateMembership(func(m *datadir.Membership) { m.Voters, m.Seeds = voters, seeds }); err != nil {
-			fd.Self.Log.Warn("the addresses of the voters are not written down", "error", err)
+			fd.Self.Log.Warn("cannot save the addresses of the voters", "error", err)
 		}
 	}
 	home := datadir.OperatorDir(string(fd.Self.Dir))
 	if o, err := datadir.ReadMembership(fd.Self.Disk, home); err == nil && o.Cluster == fd.Self.Cluster && !slices.Equal(o.Voters, voters) {
 		o.Voters = voters
 		if err := o.Write(fd.Self.Disk, home); err != nil {
-			fd.Self.Log.Warn("the operator's directory does not name all voters", "error", err)
+			fd.Self.Log.Warn("cannot save the addresses of the voters in the operator's directory", "error", err)
 		}
 	}
 }

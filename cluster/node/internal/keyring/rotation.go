@@ -36,9 +36,18 @@ type Rotator struct {
 	mu sync.Mutex // held during one step on this node
 }
 
+// These are the steps of a gossip key rotation. Every node completes a step before the next step begins, so each
+// node can always decrypt the messages of the others.
+const (
+	stepInstall = "install"
+	stepUse     = "use"
+	stepRemove  = "remove" // removes all keys except the given key
+)
+
+// GossipKey performs one step of a rotation on this node, and returns the digests of the node's keys.
 func (rot *Rotator) GossipKey(_ context.Context, caller api.Caller, req *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
 	if caller.Role != identity.Voter {
-		return nil, fault.New(fault.CodeDenied, "only a voter's leader rotates gossip keys")
+		return nil, fault.New(fault.CodeDenied, "only the leader can rotate gossip keys")
 	}
 	if err := rot.step(req.Step, req.Key, req.Version); err != nil {
 		return nil, err
@@ -50,18 +59,10 @@ func (rot *Rotator) GossipKey(_ context.Context, caller api.Caller, req *interna
 	return resp, nil
 }
 
-// The steps of a rotation of the gossip key: each is taken by every node before the next
-// one begins, so that at any time each can read what the others send.
-const (
-	stepInstall = "install"
-	stepUse     = "use"
-	stepRemove  = "remove" // every key but the one that is named
-)
-
-// step takes one step on this node, and writes the keyring down.
+// step performs one step on this node and saves the keys.
 func (rot *Rotator) step(step string, key []byte, version uint64) error {
 	if len(key) != gossip.KeyBytes {
-		return fault.New(fault.CodeField, "key: %d bytes, want %d", len(key), gossip.KeyBytes)
+		return fault.New(fault.CodeField, "key: the length is %d bytes, but must be %d", len(key), gossip.KeyBytes)
 	}
 	rot.mu.Lock()
 	defer rot.mu.Unlock()
@@ -73,8 +74,8 @@ func (rot *Rotator) step(step string, key []byte, version uint64) error {
 	same := func(k []byte) bool { return string(k) == string(key) }
 	switch step {
 	case stepInstall:
-		// A second key that is another one was installed by a rotation that went no
-		// further: nobody uses it, or the cluster would have gone on with that one.
+		// A different second key is left over from an abandoned rotation. No node uses it, because otherwise the
+		// cluster would have continued that rotation.
 		if !slices.ContainsFunc(g.Keys, same) {
 			if err := drop(ring, g.Keys[1:]); err != nil {
 				return fault.New(fault.CodeKeyring, "install: %w", err)
@@ -92,19 +93,19 @@ func (rot *Rotator) step(step string, key []byte, version uint64) error {
 		g.Version = version
 	case stepRemove:
 		if !same(g.Keys[0]) {
-			return fault.New(fault.CodeKeyring, "remove: this node does not use the key that is to remain")
+			return fault.New(fault.CodeKeyring, "remove: the key to keep is not this node's active key")
 		}
 		if err := drop(ring, g.Keys[1:]); err != nil {
 			return fault.New(fault.CodeKeyring, "remove: %w", err)
 		}
 		g.Keys = g.Keys[:1]
 	default:
-		return fault.New(fault.CodeField, "step: %q, want install, use or remove", step)
+		return fault.New(fault.CodeField, "step: %q is invalid; it must be install, use or remove", step)
 	}
 	return g.Write(rot.Self.Disk, rot.Self.Dir)
 }
 
-// drop takes keys out of the ring.
+// drop removes keys from the keyring.
 func drop(ring *gossip.Keyring, keys [][]byte) error {
 	for _, k := range keys {
 		if err := ring.Remove(fsm.DigestOf(k)); err != nil {
@@ -114,17 +115,19 @@ func drop(ring *gossip.Keyring, keys [][]byte) error {
 	return nil
 }
 
-// rotation is what a rotation has to do, or has left to do.
+// rotation describes a rotation and its progress.
 type rotation struct {
 	fresh   []byte
 	digests []fsm.Digest // of the new key and the old one
 	version uint64
-	done    fsm.KeyringStep // that every node has taken
+	done    fsm.KeyringStep // the last step that every node has completed
 }
 
-// nextRotation begins a rotation, or goes on with the one that broke off, perhaps under
-// another leader: what the cluster has agreed on says how far it came, and this node has
-// the key.
+// Format prints only the version, so that the new key never reaches a log.
+func (r *rotation) Format(w fmt.State, _ rune) { fmt.Fprintf(w, "rotation to version %d", r.version) }
+
+// nextRotation starts a rotation, or resumes an interrupted rotation, which another leader may have started. The
+// replicated state records the progress, and the new key is in this node's key file.
 func (rot *Rotator) nextRotation() (*rotation, error) {
 	g, err := secrets.ReadGossipKeys(rot.Self.Disk, rot.Self.Dir)
 	if err != nil {
@@ -145,11 +148,11 @@ func (rot *Rotator) nextRotation() (*rotation, error) {
 			return &rotation{fresh: k, digests: ring.KeyDigests, version: ring.Version, done: ring.Step}, nil
 		}
 	}
-	return nil, fault.New(fault.CodeKeyring, "node %s lacks the key that the rotation %d is about: transfer leadership to another voter", rot.Self.Name, ring.Version)
+	return nil, fault.New(fault.CodeKeyring, "node %s does not have the new key of rotation %d: transfer leadership to another voter", rot.Self.Name, ring.Version)
 }
 
-// RotateGossipKey brings a new key to every node, has all use it, and removes the old one.
-// It refuses to go on while a member does not answer, except for workers that are gone or only dial out.
+// RotateGossipKey installs a new key on every node, makes all nodes use it, and removes the old key. It fails if a
+// node does not answer, unless that node is a worker that is gone or that only dials out.
 func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error) {
 	if err := rot.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -185,14 +188,14 @@ func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *r
 	return &rppv1.RotateGossipKeyResponse{Version: r.version, Nodes: uint32(nodes)}, nil
 }
 
-// stepOnAll takes a step on every node of the cluster and says on how many.
+// stepOnAll performs a step on every node of the cluster, and returns the number of nodes.
 func (rot *Rotator) stepOnAll(ctx context.Context, req *internalv1.GossipKeyRequest) (int, error) {
 	var members []*fsm.Member
 	rot.Machine.View(func(s *fsm.State) { members = s.Members() })
 	nodes := 0
 	for _, m := range members {
 		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker || rot.Manager.Gone(m) {
-			continue // a worker that comes back gets the key with its first report
+			continue // a worker that returns gets the key with its first report
 		}
 		nodes++
 		if m.ID == rot.Self.ID {
@@ -213,19 +216,19 @@ func (rot *Rotator) stepOnAll(ctx context.Context, req *internalv1.GossipKeyRequ
 		cancel()
 		missedInstall := m.Role == fsm.RoleWorker && req.Step != stepInstall && fault.Is(err, fault.CodeKeyring)
 		if err != nil && !missedInstall && !rot.Manager.OnlyDialsOut(ctx, m) {
-			return nodes, fault.New(fault.CodeKeyring, "node %s did not take step %s: %w", m.Name, req.Step, err)
+			return nodes, fault.New(fault.CodeKeyring, "node %s did not complete step %s: %w", m.Name, req.Step, err)
 		}
 	}
 	return nodes, nil
 }
 
-// AddKey gives the key in use to a node that lacks it: it was away or could not be called during a rotation,
-// or the cluster was recovered without its former key. While a rotation is under way, its
-// steps do that.
+// AddKey adds the active key to the answer to a report, if the reporting node does not use that key. The node may
+// have been down or unreachable during a rotation, or the cluster may have been recovered with a new key. While a
+// rotation is in progress, its steps distribute the key instead.
 func (rot *Rotator) AddKey(has [][]byte, resp *internalv1.ReportResponse) {
 	own := rot.Gossip.Keyring().Digests()
 	if len(has) == 0 || len(own) == 0 || string(has[0]) == string(own[0][:]) {
-		return // a release that does not say so, or a node that uses the key
+		return // the node's software does not report its keys, or the node uses the key
 	}
 	var ring fsm.GossipKeyring
 	rot.Machine.View(func(s *fsm.State) { ring = s.Keyring() })
@@ -237,18 +240,16 @@ func (rot *Rotator) AddKey(has [][]byte, resp *internalv1.ReportResponse) {
 	}
 }
 
-// LearnKey takes the steps of a rotation that this node has missed.
+// LearnKey performs the steps of a rotation that this node has missed.
 func (rot *Rotator) LearnKey(m *internalv1.ReportResponse) {
 	if len(m.GossipKey) == 0 {
 		return
 	}
 	for _, step := range []string{stepInstall, stepUse, stepRemove} {
 		if err := rot.step(step, m.GossipKey, m.GossipVersion); err != nil {
-			rot.Self.Log.Warn("the cluster's gossip key is not taken up", "step", step, "error", err)
+			rot.Self.Log.Warn("cannot switch to the cluster's gossip key", "step", step, "error", err)
 			return
 		}
 	}
-	rot.Self.Log.Info("gossip key taken up", "version", m.GossipVersion)
+	rot.Self.Log.Info("switched to the cluster's gossip key", "version", m.GossipVersion)
 }
-
-func (r *rotation) Format(w fmt.State, _ rune) { fmt.Fprintf(w, "rotation to version %d", r.version) }

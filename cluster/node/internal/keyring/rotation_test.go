@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/internal/secrets"
 )
 
-// What holds a secret shows none, whatever the verb or the log.
+// Values that hold a secret never print it, with any formatting verb or log handler.
 func TestSecretsDoNotPrint(t *testing.T) {
 	secret := []byte("0123456789abcdef0123456789abcdef")
 	keys := gossip.Keys{secret}

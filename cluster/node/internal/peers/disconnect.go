@@ -9,8 +9,8 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// CloseRevoked ends the connections of nodes and people that were removed: on those that stood
-// nobody has asked since. It does so again and again, for those in a handshake meanwhile.
+// CloseRevoked closes the connections of removed nodes and users, whose certificates were checked only at the
+// handshake. It must be called repeatedly, to catch connections whose handshake was in progress.
 func (pl *Pool) CloseRevoked() {
 	var removed []fsm.NodeID
 	if pl.Machine != nil {
@@ -29,18 +29,18 @@ func (pl *Pool) CloseRevoked() {
 	}
 	for _, id := range removed {
 		if count := pl.Listener.Disconnect(identity.NodeID(id)); count > 0 {
-			pl.Self.Log.Info("connections of a removed node closed", "id", id, "count", count)
+			pl.Self.Log.Info("closed the connections of a removed node", "id", id, "count", count)
 		}
 		pl.forget(id)
 	}
 }
 
-// CloseExpired ends connections when a certificate does that one of the two sides has shown.
-// Who has renewed it has moved on to others.
+// CloseExpired closes each connection when the certificate of either side expires, until ctx is done. A peer that
+// has renewed its certificate already uses new connections.
 func (pl *Pool) CloseExpired(ctx context.Context) {
 	for {
 		if count := pl.Listener.CloseEnded() + pl.Dialer.CloseEnded(pl.Self.Now()); count > 0 {
-			pl.Self.Log.Info("connections closed whose certificates have ended", "count", count)
+			pl.Self.Log.Info("closed connections with expired certificates", "count", count)
 		}
 		select {
 		case <-ctx.Done():

@@ -35,27 +35,12 @@ type Pool struct {
 	clients map[string]*peerClient // guarded by mu
 }
 
-// greetTimeout is how long a node may take to answer at all: as long as for its welcome. One
-// that is cut off never does, and others may lead.
-const greetTimeout = 3 * time.Second
-
-// Greet gets any answer from a node, so that a stream to it does not open the connection:
-// net/http fixes the length of a stream's frames as it begins, to 16 KiB if the other side
-// has not said yet that it takes more. A session would send its proofs in these for as long
-// as it lasts.
-func Greet(ctx context.Context, c *api.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, greetTimeout)
-	defer cancel()
-	_, err := c.Health.Check(ctx, &grpchealth.CheckRequest{})
-	return err
-}
-
 type peerClient struct {
 	*api.Client
 	http *http.Client
 }
 
-// maxPeers bounds the clients that are kept: beyond it all are dropped and made again.
+// maxPeers limits the cached clients. At the limit, all clients are dropped and created again on demand.
 const maxPeers = 256
 
 // Open makes the client that follows the leader.
@@ -130,4 +115,18 @@ func (pl *Pool) drop() {
 		c.http.CloseIdleConnections()
 	}
 	pl.clients = map[string]*peerClient{}
+}
+
+// greetTimeout limits the wait for a node's first answer, and equals the limit for a session's welcome message. A
+// partitioned node never answers, and another node may be the leader.
+const greetTimeout = 3 * time.Second
+
+// Greet makes a simple call to a node, so that the connection is established before a stream uses it. net/http
+// fixes a stream's frame size when the stream starts, at 16 KiB if the peer has not yet announced a larger size. A
+// session would then send all its proofs in such small frames.
+func Greet(ctx context.Context, c *api.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, greetTimeout)
+	defer cancel()
+	_, err := c.Health.Check(ctx, &grpchealth.CheckRequest{})
+	return err
 }

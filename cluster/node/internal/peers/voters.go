@@ -12,8 +12,8 @@ import (
 	"rpp-node/cluster/hosts"
 )
 
-// Holders lists the addresses of nodes to ask for bytes: the leader, the other voters, then
-// whoever else is a member; of a node that has no state machine to ask, whom gossip names.
+// Holders lists the addresses of the nodes to ask for an artifact: the leader, the other voters, and then the
+// workers. A node without a state machine takes the workers' addresses from gossip.
 func (pl *Pool) Holders() []string {
 	list := hosts.List(pl.View.VoterAddresses())
 	if pl.Machine != nil {
@@ -36,8 +36,9 @@ func (pl *Pool) Holders() []string {
 	return slices.DeleteFunc(list, func(a string) bool { return a == own })
 }
 
-// VoterHints adds where gossip says that voters are. Anybody with the gossip key can say so:
-// whoever calls there wants to see a voter's certificate, and tells nobody of it.
+// VoterHints lists the known addresses of the voters, followed by the addresses that gossip reports. Any node with
+// the gossip key can forge such a report, so the caller must require a voter's certificate and must not pass the
+// addresses on.
 func (pl *Pool) VoterHints() []string {
 	list := hosts.List(pl.View.VoterAddresses())
 	known := len(list)
@@ -49,7 +50,7 @@ func (pl *Pool) VoterHints() []string {
 	return list
 }
 
-// AskLeader gets the leader's status, without insisting.
+// AskLeader asks the leader for its status, without retries. It returns false if it gets no answer from a leader.
 func (pl *Pool) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()

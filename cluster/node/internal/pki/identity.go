@@ -34,93 +34,6 @@ type Identity struct {
 	refresh atomic.Pointer[func(context.Context) bool]
 }
 
-// issuerFromDisk takes up an issuer that somebody has put into the identity directory.
-func (own *Identity) issuerFromDisk() error {
-	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
-	stored, err := dir.LoadIssuer(own.Self.Cluster, own.Self.Now, own.Self.Rand)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if used := own.Issuer(); used != nil && stored.Chain()[0].Equal(used.Chain()[0]) {
-		return nil
-	}
-	roots, err := dir.Roots()
-	if err != nil {
-		return err
-	}
-	return own.useIssuer(stored, roots)
-}
-
-// useIssuer has this voter issue certificates with another issuer, the first its own.
-func (own *Identity) useIssuer(ca *identity.CA, roots []*x509.Certificate) error {
-	own.mu.Lock()
-	defer own.mu.Unlock()
-	old := own.Keeper.Current()
-	csr, err := identity.NewCSR(old.Key())
-	if err != nil {
-		return err
-	}
-	chain, err := ca.Issue(csr, identity.Grant{Role: identity.Voter})
-	if err != nil {
-		return err
-	}
-	c, err := identity.NewCredential(own.Self.Cluster, old.Key(), chain, roots)
-	if err != nil {
-		return err
-	}
-	// The roots come first: without them nobody could read what they have signed.
-	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
-	if err := errors.Join(dir.Save(c), dir.SaveIssuer(ca)); err != nil {
-		return err
-	}
-	own.issuer.Store(ca)
-	own.Trust.SetRoots(roots)
-	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter(), "issuers_above", ca.Depth()-1)
-	return own.Keeper.Replace(c)
-}
-
-// IssuerFindings tell in time of what only the root's holder can renew.
-func (own *Identity) IssuerFindings() (list []health.Finding) {
-	ca := own.Issuer()
-	if ca == nil {
-		return nil
-	}
-	for _, c := range []struct {
-		what, command string
-		end           time.Time
-	}{{"issuer below the root", "sign", ca.Top().NotAfter}, {"root", "replace", ca.Root().NotAfter}} {
-		left := c.end.Sub(own.Self.Now())
-		if left > rootNotice {
-			continue
-		}
-		level := health.Healthy // there is time, and nothing is worse for it
-		switch {
-		case left <= 0:
-			level = health.Unhealthy
-		case left < rootUrgent:
-			level = health.Degraded
-		}
-		list = append(list, health.Finding{Level: level, Cause: health.Certificate, Reason: fmt.Sprintf(
-			"the %s ends on %s, and every certificate with it: run 'rpp-node root %s', with root.sealed", c.what, c.end.Format(time.DateOnly), c.command)})
-	}
-	if ca.Under(own.View.Revoked) {
-		list = append(list, health.Finding{Level: health.Healthy, Cause: health.Certificate, Reason: "a voter that was removed stands above this one's issuer: run 'rpp-node root sign', with root.sealed"})
-	}
-	return list
-}
-
-// SetGauges says when the certificates end that this node depends on.
-func (own *Identity) SetGauges(m *metrics.Metrics) {
-	m.SetCertificateEnd("node", own.Keeper.NotAfter())
-	if ca := own.Issuer(); ca != nil {
-		m.SetCertificateEnd("issuer", ca.Top().NotAfter)
-		m.SetCertificateEnd("root", ca.Root().NotAfter)
-	}
-}
-
 // Open loads the credentials from the identity directory, and sets the ID and the key of Self.
 func (own *Identity) Open() error {
 	s := own.Self
@@ -143,10 +56,10 @@ func (own *Identity) Open() error {
 		Revoked: own.View.Revoked, Lost: own.View.LostIssuer, Member: own.isMember, Worker: own.isWorker,
 	})
 	if c.Invalid(s.Now()) {
-		s.Log.Info("the certificate is not valid by this node's clock", "valid_from", c.ValidFrom(), "expires", c.Identity().NotAfter)
+		s.Log.Info("the certificate is not valid according to this node's clock", "valid_from", c.ValidFrom(), "expires", c.Identity().NotAfter)
 		if own.Issuer() != nil { // Other nodes have to ask a voter, which the keeper does later.
 			if err := own.Keeper.Renew(own.Tasks.Context(), own); err != nil {
-				s.Log.Warn("certificate not renewed", "error", err)
+				s.Log.Warn("cannot renew the certificate", "error", err)
 			}
 		}
 	}
@@ -174,4 +87,91 @@ func (own *Identity) Renew(_ context.Context, csr []byte) (chain, roots []*x509.
 	}
 	chain, err = ca.Issue(csr, identity.Grant{Role: own.Self.Role})
 	return chain, []*x509.Certificate{ca.Root()}, err
+}
+
+// issuerFromDisk starts to use the issuer in the identity directory, if it differs from the current issuer.
+func (own *Identity) issuerFromDisk() error {
+	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
+	stored, err := dir.LoadIssuer(own.Self.Cluster, own.Self.Now, own.Self.Rand)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if used := own.Issuer(); used != nil && stored.Chain()[0].Equal(used.Chain()[0]) {
+		return nil
+	}
+	roots, err := dir.Roots()
+	if err != nil {
+		return err
+	}
+	return own.useIssuer(stored, roots)
+}
+
+// useIssuer switches this voter to a new issuer, and uses that issuer to renew the voter's own certificate.
+func (own *Identity) useIssuer(ca *identity.CA, roots []*x509.Certificate) error {
+	own.mu.Lock()
+	defer own.mu.Unlock()
+	old := own.Keeper.Current()
+	csr, err := identity.NewCSR(old.Key())
+	if err != nil {
+		return err
+	}
+	chain, err := ca.Issue(csr, identity.Grant{Role: identity.Voter})
+	if err != nil {
+		return err
+	}
+	c, err := identity.NewCredential(own.Self.Cluster, old.Key(), chain, roots)
+	if err != nil {
+		return err
+	}
+	// Save the roots first, because the issuer's chain cannot be verified without them.
+	dir := identity.OpenDir(own.Self.Disk, own.Self.Dir.Identity())
+	if err := errors.Join(dir.Save(c), dir.SaveIssuer(ca)); err != nil {
+		return err
+	}
+	own.issuer.Store(ca)
+	own.Trust.SetRoots(roots)
+	own.Self.Log.Info("issuer renewed", "expires", ca.NotAfter(), "issuers_above", ca.Depth()-1)
+	return own.Keeper.Replace(c)
+}
+
+// IssuerFindings gives early warning about the certificates that only the holder of the root key can renew.
+func (own *Identity) IssuerFindings() (list []health.Finding) {
+	ca := own.Issuer()
+	if ca == nil {
+		return nil
+	}
+	for _, c := range []struct {
+		what, command string
+		end           time.Time
+	}{{"top issuer certificate", "sign", ca.Top().NotAfter}, {"root certificate", "replace", ca.Root().NotAfter}} {
+		left := c.end.Sub(own.Self.Now())
+		if left > rootNotice {
+			continue
+		}
+		level := health.Healthy // only a notice, because there is enough time
+		switch {
+		case left <= 0:
+			level = health.Unhealthy
+		case left < rootUrgent:
+			level = health.Degraded
+		}
+		list = append(list, health.Finding{Level: level, Cause: health.Certificate, Reason: fmt.Sprintf(
+			"the %s expires on %s, and all certificates under it expire with it: run 'rpp-node root %s' with root.sealed", c.what, c.end.Format(time.DateOnly), c.command)})
+	}
+	if ca.Under(own.View.Revoked) {
+		list = append(list, health.Finding{Level: health.Healthy, Cause: health.Certificate, Reason: "the certificate chain of this voter's issuer includes a removed voter: run 'rpp-node root sign' with root.sealed"})
+	}
+	return list
+}
+
+// SetGauges sets the gauges for the expiry times of the certificates that this node depends on.
+func (own *Identity) SetGauges(m *metrics.Metrics) {
+	m.SetCertificateEnd("node", own.Keeper.NotAfter())
+	if ca := own.Issuer(); ca != nil {
+		m.SetCertificateEnd("issuer", ca.Top().NotAfter)
+		m.SetCertificateEnd("root", ca.Root().NotAfter)
+	}
 }

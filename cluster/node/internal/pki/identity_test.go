@@ -12,8 +12,8 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
-// Health tells of a root and of the issuer below it a year before they end, and is worse for
-// them only when their holder has little time left.
+// Health reports the root and the top issuer a year before they expire. The health level gets worse only when
+// little time is left.
 func TestEndsAreToldAYearAhead(t *testing.T) {
 	const day = 24 * time.Hour
 	at := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -23,7 +23,7 @@ func TestEndsAreToldAYearAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	rootEnd := root.Root().NotAfter
-	at = rootEnd.Add(-1125 * day) // so that the issuer, which lasts two years, ends 395 days before the root
+	at = rootEnd.Add(-1125 * day) // so that the issuer, which lasts two years, expires 395 days before the root
 	key, err := identity.NewKey(rand.Reader)
 	if err != nil {
 		t.Fatal(err)

@@ -16,21 +16,20 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
-// KeepIssuer keeps this voter's issuer from ending. Once a day it asks the other voters to
-// sign its key, and takes the best that they have to offer. What the root's holder has signed
-// lies in the identity directory one day: it is taken up from there within seconds, and
-// spreads from this voter to the others.
+// KeepIssuer renews this voter's issuer until ctx is done. Once a day it asks the other voters to sign the
+// issuer's key, and takes the best certificate. It also watches the identity directory: an issuer that the root
+// has signed there is loaded within seconds, and the other voters then renew from this voter.
 func (auth *Authority) KeepIssuer(ctx context.Context) {
 	var asked time.Time
 	type seen struct {
 		files [32]byte
 		inUse *identity.CA
 	}
-	var settled seen // there is nothing more to do about it
+	var settled seen // the last state that needed no further action
 	for {
 		if now := (seen{identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerStamp(), auth.Identity.Issuer()}); now != settled {
 			if err := auth.Identity.issuerFromDisk(); err != nil {
-				auth.Self.Log.Warn("the issuer in the identity directory is not taken up", "error", err)
+				auth.Self.Log.Warn("cannot load the issuer from the identity directory", "error", err)
 			} else {
 				settled = now
 			}
@@ -53,11 +52,11 @@ func (auth *Authority) KeepIssuer(ctx context.Context) {
 	}
 }
 
-// askForIssuer asks every other voter, and says whether all have answered.
+// askForIssuer asks every other voter to sign this voter's issuer, and reports whether all have answered.
 func (auth *Authority) askForIssuer(ctx context.Context) bool {
 	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
 	if err != nil {
-		auth.Self.Log.Warn("issuer not renewed", "error", err)
+		auth.Self.Log.Warn("cannot renew the issuer certificate", "error", err)
 		return true
 	}
 	csr, err := identity.NewCSR(key)
@@ -84,13 +83,13 @@ func (auth *Authority) askForIssuer(ctx context.Context) bool {
 	}
 	if roots != nil {
 		if err := auth.Identity.useIssuer(best, roots); err != nil {
-			auth.Self.Log.Warn("issuer not renewed", "error", err)
+			auth.Self.Log.Warn("cannot renew the issuer certificate", "error", err)
 		}
 	}
 	return answers == others && len(members) > 0
 }
 
-// offeredIssuer is what a voter makes of this one's issuer, and the roots to pin with it.
+// offeredIssuer asks a voter to sign this voter's issuer. It returns the new issuer and the roots to pin with it.
 func (auth *Authority) offeredIssuer(ctx context.Context, voter fsm.NodeID, csr []byte) (*identity.CA, []*x509.Certificate, error) {
 	c, ok := auth.Peers.Of(voter)
 	if !ok {
@@ -115,16 +114,16 @@ func (auth *Authority) offeredIssuer(ctx context.Context, voter fsm.NodeID, csr 
 	return ca, roots, err
 }
 
-// RenewIssuer signs the issuer of another voter with this one's.
+// RenewIssuer signs another voter's issuer with this voter's issuer.
 func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
 	ca := auth.Identity.Issuer()
 	if ca == nil {
-		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", auth.Self.Name)
+		return nil, fault.New(fault.CodeIssuer, "node %s cannot issue certificates", auth.Self.Name)
 	}
 	owner := caller.ID
 	if len(req.Owner) > 0 {
 		owner = identity.NodeID(req.Owner)
-		// The caller knows since when the owner is a member.
+		// The owner may have joined so recently that only the caller knows about it.
 		if err := auth.Commit.CatchUp(ctx); err != nil {
 			return nil, err
 		}
@@ -136,7 +135,7 @@ func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *
 			voter = ok && m.Role == fsm.RoleVoter
 		})
 		if !voter {
-			return nil, fault.New(fault.CodeDenied, "node %s is no voter", id.Short())
+			return nil, fault.New(fault.CodeDenied, "node %s is not a voter", id.Short())
 		}
 	}
 	chain, err := ca.IssueIssuer(req.Csr, owner)
@@ -146,8 +145,8 @@ func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *
 	return &internalv1.RenewIssuerResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
 }
 
-// IssuerFor signs the issuer of a voter that this node lets in. If this one is too far below
-// the root for that, another voter does it.
+// IssuerFor signs the issuer of a joining voter. If this voter's certificate chain is too long for that, it asks
+// the other voters to sign.
 func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte) ([][]byte, error) {
 	chain, err := auth.Identity.Issuer().IssueIssuer(csr, identity.NodeID(id))
 	if err == nil {

@@ -14,11 +14,11 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
-// AdmitOperator issues an operator's certificate on a voter's word. A voter's key could sign
-// one by itself; this way the cluster has agreed to it, and the audit log has it.
+// AdmitOperator issues an operator certificate at a voter's request. The voter could sign the certificate itself,
+// but this call also records the operator in the replicated state and in the audit log.
 func (auth *Authority) AdmitOperator(ctx context.Context, caller api.Caller, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
 	if auth.Identity.Issuer() == nil {
-		return nil, fault.New(fault.CodeIssuer, "node %s issues no certificates", auth.Self.Name)
+		return nil, fault.New(fault.CodeIssuer, "node %s cannot issue certificates", auth.Self.Name)
 	}
 	if err := auth.Commit.Linearize(ctx); err != nil {
 		return nil, err
@@ -37,9 +37,9 @@ func (auth *Authority) AdmitOperator(ctx context.Context, caller api.Caller, req
 	})
 	switch {
 	case !votes:
-		return nil, fault.New(fault.CodeDenied, "node %s does not vote: only a voter's word lets an operator in", caller.ID.Short())
+		return nil, fault.New(fault.CodeDenied, "node %s does not vote, and only a voter can admit an operator", caller.ID.Short())
 	case known != nil && known.Role != fsm.RoleOperator:
-		return nil, fault.New(fault.CodeDenied, "csr: %s has the key, who is a %s", known.Name, known.Role)
+		return nil, fault.New(fault.CodeDenied, "csr: the key already belongs to %s, which has the role %s", known.Name, known.Role)
 	}
 	if err := auth.Commit.Founded(ctx); err != nil {
 		return nil, err

@@ -42,6 +42,7 @@ func (auth *Authority) Renewer() identity.Renewer { return renewer{auth} }
 // valid, ask the voters.
 type renewer struct{ auth *Authority }
 
+// Renew returns a new certificate chain for this node, and the roots to pin with it.
 func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Certificate, err error) {
 	auth := r.auth
 	if ca := auth.Identity.Issuer(); ca != nil && ca.Valid(auth.Self.Now()) {
@@ -65,14 +66,14 @@ func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Ce
 	})
 }
 
-// firstCertificate asks voters until one has given a certificate that is of use: each soon after
-// the one before, or at once when that has failed. After a long time without power there may be
-// a single voter whose issuer still counts.
+// firstCertificate asks the voters in turn until one returns a usable certificate. It asks the next voter after
+// renewHeadStart, or immediately after a failure. After a long power outage, only a single voter may still have a
+// valid issuer.
 func firstCertificate(ctx context.Context, voters []string,
 	ask func(ctx context.Context, address string) (chain, roots []*x509.Certificate, err error),
 ) (chain, roots []*x509.Certificate, err error) {
 	if len(voters) == 0 {
-		return nil, nil, fault.New(fault.CodeUnreachable, "no address of a voter is known")
+		return nil, nil, fault.New(fault.CodeUnreachable, "no voter address is known")
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -112,10 +113,10 @@ func firstCertificate(ctx context.Context, voters []string,
 	return nil, nil, errors.Join(failures...)
 }
 
-// Renew issues the caller another certificate for the same key.
+// Renew issues a new certificate for the caller's existing key.
 func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
 	if auth.Identity.Issuer() == nil {
-		return nil, fault.New(fault.CodeNoLeader, "this node issues no certificates")
+		return nil, fault.New(fault.CodeNoLeader, "this node cannot issue certificates")
 	}
 	if err := auth.mayRenew(ctx, caller.Identity); err != nil {
 		return nil, err
@@ -125,15 +126,15 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 		return nil, err
 	}
 	if id, err := identity.FromCertificate(chain[0], auth.Self.Cluster); err != nil || id.ID != caller.ID {
-		return nil, fault.New(fault.CodeDenied, "csr: it is for another key than the certificate")
+		return nil, fault.New(fault.CodeDenied, "csr: the key differs from the key of the caller's certificate")
 	}
 	auth.Recorder.Record(caller, "certificate.renew", caller.ID.String(), "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
 	return &internalv1.RenewResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
 }
 
-// mayRenew says why somebody gets no other certificate: only members do. A voter that has just
-// started knows of none until somebody leads, and nobody can as long as the others have no
-// certificates. So it takes the word of its log's latest configuration for who is a voter.
+// mayRenew returns an error unless the identity is a member. A voter that has just started knows no members until
+// there is a leader, and no leader can be elected while the other voters lack valid certificates. In that case,
+// the latest Raft configuration decides which nodes are voters.
 func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error {
 	member := func() (known bool) {
 		auth.Machine.View(func(s *fsm.State) {
@@ -160,5 +161,5 @@ func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error
 			}
 		}
 	}
-	return fault.New(fault.CodeNoLeader, "this voter does not know yet who is a member")
+	return fault.New(fault.CodeNoLeader, "this voter does not know the cluster's members yet")
 }

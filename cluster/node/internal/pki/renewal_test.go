@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// One voter that can give a certificate is enough, whatever the others do.
+// One voter that can issue a certificate is enough, whatever the other voters do.
 func TestFirstCertificate(t *testing.T) {
 	refused := errors.New("its issuer has ended")
 	for _, c := range []struct {

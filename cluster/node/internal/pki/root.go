@@ -22,8 +22,8 @@ func (auth *Authority) RecordRoots(ctx context.Context) {
 	}
 }
 
-// RequestIssuer gives the root's holder what is to be signed. The root itself never comes to
-// a node.
+// RequestIssuer returns a signing request for this voter's issuer, for the holder of the root key to sign. The
+// root key is never sent to a node.
 func (auth *Authority) RequestIssuer(context.Context, api.Caller, *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error) {
 	key, err := identity.OpenDir(auth.Self.Disk, auth.Self.Dir.Identity()).IssuerKey(auth.Self.Rand)
 	if err != nil {
@@ -33,8 +33,8 @@ func (auth *Authority) RequestIssuer(context.Context, api.Caller, *rppv1.Request
 	return &rppv1.RequestIssuerResponse{Node: auth.Self.Name, Owner: auth.Self.ID[:], Csr: csr}, err
 }
 
-// TakeIssuer takes what the root's holder has signed. The other voters have their issuers
-// signed by this one's, which is the better one from here on.
+// TakeIssuer installs an issuer certificate that the root has signed. It is now the best issuer, so the other
+// voters renew their issuers from it.
 func (auth *Authority) TakeIssuer(_ context.Context, caller api.Caller, req *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error) {
 	chain, roots, err := certs.ParseAnswer(req.Chain, [][]byte{req.Root})
 	if err != nil {

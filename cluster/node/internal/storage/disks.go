@@ -10,10 +10,10 @@ import (
 	"rpp-node/cluster/metrics"
 )
 
-// workerProbePause lies between two probes of a worker's disk, on which no election depends.
+// workerProbePause is the time between two probes of a worker's disk. No election depends on that disk.
 const workerProbePause = 5 * time.Second
 
-// WatchDisks watches the stores that are open. Raft asks the watch whether this node can lead.
+// WatchDisks creates the disk watch for the open stores. Raft asks the watch whether this node can lead.
 func (st *Stores) WatchDisks() {
 	c := diskwatch.ForElection(time.Duration(st.Self.Config.Advanced.Election))
 	if st.Self.Role != identity.Voter {
@@ -39,10 +39,10 @@ func (st *Stores) Findings() (list []health.Finding) {
 		switch {
 		case d.Stalled:
 			list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.DiskStalled, Reason: fmt.Sprintf(
-				"the disk of the %s store in %s is stalled and completes no write", d.Store, st.Self.Dir)})
+				"the disk of the %s store in %s is stalled: writes do not complete", d.Store, st.Self.Dir)})
 		case d.Slow && st.Self.Role == identity.Voter:
 			list = append(list, health.Finding{Level: health.Degraded, Cause: health.DiskSlow, Reason: fmt.Sprintf(
-				"the disk of the %s store in %s is slow, with about %s for each sync",
+				"the disk of the %s store in %s is slow: each sync takes about %s",
 				d.Store, st.Self.Dir, d.Usual.Round(50*time.Millisecond))})
 		}
 	}

@@ -31,69 +31,7 @@ type Stores struct {
 	raftDB *store.DB
 }
 
-// OpenRaft opens the store of a voter's Raft log.
-func (st *Stores) OpenRaft() (err error) {
-	if st.raftDB, err = st.database(st.Self.Dir.Raft(), 0, true); err != nil {
-		return err
-	}
-	st.RaftLog, err = raftlog.Open(st.raftDB)
-	return err
-}
-
-// Close closes the stores that are open.
-func (st *Stores) Close() (err error) {
-	for _, db := range []*store.DB{st.raftDB, st.Data} {
-		if db != nil {
-			err = errors.Join(err, db.Close())
-		}
-	}
-	return err
-}
-
-// CheckRaftLog refuses to open a voter whose log has gone. It may have voted and acknowledged
-// entries that it would know nothing of, while the others still count on it: with it, a
-// majority could forget what was committed.
-func (st *Stores) CheckRaftLog() error {
-	last, err := st.RaftLog.LastIndex()
-	if err != nil {
-		return err
-	}
-	snapshots, err := st.RaftLog.List()
-	if err != nil {
-		return err
-	}
-	if st.Self.Membership().Logged && last == 0 && len(snapshots) == 0 {
-		return fault.New(fault.CodeLogLost, "the Raft log of %s is gone from %s", st.Self.Name, st.Self.Dir.Raft())
-	}
-	return nil
-}
-
-// database opens one of the node's stores. Damage stops Raft's, for good; of the data, one
-// artifact is set aside when it is read.
-func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, error) {
-	s := st.Self.Config.Store
-	return store.Open(store.Options{
-		Dir: dir, Log: st.Self.Log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
-		Headroom:         store.Headroom{MinFreeBytes: uint64(s.MinFree), MinFreeFraction: s.MinFreeShare},
-		StopOnCorruption: stop,
-		OnFault: func(f store.Fault) {
-			st.Self.Log.Error("store", "dir", dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
-			if f.Stopped {
-				st.Tasks.Fail(Explain(fmt.Errorf("store %s: %w", dir, f.Err)))
-			}
-		},
-	})
-}
-
-// Explain says what to do about a store that is damaged. A voter must not go on with
-// less than it has promised to keep, so nothing is cut off or repaired in place.
-func Explain(err error) error {
-	if store.IsCorruption(err) {
-		return fault.New(fault.CodeStore, "%w", err)
-	}
-	return err
-}
-
+// OpenData opens the data store, with the artifacts, the index of keys and the audit log in it.
 func (st *Stores) OpenData() (err error) {
 	if st.Data, err = st.database(st.Self.Dir.Data(), int64(st.Self.Config.Store.Ballast), false); err != nil {
 		return err
@@ -104,7 +42,7 @@ func (st *Stores) OpenData() (err error) {
 	}
 	quota := int64(st.Self.Config.Store.Quota)
 	if quota == 0 {
-		quota = 1 << 60 // the head-room is the limit
+		quota = 1 << 60 // only the minimum free space limits the store
 	}
 	st.Artifacts, err = artifact.New(st.Data, artifact.Options{QuotaBytes: quota, Now: st.Self.Now, Rand: st.Self.Rand, Sealer: seal})
 	if err != nil {
@@ -122,8 +60,8 @@ func (st *Stores) OpenData() (err error) {
 	return err
 }
 
-// dropWitnesses gives up the witnesses that were stored under a store key that is gone:
-// nobody can read them, and those that are needed are fetched again.
+// dropWitnesses deletes the witnesses that were encrypted with a lost store key. They cannot be read any more, and
+// the witnesses that are still needed are fetched again.
 func dropWitnesses(a *artifact.Store) error {
 	var list []artifact.Digest
 	err := a.List(func(i artifact.Info) error {
@@ -134,6 +72,69 @@ func dropWitnesses(a *artifact.Store) error {
 	})
 	for _, d := range list {
 		err = errors.Join(err, a.DropWitness(d))
+	}
+	return err
+}
+
+// OpenRaft opens the store of a voter's Raft log.
+func (st *Stores) OpenRaft() (err error) {
+	if st.raftDB, err = st.database(st.Self.Dir.Raft(), 0, true); err != nil {
+		return err
+	}
+	st.RaftLog, err = raftlog.Open(st.raftDB)
+	return err
+}
+
+// CheckRaftLog returns an error if a voter has lost its Raft log. The voter would not remember its votes and the
+// entries that it has acknowledged, while the other voters still rely on them. A majority that includes this voter
+// could lose committed entries.
+func (st *Stores) CheckRaftLog() error {
+	last, err := st.RaftLog.LastIndex()
+	if err != nil {
+		return err
+	}
+	snapshots, err := st.RaftLog.List()
+	if err != nil {
+		return err
+	}
+	if st.Self.Membership().Logged && last == 0 && len(snapshots) == 0 {
+		return fault.New(fault.CodeLogLost, "the Raft log of %s is missing from %s", st.Self.Name, st.Self.Dir.Raft())
+	}
+	return nil
+}
+
+// Close closes the stores that are open.
+func (st *Stores) Close() (err error) {
+	for _, db := range []*store.DB{st.raftDB, st.Data} {
+		if db != nil {
+			err = errors.Join(err, db.Close())
+		}
+	}
+	return err
+}
+
+// database opens one of the node's stores. Corruption stops the Raft store permanently. In the data store, only
+// the damaged artifact is quarantined, when it is read.
+func (st *Stores) database(dir string, ballast int64, stop bool) (*store.DB, error) {
+	s := st.Self.Config.Store
+	return store.Open(store.Options{
+		Dir: dir, Log: st.Self.Log, CacheBytes: int64(s.Cache), BallastBytes: ballast,
+		Headroom:         store.Headroom{MinFreeBytes: uint64(s.MinFree), MinFreeFraction: s.MinFreeShare},
+		StopOnCorruption: stop,
+		OnFault: func(f store.Fault) {
+			st.Self.Log.Error("store", "dir", dir, "kind", f.Kind, "stopped", f.Stopped, "error", f.Err)
+			if f.Stopped {
+				st.Tasks.Fail(Explain(fmt.Errorf("store %s: %w", dir, f.Err)))
+			}
+		},
+	})
+}
+
+// Explain adds an error code with a remedy to an error about a corrupt store. A voter must not continue with less
+// data than it has acknowledged, so the store is never truncated or repaired in place.
+func Explain(err error) error {
+	if store.IsCorruption(err) {
+		return fault.New(fault.CodeStore, "%w", err)
 	}
 	return err
 }

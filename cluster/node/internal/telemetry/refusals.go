@@ -16,16 +16,15 @@ func (tel *Telemetry) CountRefusal(ctx context.Context, err error) {
 	}
 }
 
-// Refused counts something that is not what it claims to be: a proof, a key, a witness or
-// what a worker made. Nothing of it has reached the cluster's state. details are names and
-// values for the log.
+// Refused counts and logs invalid data: a proof, a key, a witness or a worker's result. None of that data has
+// reached the replicated state. details are pairs of names and values for the log.
 func (tel *Telemetry) Refused(what, family, why string, details ...any) {
 	tel.Metrics.TamperRejected(what)
 	tel.Self.Log.Warn("refused", append([]any{"target", "plonky3", "tamper", what, "family", family, "reason", why}, details...)...)
 }
 
-// WitnessTamper tells what is wrong with a witness that reads well and proves nothing: of
-// a consensus witness, whether it is a VRF proof or the quorum.
+// WitnessTamper returns the metric label for a witness that is well-formed but invalid. For a consensus witness,
+// the label tells whether a VRF proof or the quorum is invalid.
 func WitnessTamper(family string, err error) string {
 	switch {
 	case family != "consensus":

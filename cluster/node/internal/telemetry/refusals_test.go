@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/circuit/consensus"
 )
 
-// What the cluster refuses stands in the log of the prover, with its job and the epoch of its
-// keys. A consensus witness that only a device finds wrong is a quorum that is none.
+// Rejected data appears in the prover's log, with its job and the epoch of its keys. A consensus witness that only
+// a device rejects counts as an invalid quorum.
 func TestRefusedByTheCluster(t *testing.T) {
 	for _, c := range []struct{ what, family, tamper string }{
 		{"witness", "consensus", "quorum"}, {"witness", "pruning", "witness"}, {"worker", "consensus", "worker"},
@@ -30,7 +30,7 @@ func TestRefusedByTheCluster(t *testing.T) {
 	}
 }
 
-// A consensus witness is refused for what is wrong with it.
+// The label of a rejected consensus witness names the cause.
 func TestWitnessTamper(t *testing.T) {
 	v := consensus.VariantFor(1)
 	for want, change := range map[string]func(*consensus.Witness){

@@ -8,10 +8,10 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// ErrNoAddress says that no member has that identifier.
-var ErrNoAddress = errors.New("no member's address")
+// ErrNoAddress means that no address is known for a member.
+var ErrNoAddress = errors.New("no address is known for the member")
 
-// RaftAddress finds a voter that has moved since the configuration was written.
+// RaftAddress returns a voter's current address, which may have changed since Raft's configuration was written.
 func (vw *View) RaftAddress(id string) (string, error) {
 	node, err := identity.ParseNodeID(id)
 	if err != nil {
@@ -19,7 +19,7 @@ func (vw *View) RaftAddress(id string) (string, error) {
 	}
 	address := vw.APIAddressOf(fsm.NodeID(node))
 	if address == "" {
-		return "", ErrNoAddress // the configuration's address stands
+		return "", ErrNoAddress // Raft then uses the address in its configuration
 	}
 	return address, nil
 }
@@ -35,15 +35,14 @@ func (vw *View) VotingAddresses() []string {
 	return list
 }
 
-// APIAddressOf is where the state machine says that a member's API is, empty if it does
-// not know.
+// APIAddressOf returns a member's API address from the replicated state, or "" if it is unknown.
 func (vw *View) APIAddressOf(id fsm.NodeID) (address string) {
 	vw.Machine.View(func(s *fsm.State) { address = s.APIAddress(id) })
 	return address
 }
 
-// VoterAddresses lists where voters' APIs are as the replicated state, or a leader, has it:
-// the leader's first if it is known. It is what others may be told.
+// VoterAddresses lists the voters' API addresses, with the leader's first if it is known. They come from the
+// replicated state, the leader and this node's own files, but not from gossip, so they may be passed on.
 func (vw *View) VoterAddresses() []string {
 	var list hosts.List
 	_, leader := vw.RaftLeader()
@@ -68,7 +67,7 @@ func (vw *View) VoterAddresses() []string {
 	return list
 }
 
-// LeaderAddress is where the leader's API is, and whether it is this node's.
+// LeaderAddress returns the leader's API address, and reports whether this node is the leader.
 func (vw *View) LeaderAddress() (string, bool) {
 	if vw.Leading() {
 		return vw.Self.APIAddress, true
@@ -79,7 +78,7 @@ func (vw *View) LeaderAddress() (string, bool) {
 	return "", false // This voter is elected, but has not caught up yet.
 }
 
-// KnownLeader returns the API address of the node that this node takes for the leader, or "".
+// KnownLeader returns the API address of the node that this node believes to be the leader, or "".
 func (vw *View) KnownLeader() string {
 	if t := vw.Told(); t != nil && len(t.Voters) > 0 {
 		return t.Voters[0].ApiAddress
@@ -88,5 +87,5 @@ func (vw *View) KnownLeader() string {
 	return address
 }
 
-// Seeds bounds the addresses in a token.
+// Seeds shortens a list of addresses to the number that a token may carry.
 func Seeds(list []string) []string { return list[:min(len(list), MaxSeeds)] }

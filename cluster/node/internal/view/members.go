@@ -21,12 +21,12 @@ func (vw *View) Member(name string) (*fsm.Member, error) {
 		}
 	})
 	if found == nil {
-		return nil, fault.New(fault.CodeNoMember, "no node %q", name)
+		return nil, fault.New(fault.CodeNoMember, "no node has the name or ID %q", name)
 	}
 	return found, nil
 }
 
-// NameOf is the name of a node that is known by its identifier in hexadecimal.
+// NameOf returns the name of the member with a hexadecimal ID, or the ID if there is no such member.
 func (vw *View) NameOf(id string) string {
 	if m, err := vw.Member(id); err == nil {
 		return m.Name
@@ -34,19 +34,20 @@ func (vw *View) NameOf(id string) string {
 	return id
 }
 
+// Workers lists the members that are workers.
 func (vw *View) Workers() (workers []*fsm.Member) {
 	vw.Machine.View(func(s *fsm.State) { workers = s.Members() })
 	return slices.DeleteFunc(workers, func(m *fsm.Member) bool { return m.Role != fsm.RoleWorker })
 }
 
-// UserName is how somebody is listed who has no name of its own.
+// UserName returns the name under which a user without a name is listed.
 func UserName(role identity.Role, id fsm.NodeID) string {
 	return role.String() + "-" + id.String()[:16]
 }
 
-// LostIssuer reports whether an issuer that the root signed belongs to a voter that was lost before
-// the cluster was recovered. The backup need not know that voter. The date of the signature tells it
-// from a voter that joined later, of which this node may not have heard yet.
+// LostIssuer reports whether an issuer that the root signed belongs to a voter that was lost before the cluster
+// was recovered. The backup may not contain that voter. The date of the signature distinguishes it from a voter
+// that joined later, which this node may not know yet.
 func (vw *View) LostIssuer(owner identity.NodeID, signed time.Time) (lost bool) {
 	before := func(recoveredMS int64) bool { return recoveredMS != 0 && signed.UnixMilli() <= recoveredMS }
 	if vw.Machine == nil {
@@ -62,8 +63,8 @@ func (vw *View) LostIssuer(owner identity.NodeID, signed time.Time) (lost bool) 
 	return lost
 }
 
-// Revoked says that a certificate's holder was removed, as far as this node knows: it counts
-// for nothing from then on.
+// Revoked reports whether a certificate's holder was removed, as far as this node knows. The certificates of a
+// removed member are invalid.
 func (vw *View) Revoked(id identity.NodeID) (gone bool) {
 	if vw.Machine != nil {
 		vw.Machine.View(func(s *fsm.State) { gone = s.Revoked(fsm.NodeID(id)) })

@@ -23,7 +23,7 @@ func (vw *View) RosterDigest() []byte {
 	return nil
 }
 
-// LearnRoster takes the roster from the leader's answer to a report.
+// LearnRoster stores the roster from the leader's answer to a report.
 func (vw *View) LearnRoster(resp *internalv1.ReportResponse) {
 	switch known := vw.roster.Load(); {
 	case len(resp.WorkersDigest) == 0:
@@ -35,7 +35,7 @@ func (vw *View) LearnRoster(resp *internalv1.ReportResponse) {
 				next.workers[fsm.NodeID(id)] = true
 			}
 		}
-		if len(next.workers) > 0 { // the roster has this worker at least
+		if len(next.workers) > 0 { // a valid roster contains at least this worker
 			vw.roster.Store(next)
 		}
 	}

@@ -7,7 +7,19 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// RotatedAt is when the cluster last rotated a key, as far as this node knows; 0 if never.
+// Told holds the information that the leader has sent to a node without a state machine.
+type Told struct {
+	Keys   []fsm.Key
+	Voters []*internalv1.Peer
+	// RotatedMS is the time of the cluster's last key rotation.
+	RotatedMS int64
+	// RecoveredMS is the time when the cluster was last recovered from a backup.
+	RecoveredMS int64
+	// Revoked is the set of removed members.
+	Revoked map[fsm.NodeID]struct{}
+}
+
+// RotatedAt returns the time of the cluster's last key rotation that this node knows, or 0 if there was none.
 func (vw *View) RotatedAt() (ms int64) {
 	if vw.Machine != nil {
 		vw.Machine.View(func(s *fsm.State) { ms = s.RotatedMS() })
@@ -17,29 +29,19 @@ func (vw *View) RotatedAt() (ms int64) {
 	return ms
 }
 
-// LogVersion is the version of the log's commands that is in force.
+// LogVersion returns the version of the log's commands that the cluster currently uses.
 func (vw *View) LogVersion() (v uint32) {
 	vw.Machine.View(func(s *fsm.State) { v = s.CommandVersion() })
 	return v
 }
 
+// MinVersionIn returns the minimum circuit version in the replicated state.
 func MinVersionIn(m *fsm.Machine) (version uint32) {
 	m.View(func(s *fsm.State) { version = s.MinCircuitVersion() })
 	return version
 }
 
-// Told is what a leader has told a node that has no state machine.
-type Told struct {
-	Keys   []fsm.Key
-	Voters []*internalv1.Peer
-	// rotatedMS is when the cluster last rotated a key.
-	RotatedMS int64
-	// recoveredMS is when the cluster was last recovered from a backup.
-	RecoveredMS int64
-	// revoked are those who were removed.
-	Revoked map[fsm.NodeID]struct{}
-}
-
+// Keys lists the proving keys that this node should hold.
 func (vw *View) Keys() (list []fsm.Key) {
 	if vw.Machine != nil {
 		vw.Machine.View(func(s *fsm.State) { list = WantedKeys(s) })
@@ -51,8 +53,8 @@ func (vw *View) Keys() (list []fsm.Key) {
 	return nil
 }
 
-// WantedKeys are the keys that every node should hold: those of the present epochs, and
-// former ones within their grace.
+// WantedKeys lists the keys that every node should hold: the keys of the current epochs, and older keys within
+// their grace period.
 func WantedKeys(s *fsm.State) []fsm.Key {
 	list := s.Keys()
 	now := s.NowMS()
