@@ -49,6 +49,20 @@ type Options struct {
 // ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
 var ErrExpired = errors.New("the certificate has expired: renew it with 'rpp-node renew'")
 
+// prematureError reports a certificate that is not valid yet. It matches ErrExpired, because a renewal
+// repairs both.
+type prematureError struct {
+	dir       string
+	validFrom time.Time
+}
+
+func (e prematureError) Error() string {
+	return fmt.Sprintf("%s: according to this machine's clock, the certificate is not valid before %s: correct the clock, or run 'rpp-node renew'",
+		e.dir, e.validFrom.Format(time.RFC3339))
+}
+
+func (prematureError) Is(target error) bool { return target == ErrExpired }
+
 // prematureMax is how far a caller's clock may be behind its certificate before the caller renews
 // it. Within that time the caller's own clock is more likely to be wrong, and the node decides.
 const prematureMax = time.Hour
@@ -67,7 +81,7 @@ func Open(o Options) (*Caller, error) {
 		return nil, fmt.Errorf("%s, %s: %w", o.Dir, end.Format(time.RFC3339), ErrExpired)
 	}
 	if c.Premature(o.Now().Add(prematureMax)) && !o.Expired {
-		return nil, fmt.Errorf("%s: according to this machine's clock, the certificate is not valid before %s: %w", o.Dir, c.ValidFrom().Format(time.RFC3339), ErrExpired)
+		return nil, prematureError{o.Dir, c.ValidFrom()}
 	}
 	peers, err := datadir.ReadPeers(o.Disk, datadir.Dir(o.Dir))
 	if err != nil {

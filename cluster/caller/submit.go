@@ -81,7 +81,7 @@ func (c *Caller) awaitsFinalise(ctx context.Context, newer *circuit.Variant) err
 		return errors.New("this client cannot ask for the cluster's status")
 	}
 	status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-	if err == nil && newer.LogVersion <= max(status.Msg.LogVersion, 1) {
+	if err == nil && jobspec.Allowed(status.Msg.LogVersion)(newer) {
 		err = errors.New("the cluster supports that version")
 	}
 	return err

@@ -110,7 +110,7 @@ func Find(id fsm.VariantID) (*circuit.Variant, soundness.Profile, merkle.Kind, e
 // default profile and with the default tree, in the newest version that new jobs may ask for
 // under that version of the log's commands.
 func Wanted(f *circuit.Family, commands uint32) []fsm.VariantID {
-	allowed := Allowed(commands)
+	allowed := jobspec.Allowed(commands)
 	var list []fsm.VariantID
 	for i := range f.Variants {
 		versions := f.Versions(f.Variants[i].Name)

@@ -5,14 +5,6 @@ import (
 	"rpp-node/prover/circuit"
 )
 
-// Allowed returns a test for the circuits that new jobs may use while the given version of the
-// log is in force. A circuit that came with a later log version must wait until the upgrade is
-// finalised, because voters of an earlier release cannot verify its proofs. This applies to the
-// first version of a new family too.
-func Allowed(commands uint32) func(*circuit.Variant) bool {
-	return func(v *circuit.Variant) bool { return v.LogVersion != 0 && v.LogVersion <= commands }
-}
-
 // Since returns the log version that introduced a key's circuit. A worker whose release does
 // not know that log version does not have the circuit. For an unknown circuit it returns 1.
 func Since(id fsm.VariantID) uint32 {

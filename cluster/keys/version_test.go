@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
 )
@@ -18,11 +19,11 @@ import (
 // Once the upgrade to this release is finalised, jobs may use every circuit. Under the first log
 // version they may use only the circuits of the first release.
 func TestEveryCircuitIsAllowed(t *testing.T) {
-	before := Allowed(1)
+	before := jobspec.Allowed(1)
 	for _, f := range circuit.Families() {
 		for _, name := range f.Variants {
 			for _, v := range f.Versions(name.Name) {
-				if !Allowed(fsm.CommandVersion)(v) {
+				if !jobspec.Allowed(fsm.CommandVersion)(v) {
 					t.Errorf("%s/%s version %d: its log version is not one of this release", v.Family, v.Name, v.Version)
 				}
 				if before(v) != (v.LogVersion == 1) {
@@ -87,7 +88,7 @@ func TestNewFamilyIsRefusedUntilFinalise(t *testing.T) {
 	}
 	for commands := uint32(1); commands <= fsm.CommandVersion; commands++ {
 		_, err := proving.PrepareWithin(f.Name, w.Binary(), func(v *circuit.Variant) bool {
-			return Allowed(commands)(f.Versions(v.Name)[0])
+			return jobspec.Allowed(commands)(f.Versions(v.Name)[0])
 		})
 		keys := len(Wanted(f, commands))
 		var invalid *proving.InvalidWitness
@@ -96,7 +97,7 @@ func TestNewFamilyIsRefusedUntilFinalise(t *testing.T) {
 			t.Errorf("log version %d: %d keys are preloaded, and the job gets: %v", commands, keys, err)
 		}
 	}
-	if Allowed(fsm.CommandVersion)(&circuit.Variant{Version: 1}) {
+	if jobspec.Allowed(fsm.CommandVersion)(&circuit.Variant{Version: 1}) {
 		t.Error("a circuit without a log version is allowed")
 	}
 }

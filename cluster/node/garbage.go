@@ -17,8 +17,8 @@ const ballastBytes = 48 << 20
 // and a higher GOGC would multiply the memory of a voter with a large state.
 var heapBallast = sync.OnceValue(func() []byte { return make([]byte, ballastBytes) })
 
-// openGarbageRoom allocates the heap ballast on a voter. A worker needs its memory for its devices.
-func (n *Node) openGarbageRoom() error {
+// openHeapBallast allocates the heap ballast on a voter. A worker needs its memory for its devices.
+func (n *Node) openHeapBallast() error {
 	if n.self.Role == identity.Voter {
 		heapBallast()
 	}

@@ -14,8 +14,9 @@ func (n *Node) upkeep(ctx context.Context) {
 		now := n.self.Now()
 		n.peers.CloseRevoked()
 		if n.view.Leading() {
-			n.services.members.Reconcile(ctx, now)
+			n.services.members.UpdateMembers(ctx, now)
 			n.configure(ctx)
+			n.services.members.UpdateVoters(ctx, now)
 			if now.Sub(expired) >= expirePause {
 				expired = now
 				n.expire(ctx)

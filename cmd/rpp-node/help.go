@@ -32,7 +32,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 
 // helpCmd is another name of --help.
 type helpCmd struct {
-	Command []string `arg:"" optional:"" help:"Command to describe; all if none is named."`
+	Command []string `arg:"" optional:"" help:"Command to describe. Default: list all commands."`
 }
 
 func (c *helpCmd) Help() string {

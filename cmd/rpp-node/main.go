@@ -43,11 +43,11 @@ import (
 
 // commands is the table of contents of the command line.
 type commands struct {
-	LogLevel string `name:"log-level" enum:"off,info,debug" default:"off" env:"RPP_LOG_LEVEL" help:"Structured log on standard error: off, info or debug. Lines of prover and verifier have target=plonky3."`
+	LogLevel string `name:"log-level" enum:"off,info,debug" default:"off" env:"RPP_LOG_LEVEL" help:"Level of the structured log on standard error: off, info or debug. Default: off. Lines from the prover and the verifier have target=plonky3."`
 
-	ShowVersion versionFlag `name:"version" help:"Print version and device, as 'rpp-node version' does."`
+	ShowVersion versionFlag `name:"version" help:"Print the version and the device, as 'rpp-node version' does."`
 
-	Device string `name:"device" default:"cpu" help:"Kernels to run: cpu (the fastest here, or what RPP_KERNELS names: avx512, avx2, neon, portable), cpu-avx512, cpu-avx2, cpu-neon, cpu-portable, or a GPU: cuda, opencl, cuda:1. None changes a byte."`
+	Device string `name:"device" default:"cpu" help:"Hardware to compute on. Default: cpu, which uses the fastest instruction set of this CPU, or the set that RPP_KERNELS names (avx512, avx2, neon or portable). To choose a set here, use cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. For a GPU, use cuda, opencl, or a numbered GPU such as cuda:1. Every choice gives the same proof."`
 
 	Init      serve.InitCmd      `cmd:"" group:"run" help:"Create a cluster and the data directory of its first voter."`
 	Join      serve.JoinCmd      `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a user."`
@@ -88,9 +88,9 @@ type commands struct {
 	Man        help.ManCmd        `cmd:"" group:"about" help:"Print or write manual pages."`
 
 	// Hidden commands need a group too, or the help gets an empty heading for them.
-	Complete    help.CompleteCmd       `cmd:"" group:"about" hidden:"" help:"Print what may stand in place of the last word; for the scripts of 'completion'."`
-	Participant offline.ParticipantCmd `cmd:"" group:"about" hidden:"" help:"Take part in the proofs of another process; speaks on standard input and output."`
-	ServeDevice devices.ProcessCmd     `cmd:"" name:"device" group:"about" hidden:"" help:"Own one device of a worker; speaks on standard input and output."`
+	Complete    help.CompleteCmd       `cmd:"" group:"about" hidden:"" help:"Print the completions of the last word. The scripts of 'completion' run this command."`
+	Participant offline.ParticipantCmd `cmd:"" group:"about" hidden:"" help:"Compute shards for the proofs of another process, over standard input and output."`
+	ServeDevice devices.ProcessCmd     `cmd:"" name:"device" group:"about" hidden:"" help:"Run one device of a worker, over standard input and output."`
 }
 
 // gcPercent keeps the Go heap near what is live, a few MiB. The large buffers of a proof
@@ -109,7 +109,9 @@ func main() {
 func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
 	return kong.New(c, append(append(cli.Mappers(), more...),
 		kong.Name("rpp-node"),
-		kong.Description("A distributed Plonky3 proving cluster. Proofs are succinct, not hiding.\n\nExit codes: 0 ok, 1 proof or check rejected, 2 usage or configuration, 3 start-up, 4 runtime."),
+		kong.Description("A distributed cluster that makes Plonky3 proofs. The proofs are small and quick to verify, but they are "+
+			"not zero-knowledge: they do not hide their input data.\n\nExit codes: 0 success, 1 a proof or check was "+
+			"rejected, 2 usage or configuration error, 3 start-up error, 4 runtime error."),
 		kong.Writers(e.Out, e.Err),
 		kong.Exit(exit),
 		kong.Bind(e),

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/fairqueue"
@@ -117,7 +118,7 @@ func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*prov
 		return nil, err
 	}
 	defer done()
-	return proving.PrepareWithin(req.Family, req.Witness, keys.Allowed(js.View.LogVersion()))
+	return proving.PrepareWithin(req.Family, req.Witness, jobspec.Allowed(js.View.LogVersion()))
 }
 
 // resolve parses the witness and determines the variant, the key, the public values and the cost.

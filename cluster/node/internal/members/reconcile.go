@@ -12,10 +12,15 @@ import (
 	"rpp-node/cluster/node/internal/view"
 )
 
-// Reconcile brings the replicated state and Raft's configuration up to date with the nodes' reports.
-func (mgr *Manager) Reconcile(ctx context.Context, now time.Time) {
+// UpdateMembers brings the members' records in the replicated state up to date with their reports.
+func (mgr *Manager) UpdateMembers(ctx context.Context, now time.Time) {
 	mgr.registerSelf(ctx)
 	mgr.updateRecords(ctx, now)
+}
+
+// UpdateVoters adds new voters to Raft's configuration, and records which log version each node can
+// read. A change of Raft's configuration can take long.
+func (mgr *Manager) UpdateVoters(ctx context.Context, now time.Time) {
 	mgr.admitVoters(ctx, now)
 	mgr.announceVersions(ctx, now)
 }

@@ -16,7 +16,7 @@ import (
 // CompletionCmd prints a script for a shell. The script asks this program what may follow,
 // so that it never differs from what the parser takes.
 type CompletionCmd struct {
-	Shell string `arg:"" help:"bash, zsh or fish." enum:"bash,zsh,fish"`
+	Shell string `arg:"" help:"The shell: bash, zsh or fish." enum:"bash,zsh,fish"`
 }
 
 func (c *CompletionCmd) Help() string {

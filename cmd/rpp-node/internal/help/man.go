@@ -18,8 +18,8 @@ import (
 
 // ManCmd prints manual pages, made from what the parser knows.
 type ManCmd struct {
-	Command  []string `arg:"" optional:"" help:"Command whose page to print; that of the program if none is named."`
-	All      string   `help:"Write the pages of all commands into this directory instead, which is made if need be." placeholder:"DIR" type:"path"`
+	Command  []string `arg:"" optional:"" help:"Command whose manual page is printed. Default: the page of rpp-node itself."`
+	All      string   `help:"Write the pages of all commands into this directory instead. The directory is created if necessary." placeholder:"DIR" type:"path"`
 	Markdown string   `help:"Write the reference of all commands to this Markdown file instead." placeholder:"FILE" type:"output"`
 }
 
@@ -39,7 +39,7 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 	}
 	if c.All != "" {
 		if len(c.Command) > 0 {
-			return exit.UsageError(fmt.Errorf("--all writes every page: name no command with it"))
+			return exit.UsageError(fmt.Errorf("--all writes the page of every command, so it cannot be combined with a command"))
 		}
 		if err := os.MkdirAll(c.All, 0o755); err != nil {
 			return err
@@ -49,7 +49,7 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 	for _, word := range c.Command {
 		child := childNamed(at, word)
 		if child == at {
-			return exit.UsageError(fmt.Errorf("no command %q; 'rpp-node help' lists them", strings.Join(c.Command, " ")))
+			return exit.UsageError(fmt.Errorf("there is no command %q; 'rpp-node help' lists the commands", strings.Join(c.Command, " ")))
 		}
 		at = child
 	}
@@ -110,7 +110,8 @@ func manPage(at *kong.Node) []byte {
 	}
 	manFlags(&b, at)
 	manCommands(&b, at)
-	b.WriteString(".SH EXIT STATUS\n0 ok, 1 proof or check rejected, 2 usage or configuration, 3 start\\-up, 4 runtime.\n")
+	b.WriteString(".SH EXIT STATUS\n0 success, 1 a proof or check was rejected, 2 usage or configuration error, 3 start\\-up" +
+		" error, 4 runtime error.\n")
 	if at.Parent != nil {
 		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", roff(pageName(at.Parent)))
 	}
