@@ -128,7 +128,8 @@ func runCommands(t *testing.T, setup string, commands []string) []string {
 		case fails:
 			script += fmt.Sprintf("if %s 2>&1; then echo 'this command must fail'; exit 1; fi\n", command)
 		case strings.HasPrefix(command, "rpp-node cluster members"): // The tutorial says to repeat this command.
-			script += fmt.Sprintf("until %s >.members 2>.stderr && [ $(grep -c ' alive .* healthy ' .members) = 2 ]; do sleep 0.2; done\n", command) +
+			// A node's free disk space can be listed later than its health.
+			script += fmt.Sprintf("until %s >.members 2>.stderr && [ $(grep -c ' alive .* healthy .*iB ' .members) = 2 ]; do sleep 0.2; done\n", command) +
 				"cat .members\n"
 		default:
 			script += fmt.Sprintf("{ %s\n} 2>.stderr || { tail -n 20 .stderr *.log; exit 1; }\n", command)
