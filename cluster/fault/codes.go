@@ -86,7 +86,7 @@ const (
 	CodeInvalidWitness Code = "C404-invalid-witness"
 	// CodeProofRejected means that a proof failed verification.
 	CodeProofRejected Code = "C405-proof-rejected"
-	// CodeQuarantined means that the spec or the witness is quarantined.
+	// CodeQuarantined means that the job's specification (spec) or its witness is quarantined.
 	CodeQuarantined Code = "C406-quarantined"
 	// CodeReceipts means that a proof lacks valid receipts from a quorum of voters.
 	CodeReceipts Code = "C407-receipts"

@@ -59,11 +59,11 @@ type commands struct {
 	Validator validator.Cmd  `cmd:"" group:"use" help:"Request and fetch proofs, check health, manage voting keys."`
 	Renew     admin.RenewCmd `cmd:"" group:"use" help:"Renew a user's certificate."`
 
-	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Manage status, members, tokens, upgrades and backups."`
+	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Show status; manage members, tokens, upgrades and backups."`
 	Console  webconsole.ConsoleCmd `cmd:"" group:"operate" help:"Open the cluster's web console in a browser."`
 	Keys     keycmd.Cmd            `cmd:"" group:"operate" help:"Derive, list, verify and rotate the keys of circuits."`
 	Capacity planner.Cmd           `cmd:"" group:"operate" help:"Report device use, forecast load and plan a fleet."`
-	Root     rootca.Cmd            `cmd:"" group:"operate" help:"Show, use or replace the sealed root CA."`
+	Root     rootca.Cmd            `cmd:"" group:"operate" help:"Show, use or replace the root certificate authority."`
 	Recover  serve.RecoverCmd      `cmd:"" group:"operate" help:"Rebuild a cluster from a backup after losing every voter."`
 
 	Diag     incident.DiagCmd     `cmd:"" group:"investigate" help:"Find out why proofs are slow."`

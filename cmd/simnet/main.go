@@ -1,5 +1,6 @@
-// Command simnet tests a cluster by scenarios: it has quorums proved, lets an attacker forge
-// some, and does to the nodes what operators and accidents do. docs/simnet.md is its manual.
+// Command simnet tests a cluster with scenarios. It requests proofs of quorums, tries to get forged
+// quorums accepted, and subjects the nodes to operator actions and failures. docs/simnet.md is its
+// manual.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// Package gpus joins prover/gpu to the process of a worker's device, which must not import it.
+// Package gpus connects prover/gpu to a worker's device process, whose own package must not import
+// prover/gpu.
 //
-// Called by the programs that are such processes. No goroutines.
+// The programs that run as device processes call it. It starts no goroutines.
 package gpus

@@ -1,4 +1,5 @@
-// Package terminal shows people at a terminal what a command is doing, and tells how wide theirs
-// is. Commands call it. It has no goroutines; notes may come from several. Text that came from
-// elsewhere is shown as text.
+// Package terminal shows the progress of a command on a terminal, and reports the terminal's width.
+//
+// Commands call it. It starts no goroutines, and several goroutines may report progress at once.
+// Text from other sources is shown as plain text, so it cannot control the terminal.
 package terminal

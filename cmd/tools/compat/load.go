@@ -77,7 +77,7 @@ func checkOut(root, commit, dir string) error {
 	git.Dir = root
 	git.Stdout, git.Stderr = &archive, &complaint
 	if err := git.Run(); err != nil {
-		return fmt.Errorf("git archive: %w: %s; a shallow clone lacks it: 'git fetch --unshallow'", err, bytes.TrimSpace(complaint.Bytes()))
+		return fmt.Errorf("git archive: %w: %s; if this is a shallow clone, run 'git fetch --unshallow' to get the release's commit", err, bytes.TrimSpace(complaint.Bytes()))
 	}
 	return extract(&archive, dir)
 }

@@ -1,10 +1,10 @@
-// Command compat compares the exported Go and the JSON output of this tree with those of a
-// released commit, and fails if a program that was written against the release would no
-// longer compile, or no longer find a field:
+// Command compat compares the exported Go API and the JSON output of this checkout with those of a
+// released commit. It fails if a program that was written for that release would no longer compile,
+// or would no longer find a JSON field:
 //
 //	go run ./cmd/tools/compat [RELEASE...]
 //
-// docs/compatibility.md lists the packages that the promise covers, and the releases.
+// docs/compatibility.md lists the releases, and the packages whose API must stay compatible.
 package main
 
 import (
@@ -59,7 +59,7 @@ func run(releases []string) error {
 		fmt.Printf("compat release=%s packages=%d fields=%d breaks=%d\n", release, len(old.packages), len(old.output), len(found))
 	}
 	if broken > 0 {
-		return fmt.Errorf("%d breaks: add, and keep the old name as a deprecated forwarder", broken)
+		return fmt.Errorf("%d incompatible changes: add new names instead, and keep each old name as a deprecated forwarder", broken)
 	}
 	return nil
 }

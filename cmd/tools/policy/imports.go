@@ -102,7 +102,7 @@ func (t *tree) checkHomes() (found []violation) {
 			for party, folders := range homes {
 				if within(imp.path, party) && !withinAny(s.dir, folders) {
 					found = append(found, violation{s.path, imp.line, "homes", fmt.Sprintf(
-						"%s belongs to %s only", party, strings.Join(folders, " and "))})
+						"%s may be imported only in %s", party, strings.Join(folders, " and "))})
 				}
 			}
 		}

@@ -19,7 +19,7 @@ func (t *tree) checkTopLevel() (found []violation) {
 			continue
 		}
 		found = append(found, violation{name, 0, "top level",
-			"not a top-level folder or file of this project: move it below one"})
+			"not an allowed top-level directory or file: move it into one of the allowed directories"})
 	}
 	return found
 }
@@ -36,7 +36,7 @@ func (t *tree) checkPackageDocs() (found []violation) {
 	for dir, ok := range documented {
 		if !ok {
 			found = append(found, violation{dir, 0, "package doc",
-				"no doc.go (main.go for a command) with a package comment: say what it is for, who calls it, which goroutines it owns, what always holds"})
+				"no doc.go (main.go for a command) with a package comment: describe the package's purpose, callers, goroutines and invariants"})
 		}
 	}
 	return found
@@ -92,9 +92,9 @@ func (t *tree) checkBuilt() (found []violation) {
 	for _, f := range t.files {
 		switch {
 		case slices.ContainsFunc(programMagic, func(m string) bool { return bytes.HasPrefix(f.data, []byte(m)) }):
-			found = append(found, violation{f.path, 0, "built", "is a program: git rm it, and build into bin/"})
+			found = append(found, violation{f.path, 0, "built", "is a compiled program: remove it with 'git rm', and build into bin/"})
 		case len(f.data) > maxFileBytes:
-			found = append(found, violation{f.path, 0, "built", fmt.Sprintf("%d bytes, at most %d: make it smaller, or when it is needed", len(f.data), maxFileBytes)})
+			found = append(found, violation{f.path, 0, "built", fmt.Sprintf("the file has %d bytes, but the limit is %d: make it smaller, or generate it when it is needed", len(f.data), maxFileBytes)})
 		}
 	}
 	return found
@@ -113,7 +113,7 @@ func (t *tree) checkLinks() (found []violation) {
 				target := path.Join(path.Dir(f.path), string(m[1]))
 				if !slices.ContainsFunc(t.files, func(f file) bool { return within(f.path, target) }) {
 					found = append(found, violation{f.path, line, "links", fmt.Sprintf(
-						"links to %s, which is not there", target)})
+						"links to %s, which does not exist", target)})
 				}
 			}
 		}

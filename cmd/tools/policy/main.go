@@ -1,13 +1,12 @@
-// Command policy checks the house rules that neither the compiler nor vet
-// knows: which package may import which, where each third party lives, what
-// pure code may not touch, what stands at the top of the tree. It prints one
-// line per violation and exits 1 when there is one, 2 when the tree cannot be
-// read.
+// Command policy checks the project's rules that the compiler and vet do not check: which packages
+// may import which, where each third-party module may be used, which imports and calls are
+// forbidden in pure packages, and which files may be at the top level of the repository. It prints
+// one line for each violation. The exit code is 1 if there is a violation, and 2 if the repository
+// cannot be read.
 //
-// The rules are data (rules.go); tree.go reads the tracked files, and each of
-// imports.go, purity.go and layout.go turns one kind of rule into violations.
-// `make lint` runs the command and TestTree runs the same checks, so a plain
-// `go test ./...` catches what CI would.
+// rules.go lists the rules, and tree.go reads the tracked files. imports.go, purity.go and
+// layout.go each check one kind of rule. 'make lint' runs the command and TestTree runs the same
+// checks, so 'go test ./...' finds the same violations as CI.
 package main
 
 import (

@@ -17,10 +17,10 @@ func (t *tree) checkPurity() (found []violation) {
 			switch {
 			case imp.path == "time" && within(s.dir, "prover") && !excepted(timeImporters, s.dir, imp.path):
 				found = append(found, violation{s.path, imp.line, "purity",
-					"prover measures nothing by itself: let the caller pass a clock, or list the package in timeImporters"})
+					"prover must not read the clock: let the caller pass a clock, or list the package in timeImporters"})
 			case withinAny(imp.path, impureImports) && !excepted(purityExceptions, s.dir, imp.path):
 				found = append(found, violation{s.path, imp.line, "purity", fmt.Sprintf(
-					"%s is pure, %s is not: take what it gives as an argument", top(s.dir), imp.path)})
+					"%s must stay pure, but %s is not pure: pass the value that you need as an argument", top(s.dir), imp.path)})
 			}
 		}
 		for _, use := range s.uses("time", clockReads) {

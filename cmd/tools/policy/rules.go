@@ -114,8 +114,8 @@ var purityExceptions = []exception{
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
-	{"prover/memory", "os", "reads where the program itself lies, to give its pages back"},
-	{"prover/verifier/verifiertest", "math/rand/v2", "draws where mutants strike from the caller's source; testOnly keeps it out of the product"},
+	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
+	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
 	{"prover/testenv", "os", "reads GATE and SCALE for tests; testOnly keeps it out of the product"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
@@ -124,8 +124,8 @@ var purityExceptions = []exception{
 // package time, each with its reason. scheduler may anywhere: its step
 // function is handed the time.
 var timeImporters = []exception{
-	{"prover/internal/crew", "time", "is handed a clock to see who is late, which changes no byte"},
-	{"prover/memory", "time", "is handed a clock to find out what a page costs, which changes no byte"},
+	{"prover/internal/crew", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
+	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 }
 
 // testOnly packages may be imported by tests and by each other, never by the

@@ -28,7 +28,7 @@ func readTree(dir string) ([]file, error) {
 			return err
 		}
 		if !d.Type().IsRegular() {
-			return fmt.Errorf("%s is no plain file", name)
+			return fmt.Errorf("%s is not a regular file", name)
 		}
 		data, err := os.ReadFile(name)
 		if err != nil {

@@ -1,9 +1,10 @@
-// Command release makes the files of a release for one platform, from a program and a folder
-// with what belongs to it as 'make install' lays it out: an archive, a Debian package and a
-// bill of materials. scripts/build_release.sh builds those, calls it, and signs the result.
+// Command release creates the release files for one platform: an archive, a Debian package and a
+// software bill of materials. Its input is a directory that contains the program and its supporting
+// files, in the layout of 'make install'. scripts/build_release.sh builds that directory, runs this
+// command, and signs the result.
 //
-// The same inputs make the same bytes: files are in order, owned by root, and as old as the
-// commit; no other program and no clock has a part in them.
+// The output is reproducible: files are sorted, owned by root, and have the timestamp of the
+// commit. The output does not depend on the clock or on an external archiving program.
 package main
 
 import (
@@ -20,9 +21,9 @@ func main() {
 	var r release
 	flag.StringVar(&r.version, "version", "", "version of the release")
 	flag.StringVar(&r.arch, "arch", "", "GOARCH of the program")
-	flag.StringVar(&r.tree, "tree", "", "folder with bin, lib and share, as they lie below the prefix")
-	flag.StringVar(&r.out, "out", "", "folder that the files go to")
-	epoch := flag.Int64("epoch", 0, "time of every file, in seconds since 1970")
+	flag.StringVar(&r.tree, "tree", "", "directory that contains bin, lib and share, as installed below the prefix")
+	flag.StringVar(&r.out, "out", "", "directory to write the release files to")
+	epoch := flag.Int64("epoch", 0, "modification time of every file, in seconds since 1970")
 	flag.Parse()
 	r.time = time.Unix(*epoch, 0).UTC()
 	if r.version == "" || r.arch == "" || r.tree == "" || r.out == "" || *epoch == 0 || flag.NArg() > 0 {

@@ -53,7 +53,7 @@ func modulesOf(info *debug.BuildInfo) ([]module, error) {
 func readModule(path, version, sum, dir string) (module, error) {
 	m := module{path: path, version: version, sum: sum}
 	if !filepath.IsAbs(dir) {
-		return m, fmt.Errorf("%s %s: its source is not here: go mod download", path, version)
+		return m, fmt.Errorf("%s %s: the source is not in the module cache: run 'go mod download'", path, version)
 	}
 	var err1, err2 error
 	m.licences, err1 = judge.Licences(os.DirFS(dir))
@@ -89,7 +89,7 @@ func moduleDirs(deps []*debug.Module) (map[string]string, error) {
 	}
 	for _, d := range deps {
 		if d.Replace != nil {
-			return nil, fmt.Errorf("%s is replaced by %s: a release has no replaced modules", d.Path, d.Replace.Path)
+			return nil, fmt.Errorf("%s is replaced by %s: a release must not contain replaced modules", d.Path, d.Replace.Path)
 		}
 	}
 	return dirs, nil

@@ -1,18 +1,18 @@
-// Package netlab is a network in one process: hosts, each a network namespace of the kernel
-// with one TAP device, and between them a switch in user space that delays, loses, repeats
-// and withholds frames as it is told. Programs that run on a host see nothing of it but its
-// effects: they use the kernel's own TCP and UDP. Tests of processes are its only callers.
-// It needs Linux, the right to make namespaces, and /dev/net/tun.
+// Package netlab simulates a network for tests of real processes. Each host is a Linux network
+// namespace with one TAP device. A switch in user space connects the hosts, and can delay, drop,
+// duplicate or block frames. Programs on a host use the kernel's own TCP and UDP, and see only the
+// effects of these faults. The package needs Linux, permission to create namespaces, and
+// /dev/net/tun.
 //
-// A Lab owns, for each host, a thread that lives in the namespace and a goroutine that
-// reads the host's frames; frames that are under way are timers. All end with Close.
+// For each host, a Lab owns a thread in the host's namespace and a goroutine that reads the host's
+// frames. Each frame in transit is a timer. Close stops all of them.
 //
-// What always holds:
+// Invariants:
 //
-//   - Nothing outlives the process. A namespace has no name and no mount; it goes when its
-//     thread, its TAP and the programs on the host are gone. Programs started on a host are
-//     killed by the kernel when its thread ends.
-//   - What happens to a frame is drawn from a source of the pair (sender, receiver), seeded
-//     from the lab's seed. Which frames there are is up to the programs, so a seed repeats
-//     conditions, not a run.
+//   - Nothing outlives the process. A namespace has no name and no mount, so the kernel deletes it
+//     when its thread, its TAP device and its programs are gone. The kernel kills the programs on a
+//     host when the host's thread exits.
+//   - Each pair of sender and receiver has its own random source, derived from the Lab's seed,
+//     which decides what happens to each frame. The programs decide which frames are sent, so a
+//     seed reproduces the network conditions but not the exact run.
 package netlab

@@ -83,8 +83,8 @@ func (c *controlOnCmd) Help() string {
 	return "These actions then need approval: rotating keys, restoring a backup, finalising an upgrade, lowering the " +
 		"minimum circuit version, lifting an incident or a quarantine, creating a token for a voter or an " +
 		"operator, removing a voter, and changing the dual-control policy. The first time you run such a command, " +
-		"it only opens an approval request. Run the command again after the request is approved. Commands that " +
-		"contain an incident never need approval.\n\nExample:\n  rpp-node cluster dual-control on " +
+		"it only opens an approval request. Run the command again after the request is approved. Freezing a family " +
+		"with 'rpp-node incident contain' never needs approval.\n\nExample:\n  rpp-node cluster dual-control on " +
 		"operator-5c1e0a77d2b94f03 auditor-91b7e2c04a6d3f58 --data a"
 }
 
@@ -115,7 +115,7 @@ func setApprovers(e *cli.Env, f *remote.Flags, names []string) error {
 type controlApproveCmd struct {
 	remote.Flags
 	Request uint64 `arg:"" help:"Number of the request, as shown by 'cluster dual-control show'."`
-	Root    string `help:"Approve with the root CA key in this file (root.sealed) instead of the approvers. Use it when too few approvers are left." placeholder:"FILE" type:"path"`
+	Root    string `help:"Approve with the root CA key in this file (root.sealed), so that no approvers are needed. Use this flag when too few approvers are left." placeholder:"FILE" type:"path"`
 	rootca.PassphraseFlag
 }
 

@@ -1,9 +1,11 @@
-// Package capacity says what a fleet would make of a load, which fleet is the cheapest for a
-// target, and what a fleet has done (docs/capacity.md). 'rpp-node capacity' calls it.
+// Package capacity predicts how a fleet of devices would handle a load, finds the cheapest fleet
+// that meets a target, and reports the work that a fleet has done (docs/capacity.md). 'rpp-node
+// capacity' calls it.
 //
-// A run is the cluster's own scheduler, admission included, on a virtual clock. Only devices and the
-// delays around them are models, and their times are drawn from a recording.
+// A simulation runs the cluster's own scheduler, including admission control, on a virtual clock.
+// Only the devices and the delays around them are modelled, with times sampled from a recording.
 //
-// No I/O. Runs go side by side, each from its own seed. What always holds: equal inputs give equal
-// figures; a time that was not measured is called assumed wherever a figure rests on it.
+// The package does no I/O. Simulations run in parallel, each with its own seed, and equal inputs
+// give equal results. Every result that depends on a time that was not measured marks that time as
+// assumed.
 package capacity

@@ -1,6 +1,6 @@
-// Package capacitypage puts the answers of package capacity into words, tables and plots, once for
-// terminals and for HTML.
+// Package capacitypage presents the results of package capacity as text, tables and plots. The
+// terminal output and the HTML page are built from the same content.
 //
-// Pure functions, no goroutines. What always holds: the HTML is one file without script or link, in
-// which names are text; every number of a plot stands in a table as well.
+// Its functions are pure and start no goroutines. The HTML is a single file without scripts or
+// links, in which names are escaped. Every number in a plot also appears in a table.
 package capacitypage

@@ -59,7 +59,7 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Put the parts in order, so that each starts from the state that the previous part leaves.",
 	},
 	"E114-wrong-result": {
-		"A GPU computed a result that the CPU contradicts.",
+		"A GPU computed a different result than the CPU.",
 		"Run `rpp-node gpu check`, and repair the GPU or its driver.",
 	},
 	"E115-contradiction": {
@@ -152,7 +152,7 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	},
 	"E221-simulation": {
 		"A proving time or a price is missing, the load has no jobs, or a limit of the simulation is exceeded.",
-		"Supply what the message names; see [Capacity](capacity.md).",
+		"Correct the input that the message names; see [Capacity](capacity.md).",
 	},
 	"E230-definition-file": {
 		"A definition, statement or traces file is damaged, or is of another kind or version.",
@@ -203,20 +203,20 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 // rejections describes the codes with which a proof is rejected.
 var rejections = map[string]string{
 	"J001-proof-file":        "The file is not a proof file, or it is damaged.",
-	"J002-family":            "The proof is for another circuit family than expected.",
-	"J003-variant":           "The proof is for another circuit variant than expected.",
-	"J004-profile":           "The proof uses another profile than expected.",
-	"J005-hash":              "The proof uses another hash function than expected.",
-	"J006-field":             "The proof uses another field than expected.",
+	"J002-family":            "The proof is for a different circuit family than expected.",
+	"J003-variant":           "The proof is for a different circuit variant than expected.",
+	"J004-profile":           "The proof uses a different profile than expected.",
+	"J005-hash":              "The proof uses a different hash function than expected.",
+	"J006-field":             "The proof uses a different field than expected.",
 	"J007-chain-id":          "The proof or its statement is for another chain.",
-	"J008-fingerprint":       "The proof names another verifying key than expected.",
-	"J009-public-values":     "The proof has other public values than the job requested.",
+	"J008-fingerprint":       "The proof names a different verifying key than expected.",
+	"J009-public-values":     "The proof has different public values than the job requested.",
 	"J010-heights":           "The verifying key does not allow the proof's table heights.",
 	"J011-below-floor":       "The proof has fewer bits of security than required.",
 	"J012-statement":         "The public values are malformed for this circuit family.",
 	"J013-min-version":       "The proof uses a circuit version below the [required minimum](verifying.md#superseded-circuit-versions).",
 	"V001-too-large":         "The proof exceeds the size limit.",
-	"V002-truncated":         "The proof ends early.",
+	"V002-truncated":         "The proof is truncated.",
 	"V003-trailing":          "Bytes follow the end of the proof.",
 	"V004-non-canonical":     "A value is not in its canonical encoding.",
 	"V005-hiding":            "The proof is a hiding proof, which is not supported.",

@@ -144,7 +144,7 @@ func flagItem(f *kong.Flag) string {
 // valueItem is the list item of a flag or an argument.
 func valueItem(name string, v *kong.Value) string {
 	item := fmt.Sprintf("- `%s`: %s", name, markdown(v.Help))
-	if v.Required && v.Flag != nil {
+	if v.Required && v.Flag != nil && !strings.Contains(v.Help, "Required.") {
 		item += " Required."
 	}
 	if values := slices.DeleteFunc(v.EnumSlice(), func(s string) bool { return s == "" }); len(values) > 0 {

@@ -29,7 +29,7 @@ type incidentExportCmd struct {
 	ID   string   `name:"id" required:"" help:"ID of the incident, as shown by 'incident list'." placeholder:"NAME"`
 	From cli.Time `help:"Start of the period to export: a duration before now (such as 24h) or a timestamp. Default: the --since time of the incident." placeholder:"24h|TIME"`
 	To   cli.Time `help:"End of the period, in the same format as --from. Default: the time when the incident was lifted, or now if it is still open." placeholder:"1h|TIME"`
-	Out  string   `short:"o" required:"" help:"File to write the report to. Default: - (standard output)." type:"output"`
+	Out  string   `short:"o" required:"" help:"File to write the signed archive to, in tar.gz format." type:"output"`
 	Logs []string `help:"Log files to include. Only their lines from the exported period are copied." type:"existingfile" placeholder:"FILE,..."`
 }
 

@@ -27,7 +27,7 @@ type Cmd struct {
 type incidentContainCmd struct {
 	remote.Flags
 	Family string   `required:"" help:"Circuit family to freeze, such as consensus."`
-	Since  cli.Time `required:"" help:"Verify again all proofs that were released since this time: a duration before now (such as 24h) or a timestamp." placeholder:"24h|TIME"`
+	Since  cli.Time `required:"" help:"Start of the period whose released proofs are verified again: a duration before now (such as 24h) or a timestamp." placeholder:"24h|TIME"`
 	ID     string   `name:"id" help:"ID to give the incident. If you reuse the ID of an open incident, the proofs are verified again, and an earlier --since extends the period. Default: a generated ID." placeholder:"NAME"`
 	Reason string   `help:"Reason for the incident, which is recorded for other operators." placeholder:"TEXT"`
 }

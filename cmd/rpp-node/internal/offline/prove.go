@@ -33,7 +33,7 @@ type ProveCmd struct {
 	Family   string       `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
 	Witness  string       `help:"Witness file (the input of the proof), JSON or binary. Required unless --circuit is given." type:"path"`
 	Out      string       `short:"o" help:"Proof file to write. Required." type:"output"`
-	Upstream string       `name:"upstream-out" help:"Also write the bare proof to this file in Plonky3's encoding, and its instance to FILE.instance.json." type:"output"`
+	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The instance, which 'interop verify' needs, is written to the same path with the suffix .instance.json." type:"output"`
 	Profile  string       `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
 	Hash     string       `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	ChainID  uint64       `name:"chain-id" help:"ID of the chain that the proof is bound to. Default: 0, which is for development." default:"0"`

@@ -29,7 +29,7 @@ type Cmd struct {
 
 type capacityReportCmd struct {
 	Load   string `help:"Load to report on: a file from 'capacity record', or 'live' for the running cluster's recording. Default: live." default:"live" placeholder:"FILE|live" type:"path"`
-	Prices string `help:"TOML file that lists kinds of devices and their prices. Required." placeholder:"FILE" type:"path"`
+	Prices string `help:"TOML file that lists kinds of devices and their prices. Default: no prices, so costs are not computed." placeholder:"FILE" type:"path"`
 	answerFlags
 }
 

@@ -22,7 +22,7 @@ const coveragePause = 250 * time.Millisecond
 
 type proofsPreloadCmd struct {
 	remote.Flags
-	Backend string   `help:"Proving backend. The only value, and the default, is plonky3." enum:"plonky3" default:"plonky3"`
+	Backend string   `help:"Proving backend. Default: plonky3, which is the only backend." enum:"plonky3" default:"plonky3"`
 	Family  []string `help:"Circuit families whose keys to load, separated by commas. Default: all families." placeholder:"FAMILY"`
 	Wait    bool     `help:"Wait until every node has the keys, for up to ten minutes."`
 }

@@ -1,15 +1,19 @@
-// Package votekey keeps a validator's secret keys as files, and signs with them.
+// Package votekey stores a validator's secret keys in files, and signs votes with them.
 //
-// A key serves one epoch of the chain: a tree of one-time signature keys, a leaf for each duty
-// of each slot, and a tree of VRF secrets. Both come from one seed, which is what a file holds.
+// A key is valid for one epoch of the chain. It consists of a Merkle tree of one-time signature
+// keys, with one leaf for each duty of each slot, and a Merkle tree of VRF secrets. Both trees are
+// derived from one seed, which the key file contains.
 //
-// A leaf signs once, ever. The Signer asks the cluster's Ledger for the leaf first, which gives
-// it to one asker only, whoever has copies of the key; then it notes it on disk (store/signer);
-// then it signs. When it opens, it goes on above all that either knows of. So it may be killed at
-// any moment, and a folder may come back from a backup: leaves are lost, none is used twice.
+// A leaf never signs twice. The Signer first reserves the leaf in the cluster's Ledger, which
+// grants each leaf to only one caller, even if several callers have copies of the key. The Signer
+// then records the leaf on disk (store/signer), and only then signs. When a Signer is opened, it
+// continues after the last leaf that the Ledger or the disk has recorded. The process may therefore
+// be killed at any time, and the directory may be restored from a backup: some leaves may be
+// skipped, but no leaf is used twice.
 //
-// A key is registered only by the call of Rotate that generated it. A file that the cluster does
-// not know is never registered, because the cluster may have forgotten the leaves that it spent.
+// A key is registered only by the call of Rotate that generated it. A key file that the cluster
+// does not know is never registered, because the cluster may have forgotten which of its leaves
+// were used.
 //
-// Called by 'rpp-node validator vrf'. No goroutines.
+// 'rpp-node validator vrf' calls the package. It starts no goroutines.
 package votekey

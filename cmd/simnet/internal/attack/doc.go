@@ -1,7 +1,7 @@
-// Package attack tries to have quorums accepted that never were. The attacker has a prover
-// that does not care whether a witness is true, the keys that everybody has, and a witness in
-// which all that follows from his lie has been computed anew. Who judges him is the verifier
-// that voters and clients use.
+// Package attack tries to get proofs of forged quorums accepted, to test that they are rejected.
+// The attacker has a prover that does not check the witness, the public circuit keys, and a witness
+// in which every value that depends on the forgery has been recomputed. The attacker's proofs are
+// checked by the same verifier that voters and clients use.
 //
-// Called by package harness. An Attacker belongs to one goroutine.
+// Package harness calls it. An Attacker must be used by only one goroutine.
 package attack

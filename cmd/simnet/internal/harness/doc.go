@@ -1,6 +1,6 @@
-// Package harness runs scenarios: it starts a cluster in this process, or calls one that runs,
-// has quorums proved by it, lets an attacker try, and writes down what happened.
+// Package harness runs simnet scenarios. It starts a cluster in this process or connects to a
+// running cluster, requests proofs of quorums, runs the attacks, and records the results.
 //
-// Called by command simnet. Goroutines end with the calls that start them; the nodes of a
-// cluster with it.
+// Command simnet calls it. Each goroutine exits before the call that started it returns, except
+// that the nodes of a cluster run until the cluster stops.
 package harness

@@ -1,6 +1,6 @@
-// Package quorum makes the quorums that simnet has proved: a chain's validators, whose set
-// changes with each epoch, and their real votes for one block after another.
+// Package quorum generates the quorums for which simnet requests proofs. It models the validators
+// of a chain, whose set changes in each epoch, and signs their votes for successive blocks.
 //
-// Called by package harness. Equal options give equal witnesses. A Chain belongs to one
-// goroutine; it signs on all cores, and no goroutine outlives a call.
+// Package harness calls it. Equal options give equal witnesses. A Chain must be used by only one
+// goroutine. It signs on all CPU cores, and no goroutine outlives a call.
 package quorum

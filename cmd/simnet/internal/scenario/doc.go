@@ -1,6 +1,7 @@
-// Package scenario reads scenario files: what simnet is to do, and how large. Files are JSON,
-// whatever they are called, with the comments and trailing commas that RON has; or YAML.
+// Package scenario reads scenario files, which describe what simnet runs and at what size. A file
+// contains JSON or YAML, regardless of its extension. As in RON (Rusty Object Notation), the JSON
+// may contain comments and trailing commas.
 //
-// Called by command simnet. Functions of their arguments; no goroutines. A Scenario that Read
-// returns can be run.
+// Command simnet calls the package. Results depend only on the arguments, and no goroutines are
+// started. Every Scenario that Read returns is valid and can be run.
 package scenario

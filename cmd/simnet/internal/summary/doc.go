@@ -1,6 +1,6 @@
-// Package summary is what simnet says of a run, as JSON and as CSV, and the gates that decide
-// whether the run was good. docs/formats/simnet-summary.md is the format.
+// Package summary defines the report of a simnet run, in JSON and CSV, and the acceptance checks
+// (gates) that decide whether the run passed. docs/formats/simnet-summary.md specifies the format.
 //
-// Called by package harness, which fills summaries, and by command simnet. Functions of their
-// arguments; no goroutines.
+// Package harness fills in the summaries, and command simnet also calls this package. Results
+// depend only on the arguments, and no goroutines are started.
 package summary

@@ -63,7 +63,7 @@ func Licences(root fs.FS) ([]string, error) {
 		cover := licensecheck.Scan(text)
 		_, read := reviewed[fmt.Sprintf("%x", sha256.Sum256(text))]
 		if cover.Percent < minCoverage && !read {
-			return nil, fmt.Errorf("%s: only %.1f%% is text of known licences, want %d%%: read it", e.Name(), cover.Percent, minCoverage)
+			return nil, fmt.Errorf("%s: only %.1f%% of the file matches the text of known licences, but %d%% is required: review the file", e.Name(), cover.Percent, minCoverage)
 		}
 		for _, m := range cover.Match {
 			if !slices.Contains(allowed, m.ID) {
