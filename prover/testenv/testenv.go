@@ -1,7 +1,6 @@
 package testenv
 
 import (
-	"fmt"
 	"os"
 	"strconv"
 	"testing"
@@ -59,7 +58,7 @@ func SkipMissing(tb testing.TB, format string, args ...any) {
 	// Go's test cache does not notice that a program was installed or that the user is now root.
 	// It does notice the variables that a test reads, and this one changes with every run.
 	os.Getenv(SkipsVariable)
-	tb.Skip(fmt.Sprintf(format, args...))
+	tb.Skipf(format, args...)
 }
 
 // SkipToStep skips a test that the given command runs instead.
