@@ -1,0 +1,4 @@
+package secrecy
+
+// clearDumpable has nothing to do on macOS, where the limit stops every core dump.
+func clearDumpable() error { return nil }
