@@ -15,16 +15,34 @@ type cgroupMount struct {
 	root string // the group that lies there: in a container not the topmost
 }
 
+// cgroupLimit is the memory limit of one group.
+type cgroupLimit struct {
+	dir   string
+	bytes int64
+}
+
 // cgroupMemory is the smallest memory limit that containers and units set for this process,
-// 0 if there is none: each group up the tree has one of its own, and all of them hold.
-// files is "/", but in tests.
-func cgroupMemory(files string) int64 {
+// 0 if there is none. files is "/", but in tests.
+func cgroupMemory(files string) (least int64) {
+	for _, l := range cgroupLimits(files) {
+		if least == 0 || l.bytes < least {
+			least = l.bytes
+		}
+	}
+	return least
+}
+
+// cgroupLimits lists the memory limits of this process. Each group up the tree can have a limit
+// of its own, and all of them hold.
+func cgroupLimits(files string) (limits []cgroupLimit) {
 	v1, v2 := cgroupMounts(files)
-	least := int64(math.MaxInt64)
 	of := func(m cgroupMount, group string, names ...string) {
 		for _, dir := range groupsUp(m, group) {
+			dir = filepath.Join(files, dir)
 			for _, name := range names {
-				least = min(least, memoryLimitIn(filepath.Join(files, dir, name)))
+				if bytes := memoryLimitIn(filepath.Join(dir, name)); bytes != math.MaxInt64 {
+					limits = append(limits, cgroupLimit{dir, bytes})
+				}
 			}
 		}
 	}
@@ -44,10 +62,7 @@ func cgroupMemory(files string) int64 {
 			}
 		}
 	}
-	if least == math.MaxInt64 {
-		return 0
-	}
-	return least
+	return limits
 }
 
 // cgroupMounts finds both versions where they are mounted, or where they usually are.

@@ -43,18 +43,24 @@ func TestMemoryLimits(t *testing.T) {
 		{"mounted elsewhere", map[string]string{"proc/self/mountinfo": "30 23 0:26 / /my\\040groups rw - cgroup2 none rw\n", "proc/self/cgroup": "0::/u\n",
 			"my groups/u/memory.max": "7000000\n"}, 7000000},
 	} {
-		root := t.TempDir()
-		for name, text := range c.files {
-			file := filepath.Join(root, name)
-			if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if got := cgroupMemory(root); got != c.want {
+		if got := cgroupMemory(writeFiles(t, c.files)); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
 	}
+}
+
+// writeFiles returns a new directory that has the given files.
+func writeFiles(t *testing.T, files map[string]string) string {
+	t.Helper()
+	root := t.TempDir()
+	for name, text := range files {
+		file := filepath.Join(root, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
 }

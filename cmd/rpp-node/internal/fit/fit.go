@@ -1,0 +1,44 @@
+package fit
+
+import (
+	"fmt"
+
+	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// Choice is the mode in which a proof is made.
+type Choice struct {
+	Frugal    bool
+	Footprint stark.Footprint // of the chosen mode
+	Notice    string          // tells the user why the mode is frugal; empty otherwise
+}
+
+// Choose selects frugal mode if the normal mode exceeds one of the limits and frugal mode needs less
+// memory. The limits are in bytes, and 0 is no limit. Choose refuses nothing: the caller compares
+// the footprint with the limits that must not be exceeded.
+func Choose(s *system.System, st *verifier.Statement, workers int, limits ...int64) Choice {
+	var room int64
+	for _, limit := range limits {
+		if limit > 0 && (room == 0 || limit < room) {
+			room = limit
+		}
+	}
+	normal := proving.CustomFootprint(s, st, workers, false)
+	shortage := proving.CheckMemory(normal.Peak, room)
+	if shortage == nil {
+		return Choice{Footprint: normal}
+	}
+	frugal := proving.CustomFootprint(s, st, workers, true)
+	if frugal.Peak >= normal.Peak {
+		return Choice{Footprint: normal}
+	}
+	return Choice{Frugal: true, Footprint: frugal, Notice: fmt.Sprintf(
+		"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
+		Mebibytes(normal.Peak), room>>20, Mebibytes(frugal.Peak))}
+}
+
+// Mebibytes rounds up, so that the result is enough as a limit.
+func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }

@@ -1,0 +1,46 @@
+package host
+
+import (
+	"math"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// AvailableMemory returns how many more bytes this process can use at the moment, before the
+// machine swaps or its container reaches a limit. It returns 0 if the system does not say.
+func AvailableMemory() int64 { return availableMemory("/") }
+
+// availableMemory is AvailableMemory for the system files below a directory.
+func availableMemory(files string) int64 {
+	least := int64(math.MaxInt64)
+	if kib, ok := readCounters(filepath.Join(files, "proc/meminfo"))["MemAvailable:"]; ok {
+		least = kib << 10
+	}
+	for _, l := range cgroupLimits(files) {
+		// The kernel can drop cached files, but not anonymous or shared memory. Version 1 reports
+		// those two under names that begin with total_, and its own "shmem" omits the groups below.
+		stat := readCounters(filepath.Join(l.dir, "memory.stat"))
+		used := max(stat["anon"]+stat["shmem"], stat["total_rss"]+stat["total_shmem"])
+		least = min(least, l.bytes-used)
+	}
+	if least == math.MaxInt64 {
+		return 0
+	}
+	return max(least, 1)
+}
+
+// readCounters reads a file whose lines begin with a name and a number. A missing file has no counters.
+func readCounters(file string) map[string]int64 {
+	b, _ := os.ReadFile(file)
+	counters := map[string]int64{}
+	for line := range strings.Lines(string(b)) {
+		if words := strings.Fields(line); len(words) >= 2 {
+			if n, err := strconv.ParseInt(words[1], 10, 64); err == nil {
+				counters[words[0]] = n
+			}
+		}
+	}
+	return counters
+}
