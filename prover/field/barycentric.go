@@ -21,7 +21,7 @@ type differenceBuffer struct {
 var differenceBuffers = sync.Pool{New: func() any { return new(differenceBuffer) }}
 
 // InverseDifferences sets dst[i] to 1/(z - at[i]), or to 0 where at[i] = z.
-func (x *Ext) InverseDifferences(dst []E, z E, at []Elem) {
+func (x Arithmetic[T]) InverseDifferences(dst []T, z T, at []Elem) {
 	x.differences(dst, z, x.One(), at, false)
 }
 
@@ -32,7 +32,7 @@ func (x *Ext) InverseDifferences(dst []E, z E, at []Elem) {
 //	f(z) = (z^N - s)/(N·s) · Σ at[i]·f(at[i])/(z - at[i]).
 //
 // It takes any part of the points. z is none of them.
-func (x *Ext) BarycentricWeights(dst []E, z E, shift Elem, log int, at []Elem) {
+func (x Arithmetic[T]) BarycentricWeights(dst []T, z T, shift Elem, log int, at []Elem) {
 	f := x.Base
 	s := f.Exp2(shift, log)
 	scale := f.Inv(f.Mul(f.FromUint(1<<log), s))
@@ -40,12 +40,12 @@ func (x *Ext) BarycentricWeights(dst []E, z E, shift Elem, log int, at []Elem) {
 }
 
 // differences sets dst[i] to factor/(z - at[i]), or if times to factor·at[i]/(z - at[i]).
-func (x *Ext) differences(dst []E, z, factor E, at []Elem, times bool) {
+func (x Arithmetic[T]) differences(dst []T, z, factor T, at []Elem, times bool) {
 	f, d := x.Base, x.D
 	dst = dst[:len(at)]
 	// q, lowest degree first, and m from it.
-	q, degree := [MaxDegree + 1]E{x.One()}, 0
-	multiply := func(root E) {
+	q, degree := [WideDegree + 1]T{x.One()}, 0
+	multiply := func(root T) {
 		degree++
 		for i := degree; i >= 0; i-- {
 			term := x.Neg(x.Mul(root, q[i]))
@@ -60,7 +60,7 @@ func (x *Ext) differences(dst []E, z, factor E, at []Elem, times bool) {
 	}
 	quotient := q
 	multiply(z)
-	var m [MaxDegree]Elem
+	var m [WideDegree]Elem
 	for i := range d {
 		m[i] = q[i][0]
 	}
@@ -88,11 +88,11 @@ func (x *Ext) differences(dst []E, z, factor E, at []Elem, times bool) {
 }
 
 // polyVec sets dst[i] to y[i]·Σ coeffs[j]·at[i]^j, there being D coefficients.
-func (x *Ext) polyVec(dst []E, coeffs []E, at, y []Elem) {
-	v, lanes := x.variant()
+func (x Arithmetic[T]) polyVec(dst []T, coeffs []T, at, y []Elem) {
+	v, lanes := x.ext.variant()
 	if lanes == 0 {
 		for i, point := range at {
-			var sum E
+			var sum T
 			for j := x.D - 1; j >= 0; j-- {
 				sum = x.Add(x.MulBase(sum, point), coeffs[j])
 			}
@@ -100,21 +100,19 @@ func (x *Ext) polyVec(dst []E, coeffs []E, at, y []Elem) {
 		}
 		return
 	}
-	var s extState
+	var s extState[T]
 	x.prepare(&s)
-	for j, c := range coeffs {
-		for i := range x.D {
-			s.mat[i*x.D+j] = c[i]
-		}
+	for j := range coeffs {
+		s.setColumn(x.D, j, &coeffs[j])
 	}
 	for len(at) >= lanes {
 		n := min(len(at)&-lanes, extStretch)
-		v.poly(&dst[0], &at[0], &y[0], n, &s)
+		v.poly(&dst[0][0], &at[0], &y[0], n, &s.extConstants)
 		dst, at, y = dst[n:], at[n:], y[n:]
 	}
 	if len(at) > 0 {
-		d, p, q := [vectorWords]E{}, part(at), part(y)
-		v.poly(&d[0], &p[0], &q[0], lanes, &s)
+		d, p, q := [vectorWords]T{}, part(at), part(y)
+		v.poly(&d[0][0], &p[0], &q[0], lanes, &s.extConstants)
 		copy(dst, d[:])
 	}
 }

@@ -8,15 +8,15 @@ import (
 )
 
 // checkDifferences compares both functions with one division for each point.
-func checkDifferences(t *testing.T, x *Ext, z E, shift Elem, log int, at []Elem) {
+func checkDifferences[T Element](t *testing.T, x Arithmetic[T], z T, shift Elem, log int, at []Elem) {
 	t.Helper()
 	f := x.Base
-	const guard = 7
-	dst := make([]E, len(at)+1)
-	dst[len(at)] = E{guard}
-	inverse := make([]E, len(at))
+	guard := sevens[T]()
+	dst := make([]T, len(at)+1)
+	dst[len(at)] = guard
+	inverse := make([]T, len(at))
 	for i, point := range at {
-		if d := x.Sub(z, x.FromBase(point)); d != (E{}) {
+		if d := x.Sub(z, x.FromBase(point)); d != zero[T]() {
 			inverse[i] = x.Inv(d)
 		}
 	}
@@ -34,7 +34,7 @@ func checkDifferences(t *testing.T, x *Ext, z E, shift Elem, log int, at []Elem)
 			t.Fatalf("%s %s degree %d: the weight of %d for %d = %d, want %d", kernels.Active(), f.Name(), x.D, at[i], z, dst[i], want)
 		}
 	}
-	if dst[len(at)] != (E{guard}) {
+	if dst[len(at)] != guard {
 		t.Fatalf("%s degree %d: %d points: wrote past the end", kernels.Active(), x.D, len(at))
 	}
 }
@@ -48,14 +48,21 @@ func FuzzDifferences(f *testing.F) {
 			old := kernels.Use(set)
 			rng := rand.New(rand.NewPCG(seed, 0))
 			fill := fuzzFiller(rng, extreme)
-			for _, c := range extensions {
-				at, z := fillElems(c.x.Base, int(n%1100), fill), fillExt(c.x, 1, fill)[0]
-				if among && len(at) > 0 {
-					z = c.x.FromBase(at[rng.IntN(len(at))])
-				}
-				checkDifferences(t, c.x, z, Elem(1+rng.Uint32N(c.x.Base.p-1)), int(log%24), at)
+			for _, x := range narrow {
+				fuzzDifferences(t, x, rng, fill, n, log, among)
+			}
+			for _, x := range wide {
+				fuzzDifferences(t, x, rng, fill, n, log, among)
 			}
 			kernels.Use(old)
 		}
 	})
+}
+
+func fuzzDifferences[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, fill filler, n uint16, log uint8, among bool) {
+	at, z := fillElems(x.Base, int(n%1100), fill), fillExt(x, 1, fill)[0]
+	if among && len(at) > 0 {
+		z = x.FromBase(at[rng.IntN(len(at))])
+	}
+	checkDifferences(t, x, z, Elem(1+rng.Uint32N(x.Base.p-1)), int(log%24), at)
 }

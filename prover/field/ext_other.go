@@ -7,16 +7,16 @@ type variant int
 
 func (x *Ext) variant() (variant, int) { return 0, 0 }
 
-func (variant) mul(*E, *E, *E, int, *extState) {}
+func (variant) mul(*Elem, *Elem, *Elem, int, *extConstants) {}
 
-func (variant) mulAdd(*E, *E, *E, int, *extState) {}
+func (variant) mulAdd(*Elem, *Elem, *Elem, int, *extConstants) {}
 
-func (variant) mulBase(*E, *E, *Elem, int, *extState) {}
+func (variant) mulBase(*Elem, *Elem, *Elem, int, *extConstants) {}
 
-func (variant) affine(*E, *E, int, *extState) {}
+func (variant) affine(*Elem, *Elem, int, *extConstants) {}
 
-func (variant) scaleAdd(*E, *E, int, *extState) {}
+func (variant) scaleAdd(*Elem, *Elem, int, *extConstants) {}
 
-func (variant) poly(*E, *Elem, *Elem, int, *extState) {}
+func (variant) poly(*Elem, *Elem, *Elem, int, *extConstants) {}
 
-func (variant) fold(*E, *E, *Elem, int, *extState) {}
+func (variant) fold(*Elem, *Elem, *Elem, int, *extConstants) {}

@@ -15,48 +15,56 @@ var extLengths = []int{0, 1, 2, 7, 8, 9, 15, 16, 17, 23, 24, 25, 31, 32, 33, 50}
 func TestExtVectors(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(4, 4))
-		for _, c := range extensions {
-			for _, fill := range fillers(rng) {
-				for _, n := range extLengths {
-					checkExtVectors(t, c.x, n, fill)
-				}
-			}
-			checkExtVectors(t, c.x, extStretch+9, fillers(rng)["random"])
+		for _, x := range narrow {
+			testExtLengths(t, x, rng)
+		}
+		for _, x := range wide {
+			testExtLengths(t, x, rng)
 		}
 	})
 }
 
+func testExtLengths[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand) {
+	for _, fill := range fillers(rng) {
+		for _, n := range extLengths {
+			checkExtVectors(t, x, n, fill)
+		}
+	}
+	checkExtVectors(t, x, 200, fuzzFiller(rng, true))
+	checkExtVectors(t, x, extStretch+9, fillers(rng)["random"])
+}
+
 // checkExtVectors compares every operation with single ones, into a vector of its own and
 // in place. The slices lie between guards.
-func checkExtVectors(t *testing.T, x *Ext, n int, fill filler) {
+func checkExtVectors[T Element](t *testing.T, x Arithmetic[T], n int, fill filler) {
 	t.Helper()
 	f := x.Base
-	guard := E{7, 7, 7, 7, 7}
-	fenced := func(v []E) []E { return slices.Concat([]E{guard}, v, []E{guard}) }
+	guard := sevens[T]()
+	fenced := func(v []T) []T { return slices.Concat([]T{guard}, v, []T{guard}) }
 	a, b, old, word := fillExt(x, n, fill), fillExt(x, n, fill), fillExt(x, n, fill), fillExt(x, 2*n, fill)
 	s, add := fillElems(f, n, fill), fillExt(x, 1, fill)[0]
 	factor := fillExt(x, 1, fill)[0]
 	for _, op := range []struct {
 		name string
-		run  func(dst, a, b []E)
-		one  func(i int) E
+		run  func(dst, a, b []T)
+		one  func(i int) T
 	}{
-		{"MulVec", x.MulVec, func(i int) E { return x.Mul(a[i], b[i]) }},
-		{"MulAddVec", x.MulAddVec, func(i int) E { return x.Add(old[i], x.Mul(a[i], b[i])) }},
-		{"MulBaseVec", func(dst, a, _ []E) { x.MulBaseVec(dst, a, s) }, func(i int) E { return x.MulBase(a[i], s[i]) }},
-		{"ScaleVec", func(dst, a, _ []E) { x.ScaleVec(dst, factor, a) }, func(i int) E { return x.Mul(factor, a[i]) }},
-		{"AffineVec", func(dst, a, _ []E) { x.AffineVec(dst, add, factor, a) }, func(i int) E { return x.Add(add, x.Mul(factor, a[i])) }},
-		{"ScaleAddVec", func(dst, a, _ []E) { x.ScaleAddVec(dst, factor, a) }, func(i int) E { return x.Add(old[i], x.Mul(factor, a[i])) }},
-		{"FoldVec", func(dst, _, _ []E) { x.FoldVec(dst, word, factor, s) }, func(i int) E {
+		{"MulVec", x.MulVec, func(i int) T { return x.Mul(a[i], b[i]) }},
+		{"MulAddVec", x.MulAddVec, func(i int) T { return x.Add(old[i], x.Mul(a[i], b[i])) }},
+		{"MulBaseVec", func(dst, a, _ []T) { x.MulBaseVec(dst, a, s) }, func(i int) T { return x.MulBase(a[i], s[i]) }},
+		{"ScaleVec", func(dst, a, _ []T) { x.ScaleVec(dst, factor, a) }, func(i int) T { return x.Mul(factor, a[i]) }},
+		{"AffineVec", func(dst, a, _ []T) { x.AffineVec(dst, add, factor, a) }, func(i int) T { return x.Add(add, x.Mul(factor, a[i])) }},
+		{"ScaleAddVec", func(dst, a, _ []T) { x.ScaleAddVec(dst, factor, a) }, func(i int) T { return x.Add(old[i], x.Mul(factor, a[i])) }},
+		{"FoldVec", func(dst, _, _ []T) { x.FoldVec(dst, word, factor, s) }, func(i int) T {
 			lo, hi := word[2*i], word[2*i+1]
 			return x.Add(x.MulBase(x.Add(lo, hi), f.Half()), x.Mul(factor, x.MulBase(x.Sub(lo, hi), s[i])))
 		}},
 	} {
-		want := make([]E, n)
+		want := make([]T, n)
 		for i := range want {
 			want[i] = op.one(i)
 		}
-		all := [][]E{fenced(old), fenced(a), fenced(b)}
+		all := [][]T{fenced(old), fenced(a), fenced(b)}
 		dst, u, v := all[0][1:n+1], all[1][1:n+1], all[2][1:n+1]
 		op.run(dst, u, v)
 		if !slices.Equal(dst, want) || !slices.Equal(u, a) || !slices.Equal(v, b) {
@@ -80,7 +88,7 @@ func checkExtVectors(t *testing.T, x *Ext, n int, fill filler) {
 		}
 	}
 	// A word folded into its own beginning.
-	want := make([]E, n)
+	want := make([]T, n)
 	x.FoldVec(want, word, factor, s)
 	if x.FoldVec(word[:n], word, factor, s); !slices.Equal(word[:n], want) {
 		t.Fatalf("%s degree %d: FoldVec of length %d in place = %d, want %d", f.Name(), x.D, n, word[:n], want)
@@ -96,8 +104,11 @@ func FuzzExtVectors(f *testing.F) {
 			old := kernels.Use(set)
 			rng := rand.New(rand.NewPCG(seed, 0))
 			fill := fuzzFiller(rng, extreme)
-			for _, c := range extensions {
-				checkExtVectors(t, c.x, int(n), fill)
+			for _, x := range narrow {
+				checkExtVectors(t, x, int(n), fill)
+			}
+			for _, x := range wide {
+				checkExtVectors(t, x, int(n), fill)
 			}
 			kernels.Use(old)
 		}
@@ -123,22 +134,29 @@ func TestBatchInvVectors(t *testing.T) {
 						}
 					}
 				}
-				for _, c := range extensions {
-					a := fillExt(c.x, n, random)
-					for range zeros {
-						a[rng.IntN(n)] = E{}
-					}
-					got := slices.Clone(a)
-					c.x.BatchInv(got)
-					for i := range a {
-						if p := c.x.Mul(got[i], a[i]); p != c.x.One() && (a[i] != E{} || got[i] != E{}) {
-							t.Fatalf("degree %d: element %d of %d: 1/%d = %d", c.x.D, i, n, a[i], got[i])
-						}
-					}
+				for _, x := range narrow {
+					checkBatchInv(t, x, rng, random, n, zeros)
+				}
+				for _, x := range wide {
+					checkBatchInv(t, x, rng, random, n, zeros)
 				}
 			}
 		}
 	})
+}
+
+func checkBatchInv[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, random filler, n, zeros int) {
+	a := fillExt(x, n, random)
+	for range zeros {
+		a[rng.IntN(n)] = zero[T]()
+	}
+	got := slices.Clone(a)
+	x.BatchInv(got)
+	for i := range a {
+		if p := x.Mul(got[i], a[i]); p != x.One() && (a[i] != zero[T]() || got[i] != zero[T]()) {
+			t.Fatalf("degree %d: element %d of %d: 1/%d = %d", x.D, i, n, a[i], got[i])
+		}
+	}
 }
 
 // TestPowersVectors: powers made by doubling are those made one by one.
@@ -155,52 +173,63 @@ func TestPowersVectors(t *testing.T) {
 					want = f.Mul(want, base)
 				}
 			}
-			for _, c := range extensions {
-				base := extOperands(c.x, 20)[19]
-				want := c.x.One()
-				for i, got := range c.x.Powers(base, n) {
-					if got != want {
-						t.Fatalf("degree %d: power %d of %d = %d, want %d", c.x.D, i, n, got, want)
-					}
-					want = c.x.Mul(want, base)
-				}
+			for _, x := range narrow {
+				checkPowers(t, x, n)
+			}
+			for _, x := range wide {
+				checkPowers(t, x, n)
 			}
 		}
 	})
 }
 
+func checkPowers[T Element](t *testing.T, x Arithmetic[T], n int) {
+	base := extOperands(x, 20)[19]
+	want := x.One()
+	for i, got := range x.Powers(base, n) {
+		if got != want {
+			t.Fatalf("degree %d: power %d of %d = %d, want %d", x.D, i, n, got, want)
+		}
+		want = x.Mul(want, base)
+	}
+}
+
 func BenchmarkExt(b *testing.B) {
+	benchmarkExt(b, Over[E](KoalaBear4))
+	benchmarkExt(b, Over[E](KoalaBear5))
+	benchmarkExt(b, Over[E8](KoalaBear8))
+}
+
+func benchmarkExt[T Element](b *testing.B, x Arithmetic[T]) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	random := fillers(rng)["random"]
 	const n = 1 << 11
-	for _, x := range []*Ext{KoalaBear4, KoalaBear5} {
-		u, v, w := fillExt(x, n, random), fillExt(x, n, random), fillExt(x, 2*n, random)
-		s, dst := fillElems(x.Base, n, random), make([]E, n)
-		for _, op := range []struct {
-			name string
-			run  func()
-		}{
-			{"Mul", func() { x.MulVec(dst, u, v) }},
-			{"MulAdd", func() { x.MulAddVec(dst, u, v) }},
-			{"MulBase", func() { x.MulBaseVec(dst, u, s) }},
-			{"Scale", func() { x.ScaleVec(dst, v[0], u) }},
-			{"ScaleAdd", func() { x.ScaleAddVec(dst, v[0], u) }},
-			{"Fold", func() { x.FoldVec(dst, w, v[0], s) }},
-			{"BatchInv", func() { x.BatchInv(dst) }},
-			{"InverseDifferences", func() { x.InverseDifferences(dst, v[0], s) }},
-			{"Powers", func() { x.Powers(v[0], n) }},
-			{"BaseBatchInv", func() { x.Base.BatchInv(s) }},
-			{"CosetReversed", func() { x.Base.CosetReversed(s, 3, 20, n) }},
-		} {
-			for _, set := range kernels.Supported() {
-				b.Run(fmt.Sprintf("%s/degree=%d/%s", op.name, x.D, set), func(b *testing.B) {
-					defer kernels.Use(kernels.Use(set))
-					for b.Loop() {
-						op.run()
-					}
-					b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/elem")
-				})
-			}
+	u, v, w := fillExt(x, n, random), fillExt(x, n, random), fillExt(x, 2*n, random)
+	s, dst := fillElems(x.Base, n, random), make([]T, n)
+	for _, op := range []struct {
+		name string
+		run  func()
+	}{
+		{"Mul", func() { x.MulVec(dst, u, v) }},
+		{"MulAdd", func() { x.MulAddVec(dst, u, v) }},
+		{"MulBase", func() { x.MulBaseVec(dst, u, s) }},
+		{"Scale", func() { x.ScaleVec(dst, v[0], u) }},
+		{"ScaleAdd", func() { x.ScaleAddVec(dst, v[0], u) }},
+		{"Fold", func() { x.FoldVec(dst, w, v[0], s) }},
+		{"BatchInv", func() { x.BatchInv(dst) }},
+		{"InverseDifferences", func() { x.InverseDifferences(dst, v[0], s) }},
+		{"Powers", func() { x.Powers(v[0], n) }},
+		{"BaseBatchInv", func() { x.Base.BatchInv(s) }},
+		{"CosetReversed", func() { x.Base.CosetReversed(s, 3, 20, n) }},
+	} {
+		for _, set := range kernels.Supported() {
+			b.Run(fmt.Sprintf("%s/degree=%d/%s", op.name, x.D, set), func(b *testing.B) {
+				defer kernels.Use(kernels.Use(set))
+				for b.Loop() {
+					op.run()
+				}
+				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/elem")
+			})
 		}
 	}
 }

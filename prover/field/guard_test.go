@@ -55,28 +55,35 @@ func TestVectorBounds(t *testing.T) {
 func TestExtBounds(t *testing.T) {
 	eachSide(t, func(t *testing.T, side guard.Side) {
 		random := fillers(rand.New(rand.NewPCG(5, 2)))["random"]
-		for _, x := range []*Ext{KoalaBear4, KoalaBear5} {
-			for _, n := range extLengths {
-				u, v, word, e := fillExt(x, n, random), fillExt(x, n, random), fillExt(x, 2*n, random), fillElems(x.Base, n, random)
-				scalar := fillExt(x, 1, random)[0]
-				a, b, w, s := guard.Copy(t, side, u), guard.Copy(t, side, v), guard.Copy(t, side, word), guard.Copy(t, side, e)
-				dst, want := guard.Copy(t, side, u), make([]E, n)
-				for what, op := range map[string]func(dst, a, b, word []E, s []Elem){
-					"MulVec":             func(dst, a, b, _ []E, _ []Elem) { x.MulVec(dst, a, b) },
-					"MulAddVec":          func(dst, a, b, _ []E, _ []Elem) { copy(dst, b); x.MulAddVec(dst, a, b) },
-					"MulBaseVec":         func(dst, a, _, _ []E, s []Elem) { x.MulBaseVec(dst, a, s) },
-					"AffineVec":          func(dst, a, b, _ []E, _ []Elem) { x.AffineVec(dst, scalar, scalar, a) },
-					"ScaleAddVec":        func(dst, a, b, _ []E, _ []Elem) { copy(dst, b); x.ScaleAddVec(dst, scalar, a) },
-					"FoldVec":            func(dst, _, _, w []E, s []Elem) { x.FoldVec(dst, w, scalar, s) },
-					"InverseDifferences": func(dst, _, _, _ []E, s []Elem) { x.InverseDifferences(dst, scalar, s) },
-				} {
-					op(dst, a, b, w, s)
-					op(want, u, v, word, e)
-					same(t, what, dst, want)
-				}
-			}
+		for _, x := range narrow {
+			testExtBounds(t, x, side, random)
+		}
+		for _, x := range wide {
+			testExtBounds(t, x, side, random)
 		}
 	})
+}
+
+func testExtBounds[T Element](t *testing.T, x Arithmetic[T], side guard.Side, random filler) {
+	for _, n := range extLengths {
+		u, v, word, e := fillExt(x, n, random), fillExt(x, n, random), fillExt(x, 2*n, random), fillElems(x.Base, n, random)
+		scalar := fillExt(x, 1, random)[0]
+		a, b, w, s := guard.Copy(t, side, u), guard.Copy(t, side, v), guard.Copy(t, side, word), guard.Copy(t, side, e)
+		dst, want := guard.Copy(t, side, u), make([]T, n)
+		for what, op := range map[string]func(dst, a, b, word []T, s []Elem){
+			"MulVec":             func(dst, a, b, _ []T, _ []Elem) { x.MulVec(dst, a, b) },
+			"MulAddVec":          func(dst, a, b, _ []T, _ []Elem) { copy(dst, b); x.MulAddVec(dst, a, b) },
+			"MulBaseVec":         func(dst, a, _, _ []T, s []Elem) { x.MulBaseVec(dst, a, s) },
+			"AffineVec":          func(dst, a, b, _ []T, _ []Elem) { x.AffineVec(dst, scalar, scalar, a) },
+			"ScaleAddVec":        func(dst, a, b, _ []T, _ []Elem) { copy(dst, b); x.ScaleAddVec(dst, scalar, a) },
+			"FoldVec":            func(dst, _, _, w []T, s []Elem) { x.FoldVec(dst, w, scalar, s) },
+			"InverseDifferences": func(dst, _, _, _ []T, s []Elem) { x.InverseDifferences(dst, scalar, s) },
+		} {
+			op(dst, a, b, w, s)
+			op(want, u, v, word, e)
+			same(t, what, dst, want)
+		}
+	}
 }
 
 // TestRowBounds: matrices whose last row ends where memory does.
@@ -84,24 +91,31 @@ func TestRowBounds(t *testing.T) {
 	eachSide(t, func(t *testing.T, side guard.Side) {
 		rng := rand.New(rand.NewPCG(5, 3))
 		random := fillers(rng)["random"]
-		for _, x := range []*Ext{KoalaBear4, KoalaBear5} {
-			for _, width := range []int{1, 3, 7, 9, 15, 17, 31, 33, 47, 65, 129} {
-				base := fillExt(x, 1, random)[0]
-				p := x.NewPowers(base, width)
-				for n := 1; n < 20; n += 2 {
-					stride := width + rng.IntN(3)
-					rows := fillElems(x.Base, (n-1)*stride+width, random)
-					weights := [][]E{fillExt(x, n, random)}
-					fenced := guard.Copy(t, side, rows)
-					s := x.NewRowSum(width, 1)
-					s.Add(fenced, stride, [][]E{guard.Copy(t, side, weights[0])})
-					same(t, "RowSum", s.Sum(0), sumRows(x, rows, width, stride, weights[0]))
-					dst, want := guard.Copy(t, side, make([]E, n)), make([]E, n)
-					p.RowDots(dst, fenced, width, stride)
-					p.RowDots(want, rows, width, stride)
-					same(t, "RowDots", dst, want)
-				}
-			}
+		for _, x := range narrow {
+			testRowBounds(t, x, side, rng, random)
+		}
+		for _, x := range wide {
+			testRowBounds(t, x, side, rng, random)
 		}
 	})
+}
+
+func testRowBounds[T Element](t *testing.T, x Arithmetic[T], side guard.Side, rng *rand.Rand, random filler) {
+	for _, width := range []int{1, 3, 7, 9, 15, 17, 31, 33, 47, 65, 129} {
+		base := fillExt(x, 1, random)[0]
+		p := x.NewPowers(base, width)
+		for n := 1; n < 20; n += 2 {
+			stride := width + rng.IntN(3)
+			rows := fillElems(x.Base, (n-1)*stride+width, random)
+			weights := [][]T{fillExt(x, n, random)}
+			fenced := guard.Copy(t, side, rows)
+			s := x.NewRowSum(width, 1)
+			s.Add(fenced, stride, [][]T{guard.Copy(t, side, weights[0])})
+			same(t, "RowSum", s.Sum(0), sumRows(x, rows, width, stride, weights[0]))
+			dst, want := guard.Copy(t, side, make([]T, n)), make([]T, n)
+			p.RowDots(dst, fenced, width, stride)
+			p.RowDots(want, rows, width, stride)
+			same(t, "RowDots", dst, want)
+		}
+	}
 }

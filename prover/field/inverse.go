@@ -25,12 +25,12 @@ type inverter[T comparable] interface {
 func (f *Field) BatchInv(a []Elem) { batchInv(f, a, make([]Elem, scratchFor(len(a)))) }
 
 // BatchInv replaces every non-zero element of a by its inverse. Zeros stay zero.
-func (x *Ext) BatchInv(a []E) { batchInv(x, a, make([]E, scratchFor(len(a)))) }
+func (x Arithmetic[T]) BatchInv(a []T) { batchInv(x, a, make([]T, scratchFor(len(a)))) }
 
 // scratchFor is how many elements of scratch batchInv needs to invert n.
 func scratchFor(n int) int { return min(n, treeMax) + treeExtra }
 
-func batchInv[T comparable](f inverter[T], a, scratch []T) {
+func batchInv[T comparable, F inverter[T]](f F, a, scratch []T) {
 	for len(a) > 0 {
 		n := min(len(a), treeMax)
 		if !invTree(f, a[:n], scratch) {
@@ -41,7 +41,7 @@ func batchInv[T comparable](f inverter[T], a, scratch []T) {
 }
 
 // invTree inverts a, unless it finds a zero: then it changes nothing and returns false.
-func invTree[T comparable](f inverter[T], a, scratch []T) bool {
+func invTree[T comparable, F inverter[T]](f F, a, scratch []T) bool {
 	var zero T
 	if len(a) < treeMin {
 		for _, v := range a {
@@ -86,17 +86,18 @@ func (f *Field) invChain(a, prefix []Elem) {
 }
 
 // invChain inverts what is not zero, with room for as many prefixes as elements.
-func (x *Ext) invChain(a, prefix []E) {
+func (x Arithmetic[T]) invChain(a, prefix []T) {
+	var zero T
 	acc := x.One()
 	for i := range a {
 		prefix[i] = acc
-		if a[i] != (E{}) {
+		if a[i] != zero {
 			x.MulTo(&acc, &acc, &a[i])
 		}
 	}
 	acc = x.Inv(acc)
 	for i := len(a) - 1; i >= 0; i-- {
-		if v := a[i]; v != (E{}) {
+		if v := a[i]; v != zero {
 			x.MulTo(&a[i], &acc, &prefix[i])
 			x.MulTo(&acc, &acc, &v)
 		}

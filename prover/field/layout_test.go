@@ -7,7 +7,14 @@ import (
 
 // TestLayout: the structs that kernels read are laid out as internal/gen has it.
 func TestLayout(t *testing.T) {
-	var s extState
+	checkLayout[E](t, 20, 132, 152, 29)
+	checkLayout[E8](t, 32, 288, 320, 46)
+}
+
+// checkLayout takes the size of an element, the offsets of the addend and of the room for the
+// kernels' vectors, and the number of those vectors.
+func checkLayout[T Element](t *testing.T, size, add, room, slots uintptr) {
+	var s extState[T]
 	for _, c := range []struct {
 		what      string
 		got, want uintptr
@@ -19,16 +26,16 @@ func TestLayout(t *testing.T) {
 		{"one", unsafe.Offsetof(s.one), 16},
 		{"half", unsafe.Offsetof(s.half), 20},
 		{"m", unsafe.Offsetof(s.m), 24},
-		{"mat", unsafe.Offsetof(s.mat), 32},
-		{"add", unsafe.Offsetof(s.add), 132},
-		{"an element", unsafe.Sizeof(E{}), 20},
+		{"the matrix", unsafe.Offsetof(s.words), 32},
+		{"the addend", unsafe.Offsetof(s.words) + uintptr(Stride[T]())*size, add},
+		{"an element", unsafe.Sizeof(s.words[0]), size},
 	} {
 		if c.got != c.want {
 			t.Errorf("%s: %d, the kernels expect %d", c.what, c.got, c.want)
 		}
 	}
-	// Behind the constants, 29 vectors of 64 bytes from an address that they divide.
-	if room := unsafe.Sizeof(s) - 152; room < 29*64+63 {
-		t.Errorf("room of %d bytes for the kernels' vectors", room)
+	// The vectors have 64 bytes each, and begin at an address that 64 divides.
+	if left := unsafe.Sizeof(s) - room; left < slots*64+63 {
+		t.Errorf("room of %d bytes for %d vectors", left, slots)
 	}
 }

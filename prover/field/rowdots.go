@@ -2,43 +2,55 @@ package field
 
 import "slices"
 
-// Powers are the powers of an extension element, prepared for the reduction of matrices'
+// PowersOf holds the powers of an extension element, prepared for the reduction of matrices'
 // rows to one element each. Only Set writes them; goroutines share them.
-type Powers struct {
-	x     *Ext
-	words []int32 // centred, coefficient e of power c at [c/16][e][c%16]
-	shift []E     // h·Σ of the first c powers, by c
+//
+// An extension of degree 8 has one table for the lower four coefficients and one for the upper
+// four, so that the kernels of degree 4 serve it. The other extensions have one table.
+type PowersOf[T Element] struct {
+	f      *Field
+	d      int        // the number of coefficients in a table
+	tables [2][]int32 // centred, coefficient e of power c at [c/16][e][c%16]
+	shift  []T        // h·Σ of the first c powers, by c
 }
 
+// tableCount returns the number of tables that PowersOf[T] uses.
+func tableCount[T Element]() int { return Stride[T]() / 4 }
+
 // NewPowers prepares base^0, …, base^(n-1).
-func (x *Ext) NewPowers(base E, n int) *Powers {
-	p := &Powers{}
+func (x Arithmetic[T]) NewPowers(base T, n int) *PowersOf[T] {
+	p := &PowersOf[T]{}
 	p.Set(x, base, n)
 	return p
 }
 
-// Set is NewPowers in the memory of powers that nobody uses any more.
-func (p *Powers) Set(x *Ext, base E, n int) {
-	f, d := x.Base, x.D
-	p.x = x
-	size := (n+15)/16*16*d + 16 // kernels also load one word later
-	p.words = slices.Grow(p.words[:0], size)[:size]
-	clear(p.words)
+// Set is NewPowers in the memory of the zero value, or of powers that nobody uses any more.
+func (p *PowersOf[T]) Set(x Arithmetic[T], base T, n int) {
+	f, d := x.Base, x.D/tableCount[T]()
+	p.f, p.d = f, d
 	p.shift = slices.Grow(p.shift[:0], n+1)[:n+1]
-	p.shift[0] = E{}
-	x.fillPowers(p.shift[1:], base)
-	for c := range n {
-		v := p.shift[c+1]
-		for e := range d {
-			p.words[c/16*16*d+e*16+c%16] = f.centred(v[e])
+	clear(p.shift[:1])
+	powers := p.shift[1:]
+	x.fillPowers(powers, base)
+	size := (n+15)/16*16*d + 16 // kernels also load one word later
+	for t := range tableCount[T]() {
+		words := slices.Grow(p.tables[t][:0], size)[:size]
+		clear(words)
+		for c := range powers {
+			for e := range d {
+				words[c/16*16*d+e*16+c%16] = f.centred(powers[c][t*d+e])
+			}
 		}
+		p.tables[t] = words
+	}
+	for c, v := range powers {
 		p.shift[c+1] = x.Add(p.shift[c], x.MulBase(v, Elem(f.shift())))
 	}
 }
 
 // RowDots sets dst[i] = Σ base^c·rows[i·stride+c] for c below width, which is at most the
 // number of powers.
-func (p *Powers) RowDots(dst []E, rows []Elem, width, stride int) {
+func (p *PowersOf[T]) RowDots(dst []T, rows []Elem, width, stride int) {
 	shift := &p.shift[width]
 	if len(dst) == 0 {
 		return
@@ -57,24 +69,42 @@ func (p *Powers) RowDots(dst []E, rows []Elem, width, stride int) {
 }
 
 // dot is the portable kernel, for one row.
-func (p *Powers) dot(row []Elem, shift *E) (r E) {
-	f, d := p.x.Base, p.x.D
+func (p *PowersOf[T]) dot(row []Elem, shift *T) (r T) {
+	f, d := p.f, p.d
 	m, h := f.m(), int64(f.shift())
-	var acc [MaxDegree]uint64
-	for c := 0; c < len(row); c += blockRows {
-		n := min(blockRows, len(row)-c)
-		at := c/16*16*d + c%16
-		for e := range d {
-			w := p.words[at+e*16 : at+e*16+n]
-			var sum int64
-			for i, v := range row[c : c+n] {
-				sum += int64(w[i]) * (int64(v) - h)
+	for t := range tableCount[T]() {
+		words := p.tables[t]
+		var acc [MaxDegree]uint64
+		for c := 0; c < len(row); c += blockRows {
+			n := min(blockRows, len(row)-c)
+			at := c/16*16*d + c%16
+			for e := range d {
+				w := words[at+e*16 : at+e*16+n]
+				var sum int64
+				for i, v := range row[c : c+n] {
+					sum += int64(w[i]) * (int64(v) - h)
+				}
+				acc[e] = accumulate(acc[e], sum, m)
 			}
-			acc[e] = accumulate(acc[e], sum, m)
+		}
+		for e := range d {
+			r[t*d+e] = f.Add(f.reduce(acc[e]), (*shift)[t*d+e])
 		}
 	}
-	for e := range d {
-		r[e] = f.Add(f.reduce(acc[e]), shift[e])
-	}
 	return r
+}
+
+// Powers is PowersOf for elements of type E.
+type Powers PowersOf[E]
+
+// NewPowers prepares base^0, …, base^(n-1).
+func (x *Ext) NewPowers(base E, n int) *Powers { return (*Powers)(Over[E](x).NewPowers(base, n)) }
+
+// Set is NewPowers in the memory of powers that nobody uses any more.
+func (p *Powers) Set(x *Ext, base E, n int) { (*PowersOf[E])(p).Set(Over[E](x), base, n) }
+
+// RowDots sets dst[i] = Σ base^c·rows[i·stride+c] for c below width, which is at most the
+// number of powers.
+func (p *Powers) RowDots(dst []E, rows []Elem, width, stride int) {
+	(*PowersOf[E])(p).RowDots(dst, rows, width, stride)
 }

@@ -22,7 +22,7 @@ func rowDots5AVX512(out *Elem, rows *Elem, stride, width int, powers *int32, scr
 
 // rowSumKernel adds a block of rows to the accumulators of as many columns, and reports
 // whether there is a kernel. A call reads at most a few thousand elements.
-func (s *RowSum) rowSumKernel(acc []uint64, rows []Elem, stride, width int, weights []int32) bool {
+func (s *RowSumOf[T]) rowSumKernel(acc []uint64, rows []Elem, stride, width int, weights []int32) bool {
 	f := s.x.Base
 	negh := -f.shift()
 	switch kernels.Active() {
@@ -44,12 +44,12 @@ const (
 
 // dotsKernel is RowDots for at least one row and column; it reports whether there is a
 // kernel. A call of it reads four rows.
-func (p *Powers) dotsKernel(dst []E, rows []Elem, width, stride int) bool {
+func (p *PowersOf[T]) dotsKernel(dst []T, rows []Elem, width, stride int) bool {
 	set := kernels.Active()
 	if set == kernels.Portable {
 		return false
 	}
-	f, d, shift := p.x.Base, p.x.D, &p.shift[width]
+	f, d, shift := p.f, p.d, &p.shift[width]
 	together := dotRowsAVX2
 	if set == kernels.AVX512 {
 		together = dotRowsAVX512
@@ -62,21 +62,24 @@ func (p *Powers) dotsKernel(dst []E, rows []Elem, width, stride int) bool {
 			n, step = 1, 0 // one row, read as several
 		}
 		row, negh := &rows[i*stride], -f.shift()
-		switch {
-		case set == kernels.AVX512 && d == 4:
-			rowDots4AVX512(&out[0], row, step, width, &p.words[0], &scratch[0], f.m(), negh, f.p, f.mu)
-		case set == kernels.AVX512:
-			rowDots5AVX512(&out[0], row, step, width, &p.words[0], &scratch[0], f.m(), negh, f.p, f.mu)
-		case d == 4:
-			rowDots4AVX2(&out[0], row, step, width, &p.words[0], &scratch[0], f.m(), negh, f.p, f.mu)
-		default:
-			rowDots5AVX2(&out[0], row, step, width, &p.words[0], &scratch[0], f.m(), negh, f.p, f.mu)
-		}
-		for r := range n {
-			v := &dst[i+r]
-			v[4] = 0
-			for e := range d {
-				v[e] = f.Add(out[e*together+r], shift[e])
+		for t := range tableCount[T]() {
+			words := &p.tables[t][0]
+			switch {
+			case set == kernels.AVX512 && d == 4:
+				rowDots4AVX512(&out[0], row, step, width, words, &scratch[0], f.m(), negh, f.p, f.mu)
+			case set == kernels.AVX512:
+				rowDots5AVX512(&out[0], row, step, width, words, &scratch[0], f.m(), negh, f.p, f.mu)
+			case d == 4:
+				rowDots4AVX2(&out[0], row, step, width, words, &scratch[0], f.m(), negh, f.p, f.mu)
+			default:
+				rowDots5AVX2(&out[0], row, step, width, words, &scratch[0], f.m(), negh, f.p, f.mu)
+			}
+			for r := range n {
+				v := &dst[i+r]
+				(*v)[4] = 0 // stays zero in degree 4 only: the last table overwrites it otherwise
+				for e := range d {
+					(*v)[t*d+e] = f.Add(out[e*together+r], (*shift)[t*d+e])
+				}
 			}
 		}
 		i += n

@@ -2,6 +2,6 @@
 
 package field
 
-func (s *RowSum) rowSumKernel([]uint64, []Elem, int, int, []int32) bool { return false }
+func (s *RowSumOf[T]) rowSumKernel([]uint64, []Elem, int, int, []int32) bool { return false }
 
-func (p *Powers) dotsKernel([]E, []Elem, int, int) bool { return false }
+func (p *PowersOf[T]) dotsKernel([]T, []Elem, int, int) bool { return false }

@@ -49,8 +49,8 @@ func fillElems(f *Field, n int, fill filler) []Elem {
 	return out
 }
 
-func fillExt(x *Ext, n int, fill filler) []E {
-	out := make([]E, n)
+func fillExt[T Element](x Arithmetic[T], n int, fill filler) []T {
+	out := make([]T, n)
 	for i := range out {
 		for e := range x.D {
 			out[i][e] = fill(x.Base)
@@ -60,8 +60,8 @@ func fillExt(x *Ext, n int, fill filler) []E {
 }
 
 // sumRows is what a RowSum computes for one point.
-func sumRows(x *Ext, rows []Elem, width, stride int, weights []E) []E {
-	out := make([]E, width)
+func sumRows[T Element](x Arithmetic[T], rows []Elem, width, stride int, weights []T) []T {
+	out := make([]T, width)
 	for r, w := range weights {
 		for c := range out {
 			out[c] = x.Add(out[c], x.MulBase(w, rows[r*stride+c]))
@@ -73,23 +73,30 @@ func sumRows(x *Ext, rows []Elem, width, stride int, weights []E) []E {
 func TestRowSum(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(2, 3))
-		for _, c := range extensions {
-			for name, fill := range fillers(rng) {
-				for _, width := range []int{1, 2, 7, 8, 9, 15, 16, 17, 31, 33, 100, 530} {
-					for _, n := range []int{0, 1, 7, 8, 9, 16, 63, 64, 65, 75} {
-						checkRowSum(t, c.x, rng, fill, name, width, n, width+rng.IntN(3), 1+rng.IntN(3))
-					}
-				}
-			}
+		for _, x := range narrow {
+			testRowSum(t, x, rng)
+		}
+		for _, x := range wide {
+			testRowSum(t, x, rng)
 		}
 	})
 }
 
-func checkRowSum(t *testing.T, x *Ext, rng *rand.Rand, fill filler, name string, width, n, stride, points int) {
+func testRowSum[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand) {
+	for name, fill := range fillers(rng) {
+		for _, width := range []int{1, 2, 7, 8, 9, 15, 16, 17, 31, 33, 100, 530} {
+			for _, n := range []int{0, 1, 7, 8, 9, 16, 63, 64, 65, 75} {
+				checkRowSum(t, x, rng, fill, name, width, n, width+rng.IntN(3), 1+rng.IntN(3))
+			}
+		}
+	}
+}
+
+func checkRowSum[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, fill filler, name string, width, n, stride, points int) {
 	t.Helper()
 	rows := fillElems(x.Base, max(0, n-1)*stride+width, fill)
 	s, other := x.NewRowSum(width, points), x.NewRowSum(width, points)
-	weights, first, second := make([][]E, points), make([][]E, points), make([][]E, points)
+	weights, first, second := make([][]T, points), make([][]T, points), make([][]T, points)
 	cut := rng.IntN(n + 1)
 	for k := range weights {
 		weights[k] = fillExt(x, n, fill)
@@ -110,28 +117,35 @@ func checkRowSum(t *testing.T, x *Ext, rng *rand.Rand, fill filler, name string,
 func TestRowDots(t *testing.T) {
 	eachSet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(2, 3))
-		for _, c := range extensions {
-			for name, fill := range fillers(rng) {
-				base := fillExt(c.x, 1, fill)[0]
-				p, powers := c.x.NewPowers(base, 300), c.x.Powers(base, 300)
-				for _, width := range []int{0, 1, 2, 7, 8, 9, 15, 16, 17, 31, 32, 33, 47, 48, 49, 63, 64, 65, 127, 128, 129, 300} {
-					for n := range 10 {
-						checkRowDots(t, c.x, p, powers, fill, name, width, n, width+rng.IntN(3))
-					}
-				}
-			}
+		for _, x := range narrow {
+			testRowDots(t, x, rng)
+		}
+		for _, x := range wide {
+			testRowDots(t, x, rng)
 		}
 	})
 }
 
-func checkRowDots(t *testing.T, x *Ext, p *Powers, powers []E, fill filler, name string, width, n, stride int) {
+func testRowDots[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand) {
+	for name, fill := range fillers(rng) {
+		base := fillExt(x, 1, fill)[0]
+		p, powers := x.NewPowers(base, 300), x.Powers(base, 300)
+		for _, width := range []int{0, 1, 2, 7, 8, 9, 15, 16, 17, 31, 32, 33, 47, 48, 49, 63, 64, 65, 127, 128, 129, 300} {
+			for n := range 10 {
+				checkRowDots(t, x, p, powers, fill, name, width, n, width+rng.IntN(3))
+			}
+		}
+	}
+}
+
+func checkRowDots[T Element](t *testing.T, x Arithmetic[T], p *PowersOf[T], powers []T, fill filler, name string, width, n, stride int) {
 	t.Helper()
-	guard := E{7, 7, 7, 7, 7}
+	guard := sevens[T]()
 	rows := fillElems(x.Base, max(0, n-1)*stride+width, fill)
-	dst := slices.Repeat([]E{guard}, n+1)
+	dst := slices.Repeat([]T{guard}, n+1)
 	p.RowDots(dst[:n], rows, width, stride)
 	for i := range n {
-		var want E
+		var want T
 		for c := range width {
 			want = x.Add(want, x.MulBase(powers[c], rows[i*stride+c]))
 		}
@@ -154,14 +168,21 @@ func FuzzRows(f *testing.F) {
 		w, rows := 1+int(width)%600, int(n)%80
 		for _, set := range kernels.Supported() {
 			old := kernels.Use(set)
-			for _, c := range extensions {
-				checkRowSum(t, c.x, rng, fill, "fuzz", w, rows, w+rng.IntN(3), 1+rng.IntN(3))
-				base := fillExt(c.x, 1, fill)[0]
-				checkRowDots(t, c.x, c.x.NewPowers(base, w), c.x.Powers(base, w), fill, "fuzz", w, rows, w+rng.IntN(3))
+			for _, x := range narrow {
+				checkRows(t, x, rng, fill, w, rows)
+			}
+			for _, x := range wide {
+				checkRows(t, x, rng, fill, w, rows)
 			}
 			kernels.Use(old)
 		}
 	})
+}
+
+func checkRows[T Element](t *testing.T, x Arithmetic[T], rng *rand.Rand, fill filler, w, rows int) {
+	checkRowSum(t, x, rng, fill, "fuzz", w, rows, w+rng.IntN(3), 1+rng.IntN(3))
+	base := fillExt(x, 1, fill)[0]
+	checkRowDots(t, x, x.NewPowers(base, w), x.Powers(base, w), fill, "fuzz", w, rows, w+rng.IntN(3))
 }
 
 func BenchmarkRows(b *testing.B) {
@@ -171,35 +192,40 @@ func BenchmarkRows(b *testing.B) {
 		for i := range rows {
 			rows[i] = Elem(rng.Uint32N(KoalaBear.p))
 		}
-		for _, x := range []*Ext{KoalaBear4, KoalaBear5} {
-			weights := [][]E{fillExt(x, shape.rows, fillers(rng)["random"]), fillExt(x, shape.rows, fillers(rng)["random"])}
-			dst := make([]E, shape.rows)
-			p := x.NewPowers(weights[0][0], shape.width)
-			for _, set := range kernels.Supported() {
-				name := fmt.Sprintf("degree=%d/width=%d/rows=%d/%s", x.D, shape.width, shape.rows, set)
-				report := func(b *testing.B) {
-					n := float64(len(rows)) * float64(b.N)
-					b.ReportMetric(float64(b.Elapsed().Nanoseconds())/n, "ns/elem")
-					b.ReportMetric(4*n/float64(b.Elapsed().Nanoseconds()), "GB/s")
-				}
-				for points := 1; points <= 2; points++ {
-					b.Run(fmt.Sprintf("Sum/points=%d/%s", points, name), func(b *testing.B) {
-						defer kernels.Use(kernels.Use(set))
-						s := x.NewRowSum(shape.width, points)
-						for b.Loop() {
-							s.Add(rows, shape.width, weights[:points])
-						}
-						report(b)
-					})
-				}
-				b.Run("Dots/"+name, func(b *testing.B) {
-					defer kernels.Use(kernels.Use(set))
-					for b.Loop() {
-						p.RowDots(dst, rows, shape.width, shape.width)
-					}
-					report(b)
-				})
-			}
+		benchmarkRows(b, Over[E](KoalaBear4), rng, rows, shape.width)
+		benchmarkRows(b, Over[E](KoalaBear5), rng, rows, shape.width)
+		benchmarkRows(b, Over[E8](KoalaBear8), rng, rows, shape.width)
+	}
+}
+
+func benchmarkRows[T Element](b *testing.B, x Arithmetic[T], rng *rand.Rand, rows []Elem, width int) {
+	height := len(rows) / width
+	weights := [][]T{fillExt(x, height, fillers(rng)["random"]), fillExt(x, height, fillers(rng)["random"])}
+	dst := make([]T, height)
+	p := x.NewPowers(weights[0][0], width)
+	for _, set := range kernels.Supported() {
+		name := fmt.Sprintf("degree=%d/width=%d/rows=%d/%s", x.D, width, height, set)
+		report := func(b *testing.B) {
+			n := float64(len(rows)) * float64(b.N)
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/n, "ns/elem")
+			b.ReportMetric(4*n/float64(b.Elapsed().Nanoseconds()), "GB/s")
 		}
+		for points := 1; points <= 2; points++ {
+			b.Run(fmt.Sprintf("Sum/points=%d/%s", points, name), func(b *testing.B) {
+				defer kernels.Use(kernels.Use(set))
+				s := x.NewRowSum(width, points)
+				for b.Loop() {
+					s.Add(rows, width, weights[:points])
+				}
+				report(b)
+			})
+		}
+		b.Run("Dots/"+name, func(b *testing.B) {
+			defer kernels.Use(kernels.Use(set))
+			for b.Loop() {
+				p.RowDots(dst, rows, width, width)
+			}
+			report(b)
+		})
 	}
 }

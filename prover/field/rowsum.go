@@ -1,10 +1,10 @@
 package field
 
-// A RowSum adds up the rows of a matrix, each times a weight of the extension: for
+// A RowSumOf adds up the rows of a matrix, each times a weight of the extension: for
 // barycentric weights, the values of all columns' polynomials at a point. Several points
-// share one reading of the matrix. A RowSum belongs to one goroutine; workers have one
+// share one reading of the matrix. A RowSumOf belongs to one goroutine; workers have one
 // each and Merge them.
-type RowSum struct {
+type RowSumOf[T Element] struct {
 	x      *Ext
 	width  int
 	points int
@@ -22,10 +22,10 @@ const (
 )
 
 // NewRowSum prepares sums over rows of the given width at a number of points.
-func (x *Ext) NewRowSum(width, points int) *RowSum {
+func (x Arithmetic[T]) NewRowSum(width, points int) *RowSumOf[T] {
 	count := points * x.D
-	return &RowSum{
-		x: x, width: width, points: points, count: count,
+	return &RowSumOf[T]{
+		x: x.ext, width: width, points: points, count: count,
 		acc:   make([]uint64, (width+15)/16*16*count),
 		total: make([]Elem, count),
 		block: make([]int32, stripRows*count),
@@ -34,7 +34,7 @@ func (x *Ext) NewRowSum(width, points int) *RowSum {
 
 // Add adds the rows that begin at rows[0], rows[stride], …, as many as there are weights;
 // weights[k] are those for point k.
-func (s *RowSum) Add(rows []Elem, stride int, weights [][]E) {
+func (s *RowSumOf[T]) Add(rows []Elem, stride int, weights [][]T) {
 	n := len(weights[0])
 	if n == 0 || s.width == 0 {
 		return
@@ -65,7 +65,7 @@ func (s *RowSum) Add(rows []Elem, stride int, weights [][]E) {
 // prepare centres and transposes the weights of rows [from, to) and adds them to their
 // totals. It returns the number of rows in full blocks, after which each remaining row
 // has a block of its own.
-func (s *RowSum) prepare(weights [][]E, from, to int) (full int) {
+func (s *RowSumOf[T]) prepare(weights [][]T, from, to int) (full int) {
 	f, d := s.x.Base, s.x.D
 	full = (to - from) / blockRows * blockRows
 	if need := (full + (to-from-full)*blockRows) * s.count; need > len(s.block) {
@@ -93,7 +93,7 @@ func (s *RowSum) prepare(weights [][]E, from, to int) (full int) {
 }
 
 // add adds a block of rows to the accumulators of as many columns.
-func (s *RowSum) add(acc []uint64, rows []Elem, stride, width int, weights []int32) {
+func (s *RowSumOf[T]) add(acc []uint64, rows []Elem, stride, width int, weights []int32) {
 	if s.rowSumKernel(acc, rows, stride, width, weights) {
 		return
 	}
@@ -115,7 +115,7 @@ func (s *RowSum) add(acc []uint64, rows []Elem, stride, width int, weights []int
 }
 
 // Merge adds the sums of o, which has the same shape.
-func (s *RowSum) Merge(o *RowSum) {
+func (s *RowSumOf[T]) Merge(o *RowSumOf[T]) {
 	f := s.x.Base
 	m := f.m()
 	for i, v := range o.acc {
@@ -127,9 +127,9 @@ func (s *RowSum) Merge(o *RowSum) {
 }
 
 // Sum returns the sum of every column at one of the points.
-func (s *RowSum) Sum(point int) []E {
+func (s *RowSumOf[T]) Sum(point int) []T {
 	f, d := s.x.Base, s.x.D
-	out := make([]E, s.width)
+	out := make([]T, s.width)
 	for e := range d {
 		k := point*d + e
 		shift := f.Mul(Elem(f.shift()), s.total[k])
@@ -140,3 +140,23 @@ func (s *RowSum) Sum(point int) []E {
 	}
 	return out
 }
+
+// A RowSum is a RowSumOf for elements of type E.
+type RowSum RowSumOf[E]
+
+// NewRowSum prepares sums over rows of the given width at a number of points.
+func (x *Ext) NewRowSum(width, points int) *RowSum {
+	return (*RowSum)(Over[E](x).NewRowSum(width, points))
+}
+
+// Add adds the rows that begin at rows[0], rows[stride], …, as many as there are weights;
+// weights[k] are those for point k.
+func (s *RowSum) Add(rows []Elem, stride int, weights [][]E) {
+	(*RowSumOf[E])(s).Add(rows, stride, weights)
+}
+
+// Merge adds the sums of o, which has the same shape.
+func (s *RowSum) Merge(o *RowSum) { (*RowSumOf[E])(s).Merge((*RowSumOf[E])(o)) }
+
+// Sum returns the sum of every column at one of the points.
+func (s *RowSum) Sum(point int) []E { return (*RowSumOf[E])(s).Sum(point) }

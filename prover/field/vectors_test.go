@@ -80,6 +80,8 @@ func TestFieldVectors(t *testing.T) {
 var vectorExts = map[string]*Ext{
 	"koala-bear X^4-3":                       KoalaBear4,
 	"koala-bear quintic trinomial X^5+X^2-1": KoalaBear5,
+	"koala-bear X^8-3":                       KoalaBear8,
+	"baby-bear X^5-2":                        BabyBear5,
 	"baby-bear X^4-11":                       BabyBear4,
 	"koalabear quartic X^4-3":                KoalaBear4,
 	"koalabear quintic X^5+X^2-1":            KoalaBear5,
@@ -111,27 +113,27 @@ type extVectors struct {
 	} `json:"from_ext_basis_coefficients"`
 }
 
-func fromInts(x *Ext, c []uint64) E {
-	var e E
+func fromInts[T Element](x Arithmetic[T], c []uint64) T {
+	var e T
 	for i, v := range c {
 		e[i] = x.Base.FromUint(v)
 	}
 	return e
 }
 
-func toInts(x *Ext, e E) []uint32 {
+func toInts[T Element](x Arithmetic[T], e T) []uint32 {
 	out := make([]uint32, len(e))
-	for i, v := range e {
+	for i, v := range Parts(&e) {
 		out[i] = x.Base.Uint(v)
 	}
 	return out
 }
 
-func TestExtensionVectors(t *testing.T) { testExtVectors(t, "extensions.json", 3) }
+func TestExtensionVectors(t *testing.T) { testExtVectors(t, "extensions.json", 5) }
 
 func TestQuinticVectors(t *testing.T) {
 	for _, v := range testExtVectors(t, "batch2/misc/quintic.json", 2) {
-		x := vectorExts[v.Name]
+		x := Over[E](vectorExts[v.Name])
 		if len(v.Powers) < 2 || len(v.Basis) == 0 {
 			t.Fatalf("%s: %d powers, %d sums over the basis", v.Name, len(v.Powers), len(v.Basis))
 		}
@@ -170,7 +172,11 @@ func testExtVectors(t *testing.T, name string, count int) (tested []extVectors) 
 			t.Errorf("%s: degree %d, want %d; %d operations", v.Name, x.D, v.Degree, len(v.Ops))
 		}
 		for i, op := range v.Ops {
-			checkExtOp(t, x, v.Name, i, op)
+			if x.Wide() {
+				checkExtOp(t, Over[E8](x), v.Name, i, op)
+			} else {
+				checkExtOp(t, Over[E](x), v.Name, i, op)
+			}
 		}
 	}
 	vectors.CheckScope(t, name, names, func(name string) bool { return vectorExts[name] != nil })
@@ -180,13 +186,13 @@ func testExtVectors(t *testing.T, name string, count int) (tested []extVectors) 
 	return tested
 }
 
-func checkExtOp(t *testing.T, x *Ext, name string, i int, op extOp) {
+func checkExtOp[T Element](t *testing.T, x Arithmetic[T], name string, i int, op extOp) {
 	t.Helper()
 	a, b := fromInts(x, op.A), fromInts(x, op.B)
 	base := x.Base.FromUint(op.Base)
 	for _, c := range []struct {
 		what string
-		got  E
+		got  T
 		want []uint64
 	}{
 		{"a + b", x.Add(a, b), op.Add},
@@ -206,11 +212,11 @@ func checkExtOp(t *testing.T, x *Ext, name string, i int, op extOp) {
 			t.Errorf("%s, row %d: %s = %d, want %d", name, i, c.what, toInts(x, c.got), c.want)
 		}
 	}
-	if a == (E{}) && x.Inv(a) != (E{}) {
+	if a == zero[T]() && x.Inv(a) != zero[T]() {
 		t.Errorf("%s: 1/0 = %d, want 0", name, toInts(x, x.Inv(a)))
 	}
 	var bytes []byte
-	for _, c := range a[:x.D] {
+	for _, c := range Parts(&a)[:x.D] {
 		bytes = AppendWord(bytes, c)
 	}
 	if got := hex.EncodeToString(bytes); got != op.Postcard || !strings.HasPrefix(got, op.Bytes) {

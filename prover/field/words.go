@@ -9,3 +9,19 @@ func Words(v []Elem) []uint32 { return unsafe.Slice((*uint32)(unsafe.SliceData(v
 func Coefficients(v []E) []Elem {
 	return unsafe.Slice((*Elem)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*MaxDegree)
 }
+
+// Stride returns the number of coefficients in a T, including those that an extension of a lower
+// degree leaves zero.
+func Stride[T Element]() int {
+	var v T
+	return len(v)
+}
+
+// Parts returns the Stride coefficients of one element. The result shares its memory with v.
+func Parts[T Element](v *T) []Elem { return unsafe.Slice(&(*v)[0], len(*v)) }
+
+// Flatten returns the coefficients of the elements, Stride for each. The result shares its memory
+// with v.
+func Flatten[T Element](v []T) []Elem {
+	return unsafe.Slice((*Elem)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*Stride[T]())
+}

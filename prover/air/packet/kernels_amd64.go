@@ -30,6 +30,14 @@ func fold4AVX2(sums, regs *field.Elem, offsets *uint32, n int, coefs *field.Elem
 //go:noescape
 func fold5AVX2(sums, regs *field.Elem, offsets *uint32, n int, coefs *field.Elem, p, mu uint32)
 
+// fold4Of8 is fold4 for four of the eight coefficients that coefs has for each register.
+//
+//go:noescape
+func fold4Of8AVX512(sums, regs *field.Elem, offsets *uint32, n int, coefs *field.Elem, p, mu uint32)
+
+//go:noescape
+func fold4Of8AVX2(sums, regs *field.Elem, offsets *uint32, n int, coefs *field.Elem, p, mu uint32)
+
 // lanes is the number of rows in a packet of a set's kernels.
 func lanes(set kernels.Set) int {
 	switch set {
@@ -66,6 +74,9 @@ func (m *Machine) fold(d int, offsets []uint32, coefs []field.Elem) {
 		return
 	}
 	f(&m.folded(0)[0], &m.regs[0], &offsets[0], len(offsets), &coefs[0], m.p.f.Modulus(), m.mu)
+	if d == field.WideDegree { // the first call has added the lower four coefficients
+		f(&m.folded(4)[0], &m.regs[0], &offsets[0], len(offsets), &coefs[4], m.p.f.Modulus(), m.mu)
+	}
 }
 
 func foldKernel(set kernels.Set, d int) func(sums, regs *field.Elem, offsets *uint32, n int, coefs *field.Elem, p, mu uint32) {
@@ -74,10 +85,14 @@ func foldKernel(set kernels.Set, d int) func(sums, regs *field.Elem, offsets *ui
 		return fold4AVX512
 	case set == kernels.AVX512 && d == 5:
 		return fold5AVX512
+	case set == kernels.AVX512 && d == 8:
+		return fold4Of8AVX512
 	case set == kernels.AVX2 && d == 4:
 		return fold4AVX2
 	case set == kernels.AVX2 && d == 5:
 		return fold5AVX2
+	case set == kernels.AVX2 && d == 8:
+		return fold4Of8AVX2
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ func TestEveryInstruction(t *testing.T) {
 // overflow. Memory ends after the coefficients.
 func TestFoldBounds(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
-		for _, x := range extensions {
+		for _, x := range append(extensions, field.KoalaBear8, field.BabyBear8) {
 			f := x.Base
 			for count := 1; count <= 2*segmentOutputs; count++ {
 				tab := air.Table{Width: 1, MaxDegree: air.NoDegreeHint, Nodes: []air.Node{{Op: air.OpMain}}}
@@ -58,9 +58,41 @@ func TestFoldBounds(t *testing.T) {
 				m := Compile(f, &tab, 1).NewMachine(nil)
 				m.Rows(0, 0)[0] = []field.Elem{largest}
 				want := f.Mul(f.FromUint(uint64(count)), f.Mul(largest, largest))
-				for e, v := range m.Fold(1, x.D, coefs) {
+				for e, v := range m.FoldWide(1, x.D, coefs) {
 					if e < x.D && v[0] != want {
 						t.Fatalf("%d outputs: coefficient %d is %d, want %d", count, e, v[0], want)
+					}
+				}
+			}
+		}
+	})
+}
+
+// TestFoldWide compares the sums of degree 8 with sums of the outputs of Run, one row at a time.
+func TestFoldWide(t *testing.T) {
+	forEverySet(t, func(t *testing.T) {
+		rng := rand.New(rand.NewPCG(4, 8))
+		for _, x := range []*field.Ext{field.KoalaBear8, field.BabyBear8} {
+			f, n := x.Base, lanes(kernels.Active())
+			for _, constraints := range []int{0, 1, 2, 7, segmentOutputs, 3*segmentOutputs + 1} {
+				in := randomInstance(rng, x, 100, constraints, n)
+				m := Compile(f, &in.table, in.widths...).NewMachine(in.publics)
+				for _, rows := range []int{n, 3} {
+					in.fill(m, 0, rows)
+					want := make([]field.E8, rows)
+					m.Run(rows, func(k int, values []field.Elem) {
+						for r, v := range values {
+							for e := range x.D {
+								want[r][e] = f.Add(want[r][e], f.Mul(in.coefs[k*x.D+e], v))
+							}
+						}
+					})
+					for e, got := range m.FoldWide(rows, x.D, in.coefs) {
+						for r := range want {
+							if got[r] != want[r][e] {
+								t.Fatalf("%d outputs, row %d: coefficient %d is %d, want %d", constraints, r, e, got[r], want[r][e])
+							}
+						}
 					}
 				}
 			}
@@ -98,7 +130,7 @@ func TestRegistersOnly(t *testing.T) {
 	forEverySet(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(4, 5))
 		for range 50 {
-			in := randomInstance(rng, field.KoalaBear5, 100, 40, 3)
+			in := randomInstance(rng, field.KoalaBear8, 100, 40, 3)
 			m := Compile(field.KoalaBear, &in.table, in.widths...).NewMachine(in.publics)
 			n := len(m.regs)
 			guarded := aligned(n + 2*alignment)
@@ -108,7 +140,7 @@ func TestRegistersOnly(t *testing.T) {
 			clear(guarded[alignment:][:n])
 			m.regs = guarded[alignment:][:n:n]
 			in.fill(m, 0, 3)
-			m.Fold(3, 5, in.coefs)
+			m.FoldWide(3, 8, in.coefs)
 			for i, v := range guarded {
 				if (i < alignment || i >= alignment+n) && v != 0xabcdef {
 					t.Fatalf("%s: word %d outside of %d was written", kernels.Active(), i-alignment, n)

@@ -32,7 +32,7 @@ const alignment = 16
 func (p *Program) NewMachine(publics []field.Elem) *Machine {
 	m := &Machine{p: p, mu: montgomery(p.f.Modulus()), set: kernels.Active()}
 	m.lanes = lanes(m.set)
-	m.regs = aligned((p.registers + field.MaxDegree) * m.lanes)
+	m.regs = aligned((p.registers + field.WideDegree) * m.lanes)
 	m.scratch = make([]field.Elem, m.lanes)
 	m.rows = make([][][]field.Elem, len(p.widths))
 	m.sources = make([]unsafe.Pointer, len(p.widths))
@@ -100,10 +100,23 @@ func (m *Machine) Run(n int, emit func(output int, values []field.Elem)) {
 
 // Fold evaluates the first n rows of a packet and returns Σ_k coefs[k]·output_k, where
 // coefs has d coefficients of an extension for each output: a vector of n elements for
-// each of the d, valid until the next call.
+// each of the d, valid until the next call. d is at most field.MaxDegree.
 func (m *Machine) Fold(n, d int, coefs []field.Elem) (folded [field.MaxDegree][]field.Elem) {
+	m.foldInto(folded[:d], n, coefs)
+	return folded
+}
+
+// FoldWide is Fold for every d up to field.WideDegree.
+func (m *Machine) FoldWide(n, d int, coefs []field.Elem) (folded [field.WideDegree][]field.Elem) {
+	m.foldInto(folded[:d], n, coefs)
+	return folded
+}
+
+// foldInto is Fold for an extension of degree len(folded).
+func (m *Machine) foldInto(folded [][]field.Elem, n int, coefs []field.Elem) {
+	d := len(folded)
 	m.pad(n)
-	clear(m.regs[m.p.registers*m.lanes:])
+	clear(m.regs[m.p.registers*m.lanes:][:d*m.lanes])
 	for s := range m.p.segments {
 		m.run(s)
 		if out := m.code.outputs[s]; len(out) > 0 {
@@ -114,7 +127,6 @@ func (m *Machine) Fold(n, d int, coefs []field.Elem) (folded [field.MaxDegree][]
 	for e := range d {
 		folded[e] = m.folded(e)[:n]
 	}
-	return folded
 }
 
 func (m *Machine) folded(e int) []field.Elem { return m.register(int32(m.p.registers + e)) }

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/kernels"
 )
 
-var extensions = []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4}
+var extensions = []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4, field.BabyBear5}
 
 // forEverySet runs body with every set of kernels that this processor has.
 func forEverySet(t *testing.T, body func(t *testing.T)) {

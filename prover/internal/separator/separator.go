@@ -23,8 +23,8 @@ type Separator struct {
 // New begins the separator of a protocol whose challenges lie in x.
 func New(name string, x *field.Ext) *Separator {
 	polynomial := "X^5+X^2-1"
-	if x.D == 4 {
-		polynomial = fmt.Sprintf("X^4-%d", x.Base.Uint(x.Square(x.Monomial(2))[0]))
+	if w, ok := x.Binomial(); ok {
+		polynomial = fmt.Sprintf("X^%d-%d", x.D, x.Base.Uint(w))
 	}
 	algebra := func(degree int, basis string) string {
 		return fmt.Sprintf("Algebra(%d^%d;%x)", x.Base.Modulus(), degree, keccak.Sum256([]byte(basis)))

@@ -1,7 +1,5 @@
 package main
 
-import "fmt"
-
 // The state that a kernel of extension vectors is given (extState in Go): constants, a
 // matrix and a constant element, and room for vectors ("slots"), aligned here.
 const (
@@ -13,53 +11,68 @@ const (
 	stateHalf = 20 // the integer (p+1)/2
 	stateM    = 24 // p·2^32
 	stateMat  = 32
-	stateAdd  = 132
-	stateRoom = 152
 	slotBytes = 64
 )
 
-// Slots: a matrix of at most 9 different entries, each for even and for odd lanes; then
-// elements by coefficient.
-const (
-	slotMat    = 0
-	slotAddend = 18
-	slotResult = 23
-	slotM      = 28
-)
+// slotMat is the first slot. The different entries of a matrix begin there, each for even and for
+// odd lanes. The other slots follow them.
+const slotMat = 0
 
-const elementBytes = 20
-
-// ext emits kernels of one degree. Registers: 0 to 4 hold the coefficients of a vector of
-// elements, 5 to 9 their odd lanes; 10 to 13 are temporary; p and p^-1 are in 14 and 15.
-// R8 is the state, R9 the slots.
+// ext emits the kernels of one modulus. Up to degree 5, registers 0 to 4 hold the coefficients of
+// a vector of elements, and 5 to 9 their odd lanes. In degree 8, registers 0 to 7 hold the
+// coefficients, and there are no odd registers. Registers 10 to 13 are temporary; p and p^-1 are in
+// 14 and 15. R8 is the state, R9 the slots.
 type ext struct {
 	*kernel
-	d int
+	suffix    string // of the kernels' names
+	d         int
+	trinomial bool // the modulus is X^5 + X^2 - 1, and not X^d - W
+
+	words                         int // in an element: 5 or 8
+	elementBytes                  int
+	stateAdd, stateRoom           int
+	slotAddend, slotResult, slotM int // only degree 5 has slotM
+}
+
+func newExt(k *kernel, suffix string, d int, trinomial bool) *ext {
+	n := max(d, 5)
+	e := &ext{kernel: k, suffix: suffix, d: d, trinomial: trinomial, words: n, elementBytes: 4 * n}
+	e.stateAdd = stateMat + 4*n*n
+	e.stateRoom = e.stateAdd + 4*n
+	e.slotAddend = slotMat + 2*(2*n-1)
+	e.slotResult = e.slotAddend + n
+	e.slotM = e.slotResult + n
+	return e
 }
 
 func extensions(k *kernel) {
-	for _, d := range []int{4, 5} {
-		e := &ext{k, d}
+	for _, e := range []*ext{newExt(k, "4", 4, false), newExt(k, "5", 5, true), newExt(k, "8", 8, false)} {
 		e.products()
+		e.mulBase()
 		e.affine()
 		e.fold()
 	}
+	// The other kernels of degree 5 do not depend on the modulus.
+	newExt(k, "Binomial5", 5, false).products()
 }
 
 func (e *ext) even(i int) string { return e.V(i) }
 func (e *ext) odd(i int) string  { return e.V(5 + i) }
 
+// spare names the registers that follow the even ones. Two are free until spread is called.
+func (e *ext) spare(i int) string { return e.V(e.words + i) }
+
 func (e *ext) slot(i int) string { return at("R9", i*slotBytes) }
 
 // start begins a kernel (dst, a, b, n, state): DI, SI, DX, CX, R8.
 func (e *ext) start(name, dst, a, b string) {
-	e.Text(fmt.Sprintf("%s%d", name, e.d), 0, 40)
+	e.Text(name+e.suffix, 0, 40)
 	e.I("MOVQ %s+0(FP), DI", dst)
 	e.I("MOVQ %s+8(FP), SI", a)
 	e.I("MOVQ %s+16(FP), DX", b)
 	e.I("MOVQ n+24(FP), CX")
 	e.I("MOVQ s+32(FP), R8")
-	e.I("LEAQ %d(R8), R9", stateRoom+slotBytes-1)
+	e.I("LEAQ %d(R8), R9", e.stateRoom+slotBytes-1)
 	e.I("ANDQ $-%d, R9", slotBytes)
 	e.P, e.MU = e.V(14), e.V(15)
 	e.broadcast(at("R8", stateP), e.P)
@@ -67,7 +80,7 @@ func (e *ext) start(name, dst, a, b string) {
 	e.evenMask()
 	if e.d == 5 {
 		e.I("VPBROADCASTQ %s, %s", at("R8", stateM), e.V(0))
-		e.store(e.V(0), e.slot(slotM))
+		e.store(e.V(0), e.slot(e.slotM))
 	}
 }
 
@@ -111,8 +124,16 @@ func (e *ext) quads(reg string, offset, stride int, to []string) {
 }
 
 // read loads elements that lie stride bytes apart into the even registers. It overwrites
-// registers 5 to 12.
+// the other registers up to 12.
 func (e *ext) read(reg string, offset, stride int) {
+	if e.d == 8 {
+		for first := 0; first < e.d; first += 4 {
+			z := e.Vs(first, first+4)
+			e.quads(reg, offset+4*first, stride, z)
+			e.transpose(z, e.Vs(9, 13), z)
+		}
+		return
+	}
 	z, t := e.Vs(5, 9), e.Vs(9, 13)
 	e.quads(reg, offset, stride, z)
 	e.transpose(z, t, e.Vs(0, 4))
@@ -126,26 +147,32 @@ func (e *ext) read(reg string, offset, stride int) {
 
 // write stores the elements in successive slots at DI. It overwrites registers 0 to 12.
 func (e *ext) write(slot int) {
-	for i := range 4 {
-		e.load(e.slot(slot+i), e.V(i))
-	}
-	z := e.Vs(5, 9)
-	e.transpose(e.Vs(0, 4), e.Vs(9, 13), z)
-	e.I("XORL AX, AX")
-	for i := range e.Lanes() {
-		addr := at("DI", i*elementBytes)
-		switch lane := i / 4; {
-		case lane == 0:
-			e.I("VMOVDQU X%s, %s", z[i][1:], addr)
-		case e.wide():
-			e.I("VEXTRACTI32X4 $%d, %s, %s", lane, z[i%4], addr)
-		default:
-			e.I("VEXTRACTI128 $%d, %s, %s", lane, z[i%4], addr)
+	for first := 0; first+4 <= e.d; first += 4 {
+		for i := range 4 {
+			e.load(e.slot(slot+first+i), e.V(i))
 		}
-		if e.d == 5 {
-			e.I("MOVL %s, AX", at("R9", (slot+4)*slotBytes+4*i))
+		z := e.Vs(5, 9)
+		e.transpose(e.Vs(0, 4), e.Vs(9, 13), z)
+		if e.words == 5 {
+			e.I("XORL AX, AX")
 		}
-		e.I("MOVL AX, %s", at("DI", i*elementBytes+16))
+		for i := range e.Lanes() {
+			addr := at("DI", i*e.elementBytes+4*first)
+			switch lane := i / 4; {
+			case lane == 0:
+				e.I("VMOVDQU X%s, %s", z[i][1:], addr)
+			case e.wide():
+				e.I("VEXTRACTI32X4 $%d, %s, %s", lane, z[i%4], addr)
+			default:
+				e.I("VEXTRACTI128 $%d, %s, %s", lane, z[i%4], addr)
+			}
+			if e.d == 5 {
+				e.I("MOVL %s, AX", at("R9", (slot+4)*slotBytes+4*i))
+			}
+			if e.words == 5 {
+				e.I("MOVL AX, %s", at("DI", i*e.elementBytes+16))
+			}
+		}
 	}
 }
 
@@ -156,24 +183,32 @@ func (e *ext) save(slot int) {
 	}
 }
 
-// spread makes the odd registers from the even ones.
+// spread makes the odd registers from the even ones, if the degree has any.
 func (e *ext) spread() {
+	if e.d == 8 {
+		return
+	}
 	for i := range e.d {
 		e.OddToEven(e.even(i), e.odd(i))
 	}
 }
 
-// entries says, for product coefficient k and coefficient i of the first factor, which
+// entry says, for product coefficient k and coefficient i of the first factor, which
 // number made from the second factor b multiplies it: b_0, b_1, …, then those that build
-// makes. For X^4 = W they are W·b_1, W·b_2, W·b_3; for X^5 = 1 - X^2 (and so X^6 = X - X^3,
+// makes. For X^d = W they are W·b_1, W·b_2, …; for X^5 = 1 - X^2 (and so X^6 = X - X^3,
 // X^7 = X^2 - X^4, X^8 = X^3 + X^2 - 1) b_1-b_4, b_0-b_3, b_4-b_2 and b_3-b_1+b_4.
-var entries = map[int][][]int{
-	4: {{0, 6, 5, 4}, {1, 0, 6, 5}, {2, 1, 0, 6}, {3, 2, 1, 0}},
-	5: {{0, 4, 3, 2, 5}, {1, 0, 4, 3, 2}, {2, 5, 6, 7, 8}, {3, 2, 5, 6, 7}, {4, 3, 2, 5, 6}},
+func (e *ext) entry(k, i int) int {
+	switch {
+	case e.trinomial:
+		return [5][5]int{{0, 4, 3, 2, 5}, {1, 0, 4, 3, 2}, {2, 5, 6, 7, 8}, {3, 2, 5, 6, 7}, {4, 3, 2, 5, 6}}[k][i]
+	case i <= k:
+		return k - i
+	}
+	return 2*e.d - 1 + k - i
 }
 
 // build makes the matrix of multiplication by the elements in the even registers. It
-// overwrites registers 5 to 13.
+// overwrites the other registers up to 13.
 func (e *ext) build() {
 	put := func(entry int, reg string) {
 		e.store(reg, e.slot(slotMat+2*entry))
@@ -183,13 +218,17 @@ func (e *ext) build() {
 	for i := range e.d {
 		put(i, e.even(i))
 	}
-	if e.d == 4 {
-		w, wmu := e.V(5), e.V(6)
+	if !e.trinomial {
+		w, wmu := e.spare(0), e.spare(1)
+		product, t := e.V(12), e.Vs(8, 12)
+		if e.d == 8 {
+			product, t = e.V(10), e.Vs(10, 14)
+		}
 		e.broadcast(at("R8", stateW), w)
 		e.broadcast(at("R8", stateWMU), wmu)
-		for i := 1; i < 4; i++ {
-			e.MulFixed(e.even(i), w, wmu, e.V(12), [4]string(e.Vs(8, 12)))
-			put(3+i, e.V(12))
+		for i := 1; i < e.d; i++ {
+			e.MulFixed(e.even(i), w, wmu, product, [4]string(t))
+			put(e.d-1+i, product)
 		}
 		return
 	}
@@ -208,6 +247,10 @@ func (e *ext) build() {
 // build has made, or the constant one of the state. It hands each coefficient of the
 // result to finish, in register 11; 10, 12 and 13 are free then.
 func (e *ext) apply(constant bool, finish func(i int, reg string)) {
+	if e.d == 8 {
+		e.apply8(constant, finish)
+		return
+	}
 	sum, t := e.Vs(10, 12), e.Vs(12, 14)
 	for i := range e.d {
 		for j := range e.d {
@@ -217,13 +260,13 @@ func (e *ext) apply(constant bool, finish func(i int, reg string)) {
 			}
 			if j == 4 { // four products are below 2m, five may not fit 64 bits
 				for h := range sum {
-					e.below(sum[h], e.slot(slotM), sum[h], t[1])
+					e.below(sum[h], e.slot(e.slotM), sum[h], t[1])
 				}
 			}
 			for h := range sum {
 				factor, to := t[0], t[1-h]
 				if !constant {
-					factor, to = e.slot(slotMat+2*entries[e.d][i][j]+h), t[h]
+					factor, to = e.slot(slotMat+2*e.entry(i, j)+h), t[h]
 				}
 				if j == 0 {
 					e.I("VPMULUDQ %s, %s, %s", factor, data[h], sum[h])
@@ -233,6 +276,49 @@ func (e *ext) apply(constant bool, finish func(i int, reg string)) {
 				e.I("VPADDQ %s, %s, %s", to, sum[h], sum[h])
 			}
 		}
+		e.reduceTwice(sum, t)
+		finish(i, sum[1])
+	}
+}
+
+// apply8 is apply for degree 8, whose coefficients leave no registers for their odd lanes. It
+// first computes the sums of the even lanes, which wait in the slots of the result. Then it moves
+// the odd lanes into place and computes their sums.
+//
+// Four products are below 2m, and so is a sum below m plus two products. The lower half of m is
+// zero, so a sum is brought below m by looking at its upper 32 bits only.
+func (e *ext) apply8(constant bool, finish func(i int, reg string)) {
+	m, sum, t := e.spare(0), e.Vs(10, 12), e.Vs(12, 14)
+	e.I("VPBROADCASTQ %s, %s", at("R8", stateM), m)
+	sumProducts := func(i, h int) {
+		for j := range e.d {
+			if j == 4 || j == 6 {
+				e.I("VPSUBD %s, %s, %s", m, sum[h], t[1])
+				e.I("VPMINUD %s, %s, %s", t[1], sum[h], sum[h])
+			}
+			factor := e.slot(slotMat + 2*e.entry(i, j) + h)
+			if constant {
+				factor = t[0]
+				e.broadcast(at("R8", stateMat+4*(i*e.d+j)), factor)
+			}
+			if j == 0 {
+				e.I("VPMULUDQ %s, %s, %s", factor, e.even(j), sum[h])
+				continue
+			}
+			e.I("VPMULUDQ %s, %s, %s", factor, e.even(j), t[0])
+			e.I("VPADDQ %s, %s, %s", t[0], sum[h], sum[h])
+		}
+	}
+	for i := range e.d {
+		sumProducts(i, 0)
+		e.store(sum[0], e.slot(e.slotResult+i))
+	}
+	for j := range e.d {
+		e.OddToEven(e.even(j), e.even(j))
+	}
+	for i := range e.d {
+		sumProducts(i, 1)
+		e.load(e.slot(e.slotResult+i), sum[0])
 		e.reduceTwice(sum, t)
 		finish(i, sum[1])
 	}

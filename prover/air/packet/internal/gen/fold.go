@@ -2,8 +2,9 @@ package main
 
 import "fmt"
 
-// fold emits sums[e] += Σ_k coefs[k][e]·register(offsets[k]) for the d coefficients e of an
-// extension, over all rows of a packet.
+// fold emits sums[e] += Σ_k coefs[k][e]·register(offsets[k]) for d coefficients e of an
+// extension, over all rows of a packet. Each coefs[k] has stride coefficients. Eight sums do not fit
+// in the registers of AVX2, so degree 8 takes two calls with d = 4.
 //
 // Products are below p², and p < 2^31. A sum of them is kept as 64-bit words below
 // 2^32·p. Two products may be added to it: 2^32·p + 2p² < 2·2^32·p, because 2p < 2^32, and
@@ -11,8 +12,8 @@ import "fmt"
 // restores the bound. The lower half of 2^32·p is zero, so that the subtraction and the
 // choice (the smaller of two words that wrap around) may look at the upper 32 bits alone.
 // At the end, the sum is below 2^32·p, what the Montgomery reduction asks for.
-func (g *gen) fold(d int) {
-	g.Text(fmt.Sprintf("fold%d", d), 0, 48)
+func (g *gen) fold(name string, d, stride int) {
+	g.Text(name, 0, 48)
 	even, odd := g.Vs(0, d), g.Vs(d, 2*d)
 	x, xOdd := g.V(2*d), g.V(2*d+1)
 	w, t := g.V(2*d+2), g.V(2*d+3)
@@ -41,7 +42,7 @@ func (g *gen) fold(d int) {
 		g.move("(DI)(R9*1)", x)
 		g.OddToEven(x, xOdd)
 		for e := range d {
-			g.I("VPBROADCASTD %d(R8), %s", 4*(k*d+e), w)
+			g.I("VPBROADCASTD %d(R8), %s", 4*(k*stride+e), w)
 			g.I("VPMULUDQ %s, %s, %s", w, x, t)
 			g.I("VPADDQ %s, %s, %s", t, even[e], even[e])
 			g.I("VPMULUDQ %s, %s, %s", w, xOdd, t)
@@ -62,7 +63,7 @@ func (g *gen) fold(d int) {
 	term(1)
 	bound()
 	g.I("ADDQ $8, SI")
-	g.I("ADDQ $%d, R8", 8*d)
+	g.I("ADDQ $%d, R8", 8*stride)
 	g.I("SUBQ $2, CX")
 	g.I("JGE %s", g.L("pairs"))
 	g.Label("rest")

@@ -1,5 +1,5 @@
 // Command gen writes packet's kernels: an interpreter (run) and the folding of constraints
-// (fold4, fold5), for AVX-512 and AVX2, for both fields.
+// (fold4, fold5, fold4Of8), for AVX-512 and AVX2, for both fields.
 package main
 
 import (
@@ -12,8 +12,9 @@ func main() {
 	for _, isa := range []asm.ISA{asm.AVX512, asm.AVX2} {
 		g := newGen(isa)
 		g.run()
-		g.fold(4)
-		g.fold(5)
+		g.fold("fold4", 4, 4)
+		g.fold("fold5", 5, 5)
+		g.fold("fold4Of8", 4, 8)
 		g.Write(map[asm.ISA]string{asm.AVX2: "kernels_avx2_amd64.s", asm.AVX512: "kernels_avx512_amd64.s"}[isa])
 	}
 }
