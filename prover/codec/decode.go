@@ -19,7 +19,7 @@ var (
 	ErrTrailing     = errors.New("proof: unexpected bytes after the end")
 	ErrNonCanonical = errors.New("proof: non-canonical encoding")
 	ErrTooLarge     = errors.New("proof: too large")
-	ErrHiding       = errors.New("proof: hiding proofs are not supported")
+	ErrHiding       = errors.New("proof: the proof is a hiding proof, but the circuit does not hide")
 )
 
 // Decode reads a proof of at most limit bytes. Its short lists share memory, so that one of
@@ -55,8 +55,11 @@ func (c Format) DecodeCap(b []byte) (Cap, error) {
 // uniProof reads what follows the main commitment in uni-stark, as a batch of one table.
 func (d *decoder) uniProof(p *Proof) {
 	p.Quotient = d.cap()
-	d.noRandom()
+	if d.random() {
+		p.Random = d.cap()
+	}
 	p.Instances = []Opened{d.opened()}
+	p.Codewords = d.codewords()
 	p.FRI = d.fri()
 	p.Terminals = []*field.E{nil}
 	p.DegreeBits = []uint64{d.uvarint()}
@@ -68,8 +71,11 @@ func (d *decoder) batchProof(p *Proof) {
 		p.Permutation = d.cap()
 	}
 	p.Quotient = d.cap()
-	d.noRandom()
+	if d.random() {
+		p.Random = d.cap()
+	}
 	p.Instances = list(d, 7, (*decoder).opened)
+	p.Codewords = d.codewords()
 	p.FRI = d.fri()
 	p.Terminals = list(d, 1, (*decoder).terminal)
 	p.DegreeBits = list(d, 1, (*decoder).uvarint)
@@ -103,7 +109,9 @@ func (d *decoder) opened() (o Opened) {
 	o.PrepLocal = d.optionalExts()
 	o.PrepNext = d.optionalExts()
 	o.Quotient = list(d, 1, (*decoder).exts)
-	d.noRandom()
+	if d.random() {
+		o.Random = d.exts()
+	}
 	if !d.Uni {
 		o.PermLocal = d.exts()
 		o.PermNext = d.exts()
@@ -125,8 +133,34 @@ func (d *decoder) fri() (p FRIProof) {
 	return p
 }
 
+// random reads the tag of a part that only a hiding proof has.
+func (d *decoder) random() bool {
+	present := d.option()
+	if present && !d.Hiding {
+		d.fail(ErrHiding)
+	}
+	return present && d.Hiding
+}
+
+func (d *decoder) codewords() [][][][]field.E {
+	if !d.Hiding {
+		return nil
+	}
+	points := func(d *decoder) [][]field.E { return list(d, 1, (*decoder).exts) }
+	matrices := func(d *decoder) [][][]field.E { return list(d, 1, points) }
+	return list(d, 1, matrices)
+}
+
+// queries reads rows or salts, by query and matrix.
+func (d *decoder) queries() [][][]field.Elem {
+	return listIn(d, 1, (*decoder).rows, &d.queryLists, 0)
+}
+
 func (d *decoder) batch() (in BatchOpening) {
-	in.Rows = listIn(d, 1, (*decoder).rows, &d.queryLists, 0)
+	in.Rows = d.queries()
+	if d.Salted {
+		in.Salts = d.queries()
+	}
 	in.Siblings = d.digests()
 	return in
 }
@@ -136,6 +170,9 @@ func (d *decoder) round() (r RoundOpening) {
 		r.LogArity = d.u8()
 	}
 	r.Values = listIn(d, 1, (*decoder).exts, &d.valueLists, 0)
+	if d.FoldSalted {
+		r.Salts = d.queries()
+	}
 	r.Siblings = d.digests()
 	return r
 }

@@ -16,6 +16,9 @@ type Format struct {
 	// V08 selects the layout of Plonky3 0.8, which has three more proof-of-work witnesses and
 	// does not send the arities of the folds.
 	V08 bool
+	// Hiding selects the layout of hiding FRI. Salted and FoldSalted say whether the openings of
+	// the trees over the traces, and of FRI's own trees, have salts.
+	Hiding, Salted, FoldSalted bool
 }
 
 // Encode appends the proof's encoding to b.
@@ -42,24 +45,23 @@ func (c Format) EncodeCap(b []byte, commitment Cap) []byte {
 func (e *encoder) uni(p *Proof) {
 	e.cap(p.Main)
 	e.cap(p.Quotient)
-	e.option(false) // no random commitment: proofs are not hiding
+	e.optionalCap(p.Random)
 	e.opened(&p.Instances[0])
+	e.codewords(p.Codewords)
 	e.fri(&p.FRI)
 	e.b = binary.AppendUvarint(e.b, p.DegreeBits[0])
 }
 
 func (e *encoder) batch(p *Proof) {
 	e.cap(p.Main)
-	e.option(p.Permutation != nil)
-	if p.Permutation != nil {
-		e.cap(p.Permutation)
-	}
+	e.optionalCap(p.Permutation)
 	e.cap(p.Quotient)
-	e.option(false) // no random commitment: proofs are not hiding
+	e.optionalCap(p.Random)
 	e.length(len(p.Instances))
 	for i := range p.Instances {
 		e.opened(&p.Instances[i])
 	}
+	e.codewords(p.Codewords)
 	e.fri(&p.FRI)
 	e.length(len(p.Terminals))
 	for _, t := range p.Terminals {
@@ -145,6 +147,40 @@ func (e *encoder) digests(v []merkle.Digest) {
 
 func (e *encoder) cap(c Cap) { e.digests(c) }
 
+func (e *encoder) optionalCap(c Cap) {
+	e.option(c != nil)
+	if c != nil {
+		e.cap(c)
+	}
+}
+
+func (e *encoder) codewords(commitments [][][][]field.E) {
+	if !e.Hiding {
+		return
+	}
+	e.length(len(commitments))
+	for _, matrices := range commitments {
+		e.length(len(matrices))
+		for _, points := range matrices {
+			e.length(len(points))
+			for _, values := range points {
+				e.exts(values)
+			}
+		}
+	}
+}
+
+// queries writes rows or salts, by query and matrix.
+func (e *encoder) queries(queries [][][]field.Elem) {
+	e.length(len(queries))
+	for _, q := range queries {
+		e.length(len(q))
+		for _, row := range q {
+			e.elems(row)
+		}
+	}
+}
+
 func (e *encoder) opened(o *Opened) {
 	e.exts(o.MainLocal)
 	e.optionalExts(o.MainNext)
@@ -154,7 +190,7 @@ func (e *encoder) opened(o *Opened) {
 	for _, q := range o.Quotient {
 		e.exts(q)
 	}
-	e.option(false)
+	e.optionalExts(o.Random)
 	if !e.Uni {
 		e.exts(o.PermLocal)
 		e.exts(o.PermNext)
@@ -173,12 +209,9 @@ func (e *encoder) fri(p *FRIProof) {
 	e.length(len(p.Inputs))
 	for i := range p.Inputs {
 		in := &p.Inputs[i]
-		e.length(len(in.Rows))
-		for _, q := range in.Rows {
-			e.length(len(q))
-			for _, row := range q {
-				e.elems(row)
-			}
+		e.queries(in.Rows)
+		if e.Salted {
+			e.queries(in.Salts)
 		}
 		e.digests(in.Siblings)
 	}
@@ -191,6 +224,9 @@ func (e *encoder) fri(p *FRIProof) {
 		e.length(len(r.Values))
 		for _, v := range r.Values {
 			e.exts(v)
+		}
+		if e.FoldSalted {
+			e.queries(r.Salts)
 		}
 		e.digests(r.Siblings)
 	}

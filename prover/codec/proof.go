@@ -21,6 +21,11 @@ type Proof struct {
 	// Proof-of-work witnesses of format 0.8.
 	LookupPoW *field.Elem // before the lookup challenges; nil if no table has lookups
 	OODPoW    field.Elem  // before ζ
+
+	// The parts that only a hiding proof has.
+	Random Cap // the commitment to the random polynomials
+	// Codewords are the opened values of the random columns, by commitment, matrix and point.
+	Codewords [][][][]field.E
 }
 
 // Opened are the values of one table's columns at ζ and ζ·ω. Next-row and preprocessed
@@ -33,6 +38,7 @@ type Opened struct {
 	Quotient  [][]field.E // for each chunk, its D base columns
 	PermLocal []field.E   // base columns of the permutation trace
 	PermNext  []field.E
+	Random    []field.E // base columns of the random polynomial; nil unless the proof hides
 }
 
 // FRIProof is the low-degree test's part of a proof.
@@ -50,6 +56,7 @@ type FRIProof struct {
 type BatchOpening struct {
 	Rows     [][][]field.Elem // query, matrix, column
 	Siblings []merkle.Digest
+	Salts    [][][]field.Elem // like Rows; nil if the tree has no salts
 }
 
 // RoundOpening opens one round's codeword at every query: the other values of the
@@ -58,4 +65,5 @@ type RoundOpening struct {
 	LogArity uint8       // not encoded in format 0.8
 	Values   [][]field.E // query, sibling
 	Siblings []merkle.Digest
+	Salts    [][][]field.Elem // like those of a BatchOpening with one matrix
 }

@@ -85,12 +85,6 @@ func (d *decoder) option() bool {
 	return false
 }
 
-func (d *decoder) noRandom() {
-	if d.option() {
-		d.fail(ErrHiding)
-	}
-}
-
 // Memory that decoding may ask for: room for an honest proof of any shape, and no more for
 // an input whose items are empty lists, each a byte here and a header in memory.
 const (

@@ -2,7 +2,6 @@ package definition
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 
@@ -23,13 +22,20 @@ func Encode(s *system.System) []byte {
 	for i := range s.Circuit.Tables {
 		w.b = append(w.b, asBytes(s.Circuit.Tables[i].Prep)...)
 	}
+	for _, salts := range s.PrepSalts {
+		w.b = append(w.b, asBytes(salts)...)
+	}
 	return w.b
 }
 
 // EncodeBody returns the body of a definition, which lacks the preprocessed values.
 func EncodeBody(s *system.System) []byte {
-	w := newWriter(definitionMagic)
+	w := newWriter(definitionMagic, version)
+	if s.Hides() {
+		w = newWriter(definitionMagic, hidingVersion)
+	}
 	w.scheme(s)
+	w.hiding(s.Hiding())
 	w.words(len(s.Circuit.Tables))
 	for i := range s.Circuit.Tables {
 		w.table(&s.Circuit.Tables[i])
@@ -120,6 +126,7 @@ func DecodeBody(body []byte) (*system.System, error) {
 func (r *reader) body() (*system.System, error) {
 	r.magic(definitionMagic)
 	scheme := r.scheme()
+	scheme.protocol.Hiding = r.hiding()
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -143,13 +150,13 @@ func (r *reader) body() (*system.System, error) {
 	if chunks > MaxChunks {
 		return nil, fmt.Errorf("%w: the tables have %d quotient chunks, but the limit is %d", ErrTooLarge, chunks, MaxChunks)
 	}
-	if n := ValuesBytes(s); n > MaxValuesBytes {
-		return nil, fmt.Errorf("%w: the preprocessed values have %d bytes, but the limit is %d", ErrTooLarge, n, int64(MaxValuesBytes))
-	}
 	for i := range c.Tables {
 		if t := &c.Tables[i]; t.PrepLogHeight+s.LogExtension(i) > c.Field.TwoAdicity() {
 			return nil, fmt.Errorf("%w: table %q: its LDE has more than the 2^%d rows that %s allows", ErrTooLarge, t.Name, c.Field.TwoAdicity(), c.Field.Name())
 		}
+	}
+	if n := ValuesBytes(s); n > MaxValuesBytes {
+		return nil, fmt.Errorf("%w: the preprocessed values have %d bytes, but the limit is %d", ErrTooLarge, n, int64(MaxValuesBytes))
 	}
 	if len(commitment) == 0 {
 		return s, nil
@@ -158,47 +165,4 @@ func (r *reader) body() (*system.System, error) {
 		return nil, fmt.Errorf("%w: the preprocessed commitment is malformed, or no table has preprocessed columns", ErrFile)
 	}
 	return s, nil
-}
-
-// ValuesBytes is the size of a system's preprocessed values.
-func ValuesBytes(s *system.System) (n int64) {
-	for i := range s.Circuit.Tables {
-		t := &s.Circuit.Tables[i]
-		n += field.WordBytes * int64(t.PrepWidth) * int64(t.PrepHeight())
-	}
-	return n
-}
-
-// HasValues reports whether a system has preprocessed columns together with their values.
-func HasValues(s *system.System) bool {
-	for i := range s.Circuit.Tables {
-		if s.Circuit.Tables[i].Prep != nil {
-			return true
-		}
-	}
-	return false
-}
-
-// ReadValues gives a system from DecodeBody its preprocessed values, of which src has size bytes.
-func ReadValues(src io.Reader, size int64, s *system.System) error {
-	if want := ValuesBytes(s); size != want {
-		return fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", ErrFile, size, want)
-	}
-	for i := range s.Circuit.Tables {
-		t := &s.Circuit.Tables[i]
-		if t.PrepWidth == 0 {
-			continue
-		}
-		values := make([]field.Elem, t.PrepWidth*t.PrepHeight())
-		if _, err := io.ReadFull(src, asBytes(values)); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return fmt.Errorf("%w: the preprocessed values end early", ErrFile)
-		} else if err != nil {
-			return err
-		}
-		if !reduced(s.Ext.Base, values) {
-			return fmt.Errorf("%w: table %q: a preprocessed word is not below the modulus", ErrFile, t.Name)
-		}
-		t.Prep = values
-	}
-	return nil
 }

@@ -170,7 +170,7 @@ func TestRefusalsNameTheCause(t *testing.T) {
 		"the file is empty":                      {nil, nil, nil},
 		"the file is a statement, but should":    {good.statement, nil, nil},
 		"looks like JSON":                        {[]byte("\ufeff {\"format\": 1}"), nil, nil},
-		"format version 2":                       {append([]byte("RPPCIRC\x02"), good.circuit[8:]...), nil, nil},
+		"format version 3":                       {append([]byte("RPPCIRC\x03"), good.circuit[8:]...), nil, nil},
 		"1 bytes follow":                         {append(slices.Clone(good.circuit), '\n'), nil, nil},
 		"the proof format is 6":                  {with(good.circuit, format, 6), nil, nil},
 		"field of 2147483647 elements":           {with(good.circuit, modulus, 1<<31-1), nil, nil},

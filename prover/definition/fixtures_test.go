@@ -62,12 +62,17 @@ func readTraces(file []byte, s *system.System, st *verifier.Statement) ([]matrix
 
 func (f files) prove(tb testing.TB, o stark.Options) ([]byte, error) {
 	tb.Helper()
+	return f.proveWithSeed(tb, &[32]byte{1}, o)
+}
+
+func (f files) proveWithSeed(tb testing.TB, seed *[32]byte, o stark.Options) ([]byte, error) {
+	tb.Helper()
 	c, st := f.open(tb)
 	traces, err := readTraces(f.traces, c.Sys, st)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return c.Prove(st, traces, o)
+	return c.ProveWithSeed(st, traces, seed, o)
 }
 
 func (f files) verify(tb testing.TB, proof []byte) error {

@@ -23,6 +23,7 @@ type drawn struct {
 	st     verifier.Statement
 	traces []matrix.Matrix
 	rules  []lookup.Rules
+	hides  bool
 }
 
 func (d *drawn) elems(n int) (out []field.Elem) {
@@ -47,7 +48,7 @@ func (d *drawn) table(logHeight int, lookups bool) air.Table {
 		product, factors = product.Mul(b.Prep(0)), append(factors, values)
 	}
 	var periodic [][]field.Elem
-	rules := lookup.Rules{HintRaises: true, LogHeight: logHeight, Budget: d.IntN(6)}
+	rules := lookup.Rules{HintRaises: true, LogHeight: logHeight, Budget: d.IntN(6), Hiding: d.hides}
 	message := b.Main(0)
 	for range d.IntN(4) {
 		values, column := d.elems(1<<d.IntN(logHeight+1)), b.NewPeriodic()
@@ -91,12 +92,17 @@ func (d *drawn) permutations(tb testing.TB, widths [5]int) *system.Permutations 
 
 // draw returns the files of a random true statement, whose tallest table has at most 2^maxLog rows.
 func draw(tb testing.TB, seed uint64, maxLog int) files {
-	d := &drawn{Rand: rand.New(rand.NewPCG(seed, 0))}
-	x := []*field.Ext{field.ExtOf(field.KoalaBear, 4), field.ExtOf(field.KoalaBear, 5), field.ExtOf(field.BabyBear, 4)}[d.IntN(3)]
+	return drawAmong(tb, seed, maxLog, false, field.KoalaBear4, field.KoalaBear5, field.BabyBear4)
+}
+
+// drawAmong is draw for one of the given extensions. The tables of a hiding circuit have at least 2^6 rows.
+func drawAmong(tb testing.TB, seed uint64, maxLog int, hides bool, extensions ...*field.Ext) files {
+	d := &drawn{Rand: rand.New(rand.NewPCG(seed, 0)), hides: hides}
+	x := extensions[d.IntN(len(extensions))]
 	d.f = x.Base
 	hash := merkle.Kind(d.IntN(4))
 	params := fri.Params{LogBlowup: 1 + d.IntN(2), MaxLogArity: 1 + d.IntN(13), NumQueries: 1 + d.IntN(5), CommitPoWBits: d.IntN(3), QueryPoWBits: d.IntN(5)}
-	if seed%16 == 15 {
+	if seed%16 == 15 && !hides {
 		params.LogBlowup = 0
 	}
 	params.CapHeight = d.IntN(params.LogBlowup + 1)
@@ -105,7 +111,12 @@ func draw(tb testing.TB, seed uint64, maxLog int) files {
 	if params.LogBlowup == 0 {
 		p.Format = system.Format07
 	}
-	tables := 1
+	tables, minLog := 1, 0
+	if hides {
+		salts := []int{0, 4, 4, 5, 8}
+		p.Format, minLog = system.Format08, 6
+		p.Hiding = system.Hiding{RandomCodewords: x.D + d.IntN(3), Salt: salts[d.IntN(len(salts))], FoldSalt: salts[d.IntN(len(salts))]}
+	}
 	if p.Kind == system.Batch {
 		tables += d.IntN(3)
 	}
@@ -123,11 +134,14 @@ func draw(tb testing.TB, seed uint64, maxLog int) files {
 	}
 	c := &air.Circuit{Field: d.f}
 	for range tables {
-		c.Tables = append(c.Tables, d.table(d.IntN(maxLog+1), p.Kind == system.Batch && d.IntN(2) == 0))
+		c.Tables = append(c.Tables, d.table(minLog+d.IntN(maxLog-minLog+1), p.Kind == system.Batch && d.IntN(2) == 0))
 	}
 	s, err := system.NewCustom(lookup.Pack(c, d.rules), x, hash, params, p)
 	if err != nil {
 		tb.Fatal(err)
+	}
+	for i := range s.Circuit.Tables {
+		s.PrepSalts = append(s.PrepSalts, d.elems(int(s.PrepSaltElements(i))))
 	}
 	d.st.Start = seeded(tb, s, d.elems(d.IntN(20)))
 	return encode(tb, s, &d.st, d.traces)

@@ -114,3 +114,24 @@ func (r *reader) permutations(f *field.Field, widths [5]int) *system.Permutation
 	}
 	return &system.Permutations{Leaf: perms[0], Node: perms[1], FoldLeaf: perms[2], FoldNode: perms[3], Challenger: perms[4]}
 }
+
+// hiding writes the parameters of hiding, which only version 2 has.
+func (w *writer) hiding(h system.Hiding) {
+	if h != (system.Hiding{}) {
+		w.words(h.RandomCodewords, h.Salt, h.FoldSalt)
+	}
+}
+
+// hiding reads the parameters of hiding. system.NewCustom checks them.
+func (r *reader) hiding() (h system.Hiding) {
+	if r.version < hidingVersion {
+		return h
+	}
+	for _, n := range []*int{&h.RandomCodewords, &h.Salt, &h.FoldSalt} {
+		*n = r.number("the parameters of hiding", math.MaxInt32)
+	}
+	if h == (system.Hiding{}) { // such a system would prove without masks
+		r.fail(system.ErrHiding, "the circuit hides, but it has no random codewords")
+	}
+	return h
+}

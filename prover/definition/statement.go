@@ -14,7 +14,7 @@ import (
 
 // EncodeStatement returns the file of a statement.
 func EncodeStatement(st *verifier.Statement) []byte {
-	w := newWriter(statementMagic)
+	w := newWriter(statementMagic, version)
 	w.words(len(st.LogHeights))
 	for i, h := range st.LogHeights {
 		w.words(h)

@@ -24,7 +24,7 @@ const (
 
 // WriteTraces writes a traces file without padding.
 func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
-	w := newWriter(tracesMagic)
+	w := newWriter(tracesMagic, version)
 	w.words(len(traces))
 	offset := len(w.b) + placeBytes*len(traces)
 	for _, t := range traces {
@@ -58,7 +58,7 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 	if err != nil {
 		return nil, err
 	}
-	room := s.FRI.LogBlowup
+	room := s.LogRoom()
 	if s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
 		room = 0
 	}

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// version is that of all three formats.
-	version = 1
+	// version is that of all three formats, except for the definition of a hiding circuit.
+	version       = 1
+	hidingVersion = 2
 	// A file begins with one of these names and the version.
 	definitionMagic = "RPPCIRC"
 	statementMagic  = "RPPSTMT"
@@ -30,6 +31,7 @@ type reader struct {
 	err  error
 	// truncated says that the error is an early end of the bytes.
 	truncated bool
+	version   byte // known after magic
 }
 
 func (r *reader) fail(kind error, format string, a ...any) {
@@ -51,8 +53,14 @@ func (r *reader) magic(want string) {
 	case len(r.rest) == 0:
 		r.fail(ErrFile, "the file is empty, but should be %s", kindOfFile[want])
 	case found == want:
-		if b := r.take("version", magicBytes); b != nil && b[len(want)] != version {
-			r.fail(ErrFile, "the file has format version %d, but this software version reads version %d; use a newer rpp-node", b[len(want)], version)
+		newest := byte(version)
+		if want == definitionMagic {
+			newest = hidingVersion
+		}
+		if b := r.take("version", magicBytes); b != nil {
+			if r.version = b[len(want)]; r.version < version || r.version > newest {
+				r.fail(ErrFile, "the file has format version %d, but this software version reads up to version %d; use a newer rpp-node", r.version, newest)
+			}
 		}
 	case kindOfFile[found] != "":
 		r.fail(ErrFile, "the file is %s, but should be %s", kindOfFile[found], kindOfFile[want])
@@ -169,7 +177,7 @@ func reduced(f *field.Field, v []field.Elem) bool {
 // writer appends the fields of a file.
 type writer struct{ b []byte }
 
-func newWriter(magic string) *writer { return &writer{append([]byte(magic), version)} }
+func newWriter(magic string, version byte) *writer { return &writer{append([]byte(magic), version)} }
 
 func (w *writer) words(numbers ...int) {
 	for _, n := range numbers {

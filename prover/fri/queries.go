@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 )
@@ -73,7 +74,8 @@ func (s *session) openRounds(opened [][]field.Elem) error {
 			rows[q] = row[q : q+1]
 		}
 		shape := merkle.Shape{LogHeights: []int{h}, Widths: []int{width}}
-		if err := s.checker.Verify(s.folds.Suite, &shape, s.folds.CapHeight, s.p.Commits[i], at, rows, s.p.Rounds[i].Siblings); err != nil {
+		in := codec.BatchOpening{Rows: rows, Siblings: s.p.Rounds[i].Siblings, Salts: s.p.Rounds[i].Salts}
+		if err := s.open(s.folds, &shape, s.p.Commits[i], at, &in); err != nil {
 			return fmt.Errorf("%w: round %d: %w", ErrRoundOpening, i, err)
 		}
 	}

@@ -35,6 +35,7 @@ type Round struct {
 type Trees struct {
 	Suite     merkle.Suite
 	CapHeight int
+	Salt      int // random elements after each row; 0 unless the proof hides
 }
 
 // Verifier checks openings against commitments. It keeps its memory from one Verify to the
@@ -48,6 +49,8 @@ type Verifier struct {
 	BatchPoWBits int
 	// Folds are the trees over the codewords. If it is nil, they are like the trees over the inputs.
 	Folds *Trees
+	// Salt is the number of elements after each row in the trees over the inputs.
+	Salt int
 
 	ints    slab.Slab[int]
 	elems   slab.Slab[field.Elem]
@@ -86,7 +89,7 @@ func (s *session) run() error {
 	s.exts.Reuse()
 	s.rows.Reuse()
 	s.queries.Reuse()
-	s.folds = *cmp.Or(s.Folds, &Trees{s.Suite, s.Params.CapHeight})
+	s.folds = *cmp.Or(s.Folds, &Trees{s.Suite, s.Params.CapHeight, s.Salt})
 	for _, r := range s.rounds {
 		for _, m := range r.Mats {
 			s.heights = append(s.heights, m.LogHeight)
@@ -225,7 +228,8 @@ func (s *session) openInputs() error {
 		for q, idx := range s.indices {
 			at[q] = idx >> (s.logMax - shape.LogMax())
 		}
-		if err := s.checker.Verify(s.Suite, &shape, s.Params.CapHeight, r.Cap, at, in.Rows, in.Siblings); err != nil {
+		trees := Trees{s.Suite, s.Params.CapHeight, s.Salt}
+		if err := s.open(trees, &shape, r.Cap, at, in); err != nil {
 			return fmt.Errorf("%w: commitment %d: %w", ErrInputOpening, i, err)
 		}
 	}

@@ -33,7 +33,7 @@ func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []vie
 func (r *run) evaluate(at int) map[int][]field.E {
 	j, out := r.job, map[int][]field.E{}
 	for table, m := range j.Round(system.Main).Mats {
-		from, to := j.Among(&m, m.LogHeight+j.Sys.Layout.Tables[table].LogChunks, at)
+		from, to := j.Among(&m, j.LogQuotient(table), at)
 		if from == to {
 			continue
 		}

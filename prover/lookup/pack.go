@@ -19,6 +19,8 @@ type Rules struct {
 	// on both.
 	LogHeight int
 	Periods   []int
+	// Hiding adds one to every degree and doubles the number of chunks, as a hiding proof needs.
+	Hiding bool
 }
 
 // Pack returns a copy of a well-formed circuit in which every table is packed as Plonky3 packs it,
@@ -32,9 +34,9 @@ func Pack(c *air.Circuit, rules []Rules) *air.Circuit {
 		}
 		deg := t.Degrees(c.Field)
 		cols, names := arrange(t, deg)
-		budget := max(1<<rules[i].logChunks(t, deg, cols)+1, rules[i].Budget)
+		budget := max(1<<rules[i].logChunks(t, deg, cols)+1-rules[i].masking(), rules[i].Budget)
 		cols, names = pack(deg, cols, names, budget)
-		t.Packed, t.LogChunks, t.Lookups = true, rules[i].logChunks(t, deg, cols), nil
+		t.Packed, t.LogChunks, t.Lookups = true, rules[i].logChunks(t, deg, cols)+rules[i].masking(), nil
 		for k, column := range cols {
 			l := air.Lookup{Kind: air.Global, Bus: strings.TrimPrefix(names[k], globalPrefix), Tuples: column.Tuples}
 			if column.Exclusive {
@@ -48,18 +50,31 @@ func Pack(c *air.Circuit, rules []Rules) *air.Circuit {
 	return packed
 }
 
-// logChunks is the log of the number of quotient chunks of a table with the given lookup columns.
+func (r *Rules) masking() int {
+	if r.Hiding {
+		return 1
+	}
+	return 0
+}
+
+// logChunks is the log of the number of quotient chunks of a table with the given lookup columns,
+// before hiding doubles that number.
 func (r *Rules) logChunks(t *air.Table, deg []int, cols []Column) int {
+	return logChunks(r.degree(t, deg, cols) + r.masking())
+}
+
+// degree is the constraint degree of a table with the given lookup columns.
+func (r *Rules) degree(t *air.Table, deg []int, cols []Column) int {
 	if t.MaxDegree != air.NoDegreeHint && !r.HintRaises {
-		return logChunks(constraintDegree(t, deg, cols))
+		return constraintDegree(t, deg, cols)
 	}
 	if t.Periodic == 0 {
-		return logChunks(max(largestDegree(t, deg, cols, 1), t.MaxDegree))
+		return max(largestDegree(t, deg, cols, 1), t.MaxDegree)
 	}
 	rows := 1 << r.LogHeight
 	unit := max(rows-1, 1)
 	largest := largestDegree(t, t.PolynomialDegrees(rows, r.Periods), cols, rows-1)
-	return logChunks(max((max(largest-1, 0)+unit-1)/unit, t.MaxDegree))
+	return max((max(largest-1, 0)+unit-1)/unit, t.MaxDegree)
 }
 
 // largestDegree is the largest degree of the constraints and the lookup columns of a table, where
@@ -78,8 +93,14 @@ func largestDegree(t *air.Table, deg []int, cols []Column, unit int) (largest in
 // table of 2^logHeight rows with the given periods. A packed table that has fewer, because of a
 // degree hint that is too small, usually has no valid proof.
 func (l *Table) LeastLogChunks(t *air.Table, logHeight int, periods []int) (log int) {
+	return l.LeastMaskedLogChunks(t, logHeight, 0, periods)
+}
+
+// LeastMaskedLogChunks is LeastLogChunks for columns that masking has made 2^logMasking times as long.
+func (l *Table) LeastMaskedLogChunks(t *air.Table, logHeight, logMasking int, periods []int) (log int) {
 	rows := 1 << logHeight
-	quotient := largestDegree(t, t.PolynomialDegrees(rows, periods), l.Columns, rows-1) - rows
+	masked := rows << logMasking
+	quotient := largestDegree(t, t.PolynomialDegrees(masked, periods), l.Columns, masked-1) - rows
 	for quotient >= rows<<log {
 		log++
 	}

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -43,7 +44,13 @@ func NewCustom(s *system.System, dev device.Device) (*Custom, error) {
 }
 
 // KeyBytes is the memory that NewCustom takes for the extension of the preprocessed columns.
-func KeyBytes(s *system.System) int64 { return definition.ValuesBytes(s) << s.FRI.LogBlowup }
+func KeyBytes(s *system.System) (n int64) {
+	for i := range s.Circuit.Tables {
+		t := &s.Circuit.Tables[i]
+		n += field.WordBytes * int64(t.PrepWidth) * int64(t.PrepHeight()) << s.LogCosets()
+	}
+	return n
+}
 
 // CustomFootprint predicts the memory of Custom.Prove from the shapes alone. Unlike the proofs of
 // the built-in families, these can have long periodic columns, and can themselves be large.
@@ -70,10 +77,21 @@ func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frug
 
 // Prove returns the encoded proof of a statement. It uses the traces up, also when it fails. For
 // traces that break the circuit the error wraps stark.ErrContradiction, and Diagnose can then
-// find the cause in a new copy of the traces.
+// find the cause in a new copy of the traces. A hiding circuit needs ProveWithSeed.
 func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.Options) ([]byte, error) {
+	return c.ProveWithSeed(st, traces, nil, o)
+}
+
+// ProveWithSeed is Prove for any circuit. If the circuit hides, all masks and salts are derived from
+// the seed and the inputs. The seed must come from a cryptographic generator, and must stay as secret
+// as the witness. The same seed and inputs give the same proof.
+func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
 	o.Consume = true
-	p, err := stark.Prove(c.Key, &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}, o)
+	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
+	if c.Sys.Hides() && seed != nil {
+		w.Masks = mask.New(c.Sys.Ext.Base, seed, definition.EncodeBody(c.Sys), definition.EncodeStatement(st), traces)
+	}
+	p, err := stark.Prove(c.Key, w, o)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +118,7 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 		for _, column := range st.Periodic.Of(i) {
 			periods = append(periods, len(column))
 		}
-		if least := layout.LeastLogChunks(t, st.LogHeights[i], periods); least > layout.LogChunks {
+		if least := layout.LeastMaskedLogChunks(t, st.LogHeights[i], s.LogMasking(), periods); least > layout.LogChunks {
 			return fmt.Errorf("%w: table %q has %d quotient chunks, but its constraints need %d; raise or remove its degree hint",
 				ErrTooFewChunks, t.Name, 1<<layout.LogChunks, 1<<least)
 		}

@@ -11,7 +11,7 @@ import (
 // chunkValues returns a chunk of the quotient from results that have its table's values one after
 // another: chunk c is committed rows [br(c)·N, (br(c)+1)·N). They are lent where one result has them all.
 func (j *Job) chunkValues(m *system.Mat, results []Result) (values []field.E) {
-	n := 1 << m.LogHeight
+	n := 1 << j.LogHeights[m.Table]
 	skip := field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks) * n
 	for _, r := range results {
 		v := r.Values[m.Table]
@@ -46,11 +46,18 @@ func (p *Participant) Split(results []Result) []matrix.Matrix {
 	}
 	p.chunks, p.ownChunks = nil, true
 	for _, m := range j.Round(system.Quotient).Mats {
-		chunk := matrix.GetWithin(1<<m.LogHeight, 1<<j.LDELog(&m), m.Width)
+		log := j.LogHeights[m.Table]
+		chunk := matrix.GetWithin(1<<log, 1<<(log+j.Sys.LogRoom()), j.Sys.Ext.D)
 		for r, v := range j.chunkValues(&m, results) {
 			copy(chunk.Row(r), v[:])
 		}
 		p.chunks = append(p.chunks, chunk)
 	}
 	return slices.Clone(p.chunks)
+}
+
+// chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values.
+func (j *Job) chunkShift(m *system.Mat) field.Elem {
+	f := j.Sys.Ext.Base
+	return f.Mul(f.Generator(), f.Exp(f.Root(j.LogQuotient(m.Table)), uint64(m.Chunk)))
 }

@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -24,6 +25,8 @@ type Job struct {
 	Folds      fri.Trees
 	// Periodic is set by whoever makes the job, if the circuit has periodic columns.
 	Periodic air.Periodic
+	// Masks is set by whoever makes the job, if the system hides.
+	Masks mask.Generator
 
 	logCrown int
 	cutFolds int // rounds that the shards make
@@ -65,13 +68,18 @@ func (j *Job) Trees(id TreeID) fri.Trees {
 	if id.Folding {
 		return j.Folds
 	}
-	return fri.Trees{Suite: j.Suite, CapHeight: j.Sys.FRI.CapHeight}
+	return fri.Trees{Suite: j.Suite, CapHeight: j.Sys.FRI.CapHeight, Salt: j.Sys.Hiding().Salt}
 }
 
 // EvaluatedByShards reports whether the shards evaluate a table's quotient. The conductor evaluates
 // those of the tables that are not cut, and those whose domain is larger than the committed one.
 func (j *Job) EvaluatedByShards(table int) bool {
-	return j.Sharded(&j.Round(system.Main).Mats[table]) && j.Sys.LogExtension(table) == j.Sys.FRI.LogBlowup
+	return j.Sharded(&j.Round(system.Main).Mats[table]) && j.Sys.LogExtension(table) == j.Sys.LogCosets()
+}
+
+// LogQuotient is the log of the number of points on which a table's quotient is evaluated.
+func (j *Job) LogQuotient(table int) int {
+	return j.LogHeights[table] + j.Sys.Layout.Tables[table].LogChunks
 }
 
 // LogLeaves is the log width of a tree's widest level.
@@ -150,7 +158,7 @@ func (j *Job) LogMax() int {
 	for _, h := range j.LogHeights {
 		m = max(m, h)
 	}
-	return m + j.Sys.FRI.LogBlowup
+	return m + j.Sys.LogCosets()
 }
 
 // Points are the points at which a matrix is opened.
@@ -158,5 +166,5 @@ func (j *Job) Points(m *system.Mat, zeta field.E) []field.E {
 	if !m.Next {
 		return []field.E{zeta}
 	}
-	return []field.E{zeta, j.Sys.Ext.MulBase(zeta, j.Sys.Ext.Base.Root(m.LogHeight))}
+	return []field.E{zeta, j.Sys.Ext.MulBase(zeta, j.Sys.RowStep(m))}
 }

@@ -63,7 +63,7 @@ func (p *Participant) permutation(i int) (matrix.Matrix, field.E, error) {
 	s := p.job.Sys
 	x, l := s.Ext, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D
-	columns := matrix.GetWithin(1<<log, 1<<(log+s.FRI.LogBlowup), l.Width()*d)
+	columns := matrix.GetWithin(1<<log, 1<<(log+s.LogRoom()), l.Width()*d)
 	e := p.job.Fractions(i, &p.ch)
 	periodic := p.job.periodicMatrix(i)
 	var failed atomic.Bool

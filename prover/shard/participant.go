@@ -27,11 +27,13 @@ type Participant struct {
 	terminals               []*field.E // of the lookup columns, by table
 
 	// What has been made, and is made again where it is missing.
-	rows    map[rowsKey]matrix.Matrix
-	trees   map[treeKey]*tree.Tree
-	reduced map[wordKey][]field.E
-	words   map[wordKey][]field.E // as committed to
-	direct  map[int]int           // by log height, the shard whose reduced openings the others' are extended from
+	maskedValues map[system.RoundKind][]matrix.Matrix
+	salts        map[saltKey]matrix.Matrix
+	rows         map[rowsKey]matrix.Matrix
+	trees        map[treeKey]*tree.Tree
+	reduced      map[wordKey][]field.E
+	words        map[wordKey][]field.E // as committed to
+	direct       map[int]int           // by log height, the shard whose reduced openings the others' are extended from
 
 	held    int               // the shard of the traces that a frugal participant holds
 	arities []int             // of the job, unless tasks say otherwise
@@ -71,14 +73,16 @@ func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part
 	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
 	return &Participant{
 		job: j, dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
-		rows:    map[rowsKey]matrix.Matrix{},
-		trees:   map[treeKey]*tree.Tree{},
-		reduced: map[wordKey][]field.E{},
-		words:   map[wordKey][]field.E{},
-		direct:  map[int]int{},
-		told:    map[int]*Seen{},
-		named:   map[TreeID]TreeID{},
-		ran:     map[Kind]int{},
+		maskedValues: map[system.RoundKind][]matrix.Matrix{},
+		salts:        map[saltKey]matrix.Matrix{},
+		rows:         map[rowsKey]matrix.Matrix{},
+		trees:        map[treeKey]*tree.Tree{},
+		reduced:      map[wordKey][]field.E{},
+		words:        map[wordKey][]field.E{},
+		direct:       map[int]int{},
+		told:         map[int]*Seen{},
+		named:        map[TreeID]TreeID{},
+		ran:          map[Kind]int{},
 	}
 }
 
@@ -213,6 +217,13 @@ func (p *Participant) Release() {
 	for _, t := range p.trees {
 		t.Release()
 	}
+	for _, m := range p.salts {
+		m.Put()
+	}
+	for _, mats := range p.maskedValues {
+		putAll(mats)
+	}
+	p.salts, p.maskedValues = nil, nil
 	putAll(p.lookups)
 	if p.ownChunks {
 		putAll(p.chunks)

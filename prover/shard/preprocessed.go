@@ -26,21 +26,26 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	f := s.Ext.Base
 	logMax := 0
 	var list []device.Extension
+	var leaves []matrix.Matrix
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
 		if t.PrepWidth == 0 {
 			continue
 		}
-		log := ntt.Log(t.PrepHeight()) + s.FRI.LogBlowup
+		log := ntt.Log(t.PrepHeight()) + s.LogCosets()
 		lde := matrix.New(1<<log, t.PrepWidth)
-		list = append(list, device.Extension{
-			Rows: lde, Values: matrix.Matrix{Width: t.PrepWidth, Values: t.Prep},
-			Order: ntt.Natural, From: f.One(), Shift: f.Generator(),
-		})
+		values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
+		if s.Hides() {
+			values = interleaveZeros(values)
+		}
+		list = append(list, device.Extension{Rows: lde, Values: values, Order: ntt.Natural, From: f.One(), Shift: f.Generator()})
 		logMax = max(logMax, log)
-		p.LDE = append(p.LDE, lde)
+		p.LDE, leaves = append(p.LDE, lde), append(leaves, lde)
+		if salt := s.Hiding().Salt; salt > 0 {
+			leaves = append(leaves, matrix.Matrix{Width: salt, Values: s.PrepSalts[i]})
+		}
 	}
 	dev.Extend(f, list)
-	p.Tree = dev.Tree(s.Suite(), nil, p.LDE, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
+	p.Tree = dev.Tree(s.Suite(), nil, leaves, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	return p
 }

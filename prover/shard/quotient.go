@@ -16,7 +16,7 @@ func (p *Participant) evaluate(shard int) Result {
 	out := Result{Values: map[int][]field.E{}}
 	for i := range j.Sys.Circuit.Tables {
 		m := &j.Round(system.Main).Mats[i]
-		if from, to := j.Among(m, m.LogHeight+j.Sys.Layout.Tables[i].LogChunks, shard); from < to && j.EvaluatedByShards(i) {
+		if from, to := j.Among(m, j.LogQuotient(i), shard); from < to && j.EvaluatedByShards(i) {
 			out.Values[i] = p.Quotient(i, from, to)
 		}
 	}

@@ -33,7 +33,7 @@ func (p *Participant) newSource(k system.RoundKind, table int) *source {
 				p: p, kind: k, mat: i, cut: p.job.Sharded(m),
 				shift: p.job.LDELog(m) - p.job.Plan.LogShards, parts: map[int]matrix.Matrix{},
 			}
-			if log := p.job.Sys.LogExtension(table); log > p.job.Sys.FRI.LogBlowup {
+			if log := p.job.Sys.LogExtension(table); log > p.job.Sys.LogCosets() {
 				s.widen(m, log)
 			}
 			return s
@@ -42,10 +42,10 @@ func (p *Participant) newSource(k system.RoundKind, table int) *source {
 	return nil
 }
 
-// widen extends the first coset of the committed rows to 2^log cosets.
+// widen extends the first coset of the committed rows to 2^log cosets of the trace domain.
 func (s *source) widen(m *system.Mat, log int) {
 	f := s.p.job.Sys.Ext.Base
-	s.wider = matrix.Get(1<<(m.LogHeight+log), m.Width)
+	s.wider = matrix.Get(1<<(s.p.job.LogHeights[m.Table]+log), m.Width)
 	s.p.dev.Extend(f, []device.Extension{{
 		Rows: s.wider, Values: s.p.firstCoset(s.kind, s.mat), Order: ntt.Reversed, From: f.Generator(), Shift: f.Generator(),
 	}})

@@ -177,7 +177,7 @@ func (r *Reducer) AddTo(word []field.E, h, from int, zeta field.E) {
 // addRows is AddTo for the rows after the first so many that were taken.
 func (r *Reducer) addRows(word []field.E, h, from, skip int, zeta field.E) {
 	x, f := r.j.Sys.Ext, r.j.Sys.Ext.Base
-	points := []field.E{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.FRI.LogBlowup))}
+	points := []field.E{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.LogCosets()))}
 	var claimed []field.E // by point: Σ start·sum over the matrices
 	for _, m := range r.taken[h] {
 		for k := range m.starts {

@@ -61,7 +61,17 @@ func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matri
 // values are what the matrices of a commitment extend, and whether that is the last use of them
 // for a participant that is alone.
 func (p *Participant) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+	if p.job.Sys.Hides() {
+		return p.masked(k), true
+	}
+	return p.unmasked(k)
+}
+
+// unmasked is values without the masks of a hiding proof.
+func (p *Participant) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	switch k {
+	case system.Random:
+		return nil, false
 	case system.Permutation:
 		return p.lookups, true
 	case system.Quotient:
@@ -70,15 +80,13 @@ func (p *Participant) values(k system.RoundKind) (mats []matrix.Matrix, last boo
 	return p.traces, p.part.Consume && !p.job.Sys.Circuit.HasLookups()
 }
 
-// extension says how a matrix is extended, but not to where. Chunk c of a quotient has its values
-// on the coset g·w^c·H.
+// extension says how a matrix is extended, but not to where.
 func (p *Participant) extension(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	values, _ := p.values(k)
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
 	if k == system.Quotient {
-		root := f.Root(m.LogHeight + p.job.Sys.Layout.Tables[m.Table].LogChunks)
-		e.Order, e.From = ntt.Reversed, f.Mul(f.Generator(), f.Exp(root, uint64(m.Chunk)))
+		e.Order, e.From = ntt.Reversed, p.job.chunkShift(m)
 	}
 	return e
 }

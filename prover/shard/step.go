@@ -64,7 +64,7 @@ func (j *Job) Check(s *Step) error {
 		ok = s.Batch >= 0 && s.Batch < j.Batches()
 	case Commit, CommitFold, Query:
 		switch id := s.Tree; id {
-		case TreeID{Round: system.Main}:
+		case TreeID{Round: system.Main}, TreeID{Round: system.Random}:
 			ok = true
 		case TreeID{Round: system.Permutation}:
 			ok = seen.Lookups != nil

@@ -32,9 +32,9 @@ func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
 		mats = append(mats, CodewordRows(j.Sys.Ext, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
 		stop = min(stop, mats[0].Height())
 	} else {
-		mats = slices.DeleteFunc(p.cutRows(id, shard), func(m matrix.Matrix) bool { return m.Width == 0 })
+		mats = p.cutRows(id, shard)
 	}
-	p.trees[key] = p.dev.Tree(j.Trees(id).Suite, nil, mats, stop)
+	p.trees[key] = p.dev.Tree(j.Trees(id).Suite, nil, p.leaves(id, mats, shard), stop)
 	p.made.LeavesHashed += int64(p.trees[key].Width())
 	return p.trees[key]
 }

@@ -88,12 +88,20 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		}
 		return bytes
 	}
-	tree := func(mats []system.Mat) int64 {
+	tree := func(mats []system.Mat) (salts int64) {
 		top := 0
 		for _, m := range mats {
 			top = max(top, m.LogHeight+b)
+			salts += field.WordBytes * int64(s.Hiding().Salt) << (m.LogHeight + b)
 		}
-		return treeBytes(1 << top)
+		return salts + treeBytes(1<<top)
+	}
+	// unmasked is the size of matrices before they get their random rows and columns.
+	unmasked := func(mats []system.Mat) (bytes int64) {
+		for _, m := range mats {
+			bytes += memory.Size((m.Width - s.Hiding().RandomCodewords) << (m.LogHeight - s.LogMasking()))
+		}
+		return bytes
 	}
 	// Matrices are extended one after another, each with its own scratch memory, narrow ones
 	// side by side (device.Extend): into a buffer beside their values, or where these lie.
@@ -141,7 +149,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	if prep := rounds[system.Preprocessed]; len(prep) > 0 {
 		heapHeld, held = size(prep, b), tree(prep)
 	}
-	traces, inPlace := size(main, 0), consume && mapped && len(perm) == 0
+	traces, inPlace := unmasked(main), consume && mapped && len(perm) == 0 && !s.Hides()
 	where := &held
 	if !mapped {
 		where = &heapHeld
@@ -154,7 +162,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	}
 	held += tree(main) + again
 	if len(perm) > 0 {
-		held += size(perm, 0)
+		held += size(perm, 0) // masking briefly needs the unmasked columns too, but the extension needs more
 		at(StageLookup, held, 0)
 		if consume {
 			*where -= traces
@@ -167,12 +175,13 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	top := 0
 	words := map[int]bool{}
 	for i, h := range logHeights {
-		top = max(top, h)
 		values += elementBytes << (h + s.Layout.Tables[i].LogChunks)
-		if log := s.LogExtension(i); log > b {
-			t := &s.Circuit.Tables[i]
-			wider = max(wider, memory.Size((t.Width+t.PrepWidth+s.Layout.Tables[i].Width()*s.Ext.D)<<(h+log)))
+		if log := s.LogExtension(i); log > s.LogCosets() {
+			columns := main[i].Width + s.Circuit.Tables[i].PrepWidth + s.Layout.Tables[i].Width()*s.Ext.D + s.RandomColumns(system.Permutation)
+			wider = max(wider, memory.Size(columns<<(h+log)))
 		}
+		h += s.LogMasking()
+		top = max(top, h)
 		if !words[h] {
 			words[h] = true
 			longest += elementBytes << (h + b)
@@ -182,6 +191,11 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	at(StageQuotient, held+max(wider, size(chunks, b)), values)
 	extend(StageCommit, chunks, false)
 	held += tree(chunks)
+	if random := rounds[system.Random]; len(random) > 0 {
+		extend(StageCommit, random, false)
+		held += tree(random)
+		at(StageCommit, held, 0)
+	}
 	at(StageOpen, held, 2*longest>>b) // barycentric weights at two points
 	if shard.ExtendsCodeword(s.Rounds(logHeights), top, workers) {
 		if frugal { // from whichever coset is held, into one at a time
@@ -197,7 +211,9 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		rows = 0
 	}
 	lasting = longest + rows
-	at(StageFold, held+treeBytes(1<<max(top+b-a, 0)), 0)
+	leaves := 1 << max(top+b-a, 0)
+	salts := field.WordBytes * int64(s.Hiding().FoldSalt*leaves) << a / (1<<a - 1)
+	at(StageFold, held+salts+treeBytes(leaves), 0)
 	return f
 }
 

@@ -1,12 +1,14 @@
 package stark
 
 import (
+	"errors"
 	"slices"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
@@ -44,4 +46,9 @@ type Witness struct {
 	// Users' circuits may also have periodic columns, and a transcript that has been used before.
 	Periodic air.Periodic
 	Start    challenger.State
+	// Masks are required if the system hides. They must have been derived for this very witness.
+	Masks mask.Generator
 }
+
+// ErrNoMasks refuses to prove a hiding circuit without a seed for its masks.
+var ErrNoMasks = errors.New("stark: the circuit hides its witness, but there is no seed for the masks")

@@ -162,7 +162,7 @@ func (f *folding) round(a int) error {
 	var mats []matrix.Matrix
 	if !r.cut {
 		r.word = f.words[f.cur]
-		mats = []matrix.Matrix{shard.CodewordRows(x, r.word, a)}
+		mats = f.own.Leaves(f.next(), []matrix.Matrix{shard.CodewordRows(x, r.word, a)})
 	}
 	r.crown = f.dev.Tree(j.Folds.Suite, base, mats, 1<<merkle.LogCap(j.Folds.CapHeight, r.logMax))
 	f.rounds = append(f.rounds, r)
@@ -224,7 +224,7 @@ func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int
 		if err != nil {
 			return err
 		}
-		in := codec.BatchOpening{Siblings: siblings, Rows: make([][][]field.Elem, len(at))}
+		in := codec.BatchOpening{Siblings: siblings, Rows: make([][][]field.Elem, len(at)), Salts: j.Salts(shard.TreeID{Round: round.Kind}, at)}
 		for q, i := range at {
 			in.Rows[q] = make([][]field.Elem, len(round.Mats))
 			for m := range round.Mats {
@@ -245,11 +245,12 @@ func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int
 			pos[q] = at[q] & (1<<r.logArity - 1)
 			at[q] >>= r.logArity
 		}
-		rows, siblings, err := c.openTree(&r.cutTree, shard.TreeID{Folding: true, Index: k}, at)
+		id := shard.TreeID{Folding: true, Index: k}
+		rows, siblings, err := c.openTree(&r.cutTree, id, at)
 		if err != nil {
 			return err
 		}
-		out := codec.RoundOpening{LogArity: uint8(r.logArity), Siblings: siblings}
+		out := codec.RoundOpening{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(id, at)}
 		for q, i := range at {
 			var row []field.E
 			if r.cut {

@@ -85,6 +85,9 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 	if err := o.Plan.Validate(); err != nil {
 		return nil, err
 	}
+	if s.Hides() && w.Masks == nil {
+		return nil, ErrNoMasks
+	}
 	if err := s.Circuit.CheckShape(w.Traces, w.Publics); err != nil {
 		return nil, err
 	}
@@ -110,7 +113,7 @@ func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
-	job.Periodic = w.Periodic
+	job.Periodic, job.Masks = w.Periodic, w.Masks
 	o.Begin(StagePrepare)
 	parts := make([]*shard.Participant, max(1, o.Participants))
 	part := shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal, Accelerator: o.Accelerator}
@@ -189,7 +192,7 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	protocol := s.Protocol()
 	p := &codec.Proof{Instances: make([]codec.Opened, len(j.LogHeights))}
 	for _, h := range j.LogHeights {
-		p.DegreeBits = append(p.DegreeBits, uint64(h))
+		p.DegreeBits = append(p.DegreeBits, uint64(h+s.LogMasking()))
 	}
 	// Commit to the main traces: their LDEs (§7, commit) go into one Merkle tree (§5).
 	c.begin(StageTrace)
@@ -233,6 +236,14 @@ func (c *conductor) prove() (*codec.Proof, error) {
 	}
 	p.Quotient = c.trees[system.Quotient].cap()
 	s.Quotient(c.t, p.Quotient)
+	if s.Hides() {
+		// Commit to the random polynomials that mask FRI's codewords.
+		if err := c.commit(system.Random); err != nil {
+			return nil, err
+		}
+		p.Random = c.trees[system.Random].cap()
+		s.Random(c.t, p.Random)
+	}
 	if protocol.Format == system.Format08 {
 		p.OODPoW = c.t.Grind("ood-pow", protocol.OODPoWBits, c.dev.Workers())
 	}
@@ -292,18 +303,18 @@ func (c *conductor) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, base [
 // commit commits to the matrices of one kind: subtrees by the shards, the rest here.
 func (c *conductor) commit(k system.RoundKind) error {
 	j := c.job
-	r := j.Round(k)
-	ct, base, err := c.subtrees(shard.Commit, shard.TreeID{Round: k})
+	r, id := j.Round(k), shard.TreeID{Round: k}
+	ct, base, err := c.subtrees(shard.Commit, id)
 	if err != nil {
 		return err
 	}
-	var small []matrix.Matrix
+	small := make([]matrix.Matrix, len(r.Mats))
 	for i := range r.Mats {
 		if !j.Sharded(&r.Mats[i]) {
-			small = append(small, c.own.Whole(k, i))
+			small[i] = c.own.Whole(k, i)
 		}
 	}
-	ct.crown = c.dev.Tree(j.Suite, base, small, 1<<merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax))
+	ct.crown = c.dev.Tree(j.Suite, base, c.own.Leaves(id, small), 1<<merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax))
 	c.trees[k] = ct
 	return nil
 }
@@ -316,8 +327,8 @@ func (c *conductor) quotient() ([]shard.Result, error) {
 		return nil, err
 	}
 	own := shard.Result{Values: map[int][]field.E{}}
-	for i, m := range j.Round(system.Main).Mats {
-		n, got := 1<<(m.LogHeight+j.Sys.Layout.Tables[i].LogChunks), 0
+	for i := range j.LogHeights {
+		n, got := 1<<j.LogQuotient(i), 0
 		for _, res := range results {
 			got += len(res.Values[i])
 		}
@@ -368,7 +379,27 @@ func (c *conductor) open() ([][][][]field.E, error) {
 	return out, nil
 }
 
+// splitCodewords separates the opened values of the random columns from those of the other columns.
+func (c *conductor) splitCodewords(opened [][][][]field.E) (values, codewords [][][][]field.E) {
+	for r, matrices := range opened {
+		random := c.job.Sys.RandomColumns(c.job.Rounds[r].Kind)
+		front, back := make([][][]field.E, len(matrices)), make([][][]field.E, len(matrices))
+		for m, points := range matrices {
+			for _, v := range points {
+				n := len(v) - random
+				front[m], back[m] = append(front[m], v[:n:n]), append(back[m], v[n:])
+			}
+		}
+		values, codewords = append(values, front), append(codewords, back)
+	}
+	return values, codewords
+}
+
+// fillOpened puts the opened values, given by commitment, matrix and point, into the proof.
 func (c *conductor) fillOpened(p *codec.Proof, opened [][][][]field.E) {
+	if c.job.Sys.Hides() {
+		opened, p.Codewords = c.splitCodewords(opened)
+	}
 	for r := range c.job.Rounds {
 		for m, mat := range c.job.Rounds[r].Mats {
 			o, points := &p.Instances[mat.Table], opened[r][m]
@@ -385,6 +416,8 @@ func (c *conductor) fillOpened(p *codec.Proof, opened [][][][]field.E) {
 				o.PrepLocal, o.PrepNext = points[0], next
 			case system.Permutation:
 				o.PermLocal, o.PermNext = points[0], next
+			case system.Random:
+				o.Random = points[0]
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 func (s *System) beginBatch08(t challenger.Transcript, logHeights []int, main []merkle.Digest, publics [][]field.Elem) {
 	s.batchSeparator().Absorb(t)
 	for _, h := range logHeights {
-		s.observeSize(t, "log-height", h)
+		s.observeSize(t, "log-height", h+s.LogMasking())
 	}
 	t.ObserveCap("main", main)
 	for _, p := range publics {
@@ -54,6 +54,9 @@ func (s *System) batchSeparator() *separator.Separator {
 	}
 	sep.Challenge("constraint_challenge")
 	sep.Commitment("quotient_commitment")
+	if s.Hides() {
+		sep.Commitment("randomization_commitment")
+	}
 	sep.ProofOfWork("ood_pow", s.Custom.OODPoWBits)
 	sep.Challenge("zeta")
 	sep.Protocol("opening_argument")
@@ -62,7 +65,7 @@ func (s *System) batchSeparator() *separator.Separator {
 
 func (s *System) uniSeparator(logHeight int) *separator.Separator {
 	t, sep := &s.Circuit.Tables[0], separator.New("p3-uni-stark", s.Ext)
-	sep.Label(logHeight, logHeight, t.Width, t.PrepWidth, t.Periodic, 1<<s.Layout.Tables[0].LogChunks, bit(t.MainNext), bit(t.PrepNext))
+	sep.Label(logHeight+s.LogMasking(), logHeight, t.Width, t.PrepWidth, t.Periodic, 1<<s.Layout.Tables[0].LogChunks, bit(t.MainNext), bit(t.PrepNext))
 	sep.Commitment("trace_commitment")
 	if t.PrepWidth > 0 {
 		sep.Commitment("preprocessed_commitment")
@@ -70,6 +73,9 @@ func (s *System) uniSeparator(logHeight int) *separator.Separator {
 	sep.Publics(t.Publics)
 	sep.Challenge("alpha")
 	sep.Commitment("quotient_commitment")
+	if s.Hides() {
+		sep.Commitment("random_commitment")
+	}
 	if s.Custom.OODPoWBits > 0 { // a batch lists this step for 0 bits too
 		sep.ProofOfWork("ood_pow", s.Custom.OODPoWBits)
 	}

@@ -52,6 +52,8 @@ type Protocol struct {
 	FoldCapHeight int
 	// Format 0.8 also grinds before the lookup challenges, before ζ, and before the batching challenge.
 	LookupPoWBits, OODPoWBits, BatchPoWBits int
+	// Hiding is possible only in format 0.8.
+	Hiding Hiding
 }
 
 // Permutations are the five instances of Poseidon2 in a configuration.
@@ -123,7 +125,10 @@ func (s *System) Protocol() Protocol {
 // Codec returns the encoding of the system's proofs.
 func (s *System) Codec() codec.Format {
 	p := s.Protocol()
-	return codec.Format{Ext: s.Ext, Hash: s.Hash, Uni: p.Kind == Uni, V08: p.Format == Format08}
+	return codec.Format{
+		Ext: s.Ext, Hash: s.Hash, Uni: p.Kind == Uni, V08: p.Format == Format08,
+		Hiding: s.Hides(), Salted: p.Hiding.Salt > 0, FoldSalted: p.Hiding.FoldSalt > 0,
+	}
 }
 
 // Suite returns the hash suite of the trees over traces.
@@ -137,10 +142,11 @@ func (s *System) Suite() merkle.Suite {
 // Folds describes FRI's own trees.
 func (s *System) Folds() fri.Trees {
 	p := s.Protocol()
+	trees := fri.Trees{Suite: s.Suite(), CapHeight: p.FoldCapHeight, Salt: p.Hiding.FoldSalt}
 	if p.Permutations != nil {
-		return fri.Trees{Suite: merkle.NewPoseidon2Suite(p.Permutations.FoldLeaf, p.Permutations.FoldNode), CapHeight: p.FoldCapHeight}
+		trees.Suite = merkle.NewPoseidon2Suite(p.Permutations.FoldLeaf, p.Permutations.FoldNode)
 	}
-	return fri.Trees{Suite: s.Suite(), CapHeight: p.FoldCapHeight}
+	return trees
 }
 
 // Challenger describes the challenger of the system's transcripts.

@@ -5,27 +5,29 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// RoundKind is one of the commitments that are opened, in the order in which they are.
+// RoundKind is one of the commitments that a proof opens.
 type RoundKind int
 
-// The commitments.
+// The commitments, in the order in which they are opened. The exception is Random, the random
+// polynomials of a hiding proof, which are opened first.
 const (
 	Main RoundKind = iota
 	Quotient
 	Preprocessed
 	Permutation
+	Random
 )
 
 func (k RoundKind) String() string {
-	return [...]string{"main", "quotient", "preprocessed", "permutation"}[k]
+	return [...]string{"main", "quotient", "preprocessed", "permutation", "random"}[k]
 }
 
 // Mat is one committed matrix.
 type Mat struct {
 	Table     int
 	Chunk     int // of the quotient
-	Width     int // base columns
-	LogHeight int // of the trace; the committed matrix has 2^LogBlowup times as many rows
+	Width     int // base columns, including the random ones of a hiding proof
+	LogHeight int // of the masked trace; the committed matrix has 2^LogBlowup times as many rows
 	Next      bool
 }
 
@@ -37,53 +39,63 @@ type Round struct {
 
 // Rounds lists the opened commitments of a proof over tables of the given heights.
 func (s *System) Rounds(logHeights []int) []Round {
-	main, quotient := Round{Kind: Main, Mats: make([]Mat, 0, len(logHeights))}, Round{Kind: Quotient}
-	prep, perm := Round{Kind: Preprocessed}, Round{Kind: Permutation}
+	var mats [Random + 1][]Mat
 	for i := range s.Circuit.Tables {
-		t, l, h := &s.Circuit.Tables[i], &s.Layout.Tables[i], logHeights[i]
-		main.Mats = append(main.Mats, Mat{Table: i, Width: t.Width, LogHeight: h, Next: t.MainNext})
+		t, l := &s.Circuit.Tables[i], &s.Layout.Tables[i]
+		add := func(k RoundKind, m Mat) {
+			m.Table, m.LogHeight, m.Width = i, logHeights[i]+s.LogMasking(), m.Width+s.RandomColumns(k)
+			mats[k] = append(mats[k], m)
+		}
+		add(Main, Mat{Width: t.Width, Next: t.MainNext})
 		for c := range 1 << l.LogChunks {
-			quotient.Mats = append(quotient.Mats, Mat{Table: i, Chunk: c, Width: s.Ext.D, LogHeight: h})
+			add(Quotient, Mat{Chunk: c, Width: s.Ext.D})
 		}
 		if t.PrepWidth > 0 {
-			prep.Mats = append(prep.Mats, Mat{Table: i, Width: t.PrepWidth, LogHeight: h, Next: t.PrepNext})
+			add(Preprocessed, Mat{Width: t.PrepWidth, Next: t.PrepNext})
 		}
 		if w := l.Width(); w > 0 {
-			perm.Mats = append(perm.Mats, Mat{Table: i, Width: w * s.Ext.D, LogHeight: h, Next: true})
+			add(Permutation, Mat{Width: w * s.Ext.D, Next: true})
+		}
+		if s.Hides() {
+			add(Random, Mat{Width: s.Ext.D})
 		}
 	}
-	rounds := []Round{main, quotient}
-	if len(prep.Mats) > 0 {
-		rounds = append(rounds, prep)
-	}
-	if len(perm.Mats) > 0 {
-		rounds = append(rounds, perm)
+	rounds := make([]Round, 0, len(mats))
+	for _, k := range [...]RoundKind{Random, Main, Quotient, Preprocessed, Permutation} {
+		if len(mats[k]) > 0 {
+			rounds = append(rounds, Round{Kind: k, Mats: mats[k]})
+		}
 	}
 	return rounds
 }
+
+// RowStep is the generator of the trace domain of a matrix. The next row of the point ζ is ζ·RowStep.
+func (s *System) RowStep(m *Mat) field.Elem { return s.Ext.Base.Root(m.LogHeight - s.LogMasking()) }
 
 // Arities returns the log2 arities of the FRI folding rounds for traces of the given log2 heights.
 func (s *System) Arities(logHeights []int) []int {
 	committed := make([]int, len(logHeights))
 	for i, h := range logHeights {
-		committed[i] = h + s.FRI.LogBlowup
+		committed[i] = h + s.LogCosets()
 	}
 	return s.FRI.Schedule(committed)
 }
 
 // LeastProofBytes is the size of the values that a proof opens, which are most of a large proof.
 func (s *System) LeastProofBytes(logHeights []int) int64 {
-	var columns, siblings int64
+	var columns, siblings, salts int64
 	for _, r := range s.Rounds(logHeights) {
 		for _, m := range r.Mats {
 			columns += int64(m.Width)
+			salts += int64(s.Hiding().Salt)
 		}
 	}
 	for _, a := range s.Arities(logHeights) {
 		siblings += 1<<a - 1
+		salts += int64(s.Hiding().FoldSalt)
 	}
 	d := int64(s.Ext.D)
-	return field.WordBytes * (d*(columns+1<<s.FRI.LogFinalPolyLen) + int64(s.FRI.NumQueries)*(columns+d*siblings))
+	return field.WordBytes * (d*(columns+1<<s.FRI.LogFinalPolyLen) + int64(s.FRI.NumQueries)*(columns+salts+d*siblings))
 }
 
 // Shape is the round's shape as its tree sees it.

@@ -36,6 +36,8 @@ type System struct {
 	// PrepCap is the commitment to the preprocessed columns of all tables, nil if there
 	// are none. It belongs to the key.
 	PrepCap []merkle.Digest
+	// PrepSalts are the salts under PrepCap. Only the prover of a hiding circuit needs them.
+	PrepSalts Salts
 
 	// Custom is the protocol of a user's circuit. It is nil for the protocol of the built-in
 	// families: batch-stark in format 0.7 with the default constants.
@@ -102,7 +104,10 @@ func (s *System) ValidateParameters() error {
 	if s.FRI.LogBlowup == 0 && s.Custom.Format != Format07 {
 		return fmt.Errorf("%w: fri.log_blowup: 0, but format %s needs at least 1", fri.ErrParams, s.Custom.Format)
 	}
-	return s.Custom.validate(s.Circuit, s.Hash)
+	if err := s.Custom.validate(s.Circuit, s.Hash); err != nil {
+		return err
+	}
+	return s.validateHiding()
 }
 
 // HasPreprocessed reports whether any table has preprocessed columns.
@@ -136,17 +141,19 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 	}
 	// A matrix with fewer rows than a cap has digests would join the tree above the cap,
 	// where nobody looks: its rows would be anybody's choice.
-	least := min(s.FRI.CapHeight-s.FRI.LogBlowup, slices.Max(logHeights))
+	least := min(s.FRI.CapHeight-s.LogCosets(), slices.Max(logHeights))
 	for i, h := range logHeights {
 		t, top := &s.Circuit.Tables[i], logDomain-s.LogExtension(i)
 		switch {
 		case h < 0 || h > top:
 			return fmt.Errorf("%w: table %q: 2^%d rows, but the limit is 2^%d", ErrHeights, t.Name, h, top)
+		case 1<<h < s.LeastHidingRows(i):
+			return &shortTableError{t.Name, 1 << h, s.LeastHidingRows(i), s.FRI.NumQueries}
 		case belowCap && h < least:
 			return fmt.Errorf("%w: table %q: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, t.Name, h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
 			return fmt.Errorf("%w: table %q: 2^%d rows, but its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())
-		case s.FRI.LogFinalPolyLen > 0 && h <= s.FRI.LogFinalPolyLen:
+		case s.FRI.LogFinalPolyLen > 0 && h+s.LogMasking() <= s.FRI.LogFinalPolyLen:
 			return fmt.Errorf("%w: table %q: 2^%d rows, need more than the final polynomial's 2^%d coefficients", ErrHeights, t.Name, h, s.FRI.LogFinalPolyLen)
 		}
 	}
@@ -154,9 +161,9 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 }
 
 // LogExtension is the log of the largest factor by which the columns of a table are extended: the
-// blow-up, or the number of quotient chunks if that is larger.
+// number of committed cosets, or the number of quotient chunks if that is larger.
 func (s *System) LogExtension(table int) int {
-	return max(s.FRI.LogBlowup, s.Layout.Tables[table].LogChunks)
+	return max(s.LogCosets(), s.Layout.Tables[table].LogChunks)
 }
 
 // CheckPeriodic refuses periodic columns that do not fit the tables, whose heights have been checked.

@@ -72,6 +72,12 @@ func (s *System) Quotient(t challenger.Transcript, quotient []merkle.Digest) {
 	t.ObserveCap("quotient", quotient)
 }
 
+// Random absorbs the commitment to the random polynomials of a hiding proof. It directly follows
+// the quotient commitment.
+func (s *System) Random(t challenger.Transcript, random []merkle.Digest) {
+	t.ObserveCap("random", random)
+}
+
 // OutOfDomain draws the out-of-domain point ζ.
 func (s *System) OutOfDomain(t challenger.Transcript) field.E { return t.SampleExt("zeta") }
 

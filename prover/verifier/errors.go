@@ -17,7 +17,7 @@ import (
 var (
 	ErrInstanceCount = errors.New("verifier: wrong number of instances")
 	ErrDegreeBits    = errors.New("verifier: table heights differ from the expected ones")
-	ErrCapPresence   = errors.New("verifier: the permutation commitment is missing, or is present although the circuit has no lookups")
+	ErrCapPresence   = errors.New("verifier: the permutation commitment or the random commitment is missing, or is present although the circuit does not use it")
 	ErrOpenedWidth   = errors.New("verifier: wrong number of opened values")
 	ErrTerminals     = errors.New("verifier: a lookup terminal is missing, or is present for a table without lookups")
 )

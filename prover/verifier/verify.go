@@ -3,6 +3,7 @@ package verifier
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
@@ -58,7 +59,7 @@ type verification struct {
 func newVerification(s *system.System, st *Statement, p *codec.Proof, f *fri.Verifier) *verification {
 	protocol := s.Protocol()
 	f.Ext, f.Suite, f.Params, f.Folds = s.Ext, s.Suite(), s.FRI, new(s.Folds())
-	f.V08, f.BatchPoWBits = protocol.Format == system.Format08, protocol.BatchPoWBits
+	f.V08, f.BatchPoWBits, f.Salt = protocol.Format == system.Format08, protocol.BatchPoWBits, protocol.Hiding.Salt
 	t, err := s.Challenger().Start(s.Ext, &st.Start)
 	return &verification{System: s, st: st, p: p, t: t, fri: f, invalidStart: err}
 }
@@ -103,6 +104,9 @@ func (v *verification) replay() (*system.Claim, error) {
 	}
 	claim.Alpha = v.Alpha(v.t)
 	v.Quotient(v.t, p.Quotient)
+	if v.Hides() {
+		v.Random(v.t, p.Random)
+	}
 	if v.fri.V08 && !v.t.CheckWitness("ood-pow", v.Custom.OODPoWBits, p.OODPoW) {
 		return nil, fmt.Errorf("%w: out-of-domain point", fri.ErrPoW)
 	}
@@ -118,11 +122,11 @@ func (v *verification) checkShape() error {
 		return fmt.Errorf("%w: %d instances, %d heights, %d terminals for %d tables", ErrInstanceCount, len(p.Instances), len(p.DegreeBits), len(p.Terminals), n)
 	}
 	for i, h := range v.st.LogHeights {
-		if p.DegreeBits[i] != uint64(h) {
+		if h += v.LogMasking(); p.DegreeBits[i] != uint64(h) {
 			return fmt.Errorf("%w: table %q: 2^%d rows, want 2^%d", ErrDegreeBits, v.Circuit.Tables[i].Name, p.DegreeBits[i], h)
 		}
 	}
-	if (p.Permutation != nil) != v.Circuit.HasLookups() {
+	if (p.Permutation != nil) != v.Circuit.HasLookups() || (p.Random != nil) != v.Hides() {
 		return ErrCapPresence
 	}
 	if (p.LookupPoW != nil) != (v.fri.V08 && v.Circuit.HasLookups()) {
@@ -134,6 +138,25 @@ func (v *verification) checkShape() error {
 	for i := range v.Circuit.Tables {
 		if err := v.checkOpened(i); err != nil {
 			return fmt.Errorf("%w (table %q)", err, v.Circuit.Tables[i].Name)
+		}
+	}
+	return v.checkCodewords()
+}
+
+// checkCodewords compares the opened values of the random columns with the shapes of the commitments.
+func (v *verification) checkCodewords() error {
+	all := v.p.Codewords
+	if want := width(len(v.rounds), v.Hides()); len(all) != want {
+		return fmt.Errorf("%w: random codewords of %d commitments, want %d", ErrOpenedWidth, len(all), want)
+	}
+	for i, matrices := range all {
+		r := &v.rounds[i]
+		fits := func(points [][]field.E, m system.Mat) bool {
+			wrong := func(values []field.E) bool { return len(values) != v.RandomColumns(r.Kind) }
+			return len(points) == 1+width(1, m.Next) && !slices.ContainsFunc(points, wrong)
+		}
+		if !slices.EqualFunc(matrices, r.Mats, fits) {
+			return fmt.Errorf("%w: the random codewords of the %s commitment", ErrOpenedWidth, r.Kind)
 		}
 	}
 	return nil
@@ -172,6 +195,7 @@ func (v *verification) checkOpened(i int) error {
 		{"preprocessed at ζω", len(o.PrepNext), width(t.PrepWidth, t.PrepNext)},
 		{"permutation at ζ", len(o.PermLocal), perm},
 		{"permutation at ζω", len(o.PermNext), perm},
+		{"random polynomial", len(o.Random), width(v.Ext.D, v.Hides())},
 		{"quotient chunks", len(o.Quotient), 1 << l.LogChunks},
 	} {
 		if c.got != c.want {
@@ -179,7 +203,7 @@ func (v *verification) checkOpened(i int) error {
 		}
 	}
 	// An option that is there but empty would be a second encoding of the same proof.
-	if (o.MainNext != nil) != t.MainNext || (o.PrepLocal != nil) != (t.PrepWidth > 0) || (o.PrepNext != nil) != (t.PrepWidth > 0 && t.PrepNext) {
+	if (o.MainNext != nil) != t.MainNext || (o.PrepLocal != nil) != (t.PrepWidth > 0) || (o.PrepNext != nil) != (t.PrepWidth > 0 && t.PrepNext) || (o.Random != nil) != v.Hides() {
 		return fmt.Errorf("%w: the proof contains values that the circuit does not open", ErrOpenedWidth)
 	}
 	for c, q := range o.Quotient {
@@ -203,10 +227,10 @@ func width(w int, opened bool) int {
 // openings lists the claims, commitment by commitment.
 func (v *verification) openings(zeta field.E) []fri.Round {
 	out := make([]fri.Round, 0, len(v.rounds))
-	for _, r := range v.rounds {
+	for i, r := range v.rounds {
 		fr := fri.Round{Cap: v.roundCap(r.Kind), Mats: make([]fri.Mat, 0, len(r.Mats))}
 		claims := make([]fri.Opening, 0, 2*len(r.Mats))
-		for _, m := range r.Mats {
+		for k, m := range r.Mats {
 			o := &v.p.Instances[m.Table]
 			var here, next []field.E
 			switch r.Kind {
@@ -218,11 +242,18 @@ func (v *verification) openings(zeta field.E) []fri.Round {
 				here, next = o.PrepLocal, o.PrepNext
 			case system.Permutation:
 				here, next = o.PermLocal, o.PermNext
+			case system.Random:
+				here = o.Random
 			}
 			from := len(claims)
 			claims = append(claims, fri.Opening{Z: zeta, Values: here})
 			if m.Next {
-				claims = append(claims, fri.Opening{Z: v.Ext.MulBase(zeta, v.Ext.Base.Root(m.LogHeight)), Values: next})
+				claims = append(claims, fri.Opening{Z: v.Ext.MulBase(zeta, v.RowStep(&m)), Values: next})
+			}
+			if v.Hides() {
+				for point, random := range v.p.Codewords[i][k] {
+					claims[from+point].Values = slices.Concat(claims[from+point].Values, random)
+				}
 			}
 			fr.Mats = append(fr.Mats, fri.Mat{LogHeight: m.LogHeight + v.FRI.LogBlowup, Width: m.Width, Openings: claims[from:]})
 		}
@@ -239,6 +270,8 @@ func (v *verification) roundCap(k system.RoundKind) []merkle.Digest {
 		return v.p.Quotient
 	case system.Preprocessed:
 		return v.PrepCap
+	case system.Random:
+		return v.p.Random
 	default:
 		return v.p.Permutation
 	}

@@ -50,7 +50,7 @@ func blank(j *shard.Job, s *shard.Step, i int) shard.Result {
 		r.Digests = make([]merkle.Digest, 1<<min(j.CrownLog(), j.LogLeaves(s.Tree))/j.Shards())
 	case shard.Evaluate:
 		for table, m := range j.Round(system.Main).Mats {
-			if from, to := j.Among(&m, m.LogHeight+j.Sys.Layout.Tables[table].LogChunks, i); from < to {
+			if from, to := j.Among(&m, j.LogQuotient(table), i); from < to {
 				r.Values[table] = make([]field.E, to-from)
 			}
 		}

@@ -1,0 +1,96 @@
+package mask
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+)
+
+func source(f *field.Field) *Source { return New(f, &[SeedBytes]byte{}, nil, nil, nil) }
+
+func first(g *Source, s Stream, n int) []field.Elem {
+	out := make([]field.Elem, n)
+	g.Fill(out, s, 0)
+	return out
+}
+
+func TestAnyRangeGivesTheSameElements(t *testing.T) {
+	g := source(field.BabyBear)
+	all := first(g, Stream{}, 3*BlockElements)
+	edges := []int{0, 1, 7, BlockElements - 1, BlockElements, BlockElements + 5, 2*BlockElements + 1, 3 * BlockElements}
+	for i, from := range edges {
+		for _, to := range edges[i:] {
+			got := make([]field.Elem, to-from)
+			if g.Fill(got, Stream{}, from); !slices.Equal(got, all[from:to]) {
+				t.Errorf("elements %d to %d depend on how they are read", from, to)
+			}
+		}
+	}
+}
+
+func TestEveryInputChangesTheMasks(t *testing.T) {
+	f, zero, trace := field.KoalaBear, &[SeedBytes]byte{}, []matrix.Matrix{matrix.New(1, 1)}
+	seen := map[field.Elem]string{}
+	for name, masks := range map[string][]field.Elem{
+		"plain":      first(source(f), Stream{}, 8),
+		"seed":       first(New(f, &[SeedBytes]byte{31: 1}, nil, nil, nil), Stream{}, 8),
+		"definition": first(New(f, zero, []byte{0}, nil, nil), Stream{}, 8),
+		"statement":  first(New(f, zero, nil, []byte{0}, nil), Stream{}, 8),
+		"traces":     first(New(f, zero, nil, nil, trace), Stream{}, 8),
+		"two traces": first(New(f, zero, nil, nil, append(trace, trace...)), Stream{}, 8),
+		"purpose":    first(source(f), Stream{Purpose: Salts}, 8),
+		"commitment": first(source(f), Stream{Commitment: Folding}, 8),
+		"index":      first(source(f), Stream{Index: 1}, 8),
+		"high index": first(source(f), Stream{Index: 1 << 16}, 8),
+		"block":      first(source(f), Stream{}, BlockElements+8)[BlockElements:],
+	} {
+		for _, v := range masks {
+			if other, ok := seen[v]; ok {
+				t.Errorf("%s and %s share a mask", name, other)
+			}
+			seen[v] = name
+		}
+	}
+}
+
+// Reducing 31 bits modulo p, instead of skipping words, would double the counts of the lowest buckets.
+func TestElementsAreUniform(t *testing.T) {
+	const buckets, each = 256, 1024
+	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
+		var high, low [buckets]float64
+		for _, v := range first(source(f), Stream{}, buckets*each) {
+			if uint32(v) >= f.Modulus() {
+				t.Fatalf("%s: a word is not below the modulus", f.Name())
+			}
+			high[uint64(v)*buckets/uint64(f.Modulus())]++
+			low[v%buckets]++
+		}
+		for _, counts := range [][buckets]float64{high, low} {
+			var chiSquared float64
+			for _, n := range counts {
+				chiSquared += (n - each) * (n - each) / each
+			}
+			if chiSquared > 370 { // five standard deviations above the mean of 255
+				t.Errorf("%s: χ² is %.0f", f.Name(), chiSquared)
+			}
+		}
+	}
+}
+
+func TestSourceIsNotPrinted(t *testing.T) {
+	g := source(field.KoalaBear)
+	if got := fmt.Sprintf("%v, %#v, %x", g, *g, g); got != "secret masks, secret masks, secret masks" {
+		t.Errorf("a source is printed as %q", got)
+	}
+}
+
+func BenchmarkFill(b *testing.B) {
+	g, dst := source(field.KoalaBear), make([]field.Elem, 16*BlockElements)
+	b.SetBytes(int64(field.WordBytes * len(dst)))
+	for b.Loop() {
+		g.Fill(dst, Stream{}, 0)
+	}
+}

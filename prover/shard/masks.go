@@ -1,0 +1,140 @@
+package shard
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// masker makes the masked polynomials of a hiding proof (docs/protocol-0.8.md, "Hiding"). Each of
+// them has twice as many values as its trace has rows.
+type masker struct {
+	*Job
+	dev device.Device
+}
+
+// stream names the masks of one matrix of a commitment.
+func stream(purpose mask.Purpose, k system.RoundKind, mat int) mask.Stream {
+	return mask.Stream{Purpose: purpose, Commitment: uint8(k), Index: mat}
+}
+
+// fill sets dst to the elements of a stream from the given position on.
+func (k masker) fill(dst []field.Elem, s mask.Stream, from int) {
+	const block = mask.BlockElements
+	k.dev.For((len(dst)+block-1)/block, func(a, b int) {
+		k.Masks.Fill(dst[a*block:min(b*block, len(dst))], s, from+a*block)
+	})
+}
+
+// random returns a matrix that holds the start of a stream.
+func (k masker) random(height, width int, s mask.Stream) matrix.Matrix {
+	m := matrix.Get(height, width)
+	k.fill(m.Values, s, 0)
+	return m
+}
+
+// trace sets the even rows of dst to the rows of a trace followed by random columns, and the odd rows
+// to random rows. The polynomials through dst therefore agree with the trace on the trace domain.
+func (k masker) trace(dst, trace matrix.Matrix, kind system.RoundKind, mat int) {
+	extra := dst.Width - trace.Width
+	columns := k.random(trace.Height(), extra, stream(mask.Columns, kind, mat))
+	defer columns.Put()
+	// A piece of this many rows ends at most one block early, which wastes little of the key stream.
+	piece := min(trace.Height(), max(1, 16*mask.BlockElements/dst.Width))
+	k.dev.For((trace.Height()+piece-1)/piece, func(a, b int) {
+		rows := matrix.Get(piece, dst.Width)
+		defer rows.Put()
+		for from := a * piece; from < min(b*piece, trace.Height()); from += piece {
+			n := min(piece, trace.Height()-from)
+			k.Masks.Fill(rows.Rows(0, n).Values, stream(mask.Rows, kind, mat), from*dst.Width)
+			for i := range n {
+				r := from + i
+				copy(dst.Row(2*r), trace.Row(r))
+				copy(dst.Row(2 * r)[trace.Width:], columns.Row(r))
+				copy(dst.Row(2*r+1), rows.Row(i))
+			}
+		}
+	})
+}
+
+// quotient masks the chunks of one table, the first of which is the given matrix of the commitment.
+// Chunk c has N values on a coset s·H, where Z = (X/s)^N - 1 vanishes. It gets random columns, and
+// then becomes q + Z·t for a random t of degree below N. The t of the last chunk is the negated sum
+// of the others. The masks then cancel in the quotient, because all chunks have the same Lagrange
+// constant. dst[c] receives the values on the coset of 2N points through s, in bit-reversed order.
+func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
+	f, mats := k.Sys.Ext.Base, k.Round(system.Quotient).Mats[first:]
+	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
+	last := matrix.GetZero(n, width)
+	defer last.Put()
+	for c, chunk := range chunks {
+		low, high, shift := dst[c].Rows(0, n), dst[c].Rows(n, 2*n), k.chunkShift(&mats[c])
+		columns := k.random(n, width-chunk.Width, stream(mask.Columns, system.Quotient, first+c))
+		for r := range n {
+			copy(low.Row(r), chunk.Row(r))
+			copy(low.Row(r)[chunk.Width:], columns.Row(field.ReverseBits(r, log)))
+		}
+		columns.Put()
+		t := last
+		if c < len(chunks)-1 {
+			t = k.random(n, width, stream(mask.Quotient, system.Quotient, first+c))
+			f.SubVec(last.Values, last.Values, t.Values)
+		}
+		// The second half of the points is s·w·H with w^N = -1, where Z is -2.
+		ntt.Interpolate(f, k.dev.For, high.Values, low.Values, width, log, ntt.Reversed, shift)
+		f.SubVec(high.Values, high.Values, t.Values)
+		f.SubVec(high.Values, high.Values, t.Values)
+		ntt.Evaluate(f, k.dev.For, high.Values, high.Values, width, log, f.Mul(shift, f.Root(log+1)), log)
+		if c < len(chunks)-1 {
+			t.Put()
+		}
+	}
+}
+
+// masked returns the masked matrices of a commitment, and makes them at the first call. For a
+// participant that is alone they have room for their extension, and they replace their source.
+func (p *Participant) masked(kind system.RoundKind) []matrix.Matrix {
+	if made := p.maskedValues[kind]; made != nil {
+		return made
+	}
+	k, mats := masker{p.job, p.dev}, p.job.Round(kind).Mats
+	source, last := p.unmasked(kind)
+	out := make([]matrix.Matrix, len(mats))
+	for i := range mats {
+		room := 1 << mats[i].LogHeight
+		if p.part.Alone && !p.frugal(kind, i) {
+			room = 1 << p.job.LDELog(&mats[i])
+		}
+		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, room, mats[i].Width)
+	}
+	for i, m := range mats {
+		switch {
+		case kind == system.Random:
+			k.fill(out[i].Values, stream(mask.Polynomial, kind, i), 0)
+		case kind != system.Quotient:
+			k.trace(out[i], source[i], kind, i)
+		case m.Chunk == 0:
+			end := i + 1<<p.job.Sys.Layout.Tables[m.Table].LogChunks
+			k.quotient(out[i:end], source[i:end], i)
+		}
+	}
+	if p.part.Alone && last {
+		putAll(source)
+		clear(source)
+	}
+	p.maskedValues[kind] = out
+	return out
+}
+
+// interleaveZeros returns preprocessed columns with a row of zeros after each row. The columns are
+// public, so they need no masks, but they must have the height of the masked trace.
+func interleaveZeros(m matrix.Matrix) matrix.Matrix {
+	out := matrix.New(2*m.Height(), m.Width)
+	for r := range m.Height() {
+		copy(out.Row(2*r), m.Row(r))
+	}
+	return out
+}

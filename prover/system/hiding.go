@@ -1,0 +1,119 @@
+package system
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/field"
+)
+
+// Hiding holds the parameters of Plonky3's hiding FRI (docs/protocol-0.8.md, "Hiding"). The zero
+// value describes a proof that does not hide.
+type Hiding struct {
+	// RandomCodewords is the number of random columns that are appended to each secret matrix.
+	RandomCodewords int
+	// Salt is the number of random elements that follow each row in the Merkle trees over the
+	// traces, and FoldSalt is the same for FRI's own trees. A tree without salts does not hide.
+	Salt, FoldSalt int
+}
+
+// The limits of Hiding. A salt may also be 0.
+const (
+	MinSalt            = 4
+	MaxSalt            = 8
+	MaxRandomCodewords = 1 << 16
+)
+
+// ErrHiding is wrapped by the errors for parameters or heights with which the masks would not hide
+// the witness.
+var ErrHiding = errors.New("system: the masks would not hide the witness")
+
+// Hiding returns the parameters of hiding, which are zero if the system does not hide.
+func (s *System) Hiding() Hiding {
+	if s.Custom == nil {
+		return Hiding{}
+	}
+	return s.Custom.Hiding
+}
+
+// Hides reports whether the system's proofs hide the witness.
+func (s *System) Hides() bool { return s.Hiding() != Hiding{} }
+
+// LogMasking is the log of the factor by which masking lengthens a trace. It is 1 if the system
+// hides, because a random row then follows every row, and 0 otherwise.
+func (s *System) LogMasking() int { return bit(s.Hides()) }
+
+// LogCosets is the log of the number of committed rows for each row of a trace.
+func (s *System) LogCosets() int { return s.FRI.LogBlowup + s.LogMasking() }
+
+// LogRoom is the log of the factor by which the prover extends a matrix in place. It is 0 if the
+// system hides, because the prover then extends a masked copy.
+func (s *System) LogRoom() int { return s.FRI.LogBlowup * bit(!s.Hides()) }
+
+// RandomColumns is the number of random columns at the end of each matrix of a commitment.
+func (s *System) RandomColumns(k RoundKind) int {
+	if k == Preprocessed {
+		return 0
+	}
+	return s.Hiding().RandomCodewords
+}
+
+// LeastHidingRows is the number of rows that a table needs so that its random rows outnumber the
+// values that a proof reveals of each column. The bound is Plonky3's, from section 4.2 of
+// https://eprint.iacr.org/2024/1037. It is 0 if the system does not hide.
+func (s *System) LeastHidingRows(table int) int {
+	t := &s.Circuit.Tables[table]
+	points := 1 + bit(t.MainNext || t.PrepWidth > 0 && t.PrepNext || len(t.Lookups) > 0)
+	return 2 * (s.FRI.NumQueries + s.Ext.D*points) * s.LogMasking()
+}
+
+func (s *System) validateHiding() error {
+	if !s.Hides() {
+		return nil
+	}
+	h := s.Hiding()
+	for _, salt := range []int{h.Salt, h.FoldSalt} {
+		if salt != 0 && (salt < MinSalt || salt > MaxSalt) {
+			return fmt.Errorf("%w: a salt has %d elements, want 0 or %d to %d", ErrProtocol, salt, MinSalt, MaxSalt)
+		}
+	}
+	switch {
+	case s.Custom.Format != Format08:
+		return fmt.Errorf("%w: hiding requires format 0.8", ErrProtocol)
+	case h.RandomCodewords > MaxRandomCodewords:
+		return fmt.Errorf("%w: there are %d random codewords, but the limit is %d", ErrProtocol, h.RandomCodewords, MaxRandomCodewords)
+	case h.RandomCodewords < s.Ext.D:
+		return fmt.Errorf("%w: there are %d random codewords, but an extension of degree %d needs at least %[3]d", ErrHiding, h.RandomCodewords, s.Ext.D)
+	}
+	for i := range s.Circuit.Tables {
+		// The masks of the chunks add up to zero, so a single chunk would have no mask.
+		if t := &s.Circuit.Tables[i]; t.LogChunks == 0 {
+			return fmt.Errorf("%w: table %q has one quotient chunk, but needs at least two", ErrHiding, t.Name)
+		}
+	}
+	return nil
+}
+
+// PrepSaltElements is the number of elements in the salts of a table's preprocessed columns.
+func (s *System) PrepSaltElements(table int) int64 {
+	t := &s.Circuit.Tables[table]
+	if t.PrepWidth == 0 {
+		return 0
+	}
+	return int64(s.Hiding().Salt) * int64(t.PrepHeight()) << s.LogCosets()
+}
+
+// Salts holds, for each table, one salt for each committed row. It is empty for trees without salts.
+type Salts [][]field.Elem
+
+// shortTableError refuses a table that has fewer rows than LeastHidingRows.
+type shortTableError struct {
+	table                string
+	rows, least, queries int
+}
+
+func (e *shortTableError) Error() string {
+	return fmt.Sprintf("%v: table %q has %d rows, but %d queries need at least %d", ErrHiding, e.table, e.rows, e.queries, e.least)
+}
+
+func (e *shortTableError) Unwrap() []error { return []error{ErrHiding, ErrHeights} }
