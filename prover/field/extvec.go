@@ -32,7 +32,7 @@ const (
 	vectorWords = 16 // 32-bit words of the largest vector
 
 	// extStretch is the number of elements that one call of a kernel works on, in less
-	// than 50 µs.
+	// than 100 µs.
 	extStretch = 1 << 13
 )
 

@@ -105,6 +105,9 @@ func (p *Powers) Set(x *Ext, base E, n int) { (*PowersOf[E])(p).Set(Over[E](x), 
 
 // RowDots sets dst[i] = Σ base^c·rows[i·stride+c] for c below width, which is at most the
 // number of powers.
+//
+//go:noinline
 func (p *Powers) RowDots(dst []E, rows []Elem, width, stride int) {
+	// If this call were inlined in another package, the compiler would move the operands to the heap.
 	(*PowersOf[E])(p).RowDots(dst, rows, width, stride)
 }

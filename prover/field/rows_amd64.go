@@ -76,7 +76,7 @@ func (p *PowersOf[T]) dotsKernel(dst []T, rows []Elem, width, stride int) bool {
 			}
 			for r := range n {
 				v := &dst[i+r]
-				(*v)[4] = 0 // stays zero in degree 4 only: the last table overwrites it otherwise
+				(*v)[4] = 0 // the higher degrees overwrite this with their last table
 				for e := range d {
 					(*v)[t*d+e] = f.Add(out[e*together+r], (*shift)[t*d+e])
 				}

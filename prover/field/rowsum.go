@@ -151,7 +151,10 @@ func (x *Ext) NewRowSum(width, points int) *RowSum {
 
 // Add adds the rows that begin at rows[0], rows[stride], …, as many as there are weights;
 // weights[k] are those for point k.
+//
+//go:noinline
 func (s *RowSum) Add(rows []Elem, stride int, weights [][]E) {
+	// If this call were inlined in another package, the compiler would move the operands to the heap.
 	(*RowSumOf[E])(s).Add(rows, stride, weights)
 }
 

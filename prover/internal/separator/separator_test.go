@@ -1,0 +1,22 @@
+package separator
+
+import (
+	"fmt"
+	"testing"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/keccak"
+)
+
+// TestExtensionNames checks that each extension is named by its modulus, as Plonky3 0.8 writes it.
+func TestExtensionNames(t *testing.T) {
+	for x, modulus := range map[*field.Ext]string{
+		field.KoalaBear4: "X^4-3", field.KoalaBear5: "X^5+X^2-1", field.KoalaBear8: "X^8-3",
+		field.BabyBear4: "X^4-11", field.BabyBear5: "X^5-2", field.BabyBear8: "X^8-11",
+	} {
+		want := fmt.Sprintf("Algebra(%d^%d;%x)", x.Base.Modulus(), x.D, keccak.Sum256([]byte("p3-power-basis-v1:"+modulus)))
+		if got := New("test", x).ext; got != want {
+			t.Errorf("%s is named %s, want %s", modulus, got, want)
+		}
+	}
+}
