@@ -19,6 +19,9 @@ pub(crate) trait Call {
     /// Has the AIR of a table compute its preprocessed columns, and returns their width and rows.
     fn preprocessed(&self, table: usize) -> Result<Option<(usize, Vec<u32>)>, Error>;
 
+    /// Returns the salts of each preprocessed matrix. The Merkle trees must have salts.
+    fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error>;
+
     /// Returns the size of the current rayon pool, if Plonky3 was built to use one.
     fn pool_size(&self) -> Option<usize>;
 }
@@ -39,14 +42,17 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
     Ok(encode(outline, &circuit))
 }
 
-/// Returns the rows of every table that has preprocessed columns.
+/// Returns the rows of every table that has preprocessed columns, and then their salts, if any.
+///
+/// The engine remembers them under the commitment, so it asks only at the first call.
 pub(crate) fn preprocessed_values(
     call: &dyn Call,
     outline: &Outline<'_>,
 ) -> Result<Vec<Vec<u32>>, Error> {
     let shapes = outline.shapes.iter().enumerate();
-    shapes
-        .filter(|(_, shape)| shape.preprocessed_width > 0)
+    let shapes = shapes.filter(|(_, shape)| shape.preprocessed_width > 0);
+    let mut values = shapes
+        .clone()
         .map(|(table, shape)| match call.preprocessed(table)? {
             Some((width, rows))
                 if width == shape.preprocessed_width && rows.len() == width << shape.log_height =>
@@ -58,7 +64,23 @@ pub(crate) fn preprocessed_values(
                  of the prover's data"
             ))),
         })
-        .collect()
+        .collect::<Result<Vec<_>, _>>()?;
+
+    let parameters = &outline.parameters;
+    if parameters.salt() > 0 {
+        let salts = call.preprocessed_salts()?;
+        let expected = shapes.map(|(_, shape)| {
+            let log_rows = parameters.log_blowup.saturating_add(shape.log_height + 1);
+            (parameters.salt() as usize).checked_shl(log_rows)
+        });
+        if !salts.iter().map(|salts| Some(salts.len())).eq(expected) {
+            return Err(Error::invalid(
+                "the preprocessed salts in the prover's data do not fit this configuration",
+            ));
+        }
+        values.extend(salts);
+    }
+    Ok(values)
 }
 
 /// Decodes the engine's proof, and returns it if upstream's verifier accepts it.

@@ -5,6 +5,7 @@
 //! proof, because upstream's verifier checks every proof with the real configuration.
 
 use std::fmt::{self, Write};
+use std::mem::ManuallyDrop;
 
 use crate::Error;
 
@@ -98,9 +99,9 @@ impl Write for Reader<'_> {
     }
 }
 
-/// Shows nothing of a value.
+/// Shows nothing of a value. Views are never dropped, so no code for that is compiled.
 #[repr(transparent)]
-pub(crate) struct Hidden<T>(T);
+pub(crate) struct Hidden<T>(ManuallyDrop<T>);
 
 impl<T> fmt::Debug for Hidden<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -110,13 +111,13 @@ impl<T> fmt::Debug for Hidden<T> {
 
 /// Shows a value, unless the format is the brief one, `{:.0?}`.
 #[repr(transparent)]
-pub(crate) struct Detail<T>(T);
+pub(crate) struct Detail<T>(ManuallyDrop<T>);
 
 impl<T: fmt::Debug> fmt::Debug for Detail<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match f.precision() {
             Some(0) => f.write_str(".."),
-            _ => self.0.fmt(f),
+            _ => T::fmt(&self.0, f),
         }
     }
 }
@@ -130,18 +131,17 @@ mod tests {
     #[derive(Debug)]
     #[expect(dead_code, reason = "the fields are read through their text")]
     struct Sample {
-        cache: Hidden<Vec<u32>>,
-        rows: Detail<Vec<[u32; 2]>>,
+        cache: Hidden<[u32; 1]>,
+        rows: Detail<[[u32; 2]; 2]>,
         marker: PhantomData<[u8; 32]>,
         skipped: u32,
         size: u64,
     }
 
     fn sample(size: u64) -> Sample {
-        let (cache, rows) = (Hidden(vec![9]), Detail(vec![[1, 20], [0, 4]]));
         Sample {
-            cache,
-            rows,
+            cache: Hidden(ManuallyDrop::new([9])),
+            rows: Detail(ManuallyDrop::new([[1, 20], [0, 4]])),
             marker: PhantomData,
             skipped: 5,
             size,

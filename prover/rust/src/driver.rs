@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use crate::call::{Call, Verified, accept};
 use crate::dump::Dump;
+use crate::replay::Replay;
 use crate::settings::{self, FallbackMode};
 use crate::statistics::{Outcome, record};
 use crate::{Error, engine, threshold, warning};
@@ -32,7 +33,7 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
         record(Outcome::Small);
         return Err(Fallback(dump));
     }
-    match prove(call, &mut dump) {
+    match prove(call, &mut dump, None) {
         Ok(proof) => Ok(proof),
         Err(error) => {
             announce(mode, &error);
@@ -42,13 +43,17 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
 }
 
 /// Has the engine make the proof, whatever its size.
-pub(crate) fn demand<C: Verified>(call: &C) -> Result<C::Proof, Error> {
-    prove(call, &mut Dump::write(call))
+pub(crate) fn demand<C: Verified>(call: &C, replay: Option<&Replay>) -> Result<C::Proof, Error> {
+    prove(call, &mut Dump::write(call), replay)
 }
 
-fn prove<C: Verified>(call: &C, dump: &mut Option<Dump>) -> Result<C::Proof, Error> {
+fn prove<C: Verified>(
+    call: &C,
+    dump: &mut Option<Dump>,
+    replay: Option<&Replay>,
+) -> Result<C::Proof, Error> {
     let _span = tracing::info_span!("prove with rpp-node").entered();
-    let bytes = engine_proof(call)?;
+    let bytes = engine_proof(call, replay)?;
     if let Some(dump) = dump.take() {
         dump.add_proof(&bytes);
     }
@@ -57,8 +62,8 @@ fn prove<C: Verified>(call: &C, dump: &mut Option<Dump>) -> Result<C::Proof, Err
     Ok(proof)
 }
 
-fn engine_proof(call: &dyn Call) -> Result<Vec<u8>, Error> {
-    engine::prove(call, &call.outline()?, engine_threads(call))
+fn engine_proof(call: &dyn Call, replay: Option<&Replay>) -> Result<Vec<u8>, Error> {
+    engine::prove(call, &call.outline()?, engine_threads(call), replay)
 }
 
 fn engine_threads(call: &dyn Call) -> usize {

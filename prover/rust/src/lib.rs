@@ -141,10 +141,12 @@ mod dump;
 mod engine;
 mod error;
 mod format;
+mod replay;
 mod settings;
 mod statistics;
 mod threshold;
 mod type_names;
+mod viewer;
 mod warning;
 
 #[cfg(feature = "v07")]

@@ -9,6 +9,11 @@ use crate::format::scheme::Suite;
 
 /// Upstream's work for each row of an extended trace: Merkle nodes, the quotient and FRI.
 const ROW: f64 = 1200.0;
+/// The same with hiding, which has one more Merkle tree and more quotient chunks.
+const HIDING_ROW: f64 = 1600.0;
+/// The matrices of a typical table that hiding gives random columns and salts: the trace, the
+/// random polynomial, and eight quotient chunks.
+const MASKED_MATRICES: f64 = 10.0;
 /// Upstream's work for each cell of an extended trace.
 const CELL: f64 = 12.0;
 /// Upstream's work for each lookup message in each row of an extended trace.
@@ -68,11 +73,16 @@ pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
     let parameters = &outline.parameters;
     let power = |exponent: u32| f64::from(exponent).exp2();
     let (mut cells, mut rows, mut columns, mut levels) = (0.0, 0.0, 0.0, 0.0f64);
+    let (mask_columns, row) = parameters.hiding.map_or((0.0, ROW), |hiding| {
+        let each = f64::from(hiding.random_codewords) + f64::from(hiding.salt);
+        (MASKED_MATRICES * each, HIDING_ROW)
+    });
     for shape in &outline.shapes {
-        let log_rows = shape.log_height.saturating_add(parameters.log_blowup);
-        let (width, messages) = (shape.width as f64, shape.messages as f64);
+        let log_committed = shape.log_height + parameters.log_masking();
+        let log_rows = log_committed.saturating_add(parameters.log_blowup);
+        let (width, messages) = (shape.width as f64 + mask_columns, shape.messages as f64);
         cells += power(log_rows) * CELL * width;
-        rows += power(log_rows) * (ROW + MESSAGE * messages);
+        rows += power(log_rows) * (row + MESSAGE * messages);
         columns += width + shape.preprocessed_width as f64 + 4.0 * messages;
         levels = levels.max(log_rows.into());
     }
@@ -102,10 +112,10 @@ pub(crate) fn upstream_is_faster(outline: &Outline<'_>, build: &Build) -> bool {
 mod tests {
     use super::*;
     use crate::format::definition::Shape;
-    use crate::format::scheme::{Challenger, Grinding, Kind, Parameters, Prime};
+    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind, Parameters, Prime};
 
-    fn is_small(log_height: u32, width: usize, query_bits: u32, vectors: bool) -> bool {
-        let parameters = Parameters {
+    fn parameters(query_bits: u32) -> Parameters {
+        Parameters {
             format: 8,
             kind: Kind::Uni,
             prime: Prime::KoalaBear,
@@ -120,7 +130,15 @@ mod tests {
                 query: query_bits,
                 ..Grinding::default()
             },
-        };
+            hiding: None,
+        }
+    }
+
+    fn is_small(log_height: u32, width: usize, query_bits: u32, vectors: bool) -> bool {
+        is_small_with(parameters(query_bits), log_height, width, vectors)
+    }
+
+    fn is_small_with(parameters: Parameters, log_height: u32, width: usize, vectors: bool) -> bool {
         let shapes = vec![Shape {
             log_height,
             width,
@@ -147,5 +165,22 @@ mod tests {
         assert!(!is_small(3, 2, 24, false));
         assert!(is_small(11, 50, 0, true));
         assert!(!is_small(11, 50, 0, false));
+    }
+
+    #[test]
+    fn hiding_counts_as_more_work() {
+        let with = |hiding| Parameters {
+            log_blowup: 4,
+            queries: 48,
+            hiding,
+            ..parameters(0)
+        };
+        let hiding = Some(Hiding {
+            random_codewords: 4,
+            salt: 4,
+        });
+        assert!(is_small_with(with(hiding), 7, 261, true));
+        assert!(is_small_with(with(None), 9, 261, true));
+        assert!(!is_small_with(with(hiding), 9, 261, true));
     }
 }

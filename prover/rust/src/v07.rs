@@ -32,8 +32,12 @@ mod batch;
 mod config;
 #[path = "release/expressions.rs"]
 mod expressions;
+#[path = "release/hiding_07.rs"]
+mod hiding;
 #[path = "release/known.rs"]
 mod known;
+#[path = "release/pcs.rs"]
+mod pcs;
 #[path = "release/table.rs"]
 mod table;
 #[path = "release/uni.rs"]

@@ -3,6 +3,7 @@
 use crate::Error;
 use crate::call::Call;
 use crate::format::definition::Outline;
+use crate::replay::Replay;
 
 pub(crate) fn running() -> Result<Vec<u8>, Error> {
     Err(Error::Unsupported {
@@ -11,6 +12,11 @@ pub(crate) fn running() -> Result<Vec<u8>, Error> {
     })
 }
 
-pub(crate) fn prove(_: &dyn Call, _: &Outline<'_>, _: usize) -> Result<Vec<u8>, Error> {
+pub(crate) fn prove(
+    _: &dyn Call,
+    _: &Outline<'_>,
+    _: usize,
+    _: Option<&Replay>,
+) -> Result<Vec<u8>, Error> {
     running()
 }

@@ -6,9 +6,9 @@ use std::os::unix::net::UnixStream;
 
 use super::process::Engine;
 use super::socket;
-use crate::Error;
 use crate::format::definition::Encoded;
 use crate::format::{Put, as_bytes};
+use crate::{Error, warning};
 
 const REQUEST: u32 = 1;
 const NEED_VALUES: u32 = 2;
@@ -16,6 +16,7 @@ const VALUES: u32 = 3;
 const STAGE: u32 = 4;
 const PROOF: u32 = 5;
 const ERROR: u32 = 6;
+const NOTICE: u32 = 7;
 
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
@@ -23,6 +24,36 @@ const MAX_FRAME_BYTES: u64 = 1 << 30;
 pub(super) enum Action {
     Prove = 0,
     Check = 1,
+}
+
+/// The first frame of a call. It has no `Debug` text, so that no message can contain the seed.
+pub(super) struct Request<'a> {
+    pub action: Action,
+    pub threads: usize,
+    pub encoded: &'a Encoded,
+    /// The seed of the masks, if the circuit hides.
+    pub seed: Option<&'a [u8; 32]>,
+}
+
+impl Request<'_> {
+    fn encode(&self, version: u8) -> Result<Vec<u8>, Error> {
+        let mut frame = Vec::new();
+        frame.word(self.action as u32);
+        frame.size(self.threads);
+        frame.bytes(&self.encoded.body);
+        frame.bytes(&self.encoded.statement);
+        match (version, self.seed) {
+            (1, None) => {}
+            (1, Some(_)) => {
+                return Err(Error::unavailable(
+                    "this rpp-node is too old for hiding proofs, \
+                     which need version 2 of the protocol",
+                ));
+            }
+            (_, seed) => frame.bytes(seed.map_or(&[], |seed| seed)),
+        }
+        Ok(frame)
+    }
 }
 
 pub(super) enum Failure {
@@ -34,12 +65,11 @@ pub(super) enum Failure {
 /// Makes one request and returns the contents of the proof frame.
 pub(super) fn run(
     engine: &Engine,
-    action: Action,
-    threads: usize,
-    encoded: &Encoded,
+    request: &Request<'_>,
     memory: OwnedFd,
     values: &dyn Fn() -> Result<Vec<Vec<u32>>, Error>,
 ) -> Result<Vec<u8>, Failure> {
+    let request = request.encode(engine.version).map_err(Failure::Other)?;
     let unreachable = |error| Error::engine(format!("the engine cannot be reached: {error}"));
     let (stream, theirs) = socket::pair().map_err(|error| Failure::Other(unreachable(error)))?;
     engine
@@ -48,11 +78,6 @@ pub(super) fn run(
     // The engine now decides when the memory is freed, and its death ends the stream.
     drop((theirs, memory));
 
-    let mut request = Vec::new();
-    request.word(action as u32);
-    request.size(threads);
-    request.bytes(&encoded.body);
-    request.bytes(&encoded.statement);
     send_frame(&stream, REQUEST, &[&request]);
     drop(request);
 
@@ -78,6 +103,7 @@ pub(super) fn run(
                 let name = String::from_utf8_lossy(&contents);
                 stage = Some(tracing::info_span!("engine", stage = %name).entered());
             }
+            NOTICE => warning::once(&String::from_utf8_lossy(&contents)),
             PROOF => return Ok(contents),
             ERROR => {
                 return Err(Failure::Other(

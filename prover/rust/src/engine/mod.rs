@@ -10,26 +10,39 @@ mod socket;
 mod supervisor;
 mod transfer;
 
-use exchange::{Action, Failure};
+use exchange::{Action, Failure, Request};
 pub(crate) use supervisor::running;
 
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::Outline;
 use crate::format::traces::Traces;
+use crate::replay::Replay;
 
 /// Returns the engine's proof, which is not yet verified.
 pub(crate) fn prove(
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
+    replay: Option<&Replay>,
 ) -> Result<Vec<u8>, Error> {
     let first = running()?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
+    let seed = match (replay, outline.parameters.hiding) {
+        (Some(replay), hiding) => hiding.and(Some(replay.seed_for(&encoded))),
+        (None, Some(_)) => Some(fresh_seed()?),
+        (None, None) => None,
+    };
     let values = || preprocessed_values(call, outline);
     let ask = |engine: &process::Engine, action, memory| {
-        exchange::run(engine, action, threads, &encoded, memory, &values)
+        let request = Request {
+            action,
+            threads,
+            encoded: &encoded,
+            seed: seed.as_ref(),
+        };
+        exchange::run(engine, &request, memory, &values)
     };
     // The engine overwrites the shared memory, so every further request needs a new copy.
     let ask_again = |action| {
@@ -53,4 +66,14 @@ pub(crate) fn prove(
         },
         answer => answer,
     }
+}
+
+/// Draws the secret from which the engine derives the masks of one hiding proof.
+fn fresh_seed() -> Result<[u8; 32], Error> {
+    let mut seed = [0; 32];
+    getrandom::fill(&mut seed).map_err(|error| Error::Unsupported {
+        reason: format!("the operating system gives no random bytes for the masks: {error}"),
+        remedy: "Allow this process to use the system's random number generator.".into(),
+    })?;
+    Ok(seed)
 }

@@ -1,7 +1,7 @@
 //! Starts `rpp-node pipe`, checks its greeting, and reaps it when it ends.
 
 use std::ffi::OsStr;
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt;
@@ -14,8 +14,8 @@ use std::time::Duration;
 use super::socket;
 use crate::Error;
 
-/// The version of the protocol that this crate speaks.
-const VERSION: u8 = 1;
+/// The highest version of the protocol that this crate speaks. It speaks all earlier ones too.
+const VERSION: u8 = 2;
 
 const GREETING_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -24,6 +24,8 @@ const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A started engine. The process exits when this value is dropped or this process ends.
 pub(crate) struct Engine {
+    /// The highest version of the protocol that both sides speak.
+    pub(super) version: u8,
     control: UnixStream,
     unreachable: AtomicBool,
     exit: Arc<Exit>,
@@ -64,13 +66,11 @@ impl Engine {
             .spawn()
             .map_err(cannot_start)?;
 
-        if let Err(mismatch) = read_greeting(&control) {
+        let version = read_greeting(&control).map_err(|mismatch| {
             let _ = child.kill();
             let _ = child.wait();
-            return Err(Error::unavailable(format!(
-                "{name} is a mismatched binary: {mismatch}"
-            )));
-        }
+            Error::unavailable(format!("{name} is a mismatched binary: {mismatch}"))
+        })?;
 
         let exit = Arc::new(Exit::default());
         let watched = Arc::clone(&exit);
@@ -79,6 +79,7 @@ impl Engine {
             .spawn(move || watch(child, &watched))
             .map_err(cannot_start)?;
         Ok(Arc::new(Self {
+            version,
             control,
             unreachable: AtomicBool::new(false),
             exit,
@@ -98,7 +99,7 @@ impl Engine {
     /// Opens a call with its socket and its shared memory.
     pub(super) fn open(&self, call: BorrowedFd<'_>, memory: BorrowedFd<'_>) -> io::Result<()> {
         // A message of one byte cannot be interleaved with that of another thread.
-        socket::send_descriptors(self.control.as_fd(), VERSION, [call, memory]).inspect_err(
+        socket::send_descriptors(self.control.as_fd(), self.version, [call, memory]).inspect_err(
             |error| {
                 if matches!(
                     error.kind(),
@@ -129,7 +130,8 @@ impl Engine {
     }
 }
 
-fn read_greeting(mut control: &UnixStream) -> Result<(), String> {
+/// Returns the version of the protocol to use.
+fn read_greeting(mut control: &UnixStream) -> Result<u8, String> {
     let mut greeting = [0; 9];
     let read = control
         .set_read_timeout(Some(GREETING_TIMEOUT))
@@ -142,29 +144,35 @@ fn read_greeting(mut control: &UnixStream) -> Result<(), String> {
         (Ok(()), [magic @ .., _, _]) if magic != *b"RPPPIPE" => {
             Err("its greeting is not that of rpp-node".into())
         }
-        (Ok(()), [.., lowest, highest]) if !(lowest..=highest).contains(&VERSION) => Err(format!(
+        (Ok(()), [.., lowest, highest]) if lowest.max(1) > highest.min(VERSION) => Err(format!(
             "it speaks versions {lowest} to {highest} of the protocol, \
-             and this crate speaks version {VERSION}"
+             and this crate speaks versions 1 to {VERSION}"
         )),
-        (Ok(()), _) => Ok(()),
+        (Ok(()), [.., highest]) => Ok(highest.min(VERSION)),
     }
 }
 
 /// Passes on the child's standard error until the child ends, and then reaps it.
 fn watch(mut child: Child, exit: &Exit) {
-    if let Some(mut output) = child.stderr.take() {
-        // `io::copy` would hold the lock of standard error while it waits.
-        let mut buffer = [0; 4096];
-        loop {
-            match output.read(&mut buffer) {
-                Ok(0) => break,
-                Ok(len) => drop(io::stderr().write_all(&buffer[..len])),
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(_) => break,
-            }
-        }
+    if let Some(output) = child.stderr.take() {
+        forward(output, io::stderr());
     }
     let status = child.wait().ok();
     *exit.status.lock().unwrap_or_else(PoisonError::into_inner) = Some(status);
     exit.changed.notify_all();
+}
+
+/// Copies lines until the input ends, but leaves out everything from a stack trace on.
+///
+/// When the engine crashes, Go prints the arguments of all running functions and the registers.
+/// They can be cells of a trace or masks, which must not reach the user's log.
+fn forward(input: impl Read, mut output: impl Write) {
+    let mut crashed = false;
+    for mut line in BufReader::new(input).split(b'\n').map_while(Result::ok) {
+        crashed |= line.starts_with(b"goroutine ") || line.starts_with(b"runtime stack:");
+        if !crashed {
+            line.push(b'\n');
+            let _ = output.write_all(&line);
+        }
+    }
 }

@@ -26,6 +26,7 @@ pub(crate) struct Table {
     pub name: String,
     pub opens_next_main: bool,
     pub opens_next_preprocessed: bool,
+    /// The logarithm of the number of committed quotient chunks, which hiding doubles.
     pub log_chunks: usize,
     pub nodes: Vec<Node>,
     pub constraints: Vec<NodeId>,
@@ -71,7 +72,12 @@ pub(crate) struct Encoded {
 pub(crate) fn encode(outline: &Outline<'_>, circuit: &Circuit) -> Encoded {
     let tables: Vec<_> = outline.shapes.iter().zip(&circuit.tables).collect();
 
-    let mut body = b"RPPCIRC\x01".to_vec();
+    let mut body = b"RPPCIRC".to_vec();
+    body.push(if outline.parameters.hiding.is_some() {
+        2
+    } else {
+        1
+    });
     put_scheme(&mut body, &outline.parameters, &circuit.hashing);
     body.list(&tables, |out, (shape, table)| put_table(out, shape, table));
     body.bytes(&circuit.commitment);

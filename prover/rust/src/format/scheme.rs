@@ -62,6 +62,27 @@ pub(crate) struct Parameters {
     pub max_log_arity: u32,
     pub queries: u32,
     pub grinding: Grinding,
+    pub hiding: Option<Hiding>,
+}
+
+impl Parameters {
+    /// Returns 1 if the committed polynomials have twice the rows of the traces, and otherwise 0.
+    pub(crate) fn log_masking(&self) -> u32 {
+        self.hiding.is_some().into()
+    }
+
+    /// Returns the number of salt elements in each leaf.
+    pub(crate) fn salt(&self) -> u32 {
+        self.hiding.map_or(0, |hiding| hiding.salt)
+    }
+}
+
+/// The parameters of hiding FRI.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Hiding {
+    pub random_codewords: u32,
+    /// The salt elements in each leaf, which are as many in FRI's trees as in the others.
+    pub salt: u32,
 }
 
 /// The proof-of-work bits before each kind of challenge.
@@ -98,7 +119,7 @@ pub(crate) struct Transcript {
     pub output: Vec<u8>,
 }
 
-/// Appends the fields of a definition from `format` to `permutations`.
+/// Appends the fields of a definition from `format` to the last one before the tables.
 pub(super) fn put_scheme(out: &mut Vec<u8>, parameters: &Parameters, hashing: &Hashing) {
     let grinding = &parameters.grinding;
     for word in [
@@ -127,4 +148,9 @@ pub(super) fn put_scheme(out: &mut Vec<u8>, parameters: &Parameters, hashing: &H
         out.words(&permutation.internal);
         out.words(&permutation.terminal);
     });
+    if let Some(hiding) = parameters.hiding {
+        for word in [hiding.random_codewords, hiding.salt, hiding.salt] {
+            out.word(word);
+        }
+    }
 }

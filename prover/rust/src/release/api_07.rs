@@ -211,7 +211,7 @@ impl Prover {
             public_values,
             preprocessed,
         };
-        let proof = driver::demand(&call)?;
+        let proof = driver::demand(&call, None)?;
         release(trace.values);
         Ok(proof)
     }
@@ -244,11 +244,12 @@ impl Prover {
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
     {
-        driver::demand(&Batch {
+        let call = Batch {
             config,
             instances,
             prover_data,
-        })
+        };
+        driver::demand(&call, None)
     }
 }
 

@@ -4,6 +4,8 @@
 // A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]
 
+use std::sync::Arc;
+
 #[cfg(debug_assertions)]
 use p3::air::DebugConstraintBuilder;
 use p3::air::symbolic::SymbolicExpressionExt;
@@ -26,12 +28,14 @@ use super::batch::Batch;
 use super::p3;
 use super::uni::Uni;
 use crate::call::{Verified, release};
+use crate::replay::Replay;
 use crate::{Error, driver, engine};
 
 /// Proves one trace, in place of `p3_uni_stark::prove`.
 ///
 /// The engine makes the proof, and upstream's verifier checks it with `config`. Small proofs, and
-/// those that the engine cannot make, [fall back](crate#fallback) to upstream's prover.
+/// those that the engine cannot make, [fall back](crate#fallback) to upstream's prover. The engine
+/// does not use the generators of a [hiding](crate#hiding) configuration.
 ///
 /// # Errors
 ///
@@ -165,7 +169,9 @@ where
 /// has no effect. The [crate's documentation](crate#typed-errors) has an example.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Prover {}
+pub struct Prover {
+    replay: Option<Arc<Replay>>,
+}
 
 impl Prover {
     /// Returns a prover that uses this machine's engine, and starts the engine if necessary.
@@ -176,7 +182,25 @@ impl Prover {
     ///
     /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
     pub fn local() -> Result<Self, Error> {
-        engine::running().map(|_| Self {})
+        engine::running().map(|_| Self { replay: None })
+    }
+
+    /// Uses this seed for every hiding proof, so that a conformance test can replay the masks.
+    ///
+    /// Whoever knows the seed can test guesses of the witness. This method may change in any release.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_seed(self, seed: [u8; 32]) -> Self {
+        let replay = Some(Arc::new(Replay::new(seed)));
+        Self { replay }
+    }
+
+    /// Returns the body of the definition and the statement of the latest call after `with_seed`.
+    ///
+    /// This method may change in any release.
+    #[doc(hidden)]
+    pub fn last_inputs(&self) -> Option<(Vec<u8>, Vec<u8>)> {
+        self.replay.as_ref()?.latest()
     }
 
     /// Proves one trace, as [`prove`] does.
@@ -232,7 +256,7 @@ impl Prover {
             public_values,
             preprocessed,
         };
-        let proof = driver::demand(&call)?;
+        let proof = driver::demand(&call, self.replay.as_deref())?;
         release(trace.values);
         Ok(proof)
     }
@@ -267,11 +291,12 @@ impl Prover {
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
         <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
     {
-        driver::demand(&Batch {
+        let call = Batch {
             config,
             instances,
             prover_data,
-        })
+        };
+        driver::demand(&call, self.replay.as_deref())
     }
 }
 

@@ -10,7 +10,7 @@ use p3::matrix::Matrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::table::{Arguments, Constraints, encode_commitment};
-use super::{config, p3};
+use super::{config, hiding, p3};
 use crate::Error;
 use crate::call::Call;
 use crate::format::definition::{Circuit, Outline, Table};
@@ -86,7 +86,8 @@ where
     }
 
     fn circuit(&self) -> Result<Circuit, Error> {
-        let tables = (0..self.instances.len()).map(|i| export::<SC, A>(&self.table(i)));
+        let is_zk = self.config.is_zk();
+        let tables = (0..self.instances.len()).map(|i| export::<SC, A>(&self.table(i), is_zk));
         let preprocessed = self.prover_data.common.preprocessed.as_ref();
         Ok(Circuit {
             hashing: config::hashing(self.config)?,
@@ -99,12 +100,17 @@ where
         self.table(table).preprocessed_values()
     }
 
+    fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
+        let data = &self.prover_data.prover_only.preprocessed_prover_data;
+        data.as_ref().map_or(Ok(Vec::new()), hiding::salts)
+    }
+
     fn pool_size(&self) -> Option<usize> {
         config::pool_size()
     }
 }
 
-fn export<SC, A>(table: &Arguments<'_, Val<SC>, A>) -> Result<Table, Error>
+fn export<SC, A>(table: &Arguments<'_, Val<SC>, A>, is_zk: usize) -> Result<Table, Error>
 where
     SC: StarkGenericConfig,
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
@@ -129,7 +135,7 @@ where
     table.export(constraints, |air| {
         let height = table.trace.height();
         get_log_num_quotient_chunks::<_, SC::Challenge, _, _>(
-            air, layout, height, lookups, 0, &gadget,
-        )
+            air, layout, height, lookups, is_zk, &gadget,
+        ) + is_zk
     })
 }

@@ -13,12 +13,12 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::api::{FORMAT, outer_grinding};
 use super::known::{Known, Type, recognise};
 use super::p3;
-use crate::Error;
 use crate::debug_text::Fields;
 use crate::format::scheme::{
-    Challenger, Grinding, Hashing, Kind, Parameters, Permutation, Prime, Suite, Transcript,
+    Challenger, Grinding, Hashing, Hiding, Kind, Parameters, Permutation, Prime, Suite, Transcript,
 };
 use crate::format::{as_bytes, saturate};
+use crate::{Error, warning};
 
 const FRI_FIELDS: &[&str] = &[
     "log_blowup",
@@ -28,6 +28,7 @@ const FRI_FIELDS: &[&str] = &[
     "batch_proof_of_work_bits",
     "commit_proof_of_work_bits",
     "query_proof_of_work_bits",
+    "num_random_codewords",
 ];
 
 const HASH_FIELDS: &[&str] = &[
@@ -55,10 +56,12 @@ pub(super) fn parameters<SC: StarkGenericConfig>(
     kind: Kind,
 ) -> Result<Parameters, Error> {
     let known = known::<SC>()?;
-    if config.is_zk() != 0 {
-        return Err(Error::unsupported("zero knowledge is not supported yet"));
+    if config.is_zk() != usize::from(known.pcs.salt.is_some()) {
+        return Err(Error::unsupported(
+            "a configuration whose `is_zk` contradicts its PCS is not supported",
+        ));
     }
-    let pcs = known.pcs_viewer.view(config.pcs());
+    let pcs = known.pcs.viewer.view(config.pcs());
     read_parameters(&known, pcs, kind, outer_grinding(config))
 }
 
@@ -66,7 +69,7 @@ pub(super) fn parameters<SC: StarkGenericConfig>(
 pub(super) fn hashing<SC: StarkGenericConfig>(config: &SC) -> Result<Hashing, Error> {
     let known = known::<SC>()?;
     let challenger = config.initialise_challenger();
-    let pcs = known.pcs_viewer.view(config.pcs());
+    let pcs = known.pcs.viewer.view(config.pcs());
     read_hashing(&known, pcs, known.challenger_viewer.view(&challenger))
 }
 
@@ -84,6 +87,10 @@ fn read_parameters(
     [lookup, out_of_domain]: [usize; 2],
 ) -> Result<Parameters, Error> {
     let fields = Fields::read(format_args!("{pcs:.0?}"), FRI_FIELDS);
+    let hiding = known
+        .pcs
+        .salt
+        .map(|salt| read_hiding(&fields, known.degree, salt));
     Ok(Parameters {
         format: FORMAT,
         kind,
@@ -109,6 +116,30 @@ fn read_parameters(
             fold: fields.number("commit_proof_of_work_bits")?,
             query: fields.number("query_proof_of_work_bits")?,
         },
+        hiding: hiding.transpose()?,
+    })
+}
+
+fn read_hiding(fields: &Fields, degree: u32, salt: u32) -> Result<Hiding, Error> {
+    let random_codewords = fields.number("num_random_codewords")?;
+    if random_codewords < degree {
+        return Err(Error::Invalid {
+            reason: format!(
+                "hiding FRI has {random_codewords} random codewords, \
+                 but an extension of degree {degree} needs at least {degree}"
+            ),
+            remedy: "Give HidingFriPcs more random codewords.".into(),
+        });
+    }
+    if salt == 0 {
+        warning::once(
+            "the Merkle trees do not hide, because HidingFriPcs is used over MerkleTreeMmcs, \
+             whose leaves have no salts. Use MerkleTreeHidingMmcs for zero-knowledge proofs.",
+        );
+    }
+    Ok(Hiding {
+        random_codewords,
+        salt,
     })
 }
 

@@ -1,31 +1,31 @@
 //! Recognises upstream's types by their identity, which needs no trait bound on the configuration.
 
 use std::any::{TypeId, type_name};
-use std::fmt::Debug;
 
 use p3::baby_bear::{BabyBear, Poseidon2BabyBear};
 use p3::challenger::{DuplexChallenger, HashChallenger, SerializingChallenger32};
-use p3::commit::ExtensionMmcs;
-use p3::dft::{NaiveDft, Radix2Bowers, Radix2DFTSmallBatch, Radix2Dit, Radix2DitParallel};
 use p3::field::Field;
 use p3::field::extension::{BinomialExtensionField, QuinticTrinomialExtensionField};
-use p3::fri::TwoAdicFriPcs;
 use p3::keccak::{Keccak256Hash, KeccakF, VECTOR_LEN};
 use p3::koala_bear::{KoalaBear, Poseidon2KoalaBear};
 use p3::merkle_tree::MerkleTreeMmcs;
-use p3::monty_31::dft::RecursiveDft;
 use p3::symmetric::{
     CompressionFunctionFromHasher, PaddingFreeSponge, SerializingHasher, TruncatedPermutation,
 };
 
+use super::api::FORMAT;
 use super::p3;
-use crate::debug_text::{Detail, Hidden};
+use super::pcs::{Found, find};
 use crate::format::scheme::{Challenger, Prime, Suite};
+use crate::viewer::Viewer;
 use crate::{Error, type_names};
 
 type KoalaBear4 = BinomialExtensionField<KoalaBear, 4>;
 type KoalaBear5 = QuinticTrinomialExtensionField<KoalaBear>;
+type KoalaBear8 = BinomialExtensionField<KoalaBear, 8>;
 type BabyBear4 = BinomialExtensionField<BabyBear, 4>;
+type BabyBear5 = BinomialExtensionField<BabyBear, 5>;
+type BabyBear8 = BinomialExtensionField<BabyBear, 8>;
 
 type Poseidon2Trees<P, Leaves, Perm16> =
     MerkleTreeMmcs<P, P, Leaves, TruncatedPermutation<Perm16, 2, 8, 16>, 2, 8>;
@@ -74,64 +74,13 @@ impl Type {
     }
 }
 
-/// Gives access to the `Debug` text of the values of one known type.
-#[derive(Clone, Copy)]
-pub(super) struct Viewer {
-    id: TypeId,
-    widen: fn(*const ()) -> *const dyn Debug,
-}
-
-impl Viewer {
-    fn of<T: Debug + 'static>() -> Self {
-        Self {
-            id: TypeId::of::<T>(),
-            widen: |pointer| pointer.cast::<T>(),
-        }
-    }
-
-    /// Views a PCS without its DFT.
-    ///
-    /// The DFT's text comes first and holds its caches, which take up to 100 MB and 0.4 s to
-    /// print, and one DFT has no text at all. The view therefore has the same struct with
-    /// `repr(transparent)` wrappers around its arguments. The compiler lays out a struct from the
-    /// layouts of its fields, which such wrappers keep, even under `-Zrandomize-layout`.
-    fn of_pcs<F, Dft, Trees, FriTrees>() -> Self
-    where
-        F: Debug + 'static,
-        Dft: 'static,
-        Trees: Debug + 'static,
-        FriTrees: Debug + 'static,
-    {
-        type View<F, D, T, U> = TwoAdicFriPcs<F, Hidden<D>, Detail<T>, Detail<U>>;
-        const {
-            let real = size_of::<TwoAdicFriPcs<F, Dft, Trees, FriTrees>>();
-            assert!(real == size_of::<View<F, Dft, Trees, FriTrees>>());
-        }
-        Self {
-            id: TypeId::of::<TwoAdicFriPcs<F, Dft, Trees, FriTrees>>(),
-            widen: |pointer| pointer.cast::<View<F, Dft, Trees, FriTrees>>(),
-        }
-    }
-
-    /// Returns the view of a value, which must have the recognised type.
-    pub(super) fn view<T>(self, value: &T) -> &dyn Debug {
-        assert!(
-            typeid::of::<T>() == self.id,
-            "the value has the recognised type"
-        );
-        // SAFETY: `T` is the type for which `widen` was made, and the target of its cast is that
-        // type or has the same layout.
-        unsafe { &*(self.widen)(std::ptr::from_ref(value).cast()) }
-    }
-}
-
 /// What the types of a configuration say about it.
 pub(super) struct Known {
     pub prime: Prime,
     pub degree: u32,
     pub suite: Suite,
     pub challenger: Challenger,
-    pub pcs_viewer: Viewer,
+    pub pcs: Found,
     pub challenger_viewer: Viewer,
 }
 
@@ -143,34 +92,21 @@ macro_rules! find_pcs {
         type Narrow<P> = Poseidon2Trees<P, PaddingFreeSponge<$perm<16>, 16, 8, 8>, $perm<16>>;
         type Lanes = KeccakTrees<[$f; VECTOR_LEN], [u64; VECTOR_LEN]>;
 
-        fn with_any_dft<T: Debug + 'static>(pcs: Type) -> Option<Viewer> {
-            type Fri<T> = ExtensionMmcs<$f, $extension, T>;
-            let viewers = [
-                Viewer::of_pcs::<$f, Radix2DitParallel<$f>, T, Fri<T>>(),
-                Viewer::of_pcs::<$f, Radix2Dit<$f>, T, Fri<T>>(),
-                Viewer::of_pcs::<$f, Radix2DFTSmallBatch<$f>, T, Fri<T>>(),
-                Viewer::of_pcs::<$f, RecursiveDft<$f>, T, Fri<T>>(),
-                Viewer::of_pcs::<$f, Radix2Bowers, T, Fri<T>>(),
-                Viewer::of_pcs::<$f, NaiveDft, T, Fri<T>>(),
-            ];
-            viewers.into_iter().find(|viewer| viewer.id == pcs.id)
-        }
-
-        let candidates = [
-            (Suite::Poseidon2, with_any_dft::<Wide<Packed>>($pcs)),
-            (Suite::Poseidon2, with_any_dft::<Wide<$f>>($pcs)),
+        let candidates: [(Suite, fn(TypeId) -> Option<Found>); 7] = [
+            (Suite::Poseidon2, find::<$f, $extension, Wide<Packed>>),
+            (Suite::Poseidon2, find::<$f, $extension, Wide<$f>>),
             (
                 Suite::Poseidon2Width16,
-                with_any_dft::<Narrow<Packed>>($pcs),
+                find::<$f, $extension, Narrow<Packed>>,
             ),
-            (Suite::Poseidon2Width16, with_any_dft::<Narrow<$f>>($pcs)),
-            (Suite::Keccak, with_any_dft::<Lanes>($pcs)),
-            (Suite::Keccak, with_any_dft::<KeccakTrees<$f, u64>>($pcs)),
-            (Suite::KeccakBytes, with_any_dft::<ByteTrees<$f>>($pcs)),
+            (Suite::Poseidon2Width16, find::<$f, $extension, Narrow<$f>>),
+            (Suite::Keccak, find::<$f, $extension, Lanes>),
+            (Suite::Keccak, find::<$f, $extension, KeccakTrees<$f, u64>>),
+            (Suite::KeccakBytes, find::<$f, $extension, ByteTrees<$f>>),
         ];
         candidates
             .into_iter()
-            .find_map(|(suite, viewer)| Some((suite, viewer?)))
+            .find_map(|(suite, find)| Some((suite, find($pcs.id)?)))
     }};
 }
 
@@ -205,13 +141,19 @@ pub(super) fn recognise(
         (4, find_pcs!(pcs, KoalaBear, KoalaBear4, Poseidon2KoalaBear))
     } else if extension.is::<KoalaBear5>() {
         (5, find_pcs!(pcs, KoalaBear, KoalaBear5, Poseidon2KoalaBear))
+    } else if extension.is::<KoalaBear8>() {
+        (8, find_pcs!(pcs, KoalaBear, KoalaBear8, Poseidon2KoalaBear))
     } else if extension.is::<BabyBear4>() {
         (4, find_pcs!(pcs, BabyBear, BabyBear4, Poseidon2BabyBear))
+    } else if extension.is::<BabyBear5>() {
+        (5, find_pcs!(pcs, BabyBear, BabyBear5, Poseidon2BabyBear))
+    } else if extension.is::<BabyBear8>() {
+        (8, find_pcs!(pcs, BabyBear, BabyBear8, Poseidon2BabyBear))
     } else {
         return Err(extension.unsupported("extension field"));
     };
-    let (suite, pcs_viewer) =
-        found.ok_or_else(|| Error::unsupported(type_names::unsupported_pcs(pcs.name)))?;
+    let (suite, pcs) =
+        found.ok_or_else(|| Error::unsupported(type_names::unsupported_pcs(pcs.name, FORMAT)))?;
 
     let challengers = match prime {
         Prime::KoalaBear => challengers!(KoalaBear, Poseidon2KoalaBear),
@@ -219,7 +161,7 @@ pub(super) fn recognise(
     };
     let (kind, challenger_viewer) = challengers
         .into_iter()
-        .find(|(_, viewer)| viewer.id == challenger.id)
+        .find(|(_, viewer)| viewer.shows(challenger.id))
         .ok_or_else(|| challenger.unsupported("challenger"))?;
     if suite.is_keccak() != (kind == Challenger::Keccak) {
         return Err(Error::unsupported(
@@ -231,7 +173,7 @@ pub(super) fn recognise(
         degree,
         suite,
         challenger: kind,
-        pcs_viewer,
+        pcs,
         challenger_viewer,
     })
 }

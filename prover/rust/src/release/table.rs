@@ -53,12 +53,13 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
             return self.invalid("has boundary public values, which this prover does not bind");
         }
         let log_height = height.ilog2();
-        if parameters.log_final_poly_len > 0 && log_height <= parameters.log_final_poly_len {
+        let log_committed = log_height + parameters.log_masking();
+        if parameters.log_final_poly_len > 0 && log_committed <= parameters.log_final_poly_len {
             return self.invalid("has no more rows than FRI's final polynomial has coefficients");
         }
         let preprocessed_width = match self.preprocessed {
             None if air.preprocessed_width() == 0 => 0,
-            Some((width, bits)) if width > 0 && bits == log_height as usize => width,
+            Some((width, bits)) if width > 0 && bits == log_committed as usize => width,
             None => return self.invalid("has preprocessed columns, but no data for them"),
             Some(_) => return self.invalid("does not have the shape of its preprocessed data"),
         };

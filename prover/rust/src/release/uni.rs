@@ -10,7 +10,7 @@ use p3::uni_stark::{
 };
 
 use super::table::{Arguments, Constraints, encode_commitment};
-use super::{config, p3};
+use super::{config, hiding, p3};
 use crate::Error;
 use crate::call::Call;
 use crate::format::definition::{Circuit, Outline};
@@ -65,7 +65,8 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         };
         drop(builder);
         let table = table.export(constraints, |air| {
-            get_log_num_quotient_chunks::<Val<SC>, _>(air, layout, self.trace.height(), 0)
+            let (height, is_zk) = (self.trace.height(), self.config.is_zk());
+            get_log_num_quotient_chunks::<Val<SC>, _>(air, layout, height, is_zk) + is_zk
         })?;
         Ok(Circuit {
             hashing: config::hashing(self.config)?,
@@ -76,6 +77,11 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
 
     fn preprocessed(&self, _: usize) -> Result<Option<(usize, Vec<u32>)>, Error> {
         self.table().preprocessed_values()
+    }
+
+    fn preprocessed_salts(&self) -> Result<Vec<Vec<u32>>, Error> {
+        let data = self.preprocessed.map(|data| &data.prover_data);
+        data.map_or(Ok(Vec::new()), hiding::salts)
     }
 
     fn pool_size(&self) -> Option<usize> {
