@@ -22,18 +22,19 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 			return soundness.Report{Params: p, Johnson: soundness.Bound{Regime: soundness.Johnson}, Conjectured: soundness.Bound{Regime: soundness.Conjectured}}, nil
 		}
 		// No fold is wider than the tallest table. Further queries would only add bits.
-		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)))
+		p.MaxLogArity = min(p.MaxLogArity, max(1, slices.Max(logHeights)+s.LogMasking()))
 		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)
 	}
 	return soundness.AnalyseWith(p, shape(s, logHeights), g)
 }
 
-// shape counts what the bits depend on.
+// shape counts what the bits depend on. The committed matrices decide the height and the number of
+// functions, so a hiding circuit counts its doubled rows, its random columns and its random
+// polynomials. Only the rows of the traces send messages.
 func shape(s *system.System, logHeights []int) soundness.Shape {
 	sh := soundness.Shape{Constraints: 1, Degree: 2, OpeningPoints: 1}
 	for i := range s.Circuit.Tables {
 		t, l := &s.Circuit.Tables[i], &s.Layout.Tables[i]
-		sh.LogHeight = max(sh.LogHeight, logHeights[i])
 		count := len(t.Constraints)
 		degree := t.BaseDegree(t.Degrees(s.Circuit.Field))
 		if t.Packed { // the prover may choose any quotient that the chunks hold
@@ -56,6 +57,7 @@ func shape(s *system.System, logHeights []int) soundness.Shape {
 			if m.Next {
 				points = 2
 			}
+			sh.LogHeight = max(sh.LogHeight, m.LogHeight)
 			sh.OpeningPoints = max(sh.OpeningPoints, points)
 			sh.Functions += points * m.Width
 		}

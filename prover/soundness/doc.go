@@ -32,9 +32,16 @@
 //   - Conjectured: the random-words conjecture (ePrint 2025/2010, §1.5). It has no accepted term
 //     for batching, and no decision depends on this figure.
 //
-// Plonky3's own report chooses m for the low-degree test alone, and then adds the batching term for
+// The report of Plonky3 0.7 chooses m for the low-degree test alone, and then adds the batching term for
 // that m, which loses 3 to 7 bits. Report includes that figure (UpstreamReport) for comparison with
 // Plonky3. The floor applies to Proven.
+//
+// # Hiding
+//
+// A hiding proof uses the same formulas with the Shape of what it commits to, as in Plonky3 0.8.
+// k is twice the rows of the trace, d is at least the number of committed quotient chunks, and f
+// includes the random columns of every matrix and the random polynomial of every table. The bits
+// measure soundness only. They say nothing about how well a proof hides its witness.
 //
 // # Simplifications
 //

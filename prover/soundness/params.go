@@ -33,7 +33,7 @@ func (g Grinding) check() error {
 // Shape is what the bits depend on in a circuit. For a batch of tables take the largest
 // value over the tables where nothing else is said; an overestimate is always safe.
 type Shape struct {
-	LogHeight     int // of the tallest table
+	LogHeight     int // of the tallest table; one more if the proof hides
 	Constraints   int // of one table, those of its lookups included
 	Degree        int // of a constraint
 	OpeningPoints int // out-of-domain points of one column: 2 when the next row is read
