@@ -109,8 +109,9 @@ func main() {
 func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
 	return kong.New(c, append(append(cli.Mappers(), more...),
 		kong.Name("rpp-node"),
-		kong.Description("A distributed cluster that makes Plonky3 proofs. The proofs are succinct, not hiding: they are quick "+
-			"to verify, but may reveal information about their input data.\n\nExit codes: 0 success, 1 a proof or check was "+
+		kong.Description("A distributed cluster that makes Plonky3 proofs. The proofs of the built-in families are succinct, not hiding: "+
+			"they are quick to verify, but may reveal information about their input data. A proof of your own circuit hides "+
+			"that data if its configuration uses hiding FRI.\n\nExit codes: 0 success, 1 a proof or check was "+
 			"rejected, 2 usage or configuration error, 3 start-up error, 4 runtime error."),
 		kong.Writers(e.Out, e.Err),
 		kong.Exit(exit),

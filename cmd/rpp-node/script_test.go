@@ -36,6 +36,7 @@ const scriptPatience = 12 * time.Minute
 //	ports VARIABLE...            free ports of loopback, the two after each free as well
 //	setenv VARIABLE FILE [RE]    set a variable to what a file (or stdout) holds, or to RE's group in it
 //	mode OCTAL FILE              FILE has these permissions
+//	hiding NAME [KEY=NUMBER]...  write NAME.circuit, NAME.statement and NAME.traces of a hiding circuit
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	p := scriptParams()
@@ -61,6 +62,7 @@ func scriptParams() testscript.Params {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exit": scriptExit, "json": scriptJSON, "edit": scriptEdit, "flip": scriptFlip, "unwrap": scriptUnwrap,
 			"run": scriptRun, "until": scriptUntil, "signal": scriptSignal, "outlive": scriptOutlive, "ports": scriptPorts, "setenv": scriptToEnv, "mode": scriptMode,
+			"hiding": scriptHiding,
 		},
 	}
 }

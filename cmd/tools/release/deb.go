@@ -35,7 +35,8 @@ Section: net
 Priority: optional
 Description: distributed Plonky3 proving cluster
  Voters, workers and the command line that operates them. Proofs are those of
- Plonky3, bit for bit; they are succinct, not hiding.
+ Plonky3, bit for bit. The proofs of the built-in families are succinct, not
+ hiding.
 `
 
 // deb makes a Debian package: an ar archive of a version and two tarballs.

@@ -182,6 +182,18 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"The preprocessed values are missing, or contradict their commitment.",
 		"Write the definition again with its values.",
 	},
+	"E237-hiding": {
+		"A hiding circuit has too few random codewords, or a table is too short to mask the values that the queries reveal.",
+		"Raise the random codewords to the extension degree. Raise the table's height to the number of rows that the message names, or lower the queries.",
+	},
+	"E238-no-masks": {
+		"A hiding circuit was to be proved without a seed for its masks.",
+		"Use the crate and `rpp-node` of the same release. In Go, call `ProveWithSeed` with 32 secret random bytes.",
+	},
+	"E239-seed-file": {
+		"The file of `--seed-file` contains neither 32 raw bytes nor 64 hexadecimal digits.",
+		"Create the file with `head -c 32 /dev/urandom`, or omit the flag.",
+	},
 	"E301-start-up": {
 		"The node did not start.",
 		"Run `rpp-node preflight`, and correct the file or the port that the message names.",
@@ -219,7 +231,7 @@ var rejections = map[string]string{
 	"V002-truncated":         "The proof is truncated.",
 	"V003-trailing":          "Bytes follow the end of the proof.",
 	"V004-non-canonical":     "A value is not in its canonical encoding.",
-	"V005-hiding":            "The proof is a hiding proof, which is not supported.",
+	"V005-hiding":            "The proof hides, but the circuit does not. Use the definition with which the proof was made.",
 	"V010-heights":           "The circuit does not allow the table heights.",
 	"V011-public-values":     "The number of public values is wrong.",
 	"V012-preprocessed":      "The preprocessed commitment is wrong.",

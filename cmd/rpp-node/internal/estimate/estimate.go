@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -25,6 +26,8 @@ const (
 	nodesPerCell = 16
 	// trialQueries bounds the queries of the trial proof.
 	trialQueries = 32
+	// hidingLogRows is a height at which every hiding table can mask trialQueries queries.
+	hidingLogRows = 7
 	// transformShare is about the part of a proof that grows with the log of the height.
 	transformShare = 0.3
 	// grindSample is how many witnesses each worker tries to measure the rate of grinding.
@@ -32,17 +35,19 @@ const (
 )
 
 // errTooWide refuses a circuit whose shortest tables are already too large for a trial.
-var errTooWide = errors.New("the circuit is too large for a trial proof, even with one row in each table")
+var errTooWide = errors.New("the circuit is too large for a trial proof, even with the shortest tables")
 
 // ProofTime estimates the time of one proof with the given heights, once the proving key exists.
 func ProofTime(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (time.Duration, error) {
-	short := slices.Clone(logHeights)
+	short, least := slices.Clone(logHeights), hidingLogRows*s.LogMasking()
 	for cells(s, short) > trialCells {
-		if slices.Max(short) == 0 {
+		if slices.Max(short) <= least {
 			return 0, errTooWide
 		}
 		for i := range short {
-			short[i] = max(short[i]-1, 0)
+			if short[i] > least {
+				short[i]--
+			}
 		}
 	}
 	stages, err := trial(s, short, dev, now)
@@ -70,15 +75,15 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 func cells(s *system.System, logHeights []int) (n float64) {
 	for _, r := range s.Rounds(logHeights) {
 		for _, m := range r.Mats {
-			width, log := m.Width, s.FRI.LogBlowup
+			width, h, log := m.Width, logHeights[m.Table], s.LogCosets()
 			if r.Kind != system.Quotient {
 				log = s.LogExtension(m.Table)
 			}
 			if r.Kind == system.Main {
 				width += rowCells + s.Circuit.Tables[m.Table].Periodic
-				n += math.Ldexp(float64(len(s.Circuit.Tables[m.Table].Nodes))/nodesPerCell, m.LogHeight+s.Layout.Tables[m.Table].LogChunks)
+				n += math.Ldexp(float64(len(s.Circuit.Tables[m.Table].Nodes))/nodesPerCell, h+s.Layout.Tables[m.Table].LogChunks)
 			}
-			n += math.Ldexp(float64(width), m.LogHeight+log)
+			n += math.Ldexp(float64(width), h+log)
 		}
 	}
 	return n
@@ -97,7 +102,7 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 		if t.PrepWidth > 0 {
 			t.Prep = make([]field.Elem, t.PrepWidth<<h)
 		}
-		trace := matrix.GetWithin(1<<h, 1<<(h+params.LogBlowup), t.Width)
+		trace := matrix.GetWithin(1<<h, 1<<(h+s.LogRoom()), t.Width)
 		clear(trace.Values)
 		w.Traces, w.Publics = append(w.Traces, trace), append(w.Publics, make([]field.Elem, t.Publics))
 		w.Periodic = append(w.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
@@ -105,6 +110,13 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 	short, err := system.NewCustom(c, s.Ext, s.Hash, params, protocol)
 	if err != nil {
 		return nil, err
+	}
+	if short.Hides() {
+		// The trial proof is discarded and its tables are not secret, so a fixed seed does no harm.
+		w.Masks = mask.New(c.Field, new([mask.SeedBytes]byte), nil, nil, w.Traces)
+		for i := range c.Tables {
+			short.PrepSalts = append(short.PrepSalts, make([]field.Elem, short.PrepSaltElements(i)))
+		}
 	}
 	k := stark.NewKey(short, dev)
 	defer k.Release()

@@ -90,6 +90,9 @@ var kinds = []struct {
 	{"E216-no-identity", Usage, func(err error) bool {
 		return errors.Is(err, datadir.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)
 	}},
+	{"E237-hiding", Usage, is(system.ErrHiding)}, // before E212, because a short table is both
+	{"E238-no-masks", Usage, is(stark.ErrNoMasks)},
+	{"E239-seed-file", Usage, is(ErrSeedFile)},
 	{"E201-below-floor", Usage, as[*soundness.BelowFloorError]},
 	{"E202-parameter", Usage, as[*soundness.InputError]},
 	{"E203-no-such-file", Usage, is(fs.ErrNotExist)},

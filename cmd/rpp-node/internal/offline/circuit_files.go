@@ -16,12 +16,14 @@ import (
 const circuitFilePrefix = "RPP"
 
 func readDefinition(name string) (*system.System, error) {
-	return fileio.ReadSized(name, circuitFilePrefix, definition.MaxBytes, definition.Read)
+	s, err := fileio.ReadSized(name, circuitFilePrefix, definition.MaxBytes, definition.Read)
+	return s, explainHiding(err)
 }
 
 func readStatement(name string, s *system.System) (*verifier.Statement, error) {
 	return fileio.ReadSized(name, circuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
-		return definition.ReadStatement(f, size, s)
+		st, err := definition.ReadStatement(f, size, s)
+		return st, explainHiding(err)
 	})
 }
 
@@ -36,5 +38,9 @@ func fitsMachine(need int64) error {
 // describeProtocol names the kind of proof that a user's circuit has.
 func describeProtocol(s *system.System) string {
 	p := s.Protocol()
-	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", p.Kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
+	kind := p.Kind.String()
+	if s.Hides() {
+		kind = "hiding " + kind
+	}
+	return fmt.Sprintf("%s in format %s, %s of degree %d, %s trees", kind, p.Format, s.Ext.Base.Name(), s.Ext.D, s.Hash)
 }

@@ -48,12 +48,15 @@ type inspection struct {
 	OwnConstants  bool             `json:"own_round_constants"`
 	FRI           map[string]int   `json:"fri"`
 	PoWBits       map[string]int   `json:"pow_bits"`
+	Hiding        *hidingResult    `json:"hiding,omitempty"`
 	Tables        []inspectedTable `json:"tables"`
 	Soundness     soundness.Report `json:"soundness"`
 	Device        string           `json:"device"`
 	Threads       int              `json:"threads"`
 	ExpectedMS    float64          `json:"expected_ms,omitempty"` // absent if the trial proof failed
 	ExpectedBytes int64            `json:"expected_memory_bytes"`
+	FrugalBytes   int64            `json:"frugal_memory_bytes"`
+	ProofBytes    int64            `json:"expected_proof_bytes"`
 	Warnings      []string         `json:"warnings"`
 }
 
@@ -99,6 +102,8 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	}
 	r.Device, r.Threads = dev.Name(), dev.Workers()
 	r.ExpectedBytes = proving.CustomFootprint(s, st, dev.Workers(), false).Peak
+	r.FrugalBytes = proving.CustomFootprint(s, st, dev.Workers(), true).Peak
+	r.ProofBytes = estimate.ProofBytes(s, heights)
 	if took, err := estimate.ProofTime(s, heights, dev, time.Now); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The time cannot be estimated: %v.", err))
 	} else {
@@ -142,8 +147,8 @@ func inspect(s *system.System, heights []int) *inspection {
 			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
 		},
-		PoWBits:  map[string]int{"lookup": p.LookupPoWBits, "ood": p.OODPoWBits, "batch": p.BatchPoWBits, "commit": f.CommitPoWBits, "query": f.QueryPoWBits},
-		Warnings: inspectionWarnings(s, heights),
+		PoWBits: map[string]int{"lookup": p.LookupPoWBits, "ood": p.OODPoWBits, "batch": p.BatchPoWBits, "commit": f.CommitPoWBits, "query": f.QueryPoWBits},
+		Hiding:  describeHiding(s), Warnings: inspectionWarnings(s, heights),
 	}
 	for i, h := range heights {
 		r.Tables = append(r.Tables, inspectTable(s, i, h))
@@ -173,7 +178,7 @@ func inspectTable(s *system.System, table, logHeight int) inspectedTable {
 
 // inspectionWarnings lists what the security bits do not show.
 func inspectionWarnings(s *system.System, heights []int) []string {
-	warnings := []string{}
+	warnings := hidingWarnings(s)
 	if slices.ContainsFunc(s.Circuit.Tables, func(t air.Table) bool { return t.Periodic > 0 }) {
 		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
 	}

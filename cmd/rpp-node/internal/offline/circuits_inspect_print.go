@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/system"
 )
@@ -19,8 +20,9 @@ func (r *inspection) print(e *cli.Env, s *system.System) error {
 	fmt.Fprintf(e.Out, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)
 	fmt.Fprintf(e.Out, "FRI: blow-up %d, %d queries, arity up to 2^%d, final polynomial of %d coefficients, cap heights %d and %d\n",
 		1<<f.LogBlowup, f.NumQueries, f.MaxLogArity, 1<<f.LogFinalPolyLen, f.CapHeight, p.FoldCapHeight)
-	fmt.Fprintf(e.Out, "Proof-of-work bits: lookups %d, out-of-domain point %d, batching %d, each fold %d, queries %d\n\n",
+	fmt.Fprintf(e.Out, "Proof-of-work bits: lookups %d, out-of-domain point %d, batching %d, each fold %d, queries %d\n",
 		p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits, f.CommitPoWBits, f.QueryPoWBits)
+	fmt.Fprintf(e.Out, "%s\n\n", r.Hiding)
 	tables := output.NewTable(e.Out, "TABLE", "NAME", "ROWS", "COLUMNS", "PREPROCESSED", "PERIODIC", "PUBLIC", "CONSTRAINTS", "DEGREE", "CHUNKS")
 	lookups := output.NewTable(e.Out, "TABLE", "LOOKUP", "BUS", "COLUMNS", "MESSAGES", "DEGREE")
 	for i, t := range r.Tables {
@@ -43,7 +45,11 @@ func (r *inspection) print(e *cli.Env, s *system.System) error {
 		took := time.Duration(r.ExpectedMS * float64(time.Millisecond))
 		fmt.Fprintf(e.Out, "Expected time: about %s on %s with %d threads\n", twoDigits(took), r.Device, r.Threads)
 	}
-	fmt.Fprintf(e.Out, "Expected memory: %d MiB\n", r.ExpectedBytes>>20+1)
+	fmt.Fprintf(e.Out, "Expected memory: %d MiB", fit.Mebibytes(r.ExpectedBytes))
+	if frugal := fit.Mebibytes(r.FrugalBytes); frugal < fit.Mebibytes(r.ExpectedBytes) {
+		fmt.Fprintf(e.Out, ", or %d MiB in frugal mode", frugal)
+	}
+	fmt.Fprintf(e.Out, "\nExpected proof size: about %d KiB\n", (r.ProofBytes+1023)>>10)
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
 	}

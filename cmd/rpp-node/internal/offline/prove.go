@@ -41,7 +41,7 @@ type ProveCmd struct {
 	Floor    *float64     `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is refused. Default: 100, or no minimum if --profile names a development profile (fast or bench)."`
 	Threads  int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Shards   int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
-	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
+	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. With --circuit, the command first switches to --frugal if that helps. Default: no limit."`
 	Frugal   bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
 	JSON     bool         `help:"Print the result as JSON."`
 
@@ -50,6 +50,7 @@ type ProveCmd struct {
 	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The output is a bare Plonky3 proof. No minimum security applies unless you pass --security-floor." type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
 	Traces    string `help:"With --circuit: the traces file, which contains the values of the circuit's tables." type:"path"`
+	SeedFile  string `name:"seed-file" help:"With a hiding --circuit: a file with the seed of the masks, as 32 raw bytes or 64 hexadecimal digits. The same seed and inputs give the same proof. The seed must be random, and as secret as the witness. Default: a new seed from the operating system for each proof." type:"path"`
 }
 
 func (c *ProveCmd) Help() string {
@@ -154,7 +155,7 @@ func (c *ProveCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		}
 		return c.proveCircuit(e)
 	}
-	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
+	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces", "seed-file"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
 		return err
 	}
 	return c.proveFamily(e)

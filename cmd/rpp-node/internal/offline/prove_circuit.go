@@ -11,8 +11,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/gpu"
@@ -38,6 +40,8 @@ type circuitProveResult struct {
 	Stages     map[string]float64 `json:"stages_ms"`
 	PeakBytes  int64              `json:"peak_memory_bytes"`
 	Soundness  soundness.Report   `json:"soundness"`
+	Frugal     bool               `json:"frugal"`
+	Hiding     *hidingResult      `json:"hiding,omitempty"`
 }
 
 // checkCircuitFlags refuses a command line that mixes a user's circuit with a built-in family.
@@ -57,6 +61,9 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	if err := secrecy.DisableCoreDumps(); err != nil {
+		return err
+	}
 	s, err := readDefinition(c.Circuit)
 	if err != nil {
 		return err
@@ -72,11 +79,22 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	seed, err := c.seed(e, s)
+	if err != nil {
+		return err
+	}
+	for _, warning := range hidingWarnings(s) {
+		fmt.Fprintf(e.Err, "warning: %s\n", warning)
+	}
+	mode, err := c.chooseMode(e, s, st, dev.Workers())
+	if err != nil {
+		return err
+	}
 	watch := NewStages(e.Err, "circuit")
 	if watch.log = e.Log; c.JSON {
 		watch.Out = nil
 	}
-	proof, err := c.makeCircuitProof(s, st, dev, watch)
+	proof, err := c.makeCircuitProof(s, st, seed, mode, dev, watch)
 	if err != nil {
 		return err
 	}
@@ -86,6 +104,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	r := circuitProveResult{
 		Verdict: "proved", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(), Device: dev.Name(),
 		ProofBytes: len(proof), ProveMS: watch.total(), Stages: watch.Took, PeakBytes: host.PeakMemory(), Soundness: report,
+		Frugal: mode.Frugal, Hiding: describeHiding(s),
 	}
 	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
 	if c.JSON {
@@ -95,16 +114,41 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	return nil
 }
 
-func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, dev *device.CPU, watch *Stages) ([]byte, error) {
-	defer watch.run()()
-	// The prediction needs only the shapes, so a proof that is too large is refused before any work.
-	footprint := proving.CustomFootprint(s, st, dev.Workers(), c.Frugal)
-	if err := fitsMachine(footprint.Peak); err != nil {
-		return nil, err
+// seed returns the seed of the masks. The prover ignores it for a circuit that does not hide.
+func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
+	if c.SeedFile == "" {
+		return secrecy.NewSeed(), nil
 	}
-	tidy, err := proving.Admit(footprint, int64(c.Memory))
+	seed, err := secrecy.ReadSeed(c.SeedFile)
 	if err != nil {
-		return nil, ExplainMemoryLimit(err)
+		return nil, fmt.Errorf("--seed-file: %w", err)
+	}
+	if !s.Hides() {
+		fmt.Fprintln(e.Err, "warning: --seed-file has no effect, because the circuit does not hide. The proof may reveal information about the witness.")
+	}
+	return seed, nil
+}
+
+// chooseMode decides whether the proof is made in frugal mode. The prediction needs only the
+// shapes, so a proof that is too large is refused before any work.
+func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Statement, workers int) (mode fit.Choice, err error) {
+	if c.Frugal {
+		mode = fit.Choice{Frugal: true, Footprint: proving.CustomFootprint(s, st, workers, true)}
+	} else {
+		mode = fit.Choose(s, st, workers, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
+	}
+	err = cmp.Or(fitsMachine(mode.Footprint.Peak), ExplainMemoryLimit(proving.CheckMemory(mode.Footprint.Peak, int64(c.Memory))))
+	if err == nil && mode.Notice != "" {
+		fmt.Fprintf(e.Err, "note: %s\n", mode.Notice)
+	}
+	return mode, err
+}
+
+func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, mode fit.Choice, dev *device.CPU, watch *Stages) ([]byte, error) {
+	defer watch.run()()
+	tidy, err := proving.Admit(mode.Footprint, int64(c.Memory))
+	if err != nil {
+		return nil, err
 	}
 	file, err := fileio.OpenSized(c.Traces, circuitFilePrefix, definition.MaxTracesBytes)
 	if err != nil {
@@ -133,7 +177,7 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, de
 	defer custom.Release()
 	plan := shard.DefaultPlan()
 	plan.LogShards = c.Shards
-	proof, contradiction := custom.Prove(st, traces, stark.Options{Device: dev, Plan: plan, Frugal: c.Frugal, Begin: NotifyAll(tidy, watch.Begin)})
+	proof, contradiction := custom.ProveWithSeed(st, traces, seed, stark.Options{Device: dev, Plan: plan, Frugal: mode.Frugal, Begin: NotifyAll(tidy, watch.Begin)})
 	if !errors.Is(contradiction, stark.ErrContradiction) {
 		return proof, contradiction
 	}

@@ -38,6 +38,7 @@ type circuitVerifyResult struct {
 	ProofBytes     int              `json:"proof_bytes"`
 	VerifyMS       float64          `json:"verify_ms"`
 	Soundness      soundness.Report `json:"soundness"`
+	Hiding         *hidingResult    `json:"hiding,omitempty"`
 }
 
 // verifyCircuit verifies a bare proof of a statement about a user's own circuit.
@@ -85,6 +86,7 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	r := circuitVerifyResult{
 		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
 		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: decodeMS + output.MillisSince(start), Soundness: report,
+		Hiding: describeHiding(s),
 	}
 	r.PeriodicDigest, r.StartDigest = statementDigests(st)
 	e.Log.Info("verified", "circuit", c.Circuit, "ms", r.VerifyMS, "bytes", r.ProofBytes)
@@ -92,6 +94,12 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 		return output.WriteJSON(e.Out, &r)
 	}
 	fmt.Fprintf(e.Out, "verified %s: %.1f ms, %d bytes\n", describeProtocol(s), r.VerifyMS, r.ProofBytes)
+	if r.Hiding != nil {
+		fmt.Fprintln(e.Out, r.Hiding)
+		for _, warning := range r.Hiding.Warnings {
+			fmt.Fprintf(e.Out, "Warning: %s\n", warning)
+		}
+	}
 	if r.PeriodicDigest != "" {
 		fmt.Fprintf(e.Out, "The statement supplies periodic columns, which are a part of the constraints. Check that they are yours: digest %s\n", r.PeriodicDigest)
 	}

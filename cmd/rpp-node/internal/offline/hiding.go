@@ -1,0 +1,74 @@
+package offline
+
+import (
+	"errors"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"rpp-node/prover/system"
+)
+
+// hidingResult is how a circuit hides its witness. The results of prove, verify and inspect omit
+// it for a circuit that does not hide.
+type hidingResult struct {
+	RandomCodewords int      `json:"random_codewords"`
+	Salt            int      `json:"salt"`
+	FRISalt         int      `json:"fri_salt"`
+	LeastLogHeights []int    `json:"least_log_heights"` // by table
+	Warnings        []string `json:"warnings"`
+}
+
+// describeHiding returns nil for a circuit that does not hide.
+func describeHiding(s *system.System) *hidingResult {
+	if !s.Hides() {
+		return nil
+	}
+	h := s.Hiding()
+	r := &hidingResult{RandomCodewords: h.RandomCodewords, Salt: h.Salt, FRISalt: h.FoldSalt, Warnings: hidingWarnings(s)}
+	for i := range s.Circuit.Tables {
+		r.LeastLogHeights = append(r.LeastLogHeights, bits.Len(uint(s.LeastHidingRows(i)-1)))
+	}
+	return r
+}
+
+// String is the line that a person sees.
+func (r *hidingResult) String() string {
+	if r == nil {
+		return "Hiding: no, a proof may reveal information about its witness"
+	}
+	least, most := slices.Min(r.LeastLogHeights), slices.Max(r.LeastLogHeights)
+	rows := fmt.Sprintf("2^%d rows in each table", least)
+	if most > least {
+		rows = fmt.Sprintf("2^%d rows in each table, and 2^%d in a table that has lookups or reads the next row", least, most)
+	}
+	return fmt.Sprintf("Hiding: %d random codewords, salts of %d elements (%d in FRI's trees); the queries need at least %s",
+		r.RandomCodewords, r.Salt, r.FRISalt, rows)
+}
+
+// hidingWarnings reports Merkle trees without salts in a circuit that is meant to hide.
+func hidingWarnings(s *system.System) []string {
+	var trees string
+	switch h := s.Hiding(); {
+	case !s.Hides() || h.Salt > 0 && h.FoldSalt > 0:
+		return []string{}
+	case h.Salt > 0:
+		trees = "FRI's Merkle trees"
+	case h.FoldSalt > 0:
+		trees = "The Merkle trees of the traces"
+	default:
+		trees = "The Merkle trees"
+	}
+	return []string{trees + " do not hide, because their salt is 0, so the proof may reveal information about the witness. Use salts of 4 to 8 elements."}
+}
+
+// explainHiding adds the remedy to an error that wraps system.ErrHiding.
+func explainHiding(err error) error {
+	switch {
+	case !errors.Is(err, system.ErrHiding):
+		return err
+	case errors.Is(err, system.ErrHeights):
+		return fmt.Errorf("%w; raise the table's height to at least that many rows, or lower the queries", err)
+	}
+	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
+}
