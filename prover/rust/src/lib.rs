@@ -89,6 +89,18 @@
 //! | `unsupported` | go to the engine | fall back |
 //! | `off` | go to the engine | panic |
 //!
+//! # Hiding
+//!
+//! The modules `v08` and `v09` support `HidingFriPcs`. Each call draws 32 bytes from the operating
+//! system, from which the engine derives all masks and salts. The engine does not use the
+//! configuration's generators, so a fixed seed does not give a fixed proof. Upstream still uses
+//! them for the salts of preprocessed columns, and for every proof that is small or falls back, so
+//! seed them from the operating system.
+//!
+//! Traces, seeds and masks stay in memory, unless `RPP_DUMP` is set, which writes the traces. The
+//! crate cannot keep them out of swap or out of a core dump of your own program. No outside audit
+//! of the engine's masking exists.
+//!
 //! # Typed errors
 //!
 //! The methods of `Prover` never fall back, and return an [`Error`] instead.

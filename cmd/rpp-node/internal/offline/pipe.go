@@ -2,6 +2,7 @@ package offline
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
@@ -10,6 +11,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/pipe"
+	"rpp-node/cmd/rpp-node/internal/secrecy"
 )
 
 // PipeCmd is the engine of local mode.
@@ -21,16 +23,34 @@ func (c *PipeCmd) Help() string {
 		"docs/plonky3.md.\n\nExample:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release"
 }
 
-func (c *PipeCmd) Run(*cli.Env) error {
+func (c *PipeCmd) Run(e *cli.Env) error {
+	if err := secrecy.DisableCoreDumps(); err != nil {
+		return err
+	}
 	// A terminal sends these signals to the parent too. The parent decides whether its proofs go on.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP)
-	server := pipe.Server{MemoryBytes: host.TotalMemory(), Code: func(err error) string {
-		code, _ := exit.Classify(err)
-		return code
-	}}
+	server := pipe.Server{
+		MemoryBytes: host.TotalMemory(), LimitBytes: pipeMemoryLimit(e), Available: host.AvailableMemory,
+		Code: func(err error) string {
+			code, _ := exit.Classify(err)
+			return code
+		},
+	}
 	err := server.Serve(os.Stdin)
 	if errors.Is(err, pipe.ErrNoSocket) {
 		return exit.UsageError(err)
 	}
 	return err
+}
+
+// pipeMemoryLimit returns the limit that RPP_MEMORY_LIMIT sets, or 0. A wrong value is only a
+// warning, because the crate hides the messages of an engine that does not start.
+func pipeMemoryLimit(e *cli.Env) int64 {
+	var limit cli.ByteSize
+	if text := os.Getenv("RPP_MEMORY_LIMIT"); text != "" {
+		if err := limit.UnmarshalText([]byte(text)); err != nil {
+			fmt.Fprintf(e.Err, "rpp-node: warning: RPP_MEMORY_LIMIT is ignored: %v\n", err)
+		}
+	}
+	return int64(limit)
 }

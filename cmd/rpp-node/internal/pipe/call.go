@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"runtime"
-	"runtime/debug"
 
 	"golang.org/x/sys/unix"
 
@@ -24,47 +23,33 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// The engine runs beside its caller, so it holds on to little memory. A proof that maps more than
-// largeBytes gives back whatever it can, between its stages and afterwards. Smaller proofs would
-// spend a good part of their time on that, and leave up to keptBytes mapped for the next one.
-const (
-	largeBytes = 64 << 20
-	keptBytes  = 16 << 20
-)
-
 // call is one proof or check. It belongs to one goroutine.
 type call struct {
 	*Server
-	socket *net.UnixConn
-	traces *os.File
+	version byte // of the protocol
+	socket  *net.UnixConn
+	traces  *os.File
 
 	dev    *device.CPU
 	shared bool // a table is a mapping of the traces file
 	large  bool
 }
 
-// serveCall answers one call. Memory is given back after the answer, so that the client need not wait.
-func (s *Server) serveCall(socket *net.UnixConn, traces *os.File) {
-	c := &call{Server: s, socket: socket, traces: traces}
+// serve answers the call. Memory is given back after the answer, so that the client need not wait.
+func (c *call) serve() {
 	defer c.close()
 	t := frameProof
 	answer, err := c.run()
 	if err != nil {
-		t, answer = frameError, encodeFailure(err, s.Code(err))
+		t, answer = frameError, encodeFailure(err, c.Code(err))
 	}
-	_ = writeFrame(socket, t, answer) // it fails only if the client has gone
+	_ = writeFrame(c.socket, t, answer) // it fails only if the client has gone
 }
 
 func (c *call) close() {
 	_ = c.socket.Close() // nothing is buffered
 	_ = c.traces.Close() // it was only read and mapped
-	if c.shared || c.large {
-		memory.Trim()
-	}
-	memory.Shed()
-	if c.large {
-		debug.FreeOSMemory()
-	}
+	c.giveBack()
 }
 
 func (c *call) run() (proof []byte, err error) {
@@ -74,9 +59,12 @@ func (c *call) run() (proof []byte, err error) {
 			err = fmt.Errorf("the engine failed: %v", cause)
 		}
 	}()
-	q, err := readRequest(c.socket)
+	q, err := readRequest(c.socket, c.version)
 	if err != nil {
 		return nil, err
+	}
+	if q.seed != nil {
+		defer clear(q.seed[:])
 	}
 	c.report(stageSetUp)
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
@@ -89,7 +77,11 @@ func (c *call) run() (proof []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	tidy, err := c.admit(proving.CustomFootprint(key.Sys, st, c.dev.Workers(), false))
+	mode, err := c.chooseMode(key.Sys, st)
+	if err != nil {
+		return nil, err
+	}
+	tidy, err := c.admit(mode.Footprint)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +92,11 @@ func (c *call) run() (proof []byte, err error) {
 	if q.action == actionCheck {
 		return nil, key.Diagnose(st, traces, c.watchClient().Err)
 	}
-	return key.Prove(st, traces, stark.Options{
-		Device: c.dev, Plan: shard.DefaultPlan(), Stop: c.watchClient().Err,
+	if mode.Notice != "" && c.version >= version2 {
+		_ = writeFrame(c.socket, frameNotice, []byte(mode.Notice)) // watchClient notices a client that has gone
+	}
+	return key.ProveWithSeed(st, traces, q.seed, stark.Options{
+		Device: c.dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: c.watchClient().Err,
 		Begin: func(stage stark.Stage) {
 			if stage != stark.StageDone {
 				c.report(stage)
@@ -144,29 +139,6 @@ func (c *call) newKey(body []byte) (*proving.Custom, error) {
 		}
 	}
 	return proving.NewCustom(s, c.dev)
-}
-
-// fits refuses work that needs more memory than the machine has.
-func (s *Server) fits(need int64) error {
-	if err := proving.CheckMemory(need, s.MemoryBytes); err != nil {
-		return fmt.Errorf("%w: %w", definition.ErrTooLarge, err)
-	}
-	return nil
-}
-
-// admit prepares the process for a proof, and returns a function to be told when a stage begins.
-func (c *call) admit(f stark.Footprint) (tidy func(stark.Stage), err error) {
-	if err := c.fits(f.Peak); err != nil {
-		return nil, err
-	}
-	for _, mapped := range f.Mapped {
-		c.large = c.large || mapped > largeBytes
-	}
-	if c.large {
-		return proving.Admit(f, 0)
-	}
-	memory.Keep(keptBytes)
-	return func(stark.Stage) {}, nil
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.

@@ -39,9 +39,10 @@ var classes = []struct {
 	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit, or use a machine with more memory."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
 	{[]error{proving.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
+	{[]error{system.ErrHiding}, classInvalid, "Use taller tables or fewer queries, and at least as many random codewords as the degree of the extension."},
 	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},
 	{[]error{air.ErrCircuit, fri.ErrParams, system.ErrProtocol, challenger.ErrState}, classUnsupported, "See docs/plonky3.md for the circuits and configurations that the engine supports."},
-	{[]error{definition.ErrFile, errProtocol}, classInvalid, "Use matching releases of rpp-p3 and rpp-node."},
+	{[]error{definition.ErrFile, errProtocol, stark.ErrNoMasks}, classInvalid, "Use matching releases of rpp-p3 and rpp-node."},
 }
 
 const (

@@ -20,12 +20,14 @@ const (
 	frameStage
 	frameProof
 	frameError
+	frameNotice
 )
 
 const (
 	headerBytes = 12
-	// maxRequestBytes bounds a request: its four numbers, the definition's body and the statement.
-	maxRequestBytes = 16 + definition.MaxBodyBytes + definition.MaxStatementBytes
+	seedBytes   = 32
+	// maxRequestBytes bounds a request: its five numbers, the seed, the definition's body and the statement.
+	maxRequestBytes = 20 + seedBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -67,9 +69,10 @@ type request struct {
 	action          uint32
 	threads         int // 0 for all cores
 	body, statement []byte
+	seed            *[seedBytes]byte // of the masks; nil if the request has none
 }
 
-func readRequest(r io.Reader) (*request, error) {
+func readRequest(r io.Reader, version byte) (*request, error) {
 	length, err := readHeader(r, frameRequest, maxRequestBytes)
 	if err != nil {
 		return nil, err
@@ -78,25 +81,33 @@ func readRequest(r io.Reader) (*request, error) {
 	if _, err := io.ReadFull(r, payload); err != nil {
 		return nil, err
 	}
-	return decodeRequest(payload)
+	return decodeRequest(payload, version)
 }
 
-func decodeRequest(b []byte) (*request, error) {
+func decodeRequest(b []byte, version byte) (*request, error) {
 	malformed := fmt.Errorf("%w: the request frame is malformed", errProtocol)
 	if len(b) < 8 {
 		return nil, malformed
 	}
 	q := &request{action: binary.LittleEndian.Uint32(b), threads: int(min(binary.LittleEndian.Uint32(b[4:]), maxThreads))}
 	b = b[8:]
-	for _, part := range []*[]byte{&q.body, &q.statement} {
+	var seed []byte
+	parts := []*[]byte{&q.body, &q.statement}
+	if version >= version2 {
+		parts = append(parts, &seed)
+	}
+	for _, part := range parts {
 		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) > uint64(len(b)-4) {
 			return nil, malformed
 		}
 		end := 4 + int(binary.LittleEndian.Uint32(b))
 		*part, b = b[4:end], b[end:]
 	}
-	if len(b) > 0 || q.action > actionCheck {
+	if len(b) > 0 || q.action > actionCheck || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
+	}
+	if len(seed) != 0 {
+		q.seed = (*[seedBytes]byte)(seed)
 	}
 	return q, nil
 }

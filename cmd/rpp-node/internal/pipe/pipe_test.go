@@ -46,18 +46,23 @@ type client struct {
 	control *net.UnixConn
 	server  *Server
 	ended   chan error
+	version byte
 }
 
-func start(t *testing.T) *client {
+func start(t *testing.T) *client { return startWith(t, 0, 0) }
+
+// startWith starts an engine with a limit and an amount of available memory.
+func startWith(t *testing.T, limit, available int64) *client {
 	control, theirs := socketPair()
-	c := &client{t, control, &Server{Code: func(error) string { return "E000-test" }, MemoryBytes: 256 << 20}, make(chan error, 1)}
+	server := &Server{Code: func(error) string { return "E000-test" }, MemoryBytes: 256 << 20, LimitBytes: limit, Available: func() int64 { return available }}
+	c := &client{t, control, server, make(chan error, 1), version1}
 	go func() {
 		defer theirs.Close()
 		c.ended <- c.server.Serve(theirs)
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x01" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x02" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -72,6 +77,10 @@ type job struct {
 }
 
 func newJob(logRows, width int, constant uint64) *job {
+	return newJobWith(logRows, width, constant, 1, system.Hiding{})
+}
+
+func newJobWith(logRows, width int, constant uint64, logBlowup int, hiding system.Hiding) *job {
 	f := field.BabyBear
 	j := &job{st: &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}, trace: matrix.New(1<<logRows, width)}
 	var prep []field.Elem
@@ -86,10 +95,10 @@ func newJob(logRows, width int, constant uint64) *job {
 	b.SetPreprocessed(1, prep)
 	b.AssertEqual(b.Main(0), b.Prep(0).AddConst(constant))
 	b.AssertEqual(b.Main(width-1), b.Main(0).AddConst(uint64(width-1)))
-	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 8}
+	params := fri.Params{LogBlowup: logBlowup, MaxLogArity: 2, NumQueries: 8}
 	protocol := system.DefaultProtocol(merkle.Keccak, params)
-	protocol.Format, protocol.Kind = system.Format08, system.Uni
-	c := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}, make([]lookup.Rules, 1))
+	protocol.Format, protocol.Kind, protocol.Hiding = system.Format08, system.Uni, hiding
+	c := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}, []lookup.Rules{{Hiding: hiding != system.Hiding{}}})
 	j.sys = must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, protocol))
 	must(proving.NewCustom(j.sys, device.NewCPU(1))).Release()
 	return j
@@ -113,7 +122,7 @@ func (c *client) open(j *job, request []byte) *net.UnixConn {
 	must(shared.WriteAt(rows, definition.Alignment))
 	socket, theirs := socketPair()
 	defer theirs.Close()
-	if _, _, err := c.control.WriteMsgUnix([]byte{version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
+	if _, _, err := c.control.WriteMsgUnix([]byte{c.version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
 		c.t.Error(err)
 	}
 	must(0, writeFrame(socket, frameRequest, request))
@@ -124,6 +133,7 @@ func (c *client) open(j *job, request []byte) *net.UnixConn {
 type answer struct {
 	stages       []string
 	neededValues bool
+	notices      []string
 	last         frameType
 	payload      []byte
 }
@@ -139,6 +149,8 @@ func (c *client) call(j *job, request []byte) (a answer) {
 		switch a.last {
 		case frameStage:
 			a.stages = append(a.stages, string(a.payload))
+		case frameNotice:
+			a.notices = append(a.notices, string(a.payload))
 		case frameNeedValues:
 			a.neededValues = true
 			must(0, writeFrame(socket, frameValues, j.values))
@@ -147,8 +159,10 @@ func (c *client) call(j *job, request []byte) (a answer) {
 	return a
 }
 
-func (c *client) prove(j *job) answer {
-	a := c.call(j, j.request(actionProve))
+func (c *client) prove(j *job) answer { return c.proveWith(j, j.request(actionProve)) }
+
+func (c *client) proveWith(j *job, request []byte) answer {
+	a := c.call(j, request)
 	if a.last != frameProof {
 		c.t.Errorf("the engine answers %q", a.payload)
 	} else if err := verifier.VerifyBytes(j.sys, j.st, a.payload, definition.MaxProofBytes); err != nil {
@@ -245,7 +259,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version + 1}))
+	must(c.control.Write([]byte{version2 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}
@@ -257,11 +271,24 @@ func TestServeEnds(t *testing.T) {
 }
 
 func FuzzRequest(f *testing.F) {
-	f.Add(newJob(1, 2, 0).request(actionCheck))
+	plain := newJob(1, 2, 0).request(actionCheck)
+	f.Add(plain)
+	f.Add(withSeed(plain, seedA))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		q, err := decodeRequest(b)
-		if err == nil && !slices.Equal(b[8:], appendString(appendString(nil, string(q.body)), string(q.statement))) {
-			t.Error("an accepted request is written back differently")
+		for _, version := range []byte{version1, version2} {
+			q, err := decodeRequest(b, version)
+			if err != nil {
+				continue
+			}
+			again := appendString(appendString(nil, string(q.body)), string(q.statement))
+			if q.seed != nil {
+				again = withSeed(again, string(q.seed[:]))
+			} else if version == version2 {
+				again = withSeed(again, "")
+			}
+			if !slices.Equal(b[8:], again) {
+				t.Error("an accepted request is written back differently")
+			}
 		}
 	})
 }

@@ -13,13 +13,16 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// version is the only version of the protocol.
-const version = 1
+// The versions of the protocol. Version 2 adds the seed of a request, and notices.
+const (
+	version1 = 1
+	version2 = 2
+)
 
 const ballastBytes = 48 << 20
 
 // greeting names the protocol, and the lowest and highest version that the engine speaks.
-var greeting = append([]byte("RPPPIPE"), version, version)
+var greeting = append([]byte("RPPPIPE"), version1, version2)
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
 var ErrNoSocket = errors.New("standard input is not a Unix socket; 'rpp-node pipe' is started by the Rust crate rpp-p3, not by hand")
@@ -30,6 +33,10 @@ type Server struct {
 	Code func(error) string
 	// MemoryBytes is the memory of the machine or the container, or 0 if it is not known.
 	MemoryBytes int64
+	// LimitBytes is the memory that the user allows one proof, or 0 for no limit.
+	LimitBytes int64
+	// Available returns how much more memory the process can use at the moment, or 0 if that is not known.
+	Available func() int64
 
 	keys keyCache
 }
@@ -52,11 +59,11 @@ func (s *Server) Serve(control *os.File) error {
 		return clientGone(err)
 	}
 	for {
-		socket, traces, err := accept(conn)
+		c, err := s.accept(conn)
 		if err != nil {
 			return clientGone(err)
 		}
-		go s.serveCall(socket, traces)
+		go c.serve()
 	}
 }
 
@@ -81,31 +88,32 @@ func unixConn(f *os.File) (*net.UnixConn, error) {
 	return socket, nil
 }
 
-// accept waits for the next call, and returns its socket and its shared memory.
-func accept(control *net.UnixConn) (socket *net.UnixConn, traces *os.File, err error) {
+// accept waits for the next call.
+func (s *Server) accept(control *net.UnixConn) (*call, error) {
 	const descriptors, descriptorBytes = 2, 4
 	var spoken [1]byte
 	rights := make([]byte, unix.CmsgSpace(descriptors*descriptorBytes))
 	n, rightsLen, _, _, err := control.ReadMsgUnix(spoken[:], rights)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if n == 0 {
-		return nil, nil, io.EOF
+		return nil, io.EOF
 	}
 	var fds []int
 	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
 		fds, _ = unix.ParseUnixRights(&messages[0]) // the count below refuses anything else
 	}
-	if spoken[0] != version || len(fds) != descriptors {
-		return nil, nil, fmt.Errorf("a call of version %d came with %d descriptors, but version %d with %d is required; use matching releases "+
+	if spoken[0] < version1 || spoken[0] > version2 || len(fds) != descriptors {
+		return nil, fmt.Errorf("a call of version %d came with %d descriptors, but version %d or %d with %d is required; use matching releases "+
 			"of rpp-p3 and rpp-node, and check the limit on open files",
-			spoken[0], len(fds), version, descriptors)
+			spoken[0], len(fds), version1, version2, descriptors)
 	}
 	file := os.NewFile(uintptr(fds[0]), "call socket")
 	defer file.Close()
-	if socket, err = unixConn(file); err != nil {
-		return nil, nil, err
+	socket, err := unixConn(file)
+	if err != nil {
+		return nil, err
 	}
-	return socket, os.NewFile(uintptr(fds[1]), "traces"), nil
+	return &call{Server: s, version: spoken[0], socket: socket, traces: os.NewFile(uintptr(fds[1]), "traces")}, nil
 }

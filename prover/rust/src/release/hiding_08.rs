@@ -138,3 +138,64 @@ impl Write for UntilDigests {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use p3::baby_bear::default_babybear_poseidon2_16;
+    use p3::challenger::DuplexChallenger;
+    use p3::commit::ExtensionMmcs;
+    use p3::dft::Radix2DitParallel;
+    use p3::field::Field;
+    use p3::field::extension::BinomialExtensionField;
+    use p3::fri::FriParameters;
+    use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
+    use p3::uni_stark::StarkConfig;
+    use rand::{CryptoRng, SeedableRng};
+
+    use super::super::config;
+    use super::*;
+    use crate::format::scheme::Kind;
+
+    /// Reads a configuration whose view differs from it in every argument that is not stored.
+    fn assert_read<R: CryptoRng + SeedableRng + Send + Sync, const SALT: usize>() {
+        type Packed = <BabyBear as Field>::Packing;
+        type Challenge = BinomialExtensionField<BabyBear, 8>;
+        let perm = default_babybear_poseidon2_16();
+        let trees = |cap_height| {
+            let leaves = PaddingFreeSponge::<_, 16, 8, 8>::new(perm.clone());
+            let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(perm.clone());
+            let rng = R::seed_from_u64(1);
+            MerkleTreeHidingMmcs::<Packed, Packed, _, _, R, 2, 8, SALT>::new(
+                leaves, nodes, cap_height, rng,
+            )
+        };
+        let fri_trees = ExtensionMmcs::<BabyBear, Challenge, _>::new(trees(2));
+        let mut fri = FriParameters::new_testing(fri_trees, 0);
+        fri.num_queries = 37;
+        let dft = Radix2DitParallel::<BabyBear>::default();
+        let pcs =
+            HidingFriPcs::<BabyBear, _, _, _, _>::new(dft, trees(3), fri, 11, R::seed_from_u64(2));
+        let challenger = DuplexChallenger::<BabyBear, _, 16, 8>::new(perm);
+        let config = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
+
+        let parameters = config::parameters(&config, Kind::Uni).unwrap();
+        assert_eq!((parameters.degree, parameters.queries), (8, 37));
+        let hiding = parameters.hiding.unwrap();
+        assert_eq!((hiding.random_codewords, hiding.salt), (11, SALT as u32));
+        let hashing = config::hashing(&config).unwrap();
+        assert_eq!(hashing.cap_heights, [3, 2]);
+        assert!(
+            hashing.permutations.is_empty(),
+            "the constants are the default ones"
+        );
+    }
+
+    #[test]
+    fn every_generator_and_salt_is_read() {
+        assert_read::<StdRng, 4>();
+        assert_read::<StdRng, 5>();
+        assert_read::<ChaCha8Rng, 6>();
+        assert_read::<ChaCha12Rng, 7>();
+        assert_read::<ChaCha20Rng, 8>();
+    }
+}
