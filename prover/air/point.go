@@ -6,21 +6,21 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Point is what EvalPoint needs to know of one point of the extension: the opened
+// PointOf is what EvalPoint needs to know of one point of the extension: the opened
 // columns and the selectors there.
-type Point struct {
-	Main, MainNext []field.E
-	Prep, PrepNext []field.E
-	Periodic       []field.E
+type PointOf[T field.Element] struct {
+	Main, MainNext []T
+	Prep, PrepNext []T
+	Periodic       []T
 	Publics        []field.Elem
-	First, Last    field.E
-	Trans          field.E
-	Memory         []field.E // for what EvalPoint returns, as far as it suffices
+	First, Last    T
+	Trans          T
+	Memory         []T // for what EvalPoint returns, as far as it suffices
 }
 
-// EvalPoint evaluates every node of t at a point. The slices of in must have the lengths
+// EvalPointOf evaluates every node of t at a point. The slices of in must have the lengths
 // that the table declares.
-func (t *Table) EvalPoint(x *field.Ext, in *Point) []field.E {
+func EvalPointOf[T field.Element](t *Table, x field.Arithmetic[T], in *PointOf[T]) []T {
 	v := slices.Grow(in.Memory[:0], len(t.Nodes))[:len(t.Nodes)]
 	for i, n := range t.Nodes {
 		switch n.Op {
@@ -57,4 +57,12 @@ func (t *Table) EvalPoint(x *field.Ext, in *Point) []field.E {
 		}
 	}
 	return v
+}
+
+// Point is PointOf for the extensions of degree 4 and 5.
+type Point = PointOf[field.E]
+
+// EvalPoint is EvalPointOf for field.E.
+func (t *Table) EvalPoint(x *field.Ext, in *Point) []field.E {
+	return EvalPointOf(t, field.Over[field.E](x), in)
 }

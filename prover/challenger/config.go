@@ -89,7 +89,7 @@ func (c Config) Start(x *field.Ext, from *State) (*Live, error) {
 	if err := s.start(from); err != nil {
 		return nil, err
 	}
-	return &Live{x: x, s: s, squeezes: c.SqueezeBeforeGrinding}, nil
+	return &Live{x: narrow(x), s: s, squeezes: c.SqueezeBeforeGrinding}, nil
 }
 
 // State returns the state from which Config.Start continues this transcript.

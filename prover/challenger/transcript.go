@@ -43,7 +43,7 @@ type Live struct {
 }
 
 // New starts a transcript for challenges in x with the suite's hash.
-func New(k merkle.Kind, x *field.Ext) *Live { return &Live{x: x, s: newSource(k, x.Base)} }
+func New(k merkle.Kind, x *field.Ext) *Live { return &Live{x: narrow(x), s: newSource(k, x.Base)} }
 
 // Observe implements Transcript.
 func (t *Live) Observe(_ string, v ...field.Elem) {

@@ -22,18 +22,18 @@ var (
 	ErrHiding       = errors.New("proof: the proof is a hiding proof, but the circuit does not hide")
 )
 
-// Decode reads a proof of at most limit bytes. Its short lists share memory, so that one of
-// them keeps others.
-func (c Format) Decode(b []byte, limit int) (*Proof, error) { return c.DecodeIn(&Memory{}, b, limit) }
-
-// DecodeIn is Decode in the memory of the last proof that was decoded there.
-func (c Format) DecodeIn(m *Memory, b []byte, limit int) (*Proof, error) {
+// DecodeOf reads a proof of at most limit bytes, in the memory of the last proof that was decoded
+// there. The short lists of a proof share memory, so that one of them keeps others.
+func DecodeOf[T field.Element](c Format, m *MemoryOf[T], b []byte, limit int) (*ProofOf[T], error) {
 	if len(b) > limit {
 		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrTooLarge, len(b), limit)
 	}
+	if !field.Holds[T](c.Ext) {
+		return nil, field.ErrElementType
+	}
 	m.reuse()
 	d := newDecoder(c, m, b)
-	p := &Proof{Main: d.cap()}
+	p := &ProofOf[T]{Main: d.cap()}
 	if c.Uni {
 		d.uniProof(p)
 	} else {
@@ -53,20 +53,20 @@ func (c Format) DecodeCap(b []byte) (Cap, error) {
 }
 
 // uniProof reads what follows the main commitment in uni-stark, as a batch of one table.
-func (d *decoder) uniProof(p *Proof) {
+func (d *decoder[T]) uniProof(p *ProofOf[T]) {
 	p.Quotient = d.cap()
 	if d.random() {
 		p.Random = d.cap()
 	}
-	p.Instances = []Opened{d.opened()}
+	p.Instances = []OpenedOf[T]{d.opened()}
 	p.Codewords = d.codewords()
 	p.FRI = d.fri()
-	p.Terminals = []*field.E{nil}
+	p.Terminals = []*T{nil}
 	p.DegreeBits = []uint64{d.uvarint()}
 }
 
 // batchProof reads what follows the main commitment in batch-stark.
-func (d *decoder) batchProof(p *Proof) {
+func (d *decoder[T]) batchProof(p *ProofOf[T]) {
 	if d.option() {
 		p.Permutation = d.cap()
 	}
@@ -74,11 +74,11 @@ func (d *decoder) batchProof(p *Proof) {
 	if d.random() {
 		p.Random = d.cap()
 	}
-	p.Instances = list(d, 7, (*decoder).opened)
+	p.Instances = list(d, 7, (*decoder[T]).opened)
 	p.Codewords = d.codewords()
 	p.FRI = d.fri()
-	p.Terminals = list(d, 1, (*decoder).terminal)
-	p.DegreeBits = list(d, 1, (*decoder).uvarint)
+	p.Terminals = list(d, 1, (*decoder[T]).terminal)
+	p.DegreeBits = list(d, 1, (*decoder[T]).uvarint)
 	if d.V08 && d.option() {
 		p.LookupPoW = new(d.elem())
 	}
@@ -89,26 +89,29 @@ func (c Format) DecodeFRI(b []byte, limit int) (*FRIProof, error) {
 	if len(b) > limit {
 		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrTooLarge, len(b), limit)
 	}
+	if c.Ext.Wide() {
+		return nil, field.ErrElementType
+	}
 	d := newDecoder(c, &Memory{}, b)
 	p := d.fri()
 	return &p, d.end()
 }
 
-func (d *decoder) optionalExts() []field.E {
+func (d *decoder[T]) optionalExts() []T {
 	if !d.option() {
 		return nil
 	}
 	return d.exts()
 }
 
-func (d *decoder) cap() Cap { return d.digests() }
+func (d *decoder[T]) cap() Cap { return d.digests() }
 
-func (d *decoder) opened() (o Opened) {
+func (d *decoder[T]) opened() (o OpenedOf[T]) {
 	o.MainLocal = d.exts()
 	o.MainNext = d.optionalExts()
 	o.PrepLocal = d.optionalExts()
 	o.PrepNext = d.optionalExts()
-	o.Quotient = list(d, 1, (*decoder).exts)
+	o.Quotient = list(d, 1, (*decoder[T]).exts)
 	if d.random() {
 		o.Random = d.exts()
 	}
@@ -119,22 +122,22 @@ func (d *decoder) opened() (o Opened) {
 	return o
 }
 
-func (d *decoder) fri() (p FRIProof) {
+func (d *decoder[T]) fri() (p FRIProofOf[T]) {
 	roundBytes := 3 // at least
 	if d.V08 {
 		p.BatchPoW, roundBytes = d.elem(), 2
 	}
-	p.Commits = list(d, 1, (*decoder).cap)
+	p.Commits = list(d, 1, (*decoder[T]).cap)
 	p.CommitPoW = d.elems()
-	p.Inputs = list(d, 2, (*decoder).batch)
-	p.Rounds = list(d, roundBytes, (*decoder).round)
+	p.Inputs = list(d, 2, (*decoder[T]).batch)
+	p.Rounds = list(d, roundBytes, (*decoder[T]).round)
 	p.FinalPoly = d.exts()
 	p.QueryPoW = d.elem()
 	return p
 }
 
 // random reads the tag of a part that only a hiding proof has.
-func (d *decoder) random() bool {
+func (d *decoder[T]) random() bool {
 	present := d.option()
 	if present && !d.Hiding {
 		d.fail(ErrHiding)
@@ -142,21 +145,21 @@ func (d *decoder) random() bool {
 	return present && d.Hiding
 }
 
-func (d *decoder) codewords() [][][][]field.E {
+func (d *decoder[T]) codewords() [][][][]T {
 	if !d.Hiding {
 		return nil
 	}
-	points := func(d *decoder) [][]field.E { return list(d, 1, (*decoder).exts) }
-	matrices := func(d *decoder) [][][]field.E { return list(d, 1, points) }
+	points := func(d *decoder[T]) [][]T { return list(d, 1, (*decoder[T]).exts) }
+	matrices := func(d *decoder[T]) [][][]T { return list(d, 1, points) }
 	return list(d, 1, matrices)
 }
 
 // queries reads rows or salts, by query and matrix.
-func (d *decoder) queries() [][][]field.Elem {
-	return listIn(d, 1, (*decoder).rows, &d.queryLists, 0)
+func (d *decoder[T]) queries() [][][]field.Elem {
+	return listIn(d, 1, (*decoder[T]).rows, &d.lists.queryLists, 0)
 }
 
-func (d *decoder) batch() (in BatchOpening) {
+func (d *decoder[T]) batch() (in BatchOpening) {
 	in.Rows = d.queries()
 	if d.Salted {
 		in.Salts = d.queries()
@@ -165,11 +168,11 @@ func (d *decoder) batch() (in BatchOpening) {
 	return in
 }
 
-func (d *decoder) round() (r RoundOpening) {
+func (d *decoder[T]) round() (r RoundOpeningOf[T]) {
 	if !d.V08 {
 		r.LogArity = d.u8()
 	}
-	r.Values = listIn(d, 1, (*decoder).exts, &d.valueLists, 0)
+	r.Values = listIn(d, 1, (*decoder[T]).exts, &d.lists.valueLists, 0)
 	if d.FoldSalted {
 		r.Salts = d.queries()
 	}
@@ -177,7 +180,7 @@ func (d *decoder) round() (r RoundOpening) {
 	return r
 }
 
-func (d *decoder) terminal() *field.E {
+func (d *decoder[T]) terminal() *T {
 	if !d.option() {
 		return nil
 	}

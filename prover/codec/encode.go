@@ -21,9 +21,9 @@ type Format struct {
 	Hiding, Salted, FoldSalted bool
 }
 
-// Encode appends the proof's encoding to b.
-func (c Format) Encode(b []byte, p *Proof) []byte {
-	e := encoder{c, b}
+// EncodeOf appends the proof's encoding to b.
+func EncodeOf[T field.Element](c Format, b []byte, p *ProofOf[T]) []byte {
+	e := encoder[T]{c, b}
 	if c.Uni {
 		e.uni(p)
 	} else {
@@ -37,12 +37,12 @@ func (c Format) Encode(b []byte, p *Proof) []byte {
 
 // EncodeCap appends the encoding of a commitment alone.
 func (c Format) EncodeCap(b []byte, commitment Cap) []byte {
-	e := encoder{c, b}
+	e := encoder[field.E]{c, b}
 	e.cap(commitment)
 	return e.b
 }
 
-func (e *encoder) uni(p *Proof) {
+func (e *encoder[T]) uni(p *ProofOf[T]) {
 	e.cap(p.Main)
 	e.cap(p.Quotient)
 	e.optionalCap(p.Random)
@@ -52,7 +52,7 @@ func (e *encoder) uni(p *Proof) {
 	e.b = binary.AppendUvarint(e.b, p.DegreeBits[0])
 }
 
-func (e *encoder) batch(p *Proof) {
+func (e *encoder[T]) batch(p *ProofOf[T]) {
 	e.cap(p.Main)
 	e.optionalCap(p.Permutation)
 	e.cap(p.Quotient)
@@ -84,19 +84,19 @@ func (e *encoder) batch(p *Proof) {
 
 // EncodeFRI appends the encoding of the low-degree test's part alone.
 func (c Format) EncodeFRI(b []byte, p *FRIProof) []byte {
-	e := encoder{c, b}
+	e := encoder[field.E]{c, b}
 	e.fri(p)
 	return e.b
 }
 
-type encoder struct {
+type encoder[T field.Element] struct {
 	Format
 	b []byte
 }
 
-func (e *encoder) length(n int) { e.b = binary.AppendUvarint(e.b, uint64(n)) }
+func (e *encoder[T]) length(n int) { e.b = binary.AppendUvarint(e.b, uint64(n)) }
 
-func (e *encoder) option(some bool) {
+func (e *encoder[T]) option(some bool) {
 	if some {
 		e.b = append(e.b, 1)
 	} else {
@@ -104,34 +104,34 @@ func (e *encoder) option(some bool) {
 	}
 }
 
-func (e *encoder) ext(v field.E) {
-	for _, c := range v[:e.Ext.D] {
+func (e *encoder[T]) ext(v T) {
+	for _, c := range field.Parts(&v)[:e.Ext.D] {
 		e.b = field.AppendWord(e.b, c)
 	}
 }
 
-func (e *encoder) exts(v []field.E) {
+func (e *encoder[T]) exts(v []T) {
 	e.length(len(v))
 	for i := range v {
 		e.ext(v[i])
 	}
 }
 
-func (e *encoder) elems(v []field.Elem) {
+func (e *encoder[T]) elems(v []field.Elem) {
 	e.length(len(v))
 	for _, c := range v {
 		e.b = field.AppendWord(e.b, c)
 	}
 }
 
-func (e *encoder) optionalExts(v []field.E) {
+func (e *encoder[T]) optionalExts(v []T) {
 	e.option(v != nil)
 	if v != nil {
 		e.exts(v)
 	}
 }
 
-func (e *encoder) digests(v []merkle.Digest) {
+func (e *encoder[T]) digests(v []merkle.Digest) {
 	e.length(len(v))
 	for i := range v {
 		if e.Hash == merkle.Keccak {
@@ -145,16 +145,16 @@ func (e *encoder) digests(v []merkle.Digest) {
 	}
 }
 
-func (e *encoder) cap(c Cap) { e.digests(c) }
+func (e *encoder[T]) cap(c Cap) { e.digests(c) }
 
-func (e *encoder) optionalCap(c Cap) {
+func (e *encoder[T]) optionalCap(c Cap) {
 	e.option(c != nil)
 	if c != nil {
 		e.cap(c)
 	}
 }
 
-func (e *encoder) codewords(commitments [][][][]field.E) {
+func (e *encoder[T]) codewords(commitments [][][][]T) {
 	if !e.Hiding {
 		return
 	}
@@ -171,7 +171,7 @@ func (e *encoder) codewords(commitments [][][][]field.E) {
 }
 
 // queries writes rows or salts, by query and matrix.
-func (e *encoder) queries(queries [][][]field.Elem) {
+func (e *encoder[T]) queries(queries [][][]field.Elem) {
 	e.length(len(queries))
 	for _, q := range queries {
 		e.length(len(q))
@@ -181,7 +181,7 @@ func (e *encoder) queries(queries [][][]field.Elem) {
 	}
 }
 
-func (e *encoder) opened(o *Opened) {
+func (e *encoder[T]) opened(o *OpenedOf[T]) {
 	e.exts(o.MainLocal)
 	e.optionalExts(o.MainNext)
 	e.optionalExts(o.PrepLocal)
@@ -197,7 +197,7 @@ func (e *encoder) opened(o *Opened) {
 	}
 }
 
-func (e *encoder) fri(p *FRIProof) {
+func (e *encoder[T]) fri(p *FRIProofOf[T]) {
 	if e.V08 {
 		e.b = field.AppendWord(e.b, p.BatchPoW)
 	}

@@ -6,15 +6,15 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// Memory holds a decoded proof and serves for the next one, which takes the place of the
+// MemoryOf holds a decoded proof and serves for the next one, which takes the place of the
 // first: a proof is good until another is decoded in its memory. The zero value is ready.
-type Memory struct {
+type MemoryOf[T field.Element] struct {
 	elemLists   slab.Slab[field.Elem]
-	extLists    slab.Slab[field.E]
+	extLists    slab.Slab[T]
 	digestLists slab.Slab[merkle.Digest]
 	rowLists    slab.Slab[[]field.Elem]
 	queryLists  slab.Slab[[][]field.Elem]
-	valueLists  slab.Slab[[]field.E]
+	valueLists  slab.Slab[[]T]
 }
 
 // Items in a piece of memory, of the kinds of which a proof has thousands of short lists:
@@ -25,7 +25,7 @@ const (
 	listPiece = 512
 )
 
-func (m *Memory) reuse() {
+func (m *MemoryOf[T]) reuse() {
 	m.elemLists.Reuse()
 	m.extLists.Reuse()
 	m.digestLists.Reuse()

@@ -12,20 +12,20 @@ import (
 
 // decoder keeps the first error; after it every read returns zero values and every list
 // is empty, so that callers need not look until the end.
-type decoder struct {
+type decoder[T field.Element] struct {
 	Format
 	b      []byte
 	at     int // of b, what has been read
 	memory int // bytes that lists may still take
 	err    error
-	*Memory
+	lists  *MemoryOf[T]
 }
 
-func newDecoder(c Format, m *Memory, b []byte) *decoder {
-	return &decoder{Format: c, b: b, memory: memoryPerByte*len(b) + memorySpare, Memory: m}
+func newDecoder[T field.Element](c Format, m *MemoryOf[T], b []byte) *decoder[T] {
+	return &decoder[T]{Format: c, b: b, memory: memoryPerByte*len(b) + memorySpare, lists: m}
 }
 
-func (d *decoder) fail(err error) {
+func (d *decoder[T]) fail(err error) {
 	if d.err == nil {
 		d.err = err
 	}
@@ -33,16 +33,16 @@ func (d *decoder) fail(err error) {
 }
 
 // left is the number of bytes that have not been read.
-func (d *decoder) left() int { return len(d.b) - d.at }
+func (d *decoder[T]) left() int { return len(d.b) - d.at }
 
-func (d *decoder) end() error {
+func (d *decoder[T]) end() error {
 	if d.err == nil && d.left() > 0 {
 		d.err = fmt.Errorf("%w: %d", ErrTrailing, d.left())
 	}
 	return d.err
 }
 
-func (d *decoder) u8() uint8 {
+func (d *decoder[T]) u8() uint8 {
 	if d.at >= len(d.b) {
 		d.fail(ErrTruncated)
 		return 0
@@ -53,7 +53,7 @@ func (d *decoder) u8() uint8 {
 }
 
 // uvarint reads an unsigned LEB128 number in its shortest form.
-func (d *decoder) uvarint() uint64 {
+func (d *decoder[T]) uvarint() uint64 {
 	var v uint64
 	for i, c := range d.b[d.at:] {
 		if i == 9 && c > 1 {
@@ -74,7 +74,7 @@ func (d *decoder) uvarint() uint64 {
 	return 0
 }
 
-func (d *decoder) option() bool {
+func (d *decoder[T]) option() bool {
 	switch d.u8() {
 	case 0:
 		return false
@@ -98,25 +98,25 @@ const (
 const listRoom = 256
 
 // list reads a length and that many items of at least size bytes each.
-func list[T any](d *decoder, size int, item func(*decoder) T) []T {
-	return listIn(d, size, item, &slab.Slab[T]{}, 0)
+func list[T field.Element, V any](d *decoder[T], size int, item func(*decoder[T]) V) []V {
+	return listIn(d, size, item, &slab.Slab[V]{}, 0)
 }
 
 // listIn is list in the memory of a slab with pieces of so many items.
-func listIn[T any](d *decoder, size int, item func(*decoder) T, in *slab.Slab[T], piece int) []T {
+func listIn[T field.Element, V any](d *decoder[T], size int, item func(*decoder[T]) V, in *slab.Slab[V], piece int) []V {
 	n := d.uvarint()
 	if n > uint64(d.left()/size) {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return nil
 	}
-	out := []T{}
+	out := []V{}
 	for range n {
 		if len(out) == cap(out) {
 			room := int(n)
 			if len(out) == 0 {
 				room = min(room, listRoom)
 			}
-			if d.memory -= room * int(reflect.TypeFor[T]().Size()); d.memory < 0 {
+			if d.memory -= room * int(reflect.TypeFor[V]().Size()); d.memory < 0 {
 				d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 				return nil
 			}
@@ -131,13 +131,13 @@ func listIn[T any](d *decoder, size int, item func(*decoder) T, in *slab.Slab[T]
 }
 
 // rows reads the rows that a query opens.
-func (d *decoder) rows() [][]field.Elem {
-	return listIn(d, 1, (*decoder).elems, &d.rowLists, listPiece)
+func (d *decoder[T]) rows() [][]field.Elem {
+	return listIn(d, 1, (*decoder[T]).elems, &d.lists.rowLists, listPiece)
 }
 
 // flat reads the length of a list whose items have a fixed size and hold no lists, and
 // accounts for their memory. What it grants is bounded by the bytes that are left.
-func (d *decoder) flat(size, memory int) int {
+func (d *decoder[T]) flat(size, memory int) int {
 	n := d.uvarint()
 	if n > uint64(d.left()/size) {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
@@ -152,7 +152,7 @@ func (d *decoder) flat(size, memory int) int {
 
 // words reads elements, or words that must be reduced as theirs are: the bulk of a proof
 // goes through here.
-func words[T ~uint32](d *decoder, dst []T) {
+func words[T field.Element, W ~uint32](d *decoder[T], dst []W) {
 	if d.left() < field.WordBytes*len(dst) {
 		d.fail(ErrTruncated)
 		return
@@ -166,36 +166,36 @@ func words[T ~uint32](d *decoder, dst []T) {
 	const highest = 1<<63 | 1<<31
 	var above uint64
 	for ; len(dst) >= 4; dst, src = dst[4:], src[4*field.WordBytes:] {
-		to, from := (*[4]T)(dst), (*[4 * field.WordBytes]byte)(src)
+		to, from := (*[4]W)(dst), (*[4 * field.WordBytes]byte)(src)
 		a, b := binary.LittleEndian.Uint64(from[:]), binary.LittleEndian.Uint64(from[8:])
 		above |= a | (a + short) | b | (b + short)
-		to[0], to[1] = T(a), T(a>>32)
-		to[2], to[3] = T(b), T(b>>32)
+		to[0], to[1] = W(a), W(a>>32)
+		to[2], to[3] = W(b), W(b>>32)
 	}
 	for i := range dst {
 		w := binary.LittleEndian.Uint32(src[field.WordBytes*i:])
 		above |= uint64(w) | (uint64(w) + short)
-		dst[i] = T(w)
+		dst[i] = W(w)
 	}
 	if above&highest != 0 {
 		d.fail(fmt.Errorf("%w: field word not below the modulus", ErrNonCanonical))
 	}
 }
 
-func (d *decoder) elem() (v field.Elem) {
+func (d *decoder[T]) elem() (v field.Elem) {
 	var one [1]field.Elem
 	words(d, one[:])
 	return one[0]
 }
 
-func (d *decoder) ext() (e field.E) {
-	words(d, e[:d.Ext.D])
+func (d *decoder[T]) ext() (e T) {
+	words(d, field.Parts(&e)[:d.Ext.D])
 	return e
 }
 
-func (d *decoder) elems() []field.Elem {
+func (d *decoder[T]) elems() []field.Elem {
 	n := d.flat(field.WordBytes, field.WordBytes)
-	out := d.elemLists.Take(n, elemPiece)
+	out := d.lists.elemLists.Take(n, elemPiece)
 	words(d, out)
 	if d.err != nil {
 		return nil
@@ -203,12 +203,12 @@ func (d *decoder) elems() []field.Elem {
 	return out
 }
 
-func (d *decoder) exts() []field.E {
+func (d *decoder[T]) exts() []T {
 	size := field.WordBytes * d.Ext.D
-	n := d.flat(size, field.WordBytes*field.MaxDegree)
-	out := d.extLists.Take(n, extPiece)
-	if d.Ext.D == field.MaxDegree {
-		words(d, field.Coefficients(out)) // as they lie in memory
+	n := d.flat(size, field.WordBytes*field.Stride[T]())
+	out := d.lists.extLists.Take(n, extPiece)
+	if d.Ext.D == field.Stride[T]() {
+		words(d, field.Flatten(out)) // as they lie in memory
 	} else {
 		for i := range out {
 			out[i] = d.ext()
@@ -221,7 +221,7 @@ func (d *decoder) exts() []field.E {
 }
 
 // lanes reads a digest of 64-bit lanes, each a number.
-func (d *decoder) lanes() (g merkle.Digest) {
+func (d *decoder[T]) lanes() (g merkle.Digest) {
 	for i := range 4 {
 		v := d.uvarint()
 		g[2*i], g[2*i+1] = uint32(v), uint32(v>>32)
@@ -229,12 +229,12 @@ func (d *decoder) lanes() (g merkle.Digest) {
 	return g
 }
 
-func (d *decoder) digests() []merkle.Digest {
+func (d *decoder[T]) digests() []merkle.Digest {
 	if d.Hash == merkle.Keccak { // of no fixed size
-		return listIn(d, 4, (*decoder).lanes, &d.digestLists, 0)
+		return listIn(d, 4, (*decoder[T]).lanes, &d.lists.digestLists, 0)
 	}
 	const size = 32
-	out := d.digestLists.Take(d.flat(size, size), 0)
+	out := d.lists.digestLists.Take(d.flat(size, size), 0)
 	all := merkle.Words(out)
 	if d.Hash != merkle.KeccakBytes {
 		words(d, all)

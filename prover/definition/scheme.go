@@ -80,8 +80,8 @@ func (r *reader) scheme() (s scheme) {
 func (r *reader) extension() *field.Ext {
 	modulus, degree := r.word("the modulus"), r.word("the degree")
 	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
-		if f.Modulus() == modulus && degree <= field.MaxDegree {
-			if x := field.ExtOf(f, int(degree)); x != nil {
+		if f.Modulus() == modulus && degree <= field.WideDegree {
+			if x := field.ChallengeExt(f, int(degree)); x != nil {
 				return x
 			}
 		}

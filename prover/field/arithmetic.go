@@ -1,6 +1,9 @@
 package field
 
-import "unsafe"
+import (
+	"errors"
+	"unsafe"
+)
 
 // Arithmetic is an extension together with the type T of its elements. It has the methods of Ext
 // for every degree. It is a small value, so pass it by copy.
@@ -13,15 +16,17 @@ type Arithmetic[T Element] struct {
 	ext  *Ext
 }
 
-// wrongElement is the message of the panic for an element type that does not fit the extension.
-const wrongElement = "field: use the element type E8 for extensions of degree 8, and E for the others"
+// ErrElementType refuses an element type that does not fit the extension.
+var ErrElementType = errors.New("field: use the element type E8 for extensions of degree 8, and E for the others")
+
+// Holds reports whether T is the element type of x.
+func Holds[T Element](x *Ext) bool { return x.Wide() == (Stride[T]() == WideDegree) }
 
 // Over returns the arithmetic of x. It panics unless T is E8 for a Wide extension, or E for any
 // other.
 func Over[T Element](x *Ext) Arithmetic[T] {
-	var v T
-	if x.Wide() != (len(v) == WideDegree) {
-		panic(wrongElement)
+	if !Holds[T](x) {
+		panic(ErrElementType)
 	}
 	return Arithmetic[T]{x.Base, x.D, x}
 }
@@ -31,6 +36,9 @@ func (x Arithmetic[T]) Ext() *Ext { return x.ext }
 
 // FromBase embeds a base element.
 func (x Arithmetic[T]) FromBase(a Elem) (r T) { r[0] = a; return r }
+
+// Zero returns the extension's zero.
+func (x Arithmetic[T]) Zero() (r T) { return r }
 
 // One returns the extension's one.
 func (x Arithmetic[T]) One() (r T) { r[0] = x.Base.one; return r }

@@ -144,7 +144,7 @@ func (x *Ext) MulTo(r, a, b *E) {
 	case x.D == 5:
 		x.mul5(r, a, b)
 	default:
-		panic(wrongElement)
+		panic(ErrElementType)
 	}
 }
 

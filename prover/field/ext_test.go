@@ -263,8 +263,8 @@ func TestWrongElementPanics(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
-				if got := recover(); got != wrongElement {
-					t.Errorf("panicked with %v, want %q", got, wrongElement)
+				if got := recover(); got != ErrElementType {
+					t.Errorf("panicked with %v, want %q", got, ErrElementType)
 				}
 			}()
 			use()

@@ -4,20 +4,20 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Folder folds rows of 2^logArity neighbours of a bit-reversed codeword of 2^logHeight
+// FolderOf folds rows of 2^logArity neighbours of a bit-reversed codeword of 2^logHeight
 // values. Pairs (lo, hi) at the points ±x become (lo + hi)/2 + β(lo - hi)/(2x), then
 // again with β², and so on: the value at β of the polynomial through the row.
-type Folder struct {
-	x         *field.Ext
+type FolderOf[T field.Element] struct {
+	x         field.Arithmetic[T]
 	logArity  int
 	logHeight int
-	betas     []field.E    // β^(2^i)/2
+	betas     []T          // β^(2^i)/2
 	turns     []field.Elem // 1/u for the first of each pair, ±u, of the row's roots of unity
 }
 
-// NewFolder prepares the round with challenge beta.
-func NewFolder(x *field.Ext, logHeight, logArity int, beta field.E) *Folder {
-	d := &Folder{x: x, logArity: logArity, logHeight: logHeight}
+// NewFolderOf prepares the round with challenge beta.
+func NewFolderOf[T field.Element](x field.Arithmetic[T], logHeight, logArity int, beta T) *FolderOf[T] {
+	d := &FolderOf[T]{x: x, logArity: logArity, logHeight: logHeight}
 	for range logArity {
 		d.betas = append(d.betas, x.MulBase(beta, x.Base.Half()))
 		beta = x.Square(beta)

@@ -7,10 +7,10 @@ const foldPairs = 512
 
 // buffers returns room for the pairs of some rows, and the number of those rows. The room is the
 // given arrays, unless a single row has more pairs.
-func (d *Folder) buffers(values *[foldPairs]field.E, inverses *[foldPairs]field.Elem) ([]field.E, []field.Elem, int) {
+func (d *FolderOf[T]) buffers(values *[foldPairs]T, inverses *[foldPairs]field.Elem) ([]T, []field.Elem, int) {
 	pairs := 1 << (d.logArity - 1)
 	if pairs > foldPairs {
-		return make([]field.E, pairs), make([]field.Elem, pairs), 1
+		return make([]T, pairs), make([]field.Elem, pairs), 1
 	}
 	return values[:], inverses[:], foldPairs / pairs
 }
@@ -18,9 +18,9 @@ func (d *Folder) buffers(values *[foldPairs]field.E, inverses *[foldPairs]field.
 // FoldRows sets dst[i] to row from+i folded, word being the values of these rows, which
 // stay. Rows are folded side by side by the vector kernels; from any part of a codeword
 // come the same bytes.
-func (d *Folder) FoldRows(dst, word []field.E, from int) {
+func (d *FolderOf[T]) FoldRows(dst, word []T, from int) {
 	f := d.x.Base
-	buf, inv, rows := d.buffers(new([foldPairs]field.E), new([foldPairs]field.Elem))
+	buf, inv, rows := d.buffers(new([foldPairs]T), new([foldPairs]field.Elem))
 	for len(dst) > 0 {
 		n := min(rows, len(dst))
 		src := word[:n<<d.logArity]
@@ -39,9 +39,9 @@ func (d *Folder) FoldRows(dst, word []field.E, from int) {
 }
 
 // FoldRowsAt is FoldRows for rows that lie anywhere: dst[i] is row rows[i] folded.
-func (d *Folder) FoldRowsAt(dst, word []field.E, rows []int) {
+func (d *FolderOf[T]) FoldRowsAt(dst, word []T, rows []int) {
 	f := d.x.Base
-	buf, inv, together := d.buffers(new([foldPairs]field.E), new([foldPairs]field.Elem))
+	buf, inv, together := d.buffers(new([foldPairs]T), new([foldPairs]field.Elem))
 	var first [foldPairs]field.Elem // 1/x at the first point x of each row
 	for len(dst) > 0 {
 		n := min(together, len(dst))

@@ -6,9 +6,9 @@ import (
 	"rpp-node/prover/internal/separator"
 )
 
-// Messages are the parts of an opening's transcript that differ between the formats. The prover
+// MessagesOf are the parts of an opening's transcript that differ between the formats. The prover
 // and the verifier both make these calls.
-type Messages struct {
+type MessagesOf[T field.Element] struct {
 	Ext          *field.Ext
 	Params       Params
 	V08          bool // format 0.8 instead of 0.7
@@ -17,14 +17,14 @@ type Messages struct {
 
 // Claims absorbs the claimed values, given by commitment, matrix and point. In format 0.8, the
 // proof of work of BatchPoWBits follows.
-func (m *Messages) Claims(t challenger.Transcript, claimed [][][][]field.E) {
+func (m *MessagesOf[T]) Claims(t challenger.Transcript, claimed [][][][]T) {
 	if m.V08 {
 		m.openingSeparator(claimed).Absorb(t)
 	}
 	for _, commitment := range claimed {
 		for _, matrix := range commitment {
 			for _, values := range matrix {
-				t.ObserveExt("opened", values...)
+				challenger.Absorb(t, "opened", values...)
 			}
 		}
 	}
@@ -32,8 +32,8 @@ func (m *Messages) Claims(t challenger.Transcript, claimed [][][][]field.E) {
 
 // Alpha draws the challenge that batches the claims, and begins the low-degree test of a codeword
 // of 2^logHeight values that is folded with the given log arities.
-func (m *Messages) Alpha(t challenger.Transcript, arities []int, logHeight int) field.E {
-	alpha := t.SampleExt("fri-alpha")
+func (m *MessagesOf[T]) Alpha(t challenger.Transcript, arities []int, logHeight int) T {
+	alpha := challenger.Draw[T](t, "fri-alpha")
 	if m.V08 {
 		m.foldingSeparator(arities, logHeight).Absorb(t)
 	}
@@ -41,8 +41,8 @@ func (m *Messages) Alpha(t challenger.Transcript, arities []int, logHeight int) 
 }
 
 // FinalPoly absorbs the final polynomial. Format 0.7 then absorbs the arities.
-func (m *Messages) FinalPoly(t challenger.Transcript, coefficients []field.E, arities []int) {
-	t.ObserveExt("final-poly", coefficients...)
+func (m *MessagesOf[T]) FinalPoly(t challenger.Transcript, coefficients []T, arities []int) {
+	challenger.Absorb(t, "final-poly", coefficients...)
 	if m.V08 {
 		return
 	}
@@ -51,7 +51,7 @@ func (m *Messages) FinalPoly(t challenger.Transcript, coefficients []field.E, ar
 	}
 }
 
-func (m *Messages) openingSeparator(claimed [][][][]field.E) *separator.Separator {
+func (m *MessagesOf[T]) openingSeparator(claimed [][][][]T) *separator.Separator {
 	s := separator.New("p3-fri-pcs", m.Ext)
 	s.Label(len(claimed))
 	for _, commitment := range claimed {
@@ -71,7 +71,7 @@ func (m *Messages) openingSeparator(claimed [][][][]field.E) *separator.Separato
 	return s
 }
 
-func (m *Messages) foldingSeparator(arities []int, logHeight int) *separator.Separator {
+func (m *MessagesOf[T]) foldingSeparator(arities []int, logHeight int) *separator.Separator {
 	p, s := &m.Params, separator.New("p3-fri", m.Ext)
 	s.Label(p.LogBlowup, p.MaxLogArity)
 	s.Label(arities...)

@@ -11,8 +11,8 @@ import (
 
 // fold folds all queries down to the final polynomial. It returns, for each round, the
 // rows that its tree must contain, one query after the other.
-func (s *session) fold() ([][]field.Elem, error) {
-	x, f, n := s.Ext, s.Ext.Base, len(s.indices)
+func (s *session[T]) fold() ([][]field.Elem, error) {
+	x, f, n := s.x, s.Ext.Base, len(s.indices)
 	inputs, err := s.reduced()
 	if err != nil {
 		return nil, err
@@ -29,12 +29,12 @@ func (s *session) fold() ([][]field.Elem, error) {
 			row[pos] = cur[q]
 			copy(row[pos+1:], siblings[pos:])
 			for k := range row {
-				rows = append(rows, row[k][:x.D]...)
+				rows = append(rows, field.Parts(&row[k])[:x.D]...)
 			}
 			at[q] >>= a
 		}
 		opened[i] = rows
-		NewFolder(x, h, a, s.betas[i]).FoldRowsAt(cur, word, at)
+		NewFolderOf(x, h, a, s.betas[i]).FoldRowsAt(cur, word, at)
 		h -= a
 		if inputs[h] != nil {
 			x.ScaleAddVec(cur, s.checks.rollIn(x, s.betas[i], a), inputs[h])
@@ -42,13 +42,13 @@ func (s *session) fold() ([][]field.Elem, error) {
 	}
 	stop := s.Params.LogBlowup + s.Params.LogFinalPolyLen
 	for q := range cur {
-		if constant := inputs[s.Params.LogBlowup]; constant != nil && constant[q] != (field.E{}) {
+		if constant := inputs[s.Params.LogBlowup]; constant != nil && constant[q] != x.Zero() {
 			return nil, fmt.Errorf("%w: query %d", ErrConstantInput, q)
 		}
 		if h != stop {
 			return nil, fmt.Errorf("%w: folded to height 2^%d, want 2^%d", ErrRoundCount, h, stop)
 		}
-		var want field.E
+		var want T
 		at := point(f, at[q])
 		for _, c := range slices.Backward(s.p.FinalPoly) {
 			want = x.Add(x.MulBase(want, at), c)
@@ -61,7 +61,7 @@ func (s *session) fold() ([][]field.Elem, error) {
 }
 
 // openRounds checks that the rounds' trees contain the rows that were folded.
-func (s *session) openRounds(opened [][]field.Elem) error {
+func (s *session[T]) openRounds(opened [][]field.Elem) error {
 	n, h := len(s.indices), s.logMax
 	at := append(s.ints.Take(n, 0)[:0], s.indices...)
 	row, rows := s.rows.Take(n, 0), s.queries.Take(n, 0)

@@ -8,12 +8,12 @@ import (
 
 // quotient is Σ α^k·(f(z) - f(x))/(z - x) over the columns f of all matrices of a height
 // that are opened at z, for the point x of each query.
-type quotient struct {
+type quotient[T field.Element] struct {
 	logHeight int
-	z         field.E
-	claimed   field.E   // Σ α^k·f(z)
-	opened    []field.E // Σ α^k·f(x), by query
-	inverses  []field.E // 1/(z - x), by query
+	z         T
+	claimed   T   // Σ α^k·f(z)
+	opened    []T // Σ α^k·f(x), by query
+	inverses  []T // 1/(z - x), by query
 }
 
 // dotValues are how many values of rows are brought together and reduced at a time, in the
@@ -26,8 +26,8 @@ const (
 // reduced returns the quotients' sum at each query's point, for each height of which there
 // is a matrix. The queries' rows are those that the trees contain. All queries are worked
 // on side by side: one at a time they would be half of a verification.
-func (s *session) reduced() ([][]field.E, error) {
-	x, n := s.Ext, len(s.indices)
+func (s *session[T]) reduced() ([][]T, error) {
+	x, n := s.x, len(s.indices)
 	widest := 0
 	for _, r := range s.rounds {
 		for _, m := range r.Mats {
@@ -40,7 +40,7 @@ func (s *session) reduced() ([][]field.E, error) {
 		next[h] = x.One()
 	}
 	points := make([][]field.Elem, s.logMax+1) // the queries' ones, by height
-	var quotients []*quotient
+	var quotients []*quotient[T]
 	rows, dots := s.elems.Take(max(dotValues, dotRows*widest), 0), s.exts.Zeros(n)
 	for i := range s.p.Inputs {
 		for j, m := range s.rounds[i].Mats {
@@ -55,7 +55,7 @@ func (s *session) reduced() ([][]field.E, error) {
 			}
 			step := x.Exp(s.alpha, uint64(m.Width))
 			for _, o := range m.Openings {
-				at := slices.IndexFunc(quotients, func(q *quotient) bool { return q.logHeight == m.LogHeight && q.z == o.Z })
+				at := slices.IndexFunc(quotients, func(q *quotient[T]) bool { return q.logHeight == m.LogHeight && q.z == o.Z })
 				if at < 0 {
 					if points[m.LogHeight] == nil {
 						points[m.LogHeight] = s.points(m.LogHeight)
@@ -73,7 +73,7 @@ func (s *session) reduced() ([][]field.E, error) {
 			}
 		}
 	}
-	out := make([][]field.E, max(s.logMax, s.Params.LogBlowup)+1)
+	out := make([][]T, max(s.logMax, s.Params.LogBlowup)+1)
 	for _, q := range quotients {
 		if out[q.logHeight] == nil {
 			out[q.logHeight] = s.exts.Zeros(n)
@@ -86,21 +86,21 @@ func (s *session) reduced() ([][]field.E, error) {
 
 // combine is Σ α^k·values[k], one coefficient of the values after the other: a row each for
 // the kernel that reduces the opened rows.
-func (s *session) combine(values []field.E) field.E {
+func (s *session[T]) combine(values []T) T {
 	d, n := s.Ext.D, len(values)
 	rows := s.elems.Take(d*n, 0)
 	for k := range values {
-		for i, c := range values[k][:d] {
+		for i, c := range field.Parts(&values[k])[:d] {
 			rows[i*n+k] = c
 		}
 	}
-	var sums [field.MaxDegree]field.E
+	var sums [field.WideDegree]T
 	s.powers.RowDots(sums[:d], rows, n, n)
-	return s.Ext.FromBasis(sums[:d])
+	return s.x.FromBasis(sums[:d])
 }
 
 // points are those at which the queries read matrices of a height.
-func (s *session) points(logHeight int) []field.Elem {
+func (s *session[T]) points(logHeight int) []field.Elem {
 	f, shift := s.Ext.Base, s.Ext.Base.Generator()
 	out := s.elems.Take(len(s.indices), 0)
 	for i, index := range s.indices {
@@ -111,11 +111,11 @@ func (s *session) points(logHeight int) []field.Elem {
 
 // newQuotient returns a sum of no columns, with the inverses: made one at a time, these
 // would be a third of a verification.
-func (s *session) newQuotient(logHeight int, z field.E, points []field.Elem) (*quotient, error) {
+func (s *session[T]) newQuotient(logHeight int, z T, points []field.Elem) (*quotient[T], error) {
 	n := len(points)
-	q := &quotient{logHeight: logHeight, z: z, opened: s.exts.Zeros(n), inverses: s.exts.Zeros(n)}
-	s.Ext.InverseDifferences(q.inverses, z, points)
-	if slices.Contains(q.inverses, field.E{}) { // z is the point
+	q := &quotient[T]{logHeight: logHeight, z: z, opened: s.exts.Zeros(n), inverses: s.exts.Zeros(n)}
+	s.x.InverseDifferences(q.inverses, z, points)
+	if slices.Contains(q.inverses, s.x.Zero()) { // z is the point
 		return nil, ErrPoint
 	}
 	return q, nil

@@ -9,7 +9,7 @@ import (
 
 // open checks that a tree contains the opened rows at the given leaves. A leaf has each salt directly
 // after its row, so the salts of a matrix are checked as one more matrix of the same height.
-func (s *session) open(trees Trees, shape *merkle.Shape, commitment []merkle.Digest, at []int, in *codec.BatchOpening) error {
+func (s *session[T]) open(trees Trees, shape *merkle.Shape, commitment []merkle.Digest, at []int, in *codec.BatchOpening) error {
 	if trees.Salt == 0 && in.Salts == nil {
 		return s.checker.Verify(trees.Suite, shape, trees.CapHeight, commitment, at, in.Rows, in.Siblings)
 	}

@@ -11,24 +11,24 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// Opening claims that the columns of a matrix have these values at Z.
-type Opening struct {
-	Z      field.E
-	Values []field.E
+// OpeningOf claims that the columns of a matrix have these values at Z.
+type OpeningOf[T field.Element] struct {
+	Z      T
+	Values []T
 }
 
-// Mat is one committed matrix and the claims about it. Its width is that of every
+// MatOf is one committed matrix and the claims about it. Its width is that of every
 // claim; each matrix has at least one.
-type Mat struct {
+type MatOf[T field.Element] struct {
 	LogHeight int // of the committed matrix
 	Width     int
-	Openings  []Opening
+	Openings  []OpeningOf[T]
 }
 
-// Round is a commitment and its matrices.
-type Round struct {
+// RoundOf is a commitment and its matrices.
+type RoundOf[T field.Element] struct {
 	Cap  []merkle.Digest
-	Mats []Mat
+	Mats []MatOf[T]
 }
 
 // Trees says how Merkle trees are hashed and where they end.
@@ -38,9 +38,9 @@ type Trees struct {
 	Salt      int // random elements after each row; 0 unless the proof hides
 }
 
-// Verifier checks openings against commitments. It keeps its memory from one Verify to the
+// VerifierOf checks openings against commitments. It keeps its memory from one Verify to the
 // next and belongs to one goroutine.
-type Verifier struct {
+type VerifierOf[T field.Element] struct {
 	Ext    *field.Ext
 	Suite  merkle.Suite
 	Params Params
@@ -54,41 +54,43 @@ type Verifier struct {
 
 	ints    slab.Slab[int]
 	elems   slab.Slab[field.Elem]
-	exts    slab.Slab[field.E]
+	exts    slab.Slab[T]
 	rows    slab.Slab[[]field.Elem]
 	queries slab.Slab[[][]field.Elem]
-	powers  field.Powers
+	powers  field.PowersOf[T]
 	checker merkle.Checker
 }
 
 // Verify checks that the claims of all rounds hold, given that the transcript has
 // absorbed the commitments. It absorbs the claimed values first.
-func (v *Verifier) Verify(t challenger.Transcript, rounds []Round, p *codec.FRIProof) error {
-	s := session{Verifier: v, checks: strict(), t: t, rounds: rounds, p: p}
+func (v *VerifierOf[T]) Verify(t challenger.Transcript, rounds []RoundOf[T], p *codec.FRIProofOf[T]) error {
+	s := session[T]{VerifierOf: v, checks: strict[T](), t: t, rounds: rounds, p: p}
 	return s.run()
 }
 
-type session struct {
-	*Verifier
-	checks  checks
+type session[T field.Element] struct {
+	*VerifierOf[T]
+	checks  checks[T]
+	x       field.Arithmetic[T]
 	folds   Trees
 	t       challenger.Transcript
-	rounds  []Round
-	p       *codec.FRIProof
+	rounds  []RoundOf[T]
+	p       *codec.FRIProofOf[T]
 	heights []int // of the matrices, all rounds
 	logMax  int
 	arities []int
-	alpha   field.E
-	betas   []field.E
+	alpha   T
+	betas   []T
 	indices []int
 }
 
-func (s *session) run() error {
+func (s *session[T]) run() error {
 	s.ints.Reuse()
 	s.elems.Reuse()
 	s.exts.Reuse()
 	s.rows.Reuse()
 	s.queries.Reuse()
+	s.x = field.Over[T](s.Ext)
 	s.folds = *cmp.Or(s.Folds, &Trees{s.Suite, s.Params.CapHeight, s.Salt})
 	for _, r := range s.rounds {
 		for _, m := range r.Mats {
@@ -116,7 +118,7 @@ func (s *session) run() error {
 // checkShape compares every length in the proof with what the parameters demand, before
 // anything is hashed. The widths of rows, the counts of siblings and the caps of the inputs,
 // which the caller has absorbed, are checked with the trees.
-func (s *session) checkShape() error {
+func (s *session[T]) checkShape() error {
 	p, n := s.p, len(s.arities)
 	if err := s.checkRowCounts(); err != nil {
 		return err
@@ -157,7 +159,7 @@ func (s *session) checkShape() error {
 // checkRowCounts refuses a matrix with fewer rows than its commitment has digests, which
 // would join the tree above the cap, so that nothing would tie its rows to the commitment;
 // and one with fewer rows than the folded codeword at last, which would never join it.
-func (s *session) checkRowCounts() error {
+func (s *session[T]) checkRowCounts() error {
 	for i, r := range s.rounds {
 		top := 0
 		for _, m := range r.Mats {
@@ -174,8 +176,8 @@ func (s *session) checkRowCounts() error {
 }
 
 // replay absorbs the proof in the prover's order and draws every challenge.
-func (s *session) replay() error {
-	messages := Messages{Ext: s.Ext, Params: s.Params, V08: s.V08, BatchPoWBits: s.BatchPoWBits}
+func (s *session[T]) replay() error {
+	messages := MessagesOf[T]{Ext: s.Ext, Params: s.Params, V08: s.V08, BatchPoWBits: s.BatchPoWBits}
 	messages.Claims(s.t, s.claimed())
 	if s.V08 && !s.t.CheckWitness("batch-pow", s.BatchPoWBits, s.p.BatchPoW) {
 		return fmt.Errorf("%w: batching", ErrPoW)
@@ -186,7 +188,7 @@ func (s *session) replay() error {
 		if !s.t.CheckWitness("commit-pow", s.Params.CommitPoWBits, s.p.CommitPoW[i]) {
 			return fmt.Errorf("%w: round %d", ErrPoW, i)
 		}
-		s.betas = append(s.betas, s.t.SampleExt("beta"))
+		s.betas = append(s.betas, challenger.Draw[T](s.t, "beta"))
 	}
 	messages.FinalPoly(s.t, s.p.FinalPoly, s.arities)
 	if !s.t.CheckWitness("query-pow", s.Params.QueryPoWBits, s.p.QueryPoW) {
@@ -200,11 +202,11 @@ func (s *session) replay() error {
 }
 
 // claimed lists the claimed values by commitment, matrix and point.
-func (s *session) claimed() [][][][]field.E {
-	out := make([][][][]field.E, len(s.rounds))
+func (s *session[T]) claimed() [][][][]T {
+	out := make([][][][]T, len(s.rounds))
 	for i, r := range s.rounds {
-		out[i] = make([][][]field.E, len(r.Mats))
-		points := make([][]field.E, 0, 2*len(r.Mats))
+		out[i] = make([][][]T, len(r.Mats))
+		points := make([][]T, 0, 2*len(r.Mats))
 		for j, m := range r.Mats {
 			from := len(points)
 			for _, o := range m.Openings {
@@ -216,7 +218,7 @@ func (s *session) claimed() [][][][]field.E {
 	return out
 }
 
-func (s *session) openInputs() error {
+func (s *session[T]) openInputs() error {
 	at := s.ints.Take(len(s.indices), 0)
 	for i := range s.p.Inputs {
 		r, in := &s.rounds[i], &s.p.Inputs[i]

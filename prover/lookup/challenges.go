@@ -5,15 +5,15 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Challenges are what a batch's lookups draw: β, and for each bus α + (bus+1)·β^W.
-type Challenges struct {
-	Beta   field.E
-	Prefix []field.E
+// ChallengesOf are what a batch's lookups draw: β, and for each bus α + (bus+1)·β^W.
+type ChallengesOf[T field.Element] struct {
+	Beta   T
+	Prefix []T
 }
 
-// NewChallenges derives them from the sampled pair.
-func (l *Layout) NewChallenges(x *field.Ext, alpha, beta field.E) *Challenges {
-	c := &Challenges{Beta: beta, Prefix: make([]field.E, len(l.BusNames))}
+// NewChallengesOf derives them from the sampled pair.
+func NewChallengesOf[T field.Element](l *Layout, x field.Arithmetic[T], alpha, beta T) *ChallengesOf[T] {
+	c := &ChallengesOf[T]{Beta: beta, Prefix: make([]T, len(l.BusNames))}
 	step := x.Exp(beta, uint64(l.MaxWidth))
 	acc := alpha
 	for i := range c.Prefix {
@@ -23,23 +23,23 @@ func (l *Layout) NewChallenges(x *field.Ext, alpha, beta field.E) *Challenges {
 	return c
 }
 
-// Point is what the lookup constraints of a table see at one point.
-type Point struct {
-	Nodes       []field.E // all nodes of the table there
-	Perm        []field.E // permutation columns, put together again
-	PermNext    []field.E
-	Terminal    field.E
-	First, Last field.E
-	Trans       field.E
+// PointOf is what the lookup constraints of a table see at one point.
+type PointOf[T field.Element] struct {
+	Nodes       []T // all nodes of the table there
+	Perm        []T // permutation columns, put together again
+	PermNext    []T
+	Terminal    T
+	First, Last T
+	Trans       T
 }
 
-// Eval returns the lookup constraints of a table at a point, in assertion order.
-func (t *Table) Eval(x *field.Ext, ch *Challenges, p *Point) []field.E {
-	out := make([]field.E, 0, len(t.Columns)+3)
-	var sum field.E
+// EvalOf returns the lookup constraints of a table at a point, in assertion order.
+func EvalOf[T field.Element](t *Table, x field.Arithmetic[T], ch *ChallengesOf[T], p *PointOf[T]) []T {
+	out := make([]T, 0, len(t.Columns)+3)
+	var sum T
 	for k := range t.Columns {
 		f := p.Perm[k+1]
-		u, v := t.Columns[k].fraction(x, ch, p.Nodes)
+		u, v := fraction(&t.Columns[k], x, ch, p.Nodes)
 		out = append(out, x.Sub(x.Mul(u, f), v))
 		sum = x.Add(sum, f)
 	}
@@ -52,9 +52,9 @@ func (t *Table) Eval(x *field.Ext, ch *Challenges, p *Point) []field.E {
 }
 
 // fraction returns U and V of a column.
-func (c *Column) fraction(x *field.Ext, ch *Challenges, nodes []field.E) (u, v field.E) {
-	denom := func(tp *air.Tuple) field.E {
-		var acc field.E
+func fraction[T field.Element](c *Column, x field.Arithmetic[T], ch *ChallengesOf[T], nodes []T) (u, v T) {
+	denom := func(tp *air.Tuple) T {
+		var acc T
 		for _, id := range tp.Fields {
 			acc = x.Add(x.Mul(acc, ch.Beta), nodes[id])
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -91,11 +92,18 @@ func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, s
 	if c.Sys.Hides() && seed != nil {
 		w.Masks = mask.New(c.Sys.Ext.Base, seed, definition.EncodeBody(c.Sys), definition.EncodeStatement(st), traces)
 	}
-	p, err := stark.Prove(c.Key, w, o)
+	if c.Sys.Ext.Wide() {
+		return proveEncoded[field.E8](c.Key, w, o)
+	}
+	return proveEncoded[field.E](c.Key, w, o)
+}
+
+func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	p, err := stark.ProveOf[T](k, w, o)
 	if err != nil {
 		return nil, err
 	}
-	return c.Sys.Codec().Encode(nil, p), nil
+	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
 }
 
 // Diagnose checks traces row by row and returns the first reason why they have no valid proof, or

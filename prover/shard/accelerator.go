@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
 )
 
 // Accelerator is a device with memory of its own, which does the steps of a participant. The crown stays
@@ -15,13 +16,13 @@ type Accelerator interface {
 	Take(j *Job, traces []matrix.Matrix) Accelerated
 }
 
-// Accelerated is a job on an Accelerator. After any error but ErrDenominator and ErrWrong it is released,
+// AcceleratedOf is a job on an Accelerator. After any error but ErrDenominator and ErrWrong it is released,
 // and the processor does that step and all later ones.
-type Accelerated interface {
+type AcceleratedOf[T field.Element] interface {
 	// Terminal is the total of the lookup columns of a table that is cut.
-	Terminal(c *Challenges, table int) (field.E, error)
+	Terminal(c *system.Challenges[T], table int) (T, error)
 	// Do is Participant.Do for a step that has been checked.
-	Do(s *Step, shard int) (Result, error)
+	Do(s *StepOf[T], shard int) (ResultOf[T], error)
 	Release()
 }
 
@@ -30,7 +31,7 @@ type Accelerated interface {
 var ErrWrong = errors.New("the GPU computed a wrong result")
 
 // fallBack reports whether the accelerator has failed with err, and if so lets it go.
-func (p *Participant) fallBack(err error) bool {
+func (p *ParticipantOf[T]) fallBack(err error) bool {
 	if p.away == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
 		return false
 	}
@@ -41,7 +42,7 @@ func (p *Participant) fallBack(err error) bool {
 }
 
 // doAway has the accelerator do a step.
-func (p *Participant) doAway(s *Step, shard int) (Result, error) {
+func (p *ParticipantOf[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
 	r, err := p.away.Do(s, shard)
 	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
 		p.heldAway = append(p.heldAway, shard)

@@ -10,7 +10,7 @@ import (
 
 // chunkValues returns a chunk of the quotient from results that have its table's values one after
 // another: chunk c is committed rows [br(c)·N, (br(c)+1)·N). They are lent where one result has them all.
-func (j *Job) chunkValues(m *system.Mat, results []Result) (values []field.E) {
+func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) (values []T) {
 	n := 1 << j.LogHeights[m.Table]
 	skip := field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks) * n
 	for _, r := range results {
@@ -27,29 +27,29 @@ func (j *Job) chunkValues(m *system.Mat, results []Result) (values []field.E) {
 	return values
 }
 
-// Chunks makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
+// chunksOf makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
 // results lack they are empty. They may lie in the results' Values.
-func (j *Job) Chunks(results []Result) (chunks []matrix.Matrix) {
+func chunksOf[T field.Element](j *Job, results []ResultOf[T]) (chunks []matrix.Matrix) {
 	for _, m := range j.Round(system.Quotient).Mats {
-		chunks = append(chunks, CodewordRows(j.Sys.Ext, j.chunkValues(&m, results), 0))
+		chunks = append(chunks, CodewordRowsOf(field.Over[T](j.Sys.Ext), chunkValues(j, &m, results), 0))
 	}
 	return chunks
 }
 
 // Split makes all chunks for Seen, from results that have the values of every table. They stay the
 // participant's; one that is alone extends them where they lie.
-func (p *Participant) Split(results []Result) []matrix.Matrix {
+func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
 	if !p.part.Alone {
-		p.chunks = j.Chunks(results)
+		p.chunks = chunksOf(j, results)
 		return slices.Clone(p.chunks)
 	}
 	p.chunks, p.ownChunks = nil, true
 	for _, m := range j.Round(system.Quotient).Mats {
 		log := j.LogHeights[m.Table]
 		chunk := matrix.GetWithin(1<<log, 1<<(log+j.Sys.LogRoom()), j.Sys.Ext.D)
-		for r, v := range j.chunkValues(&m, results) {
-			copy(chunk.Row(r), v[:])
+		for r, v := range chunkValues(j, &m, results) {
+			copy(chunk.Row(r), field.Parts(&v))
 		}
 		p.chunks = append(p.chunks, chunk)
 	}

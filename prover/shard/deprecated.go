@@ -8,23 +8,28 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Task is one kernel over one shard. Only the fields that its Kind reads are set. The quotient is
+// TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The quotient is
 // its conductor's, and the tasks of a shard from Reduce on run in order, on one participant.
 //
 // Deprecated: a Step has no such conditions.
-type Task struct {
+type TaskOf[T field.Element] struct {
 	Kind  Kind
 	Shard int
 
-	Round    system.RoundKind  // Commit
-	Claims   *Claims           // Reduce
-	Addends  map[int][]field.E // Reduce: by log height, the conductor's part of the shard's rows
-	LogArity int               // CommitFold, Fold
-	Beta     field.E           // Fold
-	Tree     TreeID            // CommitFold, Query
-	Rows     []int             // Query: global row indices of the tallest matrix of the tree
-	Nodes    []tree.Node       // Query: of the whole tree
+	Round    system.RoundKind // Commit
+	Claims   *ClaimsOf[T]     // Reduce
+	Addends  map[int][]T      // Reduce: by log height, the conductor's part of the shard's rows
+	LogArity int              // CommitFold, Fold
+	Beta     T                // Fold
+	Tree     TreeID           // CommitFold, Query
+	Rows     []int            // Query: global row indices of the tallest matrix of the tree
+	Nodes    []tree.Node      // Query: of the whole tree
 }
+
+// Task is TaskOf for field.E.
+//
+// Deprecated: use Step.
+type Task = TaskOf[field.E]
 
 // Executor runs tasks and returns their results in the order of the tasks. Challenges arrive
 // before the tasks that depend on them.
@@ -38,22 +43,22 @@ type Executor interface {
 // Run does one task.
 //
 // Deprecated: use Do.
-func (p *Participant) Run(t *Task) (Result, error) {
+func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	if p.told[t.Shard] == nil || t.Kind == Reduce {
-		p.told[t.Shard] = &Seen{Claims: t.Claims}
+		p.told[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}
 	seen, id := p.told[t.Shard], t.Tree
 	switch round := len(seen.Betas); t.Kind {
 	case Commit:
 		id = TreeID{Round: t.Round}
 	case Reduce:
-		maps.DeleteFunc(p.words, func(k wordKey, _ []field.E) bool { return k.shard == t.Shard })
+		maps.DeleteFunc(p.words, func(k wordKey, _ []T) bool { return k.shard == t.Shard })
 		for _, h := range p.job.CutHeights() {
 			delete(p.reduced, wordKey{h, t.Shard})
 			word := p.reduce(seen, h, t.Shard)
 			delete(p.direct, h) // a task has its own claims and addends: no other word follows from this one
 			if add := t.Addends[h]; add != nil {
-				p.job.Sys.Ext.ScaleAddVec(word, p.job.Sys.Ext.One(), add)
+				p.x.ScaleAddVec(word, p.x.One(), add)
 			}
 		}
 	case CommitFold, Fold:
@@ -75,13 +80,13 @@ func (p *Participant) Run(t *Task) (Result, error) {
 			id = made
 		}
 	}
-	return p.do(&Step{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
+	return p.do(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
 }
 
 // SetChallenges implements Executor.
 //
 // Deprecated: a Step has them.
-func (l *Local) SetChallenges(c *Challenges) error {
+func (l *InProcess[T]) SetChallenges(c *system.Challenges[T]) error {
 	for _, p := range l.parts {
 		if err := p.SetChallenges(c); err != nil {
 			return err
@@ -93,8 +98,8 @@ func (l *Local) SetChallenges(c *Challenges) error {
 // Run implements Executor.
 //
 // Deprecated: use RunStep.
-func (l *Local) Run(tasks []Task) ([]Result, error) {
-	out := make([]Result, len(tasks))
+func (l *InProcess[T]) Run(tasks []TaskOf[T]) ([]ResultOf[T], error) {
+	out := make([]ResultOf[T], len(tasks))
 	for i := range tasks {
 		var err error
 		if out[i], err = l.parts[tasks[i].Shard%len(l.parts)].Run(&tasks[i]); err != nil {
@@ -105,4 +110,4 @@ func (l *Local) Run(tasks []Task) ([]Result, error) {
 }
 
 // has reports whether shards open a commitment: all, but for tasks.
-func (s *Seen) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }
+func (s *SeenOf[T]) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }

@@ -5,6 +5,8 @@ import (
 
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/system"
 )
 
 // Evaluation is a program over the rows of a table, and its public values.
@@ -15,28 +17,29 @@ type Evaluation struct {
 	Coefficients [][]field.Elem
 }
 
-// Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
-func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {
+// constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
+func constraints[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
 	s := j.Sys
-	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: j.coefficients(table, c.Alpha)}
+	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: constraintWeights(j, table, c.Alpha)}
 	if s.Layout.Tables[table].Width() > 0 {
-		e.Publics = slices.Concat(e.Publics, lookupValues(s.Ext, s.Layout, c.Lookups, *terminal))
+		e.Publics = slices.Concat(e.Publics, lookupValues(field.Over[T](j.Sys.Ext), s.Layout, c.Lookups, *terminal))
 	}
 	return e
 }
 
-// Fractions says how the lookup columns of a table that has some are evaluated. The outputs are each
+// fractions says how the lookup columns of a table that has some are evaluated. The outputs are each
 // fraction, their sum, and then norm and count of each denominator.
-func (j *Job) Fractions(table int, c *Challenges) Evaluation {
-	values := lookupValues(j.Sys.Ext, j.Sys.Layout, c.Lookups, field.E{})
+func fractions[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
+	x := field.Over[T](j.Sys.Ext)
+	values := lookupValues(x, j.Sys.Layout, c.Lookups, x.Zero())
 	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
 }
 
-// coefficients are, for each chunk of committed rows, what the outputs of the program are
+// constraintWeights are, for each chunk of committed rows, what the outputs of the program are
 // multiplied by before they are added up: a power of α over the value that the vanishing
 // polynomial has there, for a coefficient i of a lookup constraint also times X^i.
-func (j *Job) coefficients(table int, alpha field.E) [][]field.Elem {
-	x, l, domain := j.Sys.Ext, &j.Sys.Layout.Tables[table], j.quotientDomain(table)
+func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.Elem {
+	x, l, domain := field.Over[T](j.Sys.Ext), &j.Sys.Layout.Tables[table], j.quotientDomain(table)
 	constraints, columns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)
 	count := constraints
 	if columns > 0 {
@@ -49,14 +52,28 @@ func (j *Job) coefficients(table int, alpha field.E) [][]field.Elem {
 		for k := range count {
 			v := x.MulBase(powers[count-1-k], inv)
 			if k < constraints {
-				out[c] = append(out[c], v[:x.D]...)
+				out[c] = append(out[c], field.Parts(&v)[:x.D]...)
 				continue
 			}
 			for i := range x.D {
 				e := x.Mul(v, x.Monomial(i))
-				out[c] = append(out[c], e[:x.D]...)
+				out[c] = append(out[c], field.Parts(&e)[:x.D]...)
 			}
 		}
 	}
+	return out
+}
+
+// lookupValues are the public values that a table's lookups add (lookupPublics).
+func lookupValues[T field.Element](x field.Arithmetic[T], l *lookup.Layout, ch *lookup.ChallengesOf[T], terminal T) []field.Elem {
+	var out []field.Elem
+	put := func(values ...T) {
+		for _, v := range values {
+			out = append(out, field.Parts(&v)[:x.D]...)
+		}
+	}
+	put(x.Powers(ch.Beta, l.MaxWidth)...)
+	put(ch.Prefix...)
+	put(terminal)
 	return out
 }

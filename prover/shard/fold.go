@@ -2,7 +2,6 @@ package shard
 
 import (
 	"slices"
-	"unsafe"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -10,38 +9,33 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// CodewordRows lays a codeword out as the matrix that a folding round commits to: rows
+// CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
 // of 2^logArity neighbours, each element as its D coefficients. Elements without unused
 // coefficients are that already, and the matrix aliases word.
-func CodewordRows(x *field.Ext, word []field.E, logArity int) matrix.Matrix {
-	if x.D == field.MaxDegree {
-		return matrix.Matrix{Width: x.D << logArity, Values: coefficients(word)}
+func CodewordRowsOf[T field.Element](x field.Arithmetic[T], word []T, logArity int) matrix.Matrix {
+	if x.D == field.Stride[T]() {
+		return matrix.Matrix{Width: x.D << logArity, Values: field.Flatten(word)}
 	}
 	m := matrix.New(len(word)>>logArity, x.D<<logArity)
 	for i := range word {
-		copy(m.Values[i*x.D:], word[i][:x.D])
+		copy(m.Values[i*x.D:], field.Parts(&word[i])[:x.D])
 	}
 	return m
 }
 
-// coefficients lends a codeword as its elements' coefficients, the unused ones too.
-func coefficients(word []field.E) []field.Elem {
-	return unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(word))), len(word)*field.MaxDegree)
-}
-
-// FoldWord folds committed rows of a codeword of 2^log values in all, starting at row
+// FoldWordOf folds committed rows of a codeword of 2^log values in all, starting at row
 // from.
-func FoldWord(dev device.Device, x *field.Ext, word []field.E, log, logArity, from int, beta field.E) []field.E {
-	out := make([]field.E, len(word)>>logArity)
-	folder := fri.NewFolder(x, log, logArity, beta)
+func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], word []T, log, logArity, from int, beta T) []T {
+	out := make([]T, len(word)>>logArity)
+	folder := fri.NewFolderOf(x, log, logArity, beta)
 	blocks(dev, len(out), func(a, b int) {
 		folder.FoldRows(out[a:b], word[a<<logArity:b<<logArity], from+a)
 	})
 	return out
 }
 
-// RollIn adds β^(2^logArity) times an input to a folded codeword.
-func RollIn(x *field.Ext, word, input []field.E, logArity int, beta field.E) {
+// RollInOf adds β^(2^logArity) times an input to a folded codeword.
+func RollInOf[T field.Element](x field.Arithmetic[T], word, input []T, logArity int, beta T) {
 	x.ScaleAddVec(word, x.Exp2(beta, logArity), input)
 }
 
@@ -57,7 +51,7 @@ type wordKey struct{ log, shard int }
 
 // codeword returns the shard of the codeword after so many rounds, with the input of its height
 // rolled in if that is cut.
-func (p *Participant) codeword(seen *Seen, rounds, shard int) []field.E {
+func (p *ParticipantOf[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	j := p.job
 	key := wordKey{j.logFolded(p.arities[:rounds]), shard}
 	word := p.words[key]
@@ -67,9 +61,9 @@ func (p *Participant) codeword(seen *Seen, rounds, shard int) []field.E {
 		word = p.reduce(seen, key.log, shard)
 	default:
 		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
-		word = FoldWord(p.dev, j.Sys.Ext, before, key.log+a, a, shard*(len(before)>>a), beta)
+		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)
 		if slices.Contains(j.CutHeights(), key.log) {
-			RollIn(j.Sys.Ext, word, p.reduce(seen, key.log, shard), a, beta)
+			RollInOf(p.x, word, p.reduce(seen, key.log, shard), a, beta)
 			delete(p.reduced, key) // only a step that comes again needs it
 		}
 	}
@@ -78,10 +72,10 @@ func (p *Participant) codeword(seen *Seen, rounds, shard int) []field.E {
 }
 
 // gather returns the shard of the codeword, and of every shorter input.
-func (p *Participant) gather(seen *Seen, shard int) Result {
+func (p *ParticipantOf[T]) gather(seen *SeenOf[T], shard int) ResultOf[T] {
 	rounds := len(seen.Betas)
 	top := p.job.logFolded(p.arities[:rounds])
-	out := Result{Values: map[int][]field.E{top: p.codeword(seen, rounds, shard)}}
+	out := ResultOf[T]{Values: map[int][]T{top: p.codeword(seen, rounds, shard)}}
 	for _, h := range p.job.CutHeights() {
 		if h < top {
 			out.Values[h] = p.reduce(seen, h, shard)

@@ -160,11 +160,3 @@ func (j *Job) LogMax() int {
 	}
 	return m + j.Sys.LogCosets()
 }
-
-// Points are the points at which a matrix is opened.
-func (j *Job) Points(m *system.Mat, zeta field.E) []field.E {
-	if !m.Next {
-		return []field.E{zeta}
-	}
-	return []field.E{zeta, j.Sys.Ext.MulBase(zeta, j.Sys.RowStep(m))}
-}

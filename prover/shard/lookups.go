@@ -17,13 +17,13 @@ var ErrDenominator = errors.New("shard: a lookup denominator is zero")
 
 // Terminals are the totals of the lookup columns, one for each table, nil where a table
 // has none.
-func (p *Participant) Terminals() []*field.E { return p.terminals }
+func (p *ParticipantOf[T]) Terminals() []*T { return p.terminals }
 
 // makeLookups makes the permutation columns of every table, whole: sums in a field are
 // exact, so every participant gets the same bytes.
-func (p *Participant) makeLookups() error {
+func (p *ParticipantOf[T]) makeLookups() error {
 	s := p.job.Sys
-	p.terminals = make([]*field.E, len(s.Circuit.Tables))
+	p.terminals = make([]*T, len(s.Circuit.Tables))
 	for i := range s.Circuit.Tables {
 		if s.Layout.Tables[i].Width() == 0 {
 			continue
@@ -38,7 +38,7 @@ func (p *Participant) makeLookups() error {
 	return nil
 }
 
-func (p *Participant) dropLookups() {
+func (p *ParticipantOf[T]) dropLookups() {
 	putAll(p.lookups)
 	p.lookups, p.terminals = nil, nil
 }
@@ -55,35 +55,35 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 
 // permutation makes one table's running sum and fractions: rows of the trace domain in
 // natural order, in a buffer with room for their extension.
-func (p *Participant) permutation(i int) (matrix.Matrix, field.E, error) {
+func (p *ParticipantOf[T]) permutation(i int) (matrix.Matrix, T, error) {
 	if p.away != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
 		terminal, err := p.away.Terminal(&p.ch, i)
 		return matrix.Matrix{}, terminal, err
 	}
 	s := p.job.Sys
-	x, l := s.Ext, &s.Layout.Tables[i]
+	x, l := p.x, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D
 	columns := matrix.GetWithin(1<<log, 1<<(log+s.LogRoom()), l.Width()*d)
-	e := p.job.Fractions(i, &p.ch)
+	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.periodicMatrix(i)
 	var failed atomic.Bool
 	p.dev.For((1<<log+fractionRows-1)/fractionRows, func(from, to int) {
-		w := &fractionWorker{p: p, table: i, program: e.Program, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
+		w := &fractionWorker[T]{p: p, table: i, program: e.Program, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
 		if !w.rows(from*fractionRows, min(to*fractionRows, 1<<log)) {
 			failed.Store(true)
 		}
 	})
 	if failed.Load() {
 		columns.Put()
-		return matrix.Matrix{}, field.E{}, ErrDenominator
+		return matrix.Matrix{}, x.Zero(), ErrDenominator
 	}
 	// Column 0 holds each row's sum so far, and becomes the sum of the rows before.
-	var acc field.E
+	var acc T
 	for r := range 1 << log {
-		var sum field.E
+		var sum T
 		row := columns.Row(r)[:d]
-		copy(sum[:], row)
-		copy(row, acc[:d])
+		copy(field.Parts(&sum), row)
+		copy(row, field.Parts(&acc))
 		acc = x.Add(acc, sum)
 	}
 	return columns, acc, nil
@@ -94,8 +94,8 @@ const fractionRows = 1 << 10
 
 // fractionWorker fills the fraction columns of one table, and each row's sum of them in
 // column 0. It belongs to one goroutine.
-type fractionWorker struct {
-	p        *Participant
+type fractionWorker[T field.Element] struct {
+	p        *ParticipantOf[T]
 	table    int
 	program  *packet.Program
 	machine  *packet.Machine
@@ -105,7 +105,7 @@ type fractionWorker struct {
 
 // rows fills rows [from, to) and reports whether every denominator that counts had an
 // inverse.
-func (w *fractionWorker) rows(from, to int) bool {
+func (w *fractionWorker[T]) rows(from, to int) bool {
 	t, trace := &w.p.job.Sys.Circuit.Tables[w.table], w.p.traces[w.table]
 	prep := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 	for ; from < to; from += w.machine.Lanes() {
@@ -126,7 +126,7 @@ func (w *fractionWorker) rows(from, to int) bool {
 }
 
 // selectRows sets the selectors that the lookups read to 0 or 1, for n rows of a trace.
-func (w *fractionWorker) selectRows(from, n, height int) {
+func (w *fractionWorker[T]) selectRows(from, n, height int) {
 	for _, o := range selectorOps {
 		if !w.program.ReadsSelector(o) {
 			continue
@@ -151,7 +151,7 @@ func fillTrace(rows [][]field.Elem, trace matrix.Matrix, from, n int) {
 	}
 }
 
-func (w *fractionWorker) packet(from, n int) bool {
+func (w *fractionWorker[T]) packet(from, n int) bool {
 	d := w.p.job.Sys.Ext.D
 	fractions := w.columns.Width - d // outputs
 	var norm []field.Elem

@@ -14,15 +14,31 @@ type extGraph struct {
 	x *field.Ext
 	b *air.Builder
 	// reduced[k] is X^(D+k)
-	reduced []field.E
+	reduced [][]field.Elem
+	// conjugates[k][i] is (X^i)^(p^k)
+	conjugates [][][]field.Elem
 }
 
 func newExtGraph(x *field.Ext, b *air.Builder) *extGraph {
 	g := &extGraph{x: x, b: b}
-	for k := range x.D - 1 {
-		g.reduced = append(g.reduced, x.Mul(x.Monomial(x.D-1), x.Monomial(k+1)))
+	if x.Wide() {
+		setConstants(g, field.Over[field.E8](x))
+	} else {
+		setConstants(g, field.Over[field.E](x))
 	}
 	return g
+}
+
+func setConstants[T field.Element](g *extGraph, x field.Arithmetic[T]) {
+	for k := range x.D - 1 {
+		g.reduced = append(g.reduced, field.Parts(new(x.Mul(x.Monomial(x.D-1), x.Monomial(k+1)))))
+	}
+	g.conjugates = make([][][]field.Elem, x.D)
+	for k := range x.D {
+		for i := range x.D {
+			g.conjugates[k] = append(g.conjugates[k], field.Parts(new(x.Frobenius(x.Monomial(i), k))))
+		}
+	}
 }
 
 // consecutive is an element whose coefficients are leaf(at), leaf(at+1), ….
@@ -80,7 +96,7 @@ func (g *extGraph) mul(a, b ext) ext {
 }
 
 // linear is a + Σ c[k]·images[k].
-func (g *extGraph) linear(a ext, c []air.Expr, images []field.E) ext {
+func (g *extGraph) linear(a ext, c []air.Expr, images [][]field.Elem) ext {
 	e := append(ext(nil), a...)
 	for k, v := range c {
 		for i := range e {
@@ -92,17 +108,16 @@ func (g *extGraph) linear(a ext, c []air.Expr, images []field.E) ext {
 
 // frobenius is a^(p^k).
 func (g *extGraph) frobenius(a ext, k int) ext {
-	images := make([]field.E, g.x.D)
-	for i := range images {
-		images[i] = g.x.Frobenius(g.x.Monomial(i), k)
-	}
-	return g.linear(g.lift(g.b.Const(0)), a, images)
+	return g.linear(g.lift(g.b.Const(0)), a, g.conjugates[k])
 }
 
 // norm returns the product of a's conjugates other than a, and the product of all, which
 // lies in the base field: the first is the inverse of a times the second (Itoh and
 // Tsujii).
 func (g *extGraph) norm(a ext) (conjugates ext, norm air.Expr) {
+	if g.x.Wide() {
+		return g.towerNorm(a)
+	}
 	// a^p, a^(p + p²), and for D = 4 and 5 what is left of a^(p + … + p^(D-1)).
 	one := g.frobenius(a, 1)
 	two := g.mul(one, g.frobenius(one, 1))
@@ -112,6 +127,22 @@ func (g *extGraph) norm(a ext) (conjugates ext, norm air.Expr) {
 		conjugates = g.mul(two, g.frobenius(two, 2))
 	}
 	return conjugates, g.mul(a, conjugates)[0]
+}
+
+// towerNorm is norm for the degree 8. The product of an element and its conjugate lies in the subfield
+// of half the degree, so each step halves the number of coefficients that are not zero.
+func (g *extGraph) towerNorm(a ext) (conjugates ext, norm air.Expr) {
+	var factors []ext
+	for degree := g.x.D / 2; degree > 0; degree /= 2 {
+		conjugate := g.frobenius(a, degree)
+		factors, a = append(factors, conjugate), g.mul(a, conjugate)
+		for i := range a {
+			if i%(g.x.D/degree) != 0 {
+				a[i] = g.b.Const(0)
+			}
+		}
+	}
+	return g.mul(factors[0], g.mul(factors[1], factors[2])), a[0]
 }
 
 // inverse is a^(p-2): 1/a, and 0 for 0. Both fields have p - 2 = 2^31 - 2^k - 1, so that

@@ -23,20 +23,6 @@ func lookupPublics(x *field.Ext, l *lookup.Layout) int {
 	return x.D * (l.MaxWidth + len(l.BusNames) + 1)
 }
 
-// lookupValues are these public values.
-func lookupValues(x *field.Ext, l *lookup.Layout, ch *lookup.Challenges, terminal field.E) []field.Elem {
-	var out []field.Elem
-	put := func(values ...field.E) {
-		for _, v := range values {
-			out = append(out, v[:x.D]...)
-		}
-	}
-	put(x.Powers(ch.Beta, l.MaxWidth)...)
-	put(ch.Prefix...)
-	put(terminal)
-	return out
-}
-
 // newLookupGraph extends t by the permutation columns and the lookups' public values.
 func newLookupGraph(x *field.Ext, t *air.Table, l *lookup.Layout, table *lookup.Table) *lookupGraph {
 	b := air.Extend(x.Base, t, x.D*table.Width(), lookupPublics(x, l))

@@ -72,6 +72,7 @@ func participant(rng *rand.Rand, x *field.Ext) *Participant {
 	}
 	copy(c.Tables[0].Prep, elems(rng, x.Base, 64))
 	return &Participant{
+		x:   field.Over[field.E](x),
 		job: &Job{Sys: s, Programs: NewPrograms(s), LogHeights: []int{6}, Publics: [][]field.Elem{elems(rng, x.Base, 1)}},
 		dev: device.NewCPU(2), traces: []matrix.Matrix{trace},
 		ch: Challenges{Lookups: s.Layout.NewChallenges(x, extElem(rng, x), extElem(rng, x))},
@@ -79,7 +80,7 @@ func participant(rng *rand.Rand, x *field.Ext) *Participant {
 }
 
 // point is what the verifier's constraints see of row r of a trace with its columns.
-func (p *Participant) point(r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.Point, []field.E) {
+func point(p *Participant, r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.Point, []field.E) {
 	x, t := p.job.Sys.Ext, &p.job.Sys.Circuit.Tables[0]
 	lift := func(v []field.Elem) (out []field.E) {
 		for _, e := range v {
@@ -129,7 +130,7 @@ func TestPermutation(t *testing.T) {
 				}
 				return field.E{}
 			}
-			pt, _ := p.point(r, columns.Row(r), columns.Row((r+1)%64), terminal, one(r == 0), one(r == 63), one(r < 63))
+			pt, _ := point(p, r, columns.Row(r), columns.Row((r+1)%64), terminal, one(r == 0), one(r == 63), one(r < 63))
 			for k, c := range p.job.Sys.Layout.Tables[0].Eval(x, p.ch.Lookups, pt) {
 				if c != (field.E{}) {
 					t.Fatalf("row %d: lookup constraint %d is %v", r, k, c)
@@ -152,7 +153,7 @@ func TestDenominator(t *testing.T) {
 					continue
 				}
 				const row = 37
-				_, nodes := p.point(row, nil, nil, field.E{}, field.E{}, field.E{}, field.E{})
+				_, nodes := point(p, row, nil, nil, field.E{}, field.E{}, field.E{}, field.E{})
 				var message field.E
 				for _, f := range tp.Fields {
 					message = x.Add(x.Mul(message, p.ch.Lookups.Beta), nodes[f])
@@ -204,7 +205,7 @@ func TestQuotientProgram(t *testing.T) {
 		tab, l := &s.Circuit.Tables[0], &s.Layout.Tables[0]
 		terminal := extElem(rng, x)
 		m := quotientProgram(s, 0).NewMachine(append(append([]field.Elem(nil), p.job.Publics[0]...),
-			lookupValues(x, s.Layout, p.ch.Lookups, terminal)...))
+			lookupValues(p.x, s.Layout, p.ch.Lookups, terminal)...))
 		width := l.Width() * x.D
 		perm, next := elems(rng, x.Base, width), elems(rng, x.Base, width)
 		sel := elems(rng, x.Base, 3)
@@ -219,7 +220,7 @@ func TestQuotientProgram(t *testing.T) {
 			for k, v := range sel {
 				m.Selector(air.OpFirst + air.Op(k))[0] = v
 			}
-			pt, nodes := p.point(r, perm, next, terminal, x.FromBase(sel[0]), x.FromBase(sel[1]), x.FromBase(sel[2]))
+			pt, nodes := point(p, r, perm, next, terminal, x.FromBase(sel[0]), x.FromBase(sel[1]), x.FromBase(sel[2]))
 			var want []field.Elem
 			for _, id := range tab.Constraints {
 				want = append(want, nodes[id][0])

@@ -96,7 +96,7 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 
 // masked returns the masked matrices of a commitment, and makes them at the first call. For a
 // participant that is alone they have room for their extension, and they replace their source.
-func (p *Participant) masked(kind system.RoundKind) []matrix.Matrix {
+func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
 	}

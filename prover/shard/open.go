@@ -10,44 +10,44 @@ import (
 
 // open evaluates, for every matrix that is cut, the part of its polynomials that its rows
 // in the shard contribute.
-func (p *Participant) open(s *Step, shard int) Result {
+func (p *ParticipantOf[T]) open(s *StepOf[T], shard int) ResultOf[T] {
 	j := p.job
-	o := NewOpener(j, p.dev.For, p.ch.Zeta)
-	var out Result
+	o := NewOpenerOf(j, p.dev.For, p.ch.Zeta)
+	var out ResultOf[T]
 	for _, r := range j.Rounds {
 		for i := range r.Mats {
 			m := &r.Mats[i]
-			if from, to := j.Opens(s, m, shard); from < to && s.Seen.has(r.Kind) {
+			if from, to := j.opens(s.Spread, m, shard); from < to && s.Seen.has(r.Kind) {
 				rows := p.shardRows(r.Kind, i, shard)
 				first := shard * rows.Height()
-				out.Sums = append(out.Sums, OpenSum{Round: r.Kind, Mat: i, Points: o.sums(m, rows.Rows(from-first, to-first), from)})
+				out.Sums = append(out.Sums, OpenSumOf[T]{Round: r.Kind, Mat: i, Points: o.sums(m, rows.Rows(from-first, to-first), from)})
 			}
 		}
 	}
 	return out
 }
 
-// Opens returns the committed rows of a matrix whose sums a shard gives in a step: those that it has of
+// opens returns the committed rows of a matrix whose sums a shard gives in an Open step: those that it has of
 // one coset. Matrices of one height share their weights, so they share the coset.
-func (j *Job) Opens(s *Step, m *system.Mat, shard int) (from, to int) {
+func (j *Job) opens(spread bool, m *system.Mat, shard int) (from, to int) {
 	coset := 0
-	if s.Spread {
+	if spread {
 		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
 	}
 	from, to = j.Among(m, j.LDELog(m), shard)
 	return max(from, coset<<m.LogHeight), min(to, (coset+1)<<m.LogHeight)
 }
 
-// Opener evaluates committed matrices outside their domain. The first N committed rows of
+// OpenerOf evaluates committed matrices outside their domain. The first N committed rows of
 // a matrix of N trace rows are the values of its polynomials on a coset of N points, which
 // determine them: the barycentric formula gives the value anywhere else as a weighted sum
 // of rows (field.Ext.BarycentricWeights). Shards that hold some of these rows give parts
 // of it.
-type Opener struct {
+type OpenerOf[T field.Element] struct {
 	j       *Job
 	each    func(n int, body func(from, to int))
-	zeta    field.E
-	weights map[weightsKey][]field.E
+	zeta    T
+	weights map[weightsKey][]T
 }
 
 type weightsKey struct {
@@ -55,14 +55,14 @@ type weightsKey struct {
 	next         bool
 }
 
-// NewOpener prepares to open at zeta.
-func NewOpener(j *Job, each func(n int, body func(from, to int)), zeta field.E) *Opener {
-	return &Opener{j: j, each: each, zeta: zeta, weights: map[weightsKey][]field.E{}}
+// NewOpenerOf prepares to open at zeta.
+func NewOpenerOf[T field.Element](j *Job, each func(n int, body func(from, to int)), zeta T) *OpenerOf[T] {
+	return &OpenerOf[T]{j: j, each: each, zeta: zeta, weights: map[weightsKey][]T{}}
 }
 
 // Sums returns, for each point of a matrix, the parts of its columns' values that rows
 // contributes, its committed rows from, from+1, …; nil if none of them counts.
-func (o *Opener) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
+func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 	n := min(rows.Height(), 1<<m.LogHeight-from)
 	if n <= 0 {
 		return nil
@@ -71,10 +71,10 @@ func (o *Opener) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
 }
 
 // sums is Sums for rows that lie within any one coset.
-func (o *Opener) sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
-	x, n := o.j.Sys.Ext, rows.Height()
-	var weights [][]field.E
-	for k, z := range o.j.Points(m, o.zeta) {
+func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
+	x, n := field.Over[T](o.j.Sys.Ext), rows.Height()
+	var weights [][]T
+	for k, z := range points(o.j, m, o.zeta) {
 		key := weightsKey{m.LogHeight, from, n, k == 1}
 		w, ok := o.weights[key]
 		if !ok {
@@ -84,8 +84,8 @@ func (o *Opener) sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
 		weights = append(weights, w)
 	}
 	var mu sync.Mutex
-	var idle []*field.RowSum // in the end all of them, one for each worker
-	take := func() *field.RowSum {
+	var idle []*field.RowSumOf[T] // in the end all of them, one for each worker
+	take := func() *field.RowSumOf[T] {
 		mu.Lock()
 		defer mu.Unlock()
 		if len(idle) == 0 {
@@ -98,7 +98,7 @@ func (o *Opener) sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
 	o.each((n+openRows-1)/openRows, func(a, b int) {
 		part := take()
 		lo, hi := a*openRows, min(b*openRows, n)
-		w := make([][]field.E, len(weights))
+		w := make([][]T, len(weights))
 		for k := range weights {
 			w[k] = weights[k][lo:hi]
 		}
@@ -111,7 +111,7 @@ func (o *Opener) sums(m *system.Mat, rows matrix.Matrix, from int) [][]field.E {
 	for _, part := range idle[1:] {
 		total.Merge(part)
 	}
-	out := make([][]field.E, len(weights))
+	out := make([][]T, len(weights))
 	for k := range out {
 		out[k] = total.Sum(k)
 	}
@@ -124,12 +124,12 @@ const openRows = 256
 // rowWeights returns the weights of committed rows [from, from+n) for the value at z. z is
 // never in the domain: ζ lies outside every trace domain and the cosets of the base field
 // alike, but for a chance of 2^-100, which the verifier would refuse.
-func (o *Opener) rowWeights(log, from, n int, z field.E) []field.E {
-	x, f := o.j.Sys.Ext, o.j.Sys.Ext.Base
+func (o *OpenerOf[T]) rowWeights(log, from, n int, z T) []T {
+	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
 	b := o.j.Sys.FRI.LogBlowup
 	shift := f.Mul(f.Generator(), f.Exp(f.Root(log+b), uint64(field.ReverseBits(from>>log, b))))
 	from %= 1 << log
-	w := make([]field.E, n)
+	w := make([]T, n)
 	o.each((n+reduceRows-1)/reduceRows, func(a, b int) {
 		lo, hi := a*reduceRows, min(b*reduceRows, n)
 		points := make([]field.Elem, hi-lo)
@@ -137,4 +137,12 @@ func (o *Opener) rowWeights(log, from, n int, z field.E) []field.E {
 		x.BarycentricWeights(w[lo:hi], z, shift, log, points)
 	})
 	return w
+}
+
+// points are the points at which a matrix is opened.
+func points[T field.Element](j *Job, m *system.Mat, zeta T) []T {
+	if !m.Next {
+		return []T{zeta}
+	}
+	return []T{zeta, field.Over[T](j.Sys.Ext).MulBase(zeta, j.Sys.RowStep(m))}
 }

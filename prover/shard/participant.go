@@ -11,35 +11,36 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Participant is one device's part in one job.
-type Participant struct {
+// ParticipantOf is one device's part in one job.
+type ParticipantOf[T field.Element] struct {
 	job  *Job
+	x    field.Arithmetic[T]
 	dev  device.Device
 	part Part
-	ch   Challenges
+	ch   system.Challenges[T]
 
-	away     Accelerated // nil without an accelerator, or after its failure
-	heldAway []int       // shards
+	away     AcceleratedOf[T] // nil without an accelerator, or after its failure
+	heldAway []int            // shards
 
 	// What rows are made of, by matrix. One that is alone gives each up at its last use.
 	traces, lookups, chunks []matrix.Matrix
-	ownChunks               bool       // in buffers of its own
-	terminals               []*field.E // of the lookup columns, by table
+	ownChunks               bool // in buffers of its own
+	terminals               []*T // of the lookup columns, by table
 
 	// What has been made, and is made again where it is missing.
 	maskedValues map[system.RoundKind][]matrix.Matrix
 	salts        map[saltKey]matrix.Matrix
 	rows         map[rowsKey]matrix.Matrix
 	trees        map[treeKey]*tree.Tree
-	reduced      map[wordKey][]field.E
-	words        map[wordKey][]field.E // as committed to
-	direct       map[int]int           // by log height, the shard whose reduced openings the others' are extended from
+	reduced      map[wordKey][]T
+	words        map[wordKey][]T // as committed to
+	direct       map[int]int     // by log height, the shard whose reduced openings the others' are extended from
 
-	held    int               // the shard of the traces that a frugal participant holds
-	arities []int             // of the job, unless tasks say otherwise
-	told    map[int]*Seen     // by shard, what tasks have said
-	named   map[TreeID]TreeID // what tasks have called the trees of folding
-	ran     map[Kind]int      // tasks run, for reports
+	held    int                // the shard of the traces that a frugal participant holds
+	arities []int              // of the job, unless tasks say otherwise
+	told    map[int]*SeenOf[T] // by shard, what tasks have said
+	named   map[TreeID]TreeID  // what tasks have called the trees of folding
+	ran     map[Kind]int       // tasks run, for reports
 	made    Work
 }
 
@@ -63,40 +64,41 @@ type treeKey struct {
 	shard int
 }
 
-// NewParticipant prepares a job. Unless Consume is set, the caller keeps the traces
+// NewParticipantOf prepares a job. Unless Consume is set, the caller keeps the traces
 // unchanged until the proof is made.
-func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
-	var away Accelerated
-	if part.Accelerator != nil {
-		away, part.Alone = part.Accelerator.Take(j, traces), false
+func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *ParticipantOf[T] {
+	var away AcceleratedOf[T]
+	if part.Accelerator != nil && !j.Sys.Ext.Wide() && !j.Sys.Hides() { // accelerators can do neither
+		away, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
+		part.Alone = false
 	}
 	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
-	return &Participant{
-		job: j, dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
+	return &ParticipantOf[T]{
+		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
 		salts:        map[saltKey]matrix.Matrix{},
 		rows:         map[rowsKey]matrix.Matrix{},
 		trees:        map[treeKey]*tree.Tree{},
-		reduced:      map[wordKey][]field.E{},
-		words:        map[wordKey][]field.E{},
+		reduced:      map[wordKey][]T{},
+		words:        map[wordKey][]T{},
 		direct:       map[int]int{},
-		told:         map[int]*Seen{},
+		told:         map[int]*SeenOf[T]{},
 		named:        map[TreeID]TreeID{},
 		ran:          map[Kind]int{},
 	}
 }
 
 // Ran is how many tasks of each kind have run here.
-func (p *Participant) Ran() map[Kind]int { return p.ran }
+func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.ran }
 
 // Work counts what is dear to make again, of the commitments that are cut.
 type Work struct{ RowsExtended, LeavesHashed int64 }
 
 // Made is the work so far of a participant that is not alone.
-func (p *Participant) Made() Work { return p.made }
+func (p *ParticipantOf[T]) Made() Work { return p.made }
 
 // Holds lists the shards whose rows of the traces it has hashed.
-func (p *Participant) Holds() (shards []int) {
+func (p *ParticipantOf[T]) Holds() (shards []int) {
 	for i := range p.job.Shards() {
 		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.heldAway, i) {
 			shards = append(shards, i)
@@ -107,7 +109,7 @@ func (p *Participant) Holds() (shards []int) {
 
 // Expect extends the traces for shards that steps will ask for one by one: together, they share
 // an interpolation.
-func (p *Participant) Expect(shards []int) {
+func (p *ParticipantOf[T]) Expect(shards []int) {
 	if len(shards) > 0 && p.away == nil {
 		p.extendShards(system.Main, shards)
 	}
@@ -115,7 +117,7 @@ func (p *Participant) Expect(shards []int) {
 
 // SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
 // as soon as theirs are known.
-func (p *Participant) SetChallenges(c *Challenges) error {
+func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
 	p.ch = *c
 	if c.Lookups == nil || p.terminals != nil {
 		return nil
@@ -135,8 +137,8 @@ func (p *Participant) SetChallenges(c *Challenges) error {
 
 // Do returns the results of a step for some shards. They depend on the job, the step and the shard
 // alone: not on what this participant has done before. The caller does not change their Values.
-func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
-	if err := p.job.Check(s); err != nil {
+func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
+	if err := check(p.job, s); err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(shards, func(i int) bool { return i < 0 || i >= p.job.Shards() }) {
@@ -151,7 +153,7 @@ func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
 	if s.Kind == Commit && !p.part.Alone && p.away == nil {
 		p.extendShards(s.Tree.Round, shards) // together, they share an interpolation
 	}
-	out := make([]Result, len(shards))
+	out := make([]ResultOf[T], len(shards))
 	first := max(0, slices.Index(shards, p.held))
 	for k := range shards {
 		i := (first + k) % len(shards)
@@ -165,7 +167,7 @@ func (p *Participant) Do(s *Step, shards ...int) ([]Result, error) {
 	return out, nil
 }
 
-func (p *Participant) do(s *Step, shard int) (r Result, err error) {
+func (p *ParticipantOf[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {
 	j, seen := p.job, &s.Seen
 	p.ran[s.Kind]++
 	if p.away != nil {
@@ -198,7 +200,7 @@ func (p *Participant) do(s *Step, shard int) (r Result, err error) {
 }
 
 // dropTraces ends the use of the traces.
-func (p *Participant) dropTraces() {
+func (p *ParticipantOf[T]) dropTraces() {
 	if p.part.Consume {
 		putAll(p.traces)
 	}
@@ -206,7 +208,7 @@ func (p *Participant) dropTraces() {
 }
 
 // Release gives all buffers back. The participant must not be used again.
-func (p *Participant) Release() {
+func (p *ParticipantOf[T]) Release() {
 	if p.away != nil {
 		p.away.Release()
 		p.away = nil

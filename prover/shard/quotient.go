@@ -11,9 +11,9 @@ import (
 
 // evaluate computes the quotient values of the shard: for each table that is cut, those
 // of its rows that lie in the quotient domain, the first Q·N committed rows.
-func (p *Participant) evaluate(shard int) Result {
+func (p *ParticipantOf[T]) evaluate(shard int) ResultOf[T] {
 	j := p.job
-	out := Result{Values: map[int][]field.E{}}
+	out := ResultOf[T]{Values: map[int][]T{}}
 	for i := range j.Sys.Circuit.Tables {
 		m := &j.Round(system.Main).Mats[i]
 		if from, to := j.Among(m, j.LogQuotient(i), shard); from < to && j.EvaluatedByShards(i) {
@@ -25,11 +25,11 @@ func (p *Participant) evaluate(shard int) Result {
 
 // Quotient evaluates the folded constraints of a table over the vanishing polynomial, on
 // committed rows [from, to).
-func (p *Participant) Quotient(table, from, to int) []field.E {
+func (p *ParticipantOf[T]) Quotient(table, from, to int) []T {
 	q := p.newQuotient(table)
 	defer q.close()
 	q.prefetch(from, to)
-	out := make([]field.E, to-from)
+	out := make([]T, to-from)
 	one := q.worker()
 	size := min(one.size, to-from)
 	q.release(one)
@@ -44,28 +44,28 @@ func (p *Participant) Quotient(table, from, to int) []field.E {
 }
 
 // quotientJob is what the workers of one table share.
-type quotientJob struct {
-	p        *Participant
+type quotientJob[T field.Element] struct {
+	p        *ParticipantOf[T]
 	domain   *quotientDomain
 	prog     *packet.Program
 	values   []field.Elem // public values and what stands for the challenges
 	coefs    [][]field.Elem
-	main     *source
-	perm     *source
-	prep     *source
+	main     *source[T]
+	perm     *source[T]
+	prep     *source[T]
 	periodic periodicRows
 
 	mu   sync.Mutex
-	idle []*quotientWorker
+	idle []*quotientWorker[T]
 }
 
-func (p *Participant) newQuotient(table int) *quotientJob {
-	var terminal *field.E
+func (p *ParticipantOf[T]) newQuotient(table int) *quotientJob[T] {
+	var terminal *T
 	if p.terminals != nil {
 		terminal = p.terminals[table]
 	}
-	e := p.job.Constraints(table, &p.ch, terminal)
-	return &quotientJob{
+	e := constraints(p.job, table, &p.ch, terminal)
+	return &quotientJob[T]{
 		p: p, domain: p.job.quotientDomain(table), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
 		main: p.newSource(system.Main, table), perm: p.newSource(system.Permutation, table), prep: p.newSource(system.Preprocessed, table),
 		periodic: p.extendPeriodic(table),
@@ -73,7 +73,7 @@ func (p *Participant) newQuotient(table int) *quotientJob {
 }
 
 // close gives back the rows that were made only for this quotient.
-func (q *quotientJob) close() {
+func (q *quotientJob[T]) close() {
 	for _, s := range q.sources() {
 		s.wider.Put()
 	}
@@ -98,7 +98,7 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 
 // prefetch makes every shard available that holds rows [from, to) or their successors: a
 // shard is a coset, so all rows of one have their successors in one other.
-func (q *quotientJob) prefetch(from, to int) {
+func (q *quotientJob[T]) prefetch(from, to int) {
 	stride := to - from
 	if q.main.cut {
 		stride = 1 << q.main.shift
@@ -114,8 +114,8 @@ func (q *quotientJob) prefetch(from, to int) {
 }
 
 // sources are the matrices of the program, in its order.
-func (q *quotientJob) sources() []*source {
-	out := []*source{q.main}
+func (q *quotientJob[T]) sources() []*source[T] {
+	out := []*source[T]{q.main}
 	if q.perm != nil {
 		out = append(out, q.perm)
 	}
@@ -126,8 +126,8 @@ func (q *quotientJob) sources() []*source {
 }
 
 // quotientWorker evaluates packets of rows; it belongs to one goroutine.
-type quotientWorker struct {
-	*quotientJob
+type quotientWorker[T field.Element] struct {
+	*quotientJob[T]
 	machine *packet.Machine
 	size    int // rows of a packet
 	// Selectors of some rows, of which a packet takes its own.
@@ -142,7 +142,7 @@ const selectorRows = 512
 var selectorOps = [...]air.Op{air.OpFirst, air.OpLast, air.OpTrans}
 
 // worker returns an idle worker, or a new one.
-func (q *quotientJob) worker() *quotientWorker {
+func (q *quotientJob[T]) worker() *quotientWorker[T] {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if n := len(q.idle); n > 0 {
@@ -151,7 +151,7 @@ func (q *quotientJob) worker() *quotientWorker {
 		return w
 	}
 	m := q.prog.NewMachine(q.values)
-	w := &quotientWorker{quotientJob: q, machine: m, first: -1, rows: min(selectorRows, 1<<q.domain.logTrace)}
+	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRows, 1<<q.domain.logTrace)}
 	w.size = min(m.Lanes(), w.rows)
 	if q.main.cut {
 		w.size = min(w.size, 1<<q.main.shift)
@@ -164,7 +164,7 @@ func (q *quotientJob) worker() *quotientWorker {
 	return w
 }
 
-func (q *quotientJob) release(w *quotientWorker) {
+func (q *quotientJob[T]) release(w *quotientWorker[T]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.idle = append(q.idle, w)
@@ -172,7 +172,7 @@ func (q *quotientJob) release(w *quotientWorker) {
 
 // packet computes the quotient on committed rows [from, from+len(out)): an aligned power
 // of two of them, in one chunk and one shard.
-func (w *quotientWorker) packet(from int, out []field.E) {
+func (w *quotientWorker[T]) packet(from int, out []T) {
 	for m, s := range w.sources() {
 		s.fill(w.machine.Rows(m, 0), from, len(out))
 		if next := w.machine.Rows(m, 1); next != nil {
@@ -189,7 +189,7 @@ func (w *quotientWorker) packet(from int, out []field.E) {
 	}
 	w.setSelectors(from, len(out))
 	d := w.p.job.Sys.Ext.D
-	folded := w.machine.Fold(len(out), d, w.coefs[from>>w.domain.logTrace])
+	folded := w.machine.FoldWide(len(out), d, w.coefs[from>>w.domain.logTrace])
 	for e := range d {
 		for i, v := range folded[e] {
 			out[i][e] = v
@@ -198,7 +198,7 @@ func (w *quotientWorker) packet(from int, out []field.E) {
 }
 
 // setSelectors fills the selectors that the program reads.
-func (w *quotientWorker) setSelectors(from, n int) {
+func (w *quotientWorker[T]) setSelectors(from, n int) {
 	first := from &^ (w.rows - 1)
 	for k, o := range selectorOps {
 		values := w.selectors[k]

@@ -9,8 +9,8 @@ import (
 )
 
 // source gives the rows of one commitment for one table.
-type source struct {
-	p     *Participant
+type source[T field.Element] struct {
+	p     *ParticipantOf[T]
 	kind  system.RoundKind
 	mat   int
 	cut   bool
@@ -22,14 +22,14 @@ type source struct {
 
 // newSource returns the rows of a table in a commitment, or nil if it has none there.
 // Shards are fetched by prefetch, before workers start.
-func (p *Participant) newSource(k system.RoundKind, table int) *source {
+func (p *ParticipantOf[T]) newSource(k system.RoundKind, table int) *source[T] {
 	r := p.job.Round(k)
 	if r == nil {
 		return nil
 	}
 	for i := range r.Mats {
 		if m := &r.Mats[i]; m.Table == table {
-			s := &source{
+			s := &source[T]{
 				p: p, kind: k, mat: i, cut: p.job.Sharded(m),
 				shift: p.job.LDELog(m) - p.job.Plan.LogShards, parts: map[int]matrix.Matrix{},
 			}
@@ -43,7 +43,7 @@ func (p *Participant) newSource(k system.RoundKind, table int) *source {
 }
 
 // widen extends the first coset of the committed rows to 2^log cosets of the trace domain.
-func (s *source) widen(m *system.Mat, log int) {
+func (s *source[T]) widen(m *system.Mat, log int) {
 	f := s.p.job.Sys.Ext.Base
 	s.wider = matrix.Get(1<<(s.p.job.LogHeights[m.Table]+log), m.Width)
 	s.p.dev.Extend(f, []device.Extension{{
@@ -53,7 +53,7 @@ func (s *source) widen(m *system.Mat, log int) {
 }
 
 // prefetch makes the shard of a row available.
-func (s *source) prefetch(row int) {
+func (s *source[T]) prefetch(row int) {
 	shard, _ := s.locate(row)
 	if _, ok := s.parts[shard]; !ok {
 		s.parts[shard] = s.p.shardRows(s.kind, s.mat, shard)
@@ -61,7 +61,7 @@ func (s *source) prefetch(row int) {
 }
 
 // locate returns a row's shard and place there.
-func (s *source) locate(row int) (shard, at int) {
+func (s *source[T]) locate(row int) (shard, at int) {
 	if !s.cut {
 		return whole, row
 	}
@@ -69,7 +69,7 @@ func (s *source) locate(row int) (shard, at int) {
 }
 
 // fill sets rows to n committed rows of one shard.
-func (s *source) fill(rows [][]field.Elem, from, n int) {
+func (s *source[T]) fill(rows [][]field.Elem, from, n int) {
 	if rows == nil {
 		return
 	}
@@ -82,7 +82,7 @@ func (s *source) fill(rows [][]field.Elem, from, n int) {
 
 // fillNext sets rows to the successors of n committed rows of one shard, which are in one
 // shard as well.
-func (s *source) fillNext(rows [][]field.Elem, d *quotientDomain, from, n int) {
+func (s *source[T]) fillNext(rows [][]field.Elem, d *quotientDomain, from, n int) {
 	shard, _ := s.locate(d.next(from))
 	part := s.parts[shard]
 	for i := range n {

@@ -12,23 +12,23 @@ import (
 	"rpp-node/prover/system"
 )
 
-// NewClaims prepares the opened values for the reduction: values[r][m][k] are those of
+// NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
 // opening k of matrix m of commitment r. Powers of α are counted for each height.
-func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
-	x := j.Sys.Ext
-	c := &Claims{Alpha: alpha}
-	next := map[int]field.E{}
+func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T] {
+	x := field.Over[T](j.Sys.Ext)
+	c := &ClaimsOf[T]{Alpha: alpha}
+	next := map[int]T{}
 	for r := range j.Rounds {
-		var starts, sums [][]field.E
+		var starts, sums [][]T
 		for m := range j.Rounds[r].Mats {
 			mat := &j.Rounds[r].Mats[m]
-			var st, su []field.E
+			var st, su []T
 			for _, v := range values[r][m] {
 				start, ok := next[mat.LogHeight]
 				if !ok {
 					start = x.One()
 				}
-				var sum field.E
+				var sum T
 				for k := len(v) - 1; k >= 0; k-- {
 					sum = x.Add(x.Mul(sum, alpha), v[k])
 				}
@@ -43,10 +43,10 @@ func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
 }
 
 // reduce returns the reduced openings of the shard's rows of one log height.
-func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
+func (p *ParticipantOf[T]) reduce(seen *SeenOf[T], h, shard int) []T {
 	key := wordKey{h, shard}
 	if p.reduced[key] == nil {
-		word := make([]field.E, 1<<(h-p.job.Plan.LogShards))
+		word := make([]T, 1<<(h-p.job.Plan.LogShards))
 		if !p.extendReduced(word, seen, h, shard) {
 			clear(word)
 			p.reducer(seen, h, shard).AddTo(word, h, shard*len(word), p.ch.Zeta)
@@ -57,7 +57,7 @@ func (p *Participant) reduce(seen *Seen, h, shard int) []field.E {
 }
 
 // reducer has taken the shard's rows of one log height.
-func (p *Participant) reducer(seen *Seen, h, shard int) *Reducer {
+func (p *ParticipantOf[T]) reducer(seen *SeenOf[T], h, shard int) *ReducerOf[T] {
 	j, red := p.job, p.NewReducer(seen.Claims)
 	for r, round := range j.Rounds {
 		for m := range round.Mats {
@@ -90,7 +90,7 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 // extendReduced makes a shard's reduced openings from one coset of them, and reports whether it could.
 // Where the opened values are those of the columns' polynomials, the codeword is a polynomial too, of
 // less than the traces' degree.
-func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bool {
+func (p *ParticipantOf[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, from := 1<<(h-b), shard*len(word)
@@ -108,9 +108,9 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 	}
 	cosets := make([][]field.Elem, 1<<b)
 	for k := range len(word) / n {
-		cosets[from/n+k] = coefficients(word[k*n:][:n])
+		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
-	ntt.ExtendCosets(f, p.dev.For, cosets, coefficients(known[:n]), field.MaxDegree, h-b, ntt.Reversed, j.shift(h, source), f.Generator())
+	ntt.ExtendCosets(f, p.dev.For, cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
 	memory.Shed()      // the transform's buffers, before the trees of folding need more
 	if p.part.Frugal { // its claims are its own, and other rows would cost it a transform
 		return true
@@ -118,51 +118,51 @@ func (p *Participant) extendReduced(word []field.E, seen *Seen, h, shard int) bo
 	// The claims may be another's, and false, and a result must not depend on how it is made. Claims
 	// that are off by δ at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x,
 	// where Z vanishes on the known coset: for two points that is zero at two x only if every δ is.
-	var direct [2]field.E
+	var direct [2]T
 	last := len(word) - len(direct)
 	p.reducer(seen, h, shard).addRows(direct[:], h, from, last, p.ch.Zeta)
 	return slices.Equal(direct[:], word[last:])
 }
 
-// Reducer adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a
+// ReducerOf adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a
 // height that it has taken.
-type Reducer struct {
+type ReducerOf[T field.Element] struct {
 	dev    device.Device
 	j      *Job
-	claims *Claims
-	powers *field.Powers // of α
-	taken  map[int][]reduction
+	claims *ClaimsOf[T]
+	powers *field.PowersOf[T] // of α
+	taken  map[int][]reduction[T]
 }
 
 // reduction is one matrix's part.
-type reduction struct {
+type reduction[T field.Element] struct {
 	rows         matrix.Matrix
-	starts, sums []field.E // by point
+	starts, sums []T // by point
 }
 
 // NewReducer prepares a reduction. The conductor has one for what is not cut.
-func (p *Participant) NewReducer(c *Claims) *Reducer {
+func (p *ParticipantOf[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
 	widest := 0
 	for _, r := range p.job.Rounds {
 		for _, m := range r.Mats {
 			widest = max(widest, m.Width)
 		}
 	}
-	return &Reducer{
-		dev: p.dev, j: p.job, claims: c, taken: map[int][]reduction{},
-		powers: p.job.Sys.Ext.NewPowers(c.Alpha, widest),
+	return &ReducerOf[T]{
+		dev: p.dev, j: p.job, claims: c, taken: map[int][]reduction[T]{},
+		powers: p.x.NewPowers(c.Alpha, widest),
 	}
 }
 
 // Take notes committed rows of a matrix, from the same place on for all matrices of a
 // height.
-func (r *Reducer) Take(round, mat int, rows matrix.Matrix) {
+func (r *ReducerOf[T]) Take(round, mat int, rows matrix.Matrix) {
 	h := r.j.LDELog(&r.j.Rounds[round].Mats[mat])
-	r.taken[h] = append(r.taken[h], reduction{rows, r.claims.Starts[round][mat], r.claims.Sums[round][mat]})
+	r.taken[h] = append(r.taken[h], reduction[T]{rows, r.claims.Starts[round][mat], r.claims.Sums[round][mat]})
 }
 
 // Heights are the log heights of the matrices taken, in ascending order.
-func (r *Reducer) Heights() []int { return slices.Sorted(maps.Keys(r.taken)) }
+func (r *ReducerOf[T]) Heights() []int { return slices.Sorted(maps.Keys(r.taken)) }
 
 // reduceRows rows are reduced at a time: their points' inverses serve all matrices of the
 // height, and stay in the first level of cache.
@@ -170,28 +170,28 @@ const reduceRows = 512
 
 // AddTo adds to word, the codeword of log height h at committed rows from, from+1, …, the
 // openings of the matrices taken.
-func (r *Reducer) AddTo(word []field.E, h, from int, zeta field.E) {
+func (r *ReducerOf[T]) AddTo(word []T, h, from int, zeta T) {
 	r.addRows(word, h, from, 0, zeta)
 }
 
 // addRows is AddTo for the rows after the first so many that were taken.
-func (r *Reducer) addRows(word []field.E, h, from, skip int, zeta field.E) {
-	x, f := r.j.Sys.Ext, r.j.Sys.Ext.Base
-	points := []field.E{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.LogCosets()))}
-	var claimed []field.E // by point: Σ start·sum over the matrices
+func (r *ReducerOf[T]) addRows(word []T, h, from, skip int, zeta T) {
+	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
+	points := []T{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.LogCosets()))}
+	var claimed []T // by point: Σ start·sum over the matrices
 	for _, m := range r.taken[h] {
 		for k := range m.starts {
 			if k == len(claimed) {
-				claimed = append(claimed, field.E{})
+				claimed = append(claimed, x.Zero())
 			}
 			claimed[k] = x.Add(claimed[k], x.Mul(m.starts[k], m.sums[k]))
 		}
 	}
 	r.dev.For((len(word)+reduceRows-1)/reduceRows, func(a, b int) {
 		var at [reduceRows]field.Elem
-		var here [reduceRows]field.E
-		var inv [reduceRows]field.E
-		var terms [2][reduceRows]field.E // by point, what is left to divide by z - x
+		var here [reduceRows]T
+		var inv [reduceRows]T
+		var terms [2][reduceRows]T // by point, what is left to divide by z - x
 		for lo := a * reduceRows; lo < min(b*reduceRows, len(word)); lo += reduceRows {
 			n := min(reduceRows, len(word)-lo)
 			f.CosetReversed(at[:n], f.Generator(), h, from+skip+lo)

@@ -19,12 +19,12 @@ type rowsKey struct {
 const whole = -1
 
 // Whole returns a matrix that is not cut, all rows.
-func (p *Participant) Whole(k system.RoundKind, mat int) matrix.Matrix {
+func (p *ParticipantOf[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, whole)
 }
 
 // firstCoset returns as many committed rows of a matrix as its trace has.
-func (p *Participant) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
+func (p *ParticipantOf[T]) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
 	shard := whole
 	if p.frugal(k, mat) {
 		shard = 0
@@ -34,7 +34,7 @@ func (p *Participant) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
 
 // shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
 // coset that the shard is.
-func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
+func (p *ParticipantOf[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
 	j := p.job
 	var all matrix.Matrix
 	switch {
@@ -60,7 +60,7 @@ func (p *Participant) shardRows(k system.RoundKind, mat, shard int) matrix.Matri
 
 // values are what the matrices of a commitment extend, and whether that is the last use of them
 // for a participant that is alone.
-func (p *Participant) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+func (p *ParticipantOf[T]) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	if p.job.Sys.Hides() {
 		return p.masked(k), true
 	}
@@ -68,7 +68,7 @@ func (p *Participant) values(k system.RoundKind) (mats []matrix.Matrix, last boo
 }
 
 // unmasked is values without the masks of a hiding proof.
-func (p *Participant) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+func (p *ParticipantOf[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	switch k {
 	case system.Random:
 		return nil, false
@@ -81,7 +81,7 @@ func (p *Participant) unmasked(k system.RoundKind) (mats []matrix.Matrix, last b
 }
 
 // extension says how a matrix is extended, but not to where.
-func (p *Participant) extension(k system.RoundKind, mat int) device.Extension {
+func (p *ParticipantOf[T]) extension(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	values, _ := p.values(k)
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
@@ -98,7 +98,7 @@ func (j *Job) shift(log, shard int) field.Elem {
 }
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
-func (p *Participant) extendAll(k system.RoundKind) {
+func (p *ParticipantOf[T]) extendAll(k system.RoundKind) {
 	if _, ok := p.rows[rowsKey{k, 0, whole}]; ok {
 		return
 	}
@@ -128,12 +128,12 @@ func (p *Participant) extendAll(k system.RoundKind) {
 }
 
 // frugal reports whether a single shard of a matrix is held.
-func (p *Participant) frugal(k system.RoundKind, mat int) bool {
+func (p *ParticipantOf[T]) frugal(k system.RoundKind, mat int) bool {
 	return p.part.Frugal && k == system.Main && p.job.Sharded(&p.job.Round(k).Mats[mat])
 }
 
 // hold turns the shard that is held into another: as high as the trace, it determines them all.
-func (p *Participant) hold(shard int) {
+func (p *ParticipantOf[T]) hold(shard int) {
 	if shard == p.held {
 		return
 	}
@@ -150,7 +150,7 @@ func (p *Participant) hold(shard int) {
 }
 
 // extendShards makes some shards of every matrix of a commitment that is cut.
-func (p *Participant) extendShards(k system.RoundKind, shards []int) {
+func (p *ParticipantOf[T]) extendShards(k system.RoundKind, shards []int) {
 	for i, m := range p.job.Round(k).Mats {
 		if p.job.Sharded(&m) {
 			p.extendMatrix(k, i, shards)
@@ -159,7 +159,7 @@ func (p *Participant) extendShards(k system.RoundKind, shards []int) {
 }
 
 // extendMatrix makes those of some shards of a matrix that are missing.
-func (p *Participant) extendMatrix(k system.RoundKind, mat int, shards []int) {
+func (p *ParticipantOf[T]) extendMatrix(k system.RoundKind, mat int, shards []int) {
 	j := p.job
 	f, m, e := j.Sys.Ext.Base, &j.Round(k).Mats[mat], p.extension(k, mat)
 	var cosets [][]field.Elem // of the trace's height; nil for those that are not wanted

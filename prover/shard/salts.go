@@ -24,13 +24,13 @@ func saltStream(id TreeID, mat int) mask.Stream {
 
 // Leaves returns the matrices that a tree hashes, given all rows of the matrices that are not cut.
 // rows has an empty matrix for each of the others. The result is valid until Release.
-func (p *Participant) Leaves(id TreeID, rows []matrix.Matrix) []matrix.Matrix {
+func (p *ParticipantOf[T]) Leaves(id TreeID, rows []matrix.Matrix) []matrix.Matrix {
 	return p.leaves(id, rows, whole)
 }
 
 // leaves lists those of a shard's matrices that are not empty, each followed by its salts if the tree
 // has any.
-func (p *Participant) leaves(id TreeID, rows []matrix.Matrix, shard int) (leaves []matrix.Matrix) {
+func (p *ParticipantOf[T]) leaves(id TreeID, rows []matrix.Matrix, shard int) (leaves []matrix.Matrix) {
 	salt := p.job.Trees(id).Salt
 	for i, m := range rows {
 		if m.Width == 0 {

@@ -11,12 +11,12 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Step is one barrier of a proof: the same task for every shard, with all that the conductor has
+// StepOf is one barrier of a proof: the same task for every shard, with all that the conductor has
 // decided before it. Nobody changes a step, so it can be given to anyone, at any time until the
 // proof ends: then the memory of its chunks is gone.
-type Step struct {
+type StepOf[T field.Element] struct {
 	Kind Kind
-	Seen Seen
+	Seen SeenOf[T]
 
 	Tree  TreeID      // Commit, CommitFold, Query
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
@@ -28,29 +28,29 @@ type Step struct {
 	Batch  int               // Grind: see Job.Nonces
 }
 
-// Seen is what the conductor has decided so far. Each part is set once.
-type Seen struct {
-	Challenges
+// SeenOf is what the conductor has decided so far. Each part is set once.
+type SeenOf[T field.Element] struct {
+	system.Challenges[T]
 	Chunks []matrix.Matrix // of the quotient, by matrix of its commitment: Participant.Split
-	Claims *Claims
-	Betas  []field.E // by round of folding
+	Claims *ClaimsOf[T]
+	Betas  []T // by round of folding
 }
 
-// Runner has every shard do a step, anywhere, in any order and as often as it likes, and returns
+// RunnerOf has every shard do a step, anywhere, in any order and as often as it likes, and returns
 // the results in the order of the shards. They become the caller's, who changes all but their Values.
-type Runner interface {
-	RunStep(s *Step) ([]Result, error)
+type RunnerOf[T field.Element] interface {
+	RunStep(s *StepOf[T]) ([]ResultOf[T], error)
 }
 
 // ErrStep is wrapped by the error for a step that is none of its job.
 var ErrStep = errors.New("shard: invalid step")
 
-// Check refuses a step that asks for what the job does not have, or lacks a decision that it
+// check refuses a step that asks for what the job does not have, or lacks a decision that it
 // depends on. The lengths of the decisions themselves are their maker's to get right.
-func (j *Job) Check(s *Step) error {
+func check[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
 	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
-	opened := lookups && seen.Chunks != nil && seen.Zeta != field.E{seen.Zeta[0]} // outside every domain
+	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // outside every domain
 	claimed := opened && seen.Claims != nil && j.LogMax() > j.logCrown
 	ok := false
 	switch s.Kind {
@@ -73,7 +73,7 @@ func (j *Job) Check(s *Step) error {
 		case TreeID{Folding: true, Index: id.Index}:
 			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
 		}
-		ok = ok && j.Cut(s.Tree) && j.within(s)
+		ok = ok && j.Cut(s.Tree) && within(j, s)
 	}
 	if !ok || len(seen.Betas) > j.cutFolds {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
@@ -82,7 +82,7 @@ func (j *Job) Check(s *Step) error {
 }
 
 // within reports whether all that a query asks for lies with the shards.
-func (j *Job) within(s *Step) bool {
+func within[T field.Element](j *Job, s *StepOf[T]) bool {
 	leaves := 1 << j.LogLeaves(s.Tree)
 	for _, r := range s.Rows {
 		if r < 0 || r >= leaves {

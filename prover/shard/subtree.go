@@ -9,7 +9,7 @@ import (
 )
 
 // cutRows are the shard's rows of a commitment, by matrix; none of those that are not cut.
-func (p *Participant) cutRows(id TreeID, shard int) []matrix.Matrix {
+func (p *ParticipantOf[T]) cutRows(id TreeID, shard int) []matrix.Matrix {
 	mats := p.job.Round(id.Round).Mats
 	rows := make([]matrix.Matrix, len(mats))
 	for i := range mats {
@@ -21,7 +21,7 @@ func (p *Participant) cutRows(id TreeID, shard int) []matrix.Matrix {
 }
 
 // subtree returns the shard's part of a tree, up to the crown.
-func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
+func (p *ParticipantOf[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.Tree {
 	j, key := p.job, treeKey{id, shard}
 	if t := p.trees[key]; t != nil {
 		return t
@@ -29,7 +29,7 @@ func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
 	var mats []matrix.Matrix
 	stop := 1 << (j.logCrown - j.Plan.LogShards)
 	if id.Folding {
-		mats = append(mats, CodewordRows(j.Sys.Ext, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
+		mats = append(mats, CodewordRowsOf(p.x, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
 		stop = min(stop, mats[0].Height())
 	} else {
 		mats = p.cutRows(id, shard)
@@ -40,7 +40,7 @@ func (p *Participant) subtree(seen *Seen, id TreeID, shard int) *tree.Tree {
 }
 
 // query returns those of the rows and nodes of a tree that lie in the shard.
-func (p *Participant) query(s *Step, shard int) (out Result) {
+func (p *ParticipantOf[T]) query(s *StepOf[T], shard int) (out ResultOf[T]) {
 	j := p.job
 	t := p.subtree(&s.Seen, s.Tree, shard)
 	var mats []matrix.Matrix
@@ -67,7 +67,7 @@ func (p *Participant) query(s *Step, shard int) (out Result) {
 		}
 		if s.Tree.Folding {
 			a, word := p.arities[s.Tree.Index], p.codeword(&s.Seen, s.Tree.Index, shard)
-			opened = append(opened, slices.Clone(CodewordRows(j.Sys.Ext, word[leaf<<a:(leaf+1)<<a], a).Values))
+			opened = append(opened, slices.Clone(CodewordRowsOf(p.x, word[leaf<<a:(leaf+1)<<a], a).Values))
 		}
 		out.Opened = append(out.Opened, opened)
 	}

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"rpp-node/prover/field"
-	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -35,33 +34,26 @@ type TreeID struct {
 	Index   int
 }
 
-// Challenges are what the transcript has given so far.
-type Challenges struct {
-	Lookups *lookup.Challenges // nil before they are drawn, or without lookups
-	Alpha   field.E
-	Zeta    field.E
-}
-
-// Claims are the opened values with what the reduction needs of them.
-type Claims struct {
-	Alpha field.E
+// ClaimsOf are the opened values with what the reduction needs of them.
+type ClaimsOf[T field.Element] struct {
+	Alpha T
 	// Starts[r][m][k] is the power of α at which the columns of opening k of matrix m of
 	// commitment r begin; Sums the same for Σ α^j·value_j.
-	Starts, Sums [][][]field.E
+	Starts, Sums [][][]T
 }
 
-// Result is a task's output, as its Kind says.
-type Result struct {
-	Digests []merkle.Digest   // Commit, CommitFold, Query (nodes, in order)
-	Values  map[int][]field.E // Evaluate: by table; Gather: by log height
-	Sums    []OpenSum         // Open
-	Opened  [][][]field.Elem  // Query: for each row asked for, the row of every matrix
-	Nonce   uint32            // Grind: the smallest witness of the range, or its end
+// ResultOf is a task's output, as its Kind says.
+type ResultOf[T field.Element] struct {
+	Digests []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
+	Values  map[int][]T      // Evaluate: by table; Gather: by log height
+	Sums    []OpenSumOf[T]   // Open
+	Opened  [][][]field.Elem // Query: for each row asked for, the row of every matrix
+	Nonce   uint32           // Grind: the smallest witness of the range, or its end
 }
 
-// OpenSum is a partial sum of the openings of one matrix: for each point, each column.
-type OpenSum struct {
+// OpenSumOf is a partial sum of the openings of one matrix: for each point, each column.
+type OpenSumOf[T field.Element] struct {
 	Round  system.RoundKind
 	Mat    int
-	Points [][]field.E
+	Points [][]T
 }

@@ -21,13 +21,13 @@ var ErrContradiction = errors.New("stark: the proof contradicts the circuit")
 // drawn from them, so a false witness passes with the probability that package soundness
 // counts for the constraints (ALI), for ζ (DEEP) and for the buses (LogUp), and then its
 // proof is one that every verifier accepts.
-func (c *conductor) checkClaim(p *codec.Proof) error {
-	s := c.job.Sys
+func (c *conductor[T]) checkClaim(p *codec.ProofOf[T]) error {
+	s := c.sys
 	point, err := s.PointAt(c.seen.Zeta, c.job.LogHeights)
 	if err != nil {
 		return err
 	}
-	return contradiction(s.CheckClaim(&system.Claim{
+	return contradiction(s.CheckClaim(&system.ClaimOf[T]{
 		Lookups: c.seen.Lookups, Alpha: c.seen.Alpha, Point: point,
 		Publics: c.job.Publics, Opened: p.Instances, Terminals: p.Terminals, Periodic: c.job.Periodic,
 	}))

@@ -28,8 +28,7 @@ const (
 
 // Sizes of what lies in the Go heap.
 const (
-	elementBytes = 20 // a field.E
-	digestBytes  = 32
+	digestBytes = 32
 	// garbage is what the heap holds beside what is live, for the collector's default
 	// pace of this product.
 	garbageNumerator, garbageDenominator = 6, 5
@@ -51,7 +50,8 @@ func (k *Key) FrugalFootprint(logHeights []int, workers int) Footprint {
 
 func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal bool) Footprint {
 	s := k.Sys
-	b := s.FRI.LogBlowup
+	b, stride := s.FRI.LogBlowup, max(s.Ext.D, field.MaxDegree)
+	elementBytes := int64(field.WordBytes * stride)
 	f := Footprint{Mapped: map[Stage]int64{}}
 	// The heap keeps the constants of transforms: inverse ones of each height, forward ones
 	// of each height and coset.
@@ -201,13 +201,13 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		if frugal { // from whichever coset is held, into one at a time
 			learn(top+b, false, -1)
 		}
-		at(StageReduce, held+int64(ntt.ScratchBytes(field.MaxDegree, top, max(b-1, 0), 1)), longest)
+		at(StageReduce, held+int64(ntt.ScratchBytes(stride, top, max(b-1, 0), 1)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
 	a := min(s.FRI.MaxLogArity, max(top, 1))
 	longest = longest << a / (1<<a - 1)
-	rows := longest * int64(s.Ext.D) / field.MaxDegree
-	if s.Ext.D == field.MaxDegree {
+	rows := longest * int64(s.Ext.D) / int64(stride)
+	if s.Ext.D == stride {
 		rows = 0
 	}
 	lasting = longest + rows

@@ -16,15 +16,15 @@ import (
 )
 
 // foldRound is one folding round as made: by the shards, or here.
-type foldRound struct {
+type foldRound[T field.Element] struct {
 	cutTree
 	logArity int
-	word     []field.E // here
+	word     []T // here
 }
 
 // lowDegree runs the low-degree test on the opened values: reduce, fold, grind, query.
-func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
-	j, messages := c.job, c.job.Sys.Opening()
+func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error) {
+	j, messages := c.job, c.sys.Opening()
 	messages.Claims(c.t, opened)
 	var batchPoW field.Elem
 	if messages.V08 {
@@ -33,14 +33,14 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 	alpha := messages.Alpha(c.t, j.Arities, j.LogMax())
 	// Combine the openings into one codeword for each height (docs/protocol.md §7, reduced openings).
 	c.begin(StageReduce)
-	c.seen.Claims = shard.NewClaims(j, alpha, opened)
+	c.seen.Claims = shard.NewClaimsOf(j, alpha, opened)
 	words, err := c.reduce()
 	if err != nil {
 		return nil, err
 	}
 	// Fold down to the final polynomial (§7, folding rounds and final polynomial).
 	c.begin(StageFold)
-	f := &folding{conductor: c, words: words, proof: codec.FRIProof{BatchPoW: batchPoW}}
+	f := &folding[T]{conductor: c, words: words, proof: codec.FRIProofOf[T]{BatchPoW: batchPoW}}
 	defer func() {
 		for _, r := range f.rounds {
 			r.crown.Release()
@@ -69,7 +69,7 @@ func (c *conductor) lowDegree(opened [][][][]field.E) (*codec.FRIProof, error) {
 var ErrResult = errors.New("stark: the result of a shard is wrong")
 
 // grind finds the proof of work before the queries, with the shards if they have other devices.
-func (c *conductor) grind() (field.Elem, error) {
+func (c *conductor[T]) grind() (field.Elem, error) {
 	const label = "query-pow"
 	j, bits := c.job, c.job.Sys.FRI.QueryPoWBits
 	live, ok := c.t.(*challenger.Live)
@@ -77,7 +77,7 @@ func (c *conductor) grind() (field.Elem, error) {
 		return c.t.Grind(label, bits, c.dev.Workers()), nil
 	}
 	for batch := range j.Batches() {
-		results, err := c.step(true, shard.Step{Kind: shard.Grind, Puzzle: live.Puzzle(), Batch: batch})
+		results, err := c.step(true, shard.StepOf[T]{Kind: shard.Grind, Puzzle: live.Puzzle(), Batch: batch})
 		if err != nil {
 			return 0, err
 		}
@@ -95,7 +95,7 @@ func (c *conductor) grind() (field.Elem, error) {
 }
 
 // reduce has the shards make their codewords, and returns those that are not cut, by log height.
-func (c *conductor) reduce() (map[int][]field.E, error) {
+func (c *conductor[T]) reduce() (map[int][]T, error) {
 	j := c.job
 	red := c.own.NewReducer(c.seen.Claims)
 	for r, round := range j.Rounds {
@@ -105,28 +105,28 @@ func (c *conductor) reduce() (map[int][]field.E, error) {
 			}
 		}
 	}
-	words := map[int][]field.E{}
+	words := map[int][]T{}
 	for _, h := range red.Heights() {
-		words[h] = make([]field.E, 1<<h)
+		words[h] = make([]T, 1<<h)
 		red.AddTo(words[h], h, 0, c.seen.Zeta)
 	}
-	_, err := c.step(c.cut(), shard.Step{Kind: shard.Reduce})
+	_, err := c.step(c.cut(), shard.StepOf[T]{Kind: shard.Reduce})
 	return words, err
 }
 
 // folding is the commit phase.
-type folding struct {
-	*conductor
-	words  map[int][]field.E // held here, by log height
-	cur    int               // log height of the codeword being folded
-	rounds []*foldRound
-	proof  codec.FRIProof
+type folding[T field.Element] struct {
+	*conductor[T]
+	words  map[int][]T // held here, by log height
+	cur    int         // log height of the codeword being folded
+	rounds []*foldRound[T]
+	proof  codec.FRIProofOf[T]
 }
 
 // next is the tree of the round to come.
-func (f *folding) next() shard.TreeID { return shard.TreeID{Folding: true, Index: len(f.rounds)} }
+func (f *folding[T]) next() shard.TreeID { return shard.TreeID{Folding: true, Index: len(f.rounds)} }
 
-func (f *folding) run() error {
+func (f *folding[T]) run() error {
 	j := f.job
 	f.cur = j.LogMax()
 	if err := f.gather(); err != nil {
@@ -142,8 +142,8 @@ func (f *folding) run() error {
 }
 
 // gather takes the shards' codewords over, unless they make the next round too.
-func (f *folding) gather() error {
-	results, err := f.step(f.cut() && !f.job.Cut(f.next()), shard.Step{Kind: shard.Gather})
+func (f *folding[T]) gather() error {
+	results, err := f.step(f.cut() && !f.job.Cut(f.next()), shard.StepOf[T]{Kind: shard.Gather})
 	for _, res := range results {
 		for h, v := range res.Values {
 			f.words[h] = append(f.words[h], v...)
@@ -152,50 +152,50 @@ func (f *folding) gather() error {
 	return err
 }
 
-func (f *folding) round(a int) error {
-	j, x := f.job, f.job.Sys.Ext
+func (f *folding[T]) round(a int) error {
+	j, x := f.job, f.sys.X
 	ct, base, err := f.subtrees(shard.CommitFold, f.next())
 	if err != nil {
 		return err
 	}
-	r := &foldRound{cutTree: *ct, logArity: a}
+	r := &foldRound[T]{cutTree: *ct, logArity: a}
 	var mats []matrix.Matrix
 	if !r.cut {
 		r.word = f.words[f.cur]
-		mats = f.own.Leaves(f.next(), []matrix.Matrix{shard.CodewordRows(x, r.word, a)})
+		mats = f.own.Leaves(f.next(), []matrix.Matrix{shard.CodewordRowsOf(x, r.word, a)})
 	}
 	r.crown = f.dev.Tree(j.Folds.Suite, base, mats, 1<<merkle.LogCap(j.Folds.CapHeight, r.logMax))
 	f.rounds = append(f.rounds, r)
 	f.proof.Commits = append(f.proof.Commits, r.cap())
 	f.t.ObserveCap("fri-commit", r.cap())
 	f.proof.CommitPoW = append(f.proof.CommitPoW, f.t.Grind("commit-pow", j.Sys.FRI.CommitPoWBits, f.dev.Workers()))
-	beta := f.t.SampleExt("beta")
+	beta := challenger.Draw[T](f.t, "beta")
 	f.cur -= a
 	input := f.words[f.cur] // after a round of the shards, one in the crown: then it was their last
 	delete(f.words, f.cur)
 	if r.cut {
 		f.seen.Betas = append(f.seen.Betas, beta)
-		if _, err := f.step(true, shard.Step{Kind: shard.Fold}); err != nil {
+		if _, err := f.step(true, shard.StepOf[T]{Kind: shard.Fold}); err != nil {
 			return err
 		}
 		if err := f.gather(); err != nil {
 			return err
 		}
 	} else {
-		f.words[f.cur] = shard.FoldWord(f.dev, x, r.word, f.cur+a, a, 0, beta)
+		f.words[f.cur] = shard.FoldWordOf(f.dev, x, r.word, f.cur+a, a, 0, beta)
 	}
 	if input != nil {
-		shard.RollIn(x, f.words[f.cur], input, a, beta)
+		shard.RollInOf(x, f.words[f.cur], input, a, beta)
 	}
 	return nil
 }
 
 // finish sends the final polynomial.
-func (f *folding) finish(arities []int) {
-	x, p := f.job.Sys.Ext, f.job.Sys.FRI
+func (f *folding[T]) finish(arities []int) {
+	x, p := f.sys.X, f.job.Sys.FRI
 	n := 1 << p.LogFinalPolyLen
 	word := f.words[f.cur][:n]
-	final := make([]field.E, n)
+	final := make([]T, n)
 	col := make([]field.Elem, n)
 	for e := range x.D {
 		for i := range word {
@@ -207,11 +207,11 @@ func (f *folding) finish(arities []int) {
 		}
 	}
 	f.proof.FinalPoly = final
-	f.job.Sys.Opening().FinalPoly(f.t, final, arities)
+	f.sys.Opening().FinalPoly(f.t, final, arities)
 }
 
 // answer opens every tree at the queries.
-func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int) error {
+func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], indices []int) error {
 	j, logMax := c.job, c.job.LogMax()
 	for r := range j.Rounds {
 		round := &j.Rounds[r]
@@ -250,9 +250,9 @@ func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int
 		if err != nil {
 			return err
 		}
-		out := codec.RoundOpening{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(id, at)}
+		out := codec.RoundOpeningOf[T]{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(id, at)}
 		for q, i := range at {
-			var row []field.E
+			var row []T
 			if r.cut {
 				row = c.elements(rows[i][0])
 			} else {
@@ -265,21 +265,21 @@ func (c *conductor) answer(p *codec.FRIProof, rounds []*foldRound, indices []int
 	return nil
 }
 
-func (c *conductor) elements(flat []field.Elem) []field.E {
+func (c *conductor[T]) elements(flat []field.Elem) []T {
 	d := c.job.Sys.Ext.D
-	out := make([]field.E, len(flat)/d)
+	out := make([]T, len(flat)/d)
 	for i := range out {
-		copy(out[i][:d], flat[i*d:])
+		copy(field.Parts(&out[i])[:d], flat[i*d:])
 	}
 	return out
 }
 
 // openTree returns the pruned multiproof of a tree at the given leaves, and, where the
 // tree is cut, the shards' rows there.
-func (c *conductor) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int][][]field.Elem, []merkle.Digest, error) {
+func (c *conductor[T]) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int][][]field.Elem, []merkle.Digest, error) {
 	j := c.job
 	frontier := slices.Compact(slices.Sorted(slices.Values(at)))
-	query := shard.Step{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
+	query := shard.StepOf[T]{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
 	var nodes, inCrown []tree.Node
 	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(j.Trees(id).CapHeight, ct.logMax), func(level, index int) {
 		n := tree.Node{Width: 1 << (ct.logMax - level), Index: index}

@@ -160,9 +160,9 @@ func (s *System) Challenger() challenger.Config {
 }
 
 // Opening returns the messages of the transcript from the opened values on.
-func (s *System) Opening() *fri.Messages {
+func (s Typed[T]) Opening() *fri.MessagesOf[T] {
 	p := s.Protocol()
-	return &fri.Messages{Ext: s.Ext, Params: s.FRI, V08: p.Format == Format08, BatchPoWBits: p.BatchPoWBits}
+	return &fri.MessagesOf[T]{Ext: s.Ext, Params: s.FRI, V08: p.Format == Format08, BatchPoWBits: p.BatchPoWBits}
 }
 
 // integer embeds a size in the base field.

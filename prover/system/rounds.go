@@ -107,27 +107,3 @@ func (s *System) Shape(r *Round) *merkle.Shape {
 	}
 	return &sh
 }
-
-// Selectors are the row selectors and the vanishing polynomial of a trace domain at a
-// point outside it, unnormalised as upstream's.
-type Selectors struct {
-	First, Last, Trans field.E
-	InvVanishing       field.E
-}
-
-// SelectorsAt evaluates them for the subgroup of order 2^log. It reports false where the
-// point lies in the subgroup.
-func SelectorsAt(x *field.Ext, log int, z field.E) (Selectors, bool) {
-	f := x.Base
-	vanishing := x.SubBase(x.Exp2(z, log), f.One())
-	if vanishing == (field.E{}) {
-		return Selectors{}, false
-	}
-	last := f.RootInv(log)
-	return Selectors{
-		First:        x.Mul(vanishing, x.Inv(x.SubBase(z, f.One()))),
-		Last:         x.Mul(vanishing, x.Inv(x.SubBase(z, last))),
-		Trans:        x.SubBase(z, last),
-		InvVanishing: x.Inv(vanishing),
-	}, true
-}

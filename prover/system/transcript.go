@@ -12,7 +12,11 @@ import (
 
 // observeSize absorbs an integer as an extension element, as batch-stark does.
 func (s *System) observeSize(t challenger.Transcript, label string, n int) {
-	t.ObserveExt(label, s.Ext.FromBase(s.integer(n)))
+	if s.Ext.Wide() {
+		challenger.Absorb(t, label, field.E8{s.integer(n)})
+	} else {
+		t.ObserveExt(label, field.E{s.integer(n)})
+	}
 }
 
 // Begin absorbs the seed, the shapes, the main commitment, the public values and the
@@ -47,24 +51,24 @@ func (s *System) observeUni(t challenger.Transcript, main []merkle.Digest, publi
 
 // Lookup draws the lookup challenges. Only for circuits with lookups. In format 0.8, the proof
 // of work of Protocol.LookupPoWBits comes first.
-func (s *System) Lookup(t challenger.Transcript) *lookup.Challenges {
-	alpha := t.SampleExt("lookup-alpha")
-	beta := t.SampleExt("lookup-beta")
-	return s.Layout.NewChallenges(s.Ext, alpha, beta)
+func (s Typed[T]) Lookup(t challenger.Transcript) *lookup.ChallengesOf[T] {
+	alpha := challenger.Draw[T](t, "lookup-alpha")
+	beta := challenger.Draw[T](t, "lookup-beta")
+	return lookup.NewChallengesOf(s.Layout, s.X, alpha, beta)
 }
 
 // Permutation absorbs the permutation commitment and the terminals.
-func (s *System) Permutation(t challenger.Transcript, cap []merkle.Digest, terminals []*field.E) {
+func (s Typed[T]) Permutation(t challenger.Transcript, cap []merkle.Digest, terminals []*T) {
 	t.ObserveCap("permutation", cap)
 	for _, v := range terminals {
 		if v != nil {
-			t.ObserveExt("terminal", *v)
+			challenger.Absorb(t, "terminal", *v)
 		}
 	}
 }
 
 // Alpha draws the challenge that folds constraints.
-func (s *System) Alpha(t challenger.Transcript) field.E { return t.SampleExt("alpha") }
+func (s Typed[T]) Alpha(t challenger.Transcript) T { return challenger.Draw[T](t, "alpha") }
 
 // Quotient absorbs the quotient commitment. In format 0.8, the proof of work of
 // Protocol.OODPoWBits follows.
@@ -79,10 +83,11 @@ func (s *System) Random(t challenger.Transcript, random []merkle.Digest) {
 }
 
 // OutOfDomain draws the out-of-domain point ζ.
-func (s *System) OutOfDomain(t challenger.Transcript) field.E { return t.SampleExt("zeta") }
+func (s Typed[T]) OutOfDomain(t challenger.Transcript) T { return challenger.Draw[T](t, "zeta") }
 
-// Zeta is Quotient followed by OutOfDomain, for a protocol that does not grind between them.
-func (s *System) Zeta(t challenger.Transcript, quotient []merkle.Digest) field.E {
-	s.Quotient(t, quotient)
-	return s.OutOfDomain(t)
+// Challenges are what the transcript has given so far.
+type Challenges[T field.Element] struct {
+	Lookups *lookup.ChallengesOf[T] // nil before they are drawn, or without lookups
+	Alpha   T
+	Zeta    T
 }

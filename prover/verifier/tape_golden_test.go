@@ -70,6 +70,11 @@ var bindings = map[string]binding{
 	"Instances.Quotient":   {"opened", "fri-alpha", false},
 	"Instances.PermLocal":  {"opened", "fri-alpha", false},
 	"Instances.PermNext":   {"opened", "fri-alpha", false},
+	"Random":               {"random", "zeta", false},
+	"Instances.Random":     {"opened", "fri-alpha", false},
+	"Codewords":            {"opened", "fri-alpha", false},
+	"FRI.Inputs.Salts":     {},
+	"FRI.Rounds.Salts":     {},
 	"FRI.Commits":          {"fri-commit", "beta", true},
 	"FRI.CommitPoW":        {"commit-pow", "beta", true},
 	"FRI.Inputs.Rows":      {},
@@ -166,7 +171,7 @@ func TestTapeBindsEveryField(t *testing.T) {
 			}
 			said, drawn := where(b.label, false), where(b.before, true)
 			lookups := b.label == "permutation" || b.label == "terminal" || b.label == "preprocessed"
-			if lookups && !f.sys.Circuit.HasLookups() {
+			if lookups && !f.sys.Circuit.HasLookups() || b.label == "random" && !f.sys.Hides() {
 				continue
 			}
 			if len(said) == 0 || len(drawn) == 0 {
@@ -195,14 +200,14 @@ func TestTapeBindsEveryField(t *testing.T) {
 			"main": f.proof.Main, "permutation": f.proof.Permutation, "quotient": f.proof.Quotient,
 			"fri-commit": fri.Commits, "commit-pow": fri.CommitPoW, "query-pow": fri.QueryPoW,
 			"final-poly": fri.FinalPoly, "terminal": f.proof.Terminals, "public": f.st.Publics,
-			"seed": f.sys.Seed, "preprocessed": f.sys.PrepCap,
+			"seed": f.sys.Seed, "preprocessed": f.sys.PrepCap, "random": f.proof.Random,
 		} {
 			if !slices.Equal(absorbed(label), words(reflect.ValueOf(v))) {
 				t.Errorf("%s: %q absorbed other values than the proof's", name, label)
 			}
 		}
 		opened := slices.Sorted(slices.Values(absorbed("opened")))
-		if !slices.Equal(opened, slices.Sorted(slices.Values(words(reflect.ValueOf(f.proof.Instances))))) {
+		if !slices.Equal(opened, slices.Sorted(slices.Values(append(words(reflect.ValueOf(f.proof.Instances)), words(reflect.ValueOf(f.proof.Codewords))...)))) {
 			t.Errorf("%s: the opened values are not absorbed as they stand in the proof", name)
 		}
 	}

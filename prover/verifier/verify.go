@@ -26,45 +26,59 @@ type Statement struct {
 
 // VerifyBytes decodes a proof of at most limit bytes and verifies it.
 func VerifyBytes(s *system.System, st *Statement, b []byte, limit int) error {
-	m := memories.Get().(*memory)
-	p, err := s.Codec().DecodeIn(&m.proof, b, limit)
+	if s.Ext.Wide() {
+		return verifyBytes[field.E8](s, st, b, limit)
+	}
+	return verifyBytes[field.E](s, st, b, limit)
+}
+
+func verifyBytes[T field.Element](s *system.System, st *Statement, b []byte, limit int) error {
+	pool := &memories[field.Stride[T]()]
+	m, ok := pool.Get().(*memory[T])
+	if !ok {
+		m = new(memory[T])
+	}
+	p, err := codec.DecodeOf(s.Codec(), &m.proof, b, limit)
 	if err != nil {
 		return reject(err)
 	}
 	if err := newVerification(s, st, p, &m.fri).run(); err != nil {
 		return reject(err)
 	}
-	memories.Put(m)
+	pool.Put(m)
 	return nil
 }
 
 // Verify decides whether p proves st. The proof comes from a decoder or from the prover:
-// every field element in it is reduced.
+// every field element in it is reduced. An extension of degree 8 needs VerifyBytes.
 func Verify(s *system.System, st *Statement, p *codec.Proof) error {
+	if s.Ext.Wide() {
+		return field.ErrElementType
+	}
 	return reject(newVerification(s, st, p, &fri.Verifier{}).run())
 }
 
-type verification struct {
-	*system.System
+type verification[T field.Element] struct {
+	system.Typed[T]
 	st  *Statement
-	p   *codec.Proof
+	p   *codec.ProofOf[T]
 	t   challenger.Transcript
-	fri *fri.Verifier
+	fri *fri.VerifierOf[T]
 
 	invalidStart error          // why there is no transcript
 	rounds       []system.Round // once the shape is checked
 }
 
 // newVerification prepares one in the memory of another low-degree test.
-func newVerification(s *system.System, st *Statement, p *codec.Proof, f *fri.Verifier) *verification {
+func newVerification[T field.Element](s *system.System, st *Statement, p *codec.ProofOf[T], f *fri.VerifierOf[T]) *verification[T] {
 	protocol := s.Protocol()
 	f.Ext, f.Suite, f.Params, f.Folds = s.Ext, s.Suite(), s.FRI, new(s.Folds())
 	f.V08, f.BatchPoWBits, f.Salt = protocol.Format == system.Format08, protocol.BatchPoWBits, protocol.Hiding.Salt
 	t, err := s.Challenger().Start(s.Ext, &st.Start)
-	return &verification{System: s, st: st, p: p, t: t, fri: f, invalidStart: err}
+	return &verification[T]{Typed: system.Over[T](s), st: st, p: p, t: t, fri: f, invalidStart: err}
 }
 
-func (v *verification) run() error {
+func (v *verification[T]) run() error {
 	if err := cmp.Or(v.ValidateParameters(), v.invalidStart); err != nil {
 		return err
 	}
@@ -91,9 +105,9 @@ func (v *verification) run() error {
 }
 
 // replay absorbs the proof up to ζ and draws the challenges.
-func (v *verification) replay() (*system.Claim, error) {
+func (v *verification[T]) replay() (*system.ClaimOf[T], error) {
 	p, hs := v.p, v.st.LogHeights
-	claim := &system.Claim{Publics: v.st.Publics, Opened: p.Instances, Terminals: p.Terminals, Periodic: v.st.Periodic}
+	claim := &system.ClaimOf[T]{Publics: v.st.Publics, Opened: p.Instances, Terminals: p.Terminals, Periodic: v.st.Periodic}
 	v.Begin(v.t, hs, p.Main, v.st.Publics)
 	if v.Circuit.HasLookups() {
 		if v.fri.V08 && !v.t.CheckWitness("lookup-pow", v.Custom.LookupPoWBits, *p.LookupPoW) {
@@ -116,7 +130,7 @@ func (v *verification) replay() (*system.Claim, error) {
 }
 
 // checkShape compares every list of opened values with the circuit's shape.
-func (v *verification) checkShape() error {
+func (v *verification[T]) checkShape() error {
 	p, n := v.p, len(v.Circuit.Tables)
 	if len(p.Instances) != n || len(p.DegreeBits) != n || len(p.Terminals) != n {
 		return fmt.Errorf("%w: %d instances, %d heights, %d terminals for %d tables", ErrInstanceCount, len(p.Instances), len(p.DegreeBits), len(p.Terminals), n)
@@ -144,15 +158,15 @@ func (v *verification) checkShape() error {
 }
 
 // checkCodewords compares the opened values of the random columns with the shapes of the commitments.
-func (v *verification) checkCodewords() error {
+func (v *verification[T]) checkCodewords() error {
 	all := v.p.Codewords
 	if want := width(len(v.rounds), v.Hides()); len(all) != want {
 		return fmt.Errorf("%w: random codewords of %d commitments, want %d", ErrOpenedWidth, len(all), want)
 	}
 	for i, matrices := range all {
 		r := &v.rounds[i]
-		fits := func(points [][]field.E, m system.Mat) bool {
-			wrong := func(values []field.E) bool { return len(values) != v.RandomColumns(r.Kind) }
+		fits := func(points [][]T, m system.Mat) bool {
+			wrong := func(values []T) bool { return len(values) != v.RandomColumns(r.Kind) }
 			return len(points) == 1+width(1, m.Next) && !slices.ContainsFunc(points, wrong)
 		}
 		if !slices.EqualFunc(matrices, r.Mats, fits) {
@@ -164,7 +178,7 @@ func (v *verification) checkCodewords() error {
 
 // checkCaps compares the length of every commitment that is opened, the key's included,
 // with what its tallest matrix demands.
-func (v *verification) checkCaps() error {
+func (v *verification[T]) checkCaps() error {
 	if !v.HasPreprocessed() && len(v.PrepCap) > 0 {
 		return fmt.Errorf("%w: %d digests in the key, want none", system.ErrPreprocessed, len(v.PrepCap))
 	}
@@ -182,7 +196,7 @@ func (v *verification) checkCaps() error {
 	return nil
 }
 
-func (v *verification) checkOpened(i int) error {
+func (v *verification[T]) checkOpened(i int) error {
 	t, l, o := &v.Circuit.Tables[i], &v.Layout.Tables[i], &v.p.Instances[i]
 	perm := l.Width() * v.Ext.D
 	for _, c := range []struct {
@@ -225,14 +239,14 @@ func width(w int, opened bool) int {
 }
 
 // openings lists the claims, commitment by commitment.
-func (v *verification) openings(zeta field.E) []fri.Round {
-	out := make([]fri.Round, 0, len(v.rounds))
+func (v *verification[T]) openings(zeta T) []fri.RoundOf[T] {
+	out := make([]fri.RoundOf[T], 0, len(v.rounds))
 	for i, r := range v.rounds {
-		fr := fri.Round{Cap: v.roundCap(r.Kind), Mats: make([]fri.Mat, 0, len(r.Mats))}
-		claims := make([]fri.Opening, 0, 2*len(r.Mats))
+		fr := fri.RoundOf[T]{Cap: v.roundCap(r.Kind), Mats: make([]fri.MatOf[T], 0, len(r.Mats))}
+		claims := make([]fri.OpeningOf[T], 0, 2*len(r.Mats))
 		for k, m := range r.Mats {
 			o := &v.p.Instances[m.Table]
-			var here, next []field.E
+			var here, next []T
 			switch r.Kind {
 			case system.Main:
 				here, next = o.MainLocal, o.MainNext
@@ -246,23 +260,23 @@ func (v *verification) openings(zeta field.E) []fri.Round {
 				here = o.Random
 			}
 			from := len(claims)
-			claims = append(claims, fri.Opening{Z: zeta, Values: here})
+			claims = append(claims, fri.OpeningOf[T]{Z: zeta, Values: here})
 			if m.Next {
-				claims = append(claims, fri.Opening{Z: v.Ext.MulBase(zeta, v.RowStep(&m)), Values: next})
+				claims = append(claims, fri.OpeningOf[T]{Z: v.X.MulBase(zeta, v.RowStep(&m)), Values: next})
 			}
 			if v.Hides() {
 				for point, random := range v.p.Codewords[i][k] {
 					claims[from+point].Values = slices.Concat(claims[from+point].Values, random)
 				}
 			}
-			fr.Mats = append(fr.Mats, fri.Mat{LogHeight: m.LogHeight + v.FRI.LogBlowup, Width: m.Width, Openings: claims[from:]})
+			fr.Mats = append(fr.Mats, fri.MatOf[T]{LogHeight: m.LogHeight + v.FRI.LogBlowup, Width: m.Width, Openings: claims[from:]})
 		}
 		out = append(out, fr)
 	}
 	return out
 }
 
-func (v *verification) roundCap(k system.RoundKind) []merkle.Digest {
+func (v *verification[T]) roundCap(k system.RoundKind) []merkle.Digest {
 	switch k {
 	case system.Main:
 		return v.p.Main

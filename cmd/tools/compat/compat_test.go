@@ -32,6 +32,10 @@ func parse(t *testing.T, source string) *packages.Package {
 }
 
 func TestBreaksOfGoAreNoticed(t *testing.T) {
+	const (
+		plain   = "type T struct{ A int; Next *T }; func (*T) M(int) {}; func F(T) {}"
+		generic = "type Of[E any] struct{ A E; Next *Of[E] }; func (*Of[E]) M(E) {}; type T = Of[int]; func F(Of[int]) {}"
+	)
 	for _, c := range []struct {
 		name, old, today string
 		want             string // part of the break, empty for none
@@ -46,6 +50,14 @@ func TestBreaksOfGoAreNoticed(t *testing.T) {
 		{"more of everything", "func F() {}; type T struct{ A int }", "func F() {}; func G() {}; type T struct{ A, B int }", ""},
 		{"a constant at the end", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; B; C)", ""},
 		{"a constant in the middle", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; C; B)", "B: value changed"},
+		{"an alias of an instance", plain, generic, ""},
+		{"an alias of another instance", plain, strings.Replace(generic, "= Of[int]", "= Of[uint]", 1), "T.A: changed"},
+		{"an instance lacks a field", plain, strings.Replace(generic, "A E;", "", 1), "T.A: removed"},
+		{"an instance lacks a method", plain, strings.Replace(generic, ") M(", ") N(", 1), "M: removed"},
+		{"a method of an instance is another", plain, strings.Replace(generic, "M(E)", "M([]E)", 1), "M: changed"},
+		{"a function takes another instance", plain, strings.Replace(generic, "F(Of[int])", "F(Of[uint])", 1), "F: changed"},
+		{"a function has become generic", plain, strings.Replace(generic, "F(Of[int])", "F[E any](Of[E])", 1), "F: changed"},
+		{"a generic type lacks a field", generic, strings.Replace(generic, "A E;", "", 1), "A: removed"},
 		{"a new method", "type T struct{}", "type T struct{}; func (T) M() {}", ""},
 		{"a slice in a struct that has one", "type T struct{ A []int }", "type T struct{ A, B []int }", ""},
 		{"a slice in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B []int }", "old is comparable"},

@@ -1,0 +1,30 @@
+package definition_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"rpp-node/prover/codec"
+	"rpp-node/prover/field"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/verifier"
+)
+
+func TestRandomCircuitsOverLargerExtensions(t *testing.T) {
+	for seed := range uint64(30) {
+		x := []*field.Ext{field.KoalaBear8, field.BabyBear8, field.BabyBear5}[seed%3]
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkEveryPlan(t, drawAmong(t, seed, 7+int(seed%5), seed%2 == 0, x), seed) })
+	}
+}
+
+func TestDegree8IsRefusedWithTheSmallElementType(t *testing.T) {
+	c, st := drawAmong(t, 0, 3, false, field.KoalaBear8).open(t)
+	_, proving := stark.Prove(c.Key, &stark.Witness{}, whole())
+	_, decoding := c.Sys.Codec().Decode(nil, 1)
+	for _, err := range []error{proving, decoding, verifier.Verify(c.Sys, st, &codec.Proof{})} {
+		if !errors.Is(err, field.ErrElementType) {
+			t.Errorf("%v, want ErrElementType", err)
+		}
+	}
+}

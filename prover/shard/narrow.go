@@ -1,0 +1,94 @@
+package shard
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+// The generic types for the element type field.E, which holds the extensions of degree 4 and 5.
+type (
+	Step        = StepOf[field.E]
+	Seen        = SeenOf[field.E]
+	Challenges  = system.Challenges[field.E]
+	Claims      = ClaimsOf[field.E]
+	Result      = ResultOf[field.E]
+	OpenSum     = OpenSumOf[field.E]
+	Runner      = RunnerOf[field.E]
+	Participant = ParticipantOf[field.E]
+	Local       = InProcess[field.E]
+	Accelerated = AcceleratedOf[field.E]
+	Opener      = OpenerOf[field.E]
+	Reducer     = ReducerOf[field.E]
+)
+
+// NewLocal prepares a job on count participants, at least one. With more than one, shards
+// go round, and what one participant needs of another's shard it makes again. With one,
+// consume lets it use up the traces (Part.Consume).
+func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
+	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
+	parts := make([]*Participant, max(1, count))
+	for i := range parts {
+		parts[i] = NewParticipant(j, traces, dev, part)
+	}
+	return LocalOf(parts...)
+}
+
+// LocalOf is NewInProcess for field.E.
+func LocalOf(parts ...*Participant) *Local { return NewInProcess(parts...) }
+
+// NewParticipant is NewParticipantOf for field.E.
+func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
+	return NewParticipantOf[field.E](j, traces, dev, part)
+}
+
+// NewOpener is NewOpenerOf for field.E.
+func NewOpener(j *Job, each func(n int, body func(from, to int)), zeta field.E) *Opener {
+	return NewOpenerOf(j, each, zeta)
+}
+
+// NewClaims is NewClaimsOf for field.E.
+func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
+	return NewClaimsOf(j, alpha, values)
+}
+
+// CodewordRows is CodewordRowsOf for field.E.
+func CodewordRows(x *field.Ext, word []field.E, logArity int) matrix.Matrix {
+	return CodewordRowsOf(field.Over[field.E](x), word, logArity)
+}
+
+// FoldWord is FoldWordOf for field.E.
+func FoldWord(dev device.Device, x *field.Ext, word []field.E, log, logArity, from int, beta field.E) []field.E {
+	return FoldWordOf(dev, field.Over[field.E](x), word, log, logArity, from, beta)
+}
+
+// RollIn is RollInOf for field.E.
+func RollIn(x *field.Ext, word, input []field.E, logArity int, beta field.E) {
+	RollInOf(field.Over[field.E](x), word, input, logArity, beta)
+}
+
+// Check refuses a step that asks for what the job does not have, or that lacks a decision that it
+// depends on.
+func (j *Job) Check(s *Step) error { return check(j, s) }
+
+// Points returns the points at which a matrix is opened.
+func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return points(j, m, zeta) }
+
+// Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.
+func (j *Job) Opens(s *Step, m *system.Mat, shard int) (from, to int) {
+	return j.opens(s.Spread, m, shard)
+}
+
+// Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
+// in the results' Values, and are empty for a table that the results lack.
+func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, results) }
+
+// Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
+func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {
+	return constraints(j, table, c, terminal)
+}
+
+// Fractions says how the lookup columns of a table are evaluated. The outputs are each fraction,
+// their sum, and then the norm and the count of each denominator.
+func (j *Job) Fractions(table int, c *Challenges) Evaluation { return fractions(j, table, c) }

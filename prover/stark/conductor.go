@@ -1,0 +1,212 @@
+package stark
+
+import (
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// conductor is the coordinator of one proof. It keeps the transcript, and computes the crown: the
+// tables and Merkle tree levels that are too small to divide into shards.
+type conductor[T field.Element] struct {
+	job    *shard.Job
+	sys    system.Typed[T]
+	dev    device.Device
+	runner shard.RunnerOf[T]
+	shared bool // with other devices
+	own    *shard.ParticipantOf[T]
+	t      challenger.Transcript
+	begin  func(Stage)
+	force  bool
+	stop   func() error
+
+	seen  shard.SeenOf[T]
+	trees map[system.RoundKind]*cutTree
+}
+
+// release gives back what the conductor holds.
+func (c *conductor[T]) release() {
+	for k, t := range c.trees {
+		if k != system.Preprocessed { // the key's
+			t.crown.Release()
+		}
+	}
+}
+
+// cutTree is a tree whose lower levels may lie with the shards.
+type cutTree struct {
+	logMax int
+	cut    bool       // into shards, below the crown
+	crown  *tree.Tree // levels from the crown's width, or all of them
+}
+
+// cap is a copy: the tree's buffer is given back before the proof is done with it.
+func (c *cutTree) cap() []merkle.Digest { return slices.Clone(c.crown.Top()) }
+
+// prove runs the stages in transcript order. The § numbers refer to docs/protocol.md, where §10 gives
+// the transcript of batch-stark and §9 that of uni-stark. docs/protocol-0.8.md has the changes in format 0.8.
+func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
+	s, j := c.sys, c.job
+	protocol := s.Protocol()
+	p := &codec.ProofOf[T]{Instances: make([]codec.OpenedOf[T], len(j.LogHeights))}
+	for _, h := range j.LogHeights {
+		p.DegreeBits = append(p.DegreeBits, uint64(h+s.LogMasking()))
+	}
+	// Commit to the main traces: their LDEs (§7, commit) go into one Merkle tree (§5).
+	c.begin(StageTrace)
+	if err := c.commit(system.Main); err != nil {
+		return nil, err
+	}
+	memory.Shed() // releases the scratch buffers of the LDE
+	p.Main = c.trees[system.Main].cap()
+	s.Begin(c.t, j.LogHeights, p.Main, j.Publics)
+	if j.Prep != nil {
+		c.trees[system.Preprocessed] = &cutTree{logMax: ntt.Log(j.Prep.Tree.Width()), crown: j.Prep.Tree}
+	}
+	p.Terminals = make([]*T, len(j.LogHeights))
+	if s.Circuit.HasLookups() {
+		// Draw the bus challenges, and commit to the LogUp permutation traces (§10).
+		c.begin(StageLookup)
+		if protocol.Format == system.Format08 {
+			p.LookupPoW = new(c.t.Grind("lookup-pow", protocol.LookupPoWBits, c.dev.Workers()))
+		}
+		c.seen.Lookups = s.Lookup(c.t)
+		if err := c.commit(system.Permutation); err != nil {
+			return nil, contradiction(err)
+		}
+		p.Permutation = c.trees[system.Permutation].cap()
+		p.Terminals = c.own.Terminals()
+		s.Permutation(c.t, p.Permutation, p.Terminals)
+	}
+	// Draw α, and evaluate the folded constraints divided by the vanishing polynomial (§8).
+	c.begin(StageQuotient)
+	c.seen.Alpha = s.Alpha(c.t)
+	values, err := c.quotient()
+	if err != nil {
+		return nil, err
+	}
+	c.seen.Chunks = c.own.Split(values)
+	clear(values)
+	// Commit to the quotient chunks (§8), and draw the out-of-domain point ζ (§9, §10).
+	c.begin(StageCommit) // a caller that limits memory can now reclaim the quotient values
+	if err := c.commit(system.Quotient); err != nil {
+		return nil, err
+	}
+	p.Quotient = c.trees[system.Quotient].cap()
+	s.Quotient(c.t, p.Quotient)
+	if s.Hides() {
+		// Commit to the random polynomials that mask FRI's codewords.
+		if err := c.commit(system.Random); err != nil {
+			return nil, err
+		}
+		p.Random = c.trees[system.Random].cap()
+		s.Random(c.t, p.Random)
+	}
+	if protocol.Format == system.Format08 {
+		p.OODPoW = c.t.Grind("ood-pow", protocol.OODPoWBits, c.dev.Workers())
+	}
+	c.seen.Zeta = s.OutOfDomain(c.t)
+	// Evaluate every committed polynomial at ζ, and at the next row where needed (§9, §10).
+	c.begin(StageOpen)
+	opened, err := c.open()
+	if err != nil {
+		return nil, err
+	}
+	c.fillOpened(p, opened)
+	// Check the verifier's equation at ζ (§9, §10), so that an invalid witness fails before FRI.
+	if !c.force {
+		if err := c.checkClaim(p); err != nil {
+			return nil, err
+		}
+	}
+	// Prove the opened values with FRI: reduce, fold, grind and query (§7).
+	fri, err := c.lowDegree(opened)
+	if err != nil {
+		return nil, err
+	}
+	p.FRI = *fri
+	return p, nil
+}
+
+// step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
+// participant is ready for the rest: not before, or the others would wait for its lookup columns.
+func (c *conductor[T]) step(cut bool, s shard.StepOf[T]) (results []shard.ResultOf[T], err error) {
+	if c.stop != nil {
+		if err := c.stop(); err != nil {
+			return nil, err
+		}
+	}
+	s.Seen = c.seen
+	if cut {
+		if results, err = c.runner.RunStep(&s); err != nil {
+			return nil, err
+		}
+	}
+	return results, c.own.SetChallenges(&c.seen.Challenges)
+}
+
+// cut reports whether any table is.
+func (c *conductor[T]) cut() bool { return c.job.LogMax() > c.job.CrownLog() }
+
+// subtrees has the shards make their parts of a tree, and returns the level at which they end.
+func (c *conductor[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, base []merkle.Digest, err error) {
+	ct = &cutTree{logMax: c.job.LogLeaves(id), cut: c.job.Cut(id)}
+	results, err := c.step(ct.cut, shard.StepOf[T]{Kind: k, Tree: id})
+	for _, res := range results {
+		base = append(base, res.Digests...)
+	}
+	return ct, base, err
+}
+
+// commit commits to the matrices of one kind: subtrees by the shards, the rest here.
+func (c *conductor[T]) commit(k system.RoundKind) error {
+	j := c.job
+	r, id := j.Round(k), shard.TreeID{Round: k}
+	ct, base, err := c.subtrees(shard.Commit, id)
+	if err != nil {
+		return err
+	}
+	small := make([]matrix.Matrix, len(r.Mats))
+	for i := range r.Mats {
+		if !j.Sharded(&r.Mats[i]) {
+			small[i] = c.own.Whole(k, i)
+		}
+	}
+	ct.crown = c.dev.Tree(j.Suite, base, c.own.Leaves(id, small), 1<<merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax))
+	c.trees[k] = ct
+	return nil
+}
+
+// quotient collects the quotient values of every table: those of the shards, then the others.
+func (c *conductor[T]) quotient() ([]shard.ResultOf[T], error) {
+	j := c.job
+	results, err := c.step(c.cut(), shard.StepOf[T]{Kind: shard.Evaluate})
+	if err != nil {
+		return nil, err
+	}
+	own := shard.ResultOf[T]{Values: map[int][]T{}}
+	for i := range j.LogHeights {
+		n, got := 1<<j.LogQuotient(i), 0
+		for _, res := range results {
+			got += len(res.Values[i])
+		}
+		if !j.EvaluatedByShards(i) {
+			own.Values[i], n = c.own.Quotient(i, 0, n), 0
+		}
+		if got != n {
+			return nil, fmt.Errorf("%w: %d quotient values, want %d", ErrResult, got, n)
+		}
+	}
+	return append(results, own), nil
+}
