@@ -12,9 +12,11 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 const (
@@ -96,7 +98,8 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 	params.CommitPoWBits, params.QueryPoWBits, params.NumQueries = 0, 0, min(params.NumQueries, trialQueries)
 	params.LogFinalPolyLen = min(params.LogFinalPolyLen, max(slices.Min(logHeights)-1, 0))
 	protocol.LookupPoWBits, protocol.OODPoWBits, protocol.BatchPoWBits = 0, 0, 0
-	var w stark.Witness
+	st := &verifier.Statement{LogHeights: logHeights}
+	var traces []matrix.Matrix
 	for i, h := range logHeights {
 		t := &c.Tables[i]
 		if t.PrepWidth > 0 {
@@ -104,25 +107,24 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 		}
 		trace := matrix.GetWithin(1<<h, 1<<(h+s.LogRoom()), t.Width)
 		clear(trace.Values)
-		w.Traces, w.Publics = append(w.Traces, trace), append(w.Publics, make([]field.Elem, t.Publics))
-		w.Periodic = append(w.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
+		traces, st.Publics = append(traces, trace), append(st.Publics, make([]field.Elem, t.Publics))
+		st.Periodic = append(st.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
 	}
 	short, err := system.NewCustom(c, s.Ext, s.Hash, params, protocol)
 	if err != nil {
 		return nil, err
 	}
 	if short.Hides() {
-		// The trial proof is discarded and its tables are not secret, so a fixed seed does no harm.
-		w.Masks = mask.New(c.Field, new([mask.SeedBytes]byte), nil, nil, w.Traces)
 		for i := range c.Tables {
 			short.PrepSalts = append(short.PrepSalts, make([]field.Elem, short.PrepSaltElements(i)))
 		}
 	}
-	k := stark.NewKey(short, dev)
+	k := proving.Custom{Key: stark.NewKey(short, dev)}
 	defer k.Release()
 	k.Programs.Compile()
 	stages, current, since := map[stark.Stage]time.Duration{}, stark.StagePrepare, now()
-	_, err = stark.Prove(k, &w, stark.Options{Device: dev, Plan: shard.DefaultPlan(), Consume: true, Force: true, Begin: func(next stark.Stage) {
+	// The trial proof is discarded and its tables are not secret, so a fixed seed does no harm.
+	_, err = k.ProveWithSeed(st, traces, new([mask.SeedBytes]byte), stark.Options{Device: dev, Plan: shard.DefaultPlan(), Force: true, Begin: func(next stark.Stage) {
 		at := now()
 		stages[current] += at.Sub(since)
 		current, since = next, at

@@ -1,7 +1,6 @@
 package offline
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -68,24 +67,19 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	// Decoding comes first, so that a malformed file is rejected without the work of a commitment.
+	// A malformed file is rejected without the work of a commitment. The verifier adds the error code.
+	if definition.HasValues(s) && decodes(s.Codec(), proof) {
+		if err := commitToValues(s); err != nil {
+			return fmt.Errorf("%s: %w", c.Circuit, err)
+		}
+	}
 	start := time.Now()
-	decoded, err := s.Codec().Decode(proof, definition.MaxProofBytes)
-	if err != nil {
-		// The verifier fails in the same way, and adds the error code.
-		return cmp.Or(verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes), err)
-	}
-	decodeMS := output.MillisSince(start)
-	if err := commitToValues(s); err != nil {
-		return fmt.Errorf("%s: %w", c.Circuit, err)
-	}
-	start = time.Now()
-	if err := verifier.Verify(s, st, decoded); err != nil {
+	if err := verifier.VerifyBytes(s, st, proof, definition.MaxProofBytes); err != nil {
 		return err
 	}
 	r := circuitVerifyResult{
 		Verdict: "verified", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(),
-		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: decodeMS + output.MillisSince(start), Soundness: report,
+		LogHeights: st.LogHeights, Publics: canonical(s.Ext.Base, st.Publics), ProofBytes: len(proof), VerifyMS: output.MillisSince(start), Soundness: report,
 		Hiding: describeHiding(s),
 	}
 	r.PeriodicDigest, r.StartDigest = statementDigests(st)
@@ -134,12 +128,20 @@ func readBareProof(f io.ReaderAt, size int64) ([]byte, error) {
 	return proof, err
 }
 
+// decodes reports whether a proof is well-formed.
+func decodes(format codec.Format, proof []byte) bool {
+	var err error
+	if format.Ext.Wide() {
+		_, err = codec.DecodeOf(format, new(codec.MemoryOf[field.E8]), proof, definition.MaxProofBytes)
+	} else {
+		_, err = format.Decode(proof, definition.MaxProofBytes)
+	}
+	return err == nil
+}
+
 // commitToValues computes the preprocessed commitment of a definition that has the values, and
 // compares it with the definition's own if there is one.
 func commitToValues(s *system.System) error {
-	if !definition.HasValues(s) {
-		return nil
-	}
 	if err := fitsMachine(proving.KeyBytes(s)); err != nil {
 		return err
 	}
