@@ -19,7 +19,7 @@ use super::p3_symmetric::{CompressionFunctionFromHasher, SerializingHasher};
 use super::p3_uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
 
 pub type F = super::p3_koala_bear::KoalaBear;
-type Trees<V> = MerkleTreeMmcs<
+pub type Trees<V> = MerkleTreeMmcs<
     V,
     u8,
     SerializingHasher<Keccak256Hash>,
@@ -28,11 +28,11 @@ type Trees<V> = MerkleTreeMmcs<
     32,
 >;
 type Pcs<V, E> = TwoAdicFriPcs<V, Radix2Bowers, Trees<V>, ExtensionMmcs<V, E, Trees<V>>>;
-type Challenge = BinomialExtensionField<F, 4>;
-type Challenger = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
+pub type Challenge = BinomialExtensionField<F, 4>;
+pub type Challenger = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
 pub type Config = StarkConfig<Pcs<F, Challenge>, Challenge, Challenger>;
 
-pub const ROWS: usize = 16;
+pub const ROWS: usize = 32;
 
 /// Returns a PCS without grinding, so that a statement has exactly one proof.
 pub fn pcs<V, E>() -> Pcs<V, E> {
@@ -89,8 +89,12 @@ pub const PREPROCESSED: Counter = Counter { preprocessed: true };
 
 impl Counter {
     pub fn trace<V: PrimeCharacteristicRing + Send + Sync>() -> RowMajorMatrix<V> {
+        Self::trace_with(ROWS)
+    }
+
+    pub fn trace_with<V: PrimeCharacteristicRing + Send + Sync>(rows: usize) -> RowMajorMatrix<V> {
         RowMajorMatrix::new(
-            (0..ROWS)
+            (0..rows)
                 .flat_map(|i| [i, i * i])
                 .map(V::from_usize)
                 .collect(),

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use p3_field_08::PrimeCharacteristicRing;
-use rpp_p3::v08::prove_with_preprocessed;
+use rpp_p3::v08::{Prover, prove_with_preprocessed};
 
+use crate::hiding::{self, SEED};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
 use crate::v08::circuits::{Counter, F, PREPROCESSED, config};
 
@@ -28,6 +29,25 @@ fn dumps(directory: &Path) -> Vec<PathBuf> {
         }
     }
     stems
+}
+
+/// Requires that `rpp-node prove` makes the dump's proof from its other files.
+fn assert_reproduced(stem: &Path, arguments: &[&str]) {
+    let mut command = Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()));
+    command.arg("prove").args(arguments);
+    for part in ["circuit", "statement", "traces", "out"] {
+        command
+            .arg(format!("--{part}"))
+            .arg(stem.with_extension(part));
+    }
+    let output = command.output().unwrap();
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    let read = |extension| fs::read(stem.with_extension(extension)).unwrap();
+    assert!(read("out") == read("proof"));
 }
 
 #[test]
@@ -51,23 +71,34 @@ fn the_engine_reproduces_a_small_proof_from_its_files() {
         });
     let stems = dumps(&directory);
     assert_eq!(stems.len(), 2);
-    for stem in stems {
-        let mut command = Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()));
-        command.arg("prove");
-        for part in ["circuit", "statement", "traces", "out"] {
-            command
-                .arg(format!("--{part}"))
-                .arg(stem.with_extension(part));
-        }
-        let output = command.output().unwrap();
-        assert!(
-            output.status.success(),
-            "{}",
-            String::from_utf8_lossy(&output.stderr)
-        );
-        let read = |extension| fs::read(stem.with_extension(extension)).unwrap();
-        assert!(read("out") == read("proof"));
+    stems.iter().for_each(|stem| assert_reproduced(stem, &[]));
+}
+
+#[test]
+fn the_files_of_a_hiding_call_have_the_salts_but_not_the_seed() {
+    let root = scratch();
+    let directory = root.join("new");
+    Isolated::new()
+        .env("RPP_DUMP", &directory)
+        .warns(&[WITNESS], || {
+            let config = hiding::config(4, 2);
+            let (data, _) = hiding::setup(&config);
+            let prover = Prover::local().unwrap().with_seed(*SEED);
+            let (air, trace) = (&PREPROCESSED, Counter::trace());
+            let proof =
+                prover.prove_with_preprocessed(&config, air, trace, &[F::ZERO], Some(&data));
+            assert!(proof.is_ok());
+        });
+    for file in fs::read_dir(&directory).unwrap() {
+        let contents = fs::read(file.unwrap().path()).unwrap();
+        assert!(!contents.windows(8).any(|part| part == &SEED[..8]));
     }
+    let seed = root.join("seed");
+    fs::write(&seed, SEED).unwrap();
+    assert_reproduced(
+        &dumps(&directory)[0],
+        &["--seed-file", seed.to_str().unwrap()],
+    );
 }
 
 #[test]

@@ -13,6 +13,7 @@ use p3_keccak_08::Keccak256Hash;
 use p3_uni_stark_08::{StarkConfig, verify};
 use rpp_p3::v08::{Prover, prove};
 
+use crate::hiding::prove_hiding;
 use crate::isolation::{Isolated, assert_outcomes, children, is_inside, prove_tiny, scratch};
 use crate::v08::circuits::{Counter, PLAIN, pcs};
 
@@ -134,6 +135,18 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
     assert_mismatch(r"printf 'RPPPIPE\003\004' >&0", "it speaks versions 3 to 4");
+}
+
+#[test]
+fn an_engine_of_version_1_gets_no_hiding_call() {
+    let binary = impostor(r"printf 'RPPPIPE\001\001' >&0; exec cat");
+    let test = Isolated::new()
+        .env("RPP_FALLBACK", "unsupported")
+        .env("RPP_NODE", binary);
+    test.warns(&["too old for hiding proofs"], || {
+        prove_hiding();
+        assert_outcomes([0, 0, 1]);
+    });
 }
 
 #[test]

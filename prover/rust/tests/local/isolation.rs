@@ -4,8 +4,11 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::thread;
+use std::time::Duration;
 
 use p3_field_08::PrimeCharacteristicRing;
+use rustix::process::{Pid, Signal, kill_process};
 
 use crate::v08::circuits::{Counter, F, PLAIN, config};
 
@@ -21,7 +24,7 @@ impl Isolated {
             .args([&test_name(), "--exact", "--nocapture"])
             .env(INSIDE, "1");
         command.env("RUST_BACKTRACE", "0");
-        for name in ["RPP_FALLBACK", "RPP_REPORT", "RPP_DUMP"] {
+        for name in ["RPP_FALLBACK", "RPP_REPORT", "RPP_DUMP", "RPP_MEMORY_LIMIT"] {
             command.env_remove(name);
         }
         Self(command)
@@ -29,6 +32,11 @@ impl Isolated {
 
     pub fn env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
         self.0.env(name, value);
+        self
+    }
+
+    pub fn current_dir(mut self, directory: &Path) -> Self {
+        self.0.current_dir(directory);
         self
     }
 
@@ -110,4 +118,31 @@ pub fn children() -> Vec<u32> {
 pub fn numbered(directory: &str) -> impl Iterator<Item = u32> {
     let entries = fs::read_dir(directory).unwrap();
     entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
+}
+
+/// Returns the only child of this process.
+pub fn engine() -> u32 {
+    let [pid] = children()[..] else {
+        panic!(
+            "there must be exactly one child, but there are {:?}",
+            children()
+        );
+    };
+    pid
+}
+
+pub fn kill(pid: u32) {
+    kill_process(Pid::from_raw(pid as i32).unwrap(), Signal::KILL).unwrap();
+}
+
+/// Waits for a condition that must come true. The limit only keeps a failing test from hanging.
+#[track_caller]
+pub fn eventually(condition: impl Fn() -> bool) {
+    for _ in 0..12_000 {
+        if condition() {
+            return;
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    panic!("the condition never came true");
 }

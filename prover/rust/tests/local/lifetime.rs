@@ -3,45 +3,16 @@
 use std::fs;
 use std::panic::catch_unwind;
 use std::thread;
-use std::time::Duration;
 
 use p3_field_08::PrimeCharacteristicRing;
 use rpp_p3::v08::prove_with_preprocessed;
-use rustix::process::{
-    Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, kill_process, setrlimit, waitpid,
-};
+use rustix::process::{Pid, Resource, Rlimit, WaitOptions, getrlimit, setrlimit, waitpid};
 
 use crate::isolation::{
-    Isolated, assert_outcomes, children, numbered, prove_tiny, scratch, status,
+    Isolated, assert_outcomes, children, engine, eventually, kill, numbered, prove_tiny, scratch,
+    status,
 };
 use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PREPROCESSED, config};
-
-/// Returns the only child of this process.
-fn engine() -> u32 {
-    let [pid] = children()[..] else {
-        panic!(
-            "there must be exactly one child, but there are {:?}",
-            children()
-        );
-    };
-    pid
-}
-
-fn kill(pid: u32) {
-    kill_process(Pid::from_raw(pid as i32).unwrap(), Signal::KILL).unwrap();
-}
-
-/// Waits for a condition that must come true. The limit only keeps a failing test from hanging.
-#[track_caller]
-fn eventually(condition: impl Fn() -> bool) {
-    for _ in 0..12_000 {
-        if condition() {
-            return;
-        }
-        thread::sleep(Duration::from_millis(10));
-    }
-    panic!("the condition never came true");
-}
 
 /// Makes a proof, and runs a function while the engine is in the middle of it.
 fn prove_and_interrupt(interruption: fn()) {
@@ -173,7 +144,11 @@ fn a_refused_allocation_is_a_fallback() {
 
 #[test]
 fn many_calls_leak_nothing() {
-    let descriptors = |pid: u32| fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count();
+    // Only root may list the engine's descriptors, but the size of their table shows a leak too.
+    let descriptors = |pid: u32| match fs::read_dir(format!("/proc/{pid}/fd")) {
+        Ok(entries) => entries.count(),
+        Err(_) => status(pid, "FDSize").unwrap().parse().unwrap(),
+    };
     let resident_kib = |pid| status(pid, "VmRSS").unwrap().parse::<u64>().unwrap();
     Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
         (0..2_000).for_each(|_| prove_tiny());

@@ -8,8 +8,11 @@
 mod dump;
 mod errors;
 mod fallback;
+mod hiding;
 mod isolation;
 mod lifetime;
+mod memory;
+mod secrecy;
 
 /// Declares the test circuits for one release of Plonky3.
 macro_rules! release {

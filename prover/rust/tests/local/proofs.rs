@@ -43,7 +43,7 @@ fn proofs_equal_upstream() {
         );
 
         // The traces are large enough for huge pages and for the extension in place.
-        let rows = ROWS << 13;
+        let rows = ROWS << 12;
         let traces = [Port::trace(0..rows), Port::trace((0..rows).rev())];
         let (instances, data) = Port::batch(&config, &traces);
         let large: BatchProof<Config> = rpp::prove_batch(&config, &instances, &data).done();
