@@ -56,6 +56,18 @@ func TestRandomHidingCircuits(t *testing.T) {
 	}
 }
 
+// Tall trees do not keep their lowest levels, so the salts are derived again for the queries.
+func TestTallHidingCircuits(t *testing.T) {
+	tall := 0
+	for seed := uint64(0); tall < 3; seed++ {
+		f := drawHiding(t, seed, 14)
+		if c, st := f.open(t); slices.Max(st.LogHeights)+c.Sys.LogCosets() > 15 && c.Sys.Hiding().Salt > 0 && len(st.LogHeights) > 1 {
+			checkEveryPlan(t, f, seed)
+			tall++
+		}
+	}
+}
+
 // commitments lists those of a proof in the order of the transcript. The preprocessed one is not in a proof.
 func commitments(p *codec.Proof) []codec.Cap {
 	return append([]codec.Cap{p.Main, p.Permutation, p.Quotient, p.Random}, p.FRI.Commits...)

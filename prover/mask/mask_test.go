@@ -31,6 +31,18 @@ func TestAnyRangeGivesTheSameElements(t *testing.T) {
 	}
 }
 
+func TestReaderGivesTheRowsOfItsStream(t *testing.T) {
+	const width, height, skipped = 5, 3000, 700
+	g := source(field.KoalaBear)
+	all := matrix.Matrix{Width: width, Values: first(g, Stream{}, width*(skipped+height))}
+	r := Reader{Generator: g, Width: width, Height: height, First: skipped}
+	for _, rows := range [][2]int{{0, 1}, {1, 1024}, {1000, 1030}, {2999, 3000}, {5, 5}, {0, 3000}, {2048, 2050}} {
+		if !slices.Equal(r.Rows(rows[0], rows[1]).Values, all.Rows(skipped+rows[0], skipped+rows[1]).Values) {
+			t.Errorf("rows %v differ from the stream", rows)
+		}
+	}
+}
+
 func TestEveryInputChangesTheMasks(t *testing.T) {
 	f, zero, trace := field.KoalaBear, &[SeedBytes]byte{}, []matrix.Matrix{matrix.New(1, 1)}
 	seen := map[field.Elem]string{}

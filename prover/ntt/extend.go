@@ -28,14 +28,22 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 		ExtendCosets(f, each, cosets, values, width, log, in, from, shift)
 		return
 	}
-	inverse := treeOf(treeKey{f, log, f.One(), true})
+	inverse, forward := extensionTrees(f, log, logBlowup, from, shift)
 	last := lastNodes(f, log, inverse)
-	// f(from·X) instead of f: one inverse tree serves all cosets
-	forward := treeOf(treeKey{f, log + logBlowup, f.Mul(shift, f.Inv(from)), false})
 	panels(f, each, width, log, buffers(logBlowup), func(w *worker, at int) {
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
 	})
+}
+
+// extensionTrees returns the factor trees of an extension. The forward tree is larger by the blow-up,
+// so all values of from share it, and only the inverse tree depends on from. Without a blow-up, the
+// polynomial f(from·X) is transformed instead of f, so that all cosets share the inverse tree.
+func extensionTrees(f *field.Field, log, logBlowup int, from, shift field.Elem) (inverse, forward []twiddle) {
+	if logBlowup == 0 {
+		from, shift = f.One(), f.Mul(shift, f.Inv(from))
+	}
+	return treeOf(treeKey{f, log, from, true}), treeOf(treeKey{f, log + logBlowup, shift, false})
 }
 
 // givenCoset is the coset of an extension whose points are from·H, in the same order; -1 if there is none.
@@ -68,9 +76,8 @@ func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []fiel
 	if wanted == nil {
 		return
 	}
-	inverse := treeOf(treeKey{f, log, f.One(), true})
+	inverse, forward := extensionTrees(f, log, Log(len(cosets)), from, shift)
 	last := lastNodes(f, log, inverse)
-	forward := treeOf(treeKey{f, log + Log(len(cosets)), f.Mul(shift, f.Inv(from)), false})
 	panels(f, each, width, log, min(2, len(wanted)), func(w *worker, at int) {
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		for i, k := range wanted {

@@ -10,8 +10,12 @@
 // and in which order steps are requested. A participant computes any missing intermediate data from
 // the traces.
 //
+// In a hiding proof, a participant masks each matrix before it extends it (masks.go), and derives the
+// salts of the Merkle trees as it hashes them (salts.go). The types are generic over the element type of
+// the extension, and narrow.go has their instances for field.E.
+//
 // Package prover/stark is the coordinator. It owns the transcript and the crown (the tables and
-// tree levels that are too small to divide), and sends steps through a Runner. Local is the Runner
+// tree levels that are too small to divide), and sends steps through a Runner. InProcess is the Runner
 // for a single process. A Participant is not safe for concurrent use. Kernels run on the device's
 // workers.
 package shard

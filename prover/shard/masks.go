@@ -5,6 +5,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
@@ -109,6 +110,7 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 			room = 1 << p.job.LDELog(&mats[i])
 		}
 		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, room, mats[i].Width)
+		memory.Ready(field.Words(out[i].Values))
 	}
 	for i, m := range mats {
 		switch {

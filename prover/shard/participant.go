@@ -29,7 +29,6 @@ type ParticipantOf[T field.Element] struct {
 
 	// What has been made, and is made again where it is missing.
 	maskedValues map[system.RoundKind][]matrix.Matrix
-	salts        map[saltKey]matrix.Matrix
 	rows         map[rowsKey]matrix.Matrix
 	trees        map[treeKey]*tree.Tree
 	reduced      map[wordKey][]T
@@ -76,7 +75,6 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 	return &ParticipantOf[T]{
 		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
-		salts:        map[saltKey]matrix.Matrix{},
 		rows:         map[rowsKey]matrix.Matrix{},
 		trees:        map[treeKey]*tree.Tree{},
 		reduced:      map[wordKey][]T{},
@@ -219,13 +217,10 @@ func (p *ParticipantOf[T]) Release() {
 	for _, t := range p.trees {
 		t.Release()
 	}
-	for _, m := range p.salts {
-		m.Put()
-	}
 	for _, mats := range p.maskedValues {
 		putAll(mats)
 	}
-	p.salts, p.maskedValues = nil, nil
+	p.maskedValues = nil
 	putAll(p.lookups)
 	if p.ownChunks {
 		putAll(p.chunks)

@@ -3,78 +3,75 @@ package shard
 import (
 	"slices"
 
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system"
 )
 
-type saltKey struct {
-	tree       TreeID
-	mat, shard int
-}
-
-// saltStream names the salts of one matrix of a tree.
-func saltStream(id TreeID, mat int) mask.Stream {
-	if id.Folding {
-		return mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding, Index: id.Index}
+// saltReader reads the salts of one matrix of a tree, for so many rows from the given row on.
+func (j *Job) saltReader(id TreeID, mat, first, height int) tree.SaltReader {
+	r := &mask.Reader{Generator: j.Masks, Stream: stream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
+	switch {
+	case id.Folding:
+		r.Stream.Commitment, r.Stream.Index = mask.Folding, id.Index
+	case id.Round == system.Preprocessed:
+		return matrix.Matrix{Width: r.Width, Values: j.Sys.PrepSalts[j.Round(id.Round).Mats[mat].Table][first*r.Width:]}
 	}
-	return stream(mask.Salts, id.Round, mat)
+	return r
 }
 
-// Leaves returns the matrices that a tree hashes, given all rows of the matrices that are not cut.
-// rows has an empty matrix for each of the others. The result is valid until Release.
-func (p *ParticipantOf[T]) Leaves(id TreeID, rows []matrix.Matrix) []matrix.Matrix {
-	return p.leaves(id, rows, whole)
+// Crown builds the top of a tree, up to its cap. base holds the digests of the shards, if the tree is
+// cut. rows has every matrix of the tree, but is empty for those that are cut.
+func (j *Job) Crown(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix) *tree.Tree {
+	return j.tree(dev, id, base, rows, 0, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
 }
 
-// leaves lists those of a shard's matrices that are not empty, each followed by its salts if the tree
-// has any.
-func (p *ParticipantOf[T]) leaves(id TreeID, rows []matrix.Matrix, shard int) (leaves []matrix.Matrix) {
-	salt := p.job.Trees(id).Salt
+// tree builds a part of a tree over a shard's rows of each matrix, up to the level of width stop. Empty
+// matrices are left out.
+func (j *Job) tree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stop int) *tree.Tree {
+	var mats []matrix.Matrix
+	var places []int
 	for i, m := range rows {
-		if m.Width == 0 {
-			continue
+		if m.Width > 0 {
+			mats, places = append(mats, m), append(places, i)
 		}
-		if leaves = append(leaves, m); salt == 0 {
-			continue
-		}
-		key := saltKey{id, i, shard}
-		if _, ok := p.salts[key]; !ok {
-			p.salts[key] = matrix.Get(m.Height(), salt)
-			masker{p.job, p.dev}.fill(p.salts[key].Values, saltStream(id, i), max(shard, 0)*m.Height()*salt)
-		}
-		leaves = append(leaves, p.salts[key])
 	}
-	return leaves
+	trees := j.Trees(id)
+	if trees.Salt == 0 {
+		return dev.Tree(trees.Suite, base, mats, stop)
+	}
+	return tree.BuildSalted(trees.Suite, dev.For, base, mats, func(i int) tree.SaltReader {
+		return j.saltReader(id, places[i], shard*mats[i].Height(), mats[i].Height())
+	}, stop)
 }
 
 // Salts returns the salts that a proof reveals with the given leaves of a tree, by leaf and matrix.
 // The result is nil if the tree has no salts.
-func (j *Job) Salts(id TreeID, leaves []int) (salts [][][]field.Elem) {
-	salt, logLeaves := j.Trees(id).Salt, j.LogLeaves(id)
-	if salt == 0 {
+func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
+	if j.Trees(id).Salt == 0 {
 		return nil
 	}
-	one := func(mat, row int) []field.Elem {
-		out := make([]field.Elem, salt)
-		j.Masks.Fill(out, saltStream(id, mat), row*salt)
-		return out
+	logLeaves := j.LogLeaves(id)
+	logHeights := []int{logLeaves}
+	if !id.Folding {
+		logHeights = j.Sys.Shape(j.Round(id.Round)).LogHeights
 	}
-	for _, leaf := range leaves {
-		if id.Folding {
-			salts = append(salts, [][]field.Elem{one(0, leaf)})
-			continue
+	ascending := make([]int, len(leaves)) // neighbours share the work of a reader
+	for q := range ascending {
+		ascending[q] = q
+	}
+	slices.SortFunc(ascending, func(a, b int) int { return leaves[a] - leaves[b] })
+	salts := make([][][]field.Elem, len(leaves))
+	for mat, log := range logHeights {
+		reader := j.saltReader(id, mat, 0, 1<<log)
+		for _, q := range ascending {
+			row := leaves[q] >> (logLeaves - log)
+			salts[q] = append(salts[q], slices.Clone(reader.Rows(row, row+1).Values))
 		}
-		var opened [][]field.Elem
-		for i, m := range j.Round(id.Round).Mats {
-			if row := leaf >> (logLeaves - j.LDELog(&m)); id.Round == system.Preprocessed {
-				opened = append(opened, slices.Clone(j.Sys.PrepSalts[m.Table][row*salt:][:salt]))
-			} else {
-				opened = append(opened, one(i, row))
-			}
-		}
-		salts = append(salts, opened)
 	}
 	return salts
 }

@@ -34,7 +34,7 @@ func (p *ParticipantOf[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.
 	} else {
 		mats = p.cutRows(id, shard)
 	}
-	p.trees[key] = p.dev.Tree(j.Trees(id).Suite, nil, p.leaves(id, mats, shard), stop)
+	p.trees[key] = j.tree(p.dev, id, nil, mats, shard, stop)
 	p.made.LeavesHashed += int64(p.trees[key].Width())
 	return p.trees[key]
 }

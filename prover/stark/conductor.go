@@ -183,7 +183,7 @@ func (c *conductor[T]) commit(k system.RoundKind) error {
 			small[i] = c.own.Whole(k, i)
 		}
 	}
-	ct.crown = c.dev.Tree(j.Suite, base, c.own.Leaves(id, small), 1<<merkle.LogCap(j.Sys.FRI.CapHeight, ct.logMax))
+	ct.crown = j.Crown(c.dev, id, base, small)
 	c.trees[k] = ct
 	return nil
 }

@@ -53,8 +53,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	b, stride := s.FRI.LogBlowup, max(s.Ext.D, field.MaxDegree)
 	elementBytes := int64(field.WordBytes * stride)
 	f := Footprint{Mapped: map[Stage]int64{}}
-	// The heap keeps the constants of transforms: inverse ones of each height, forward ones
-	// of each height and coset.
+	// The heap keeps the constants of transforms: inverse ones and forward ones, of each height
+	// and coset.
 	type transform struct {
 		log     int
 		inverse bool
@@ -88,13 +88,12 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		}
 		return bytes
 	}
-	tree := func(mats []system.Mat) (salts int64) {
+	tree := func(mats []system.Mat) int64 {
 		top := 0
 		for _, m := range mats {
 			top = max(top, m.LogHeight+b)
-			salts += field.WordBytes * int64(s.Hiding().Salt) << (m.LogHeight + b)
 		}
-		return salts + treeBytes(1<<top)
+		return treeBytes(1 << top)
 	}
 	// unmasked is the size of matrices before they get their random rows and columns.
 	unmasked := func(mats []system.Mat) (bytes int64) {
@@ -116,11 +115,15 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 				}
 				b, again = 0, max(again, int64(ntt.ScratchBytes(m.Width, m.LogHeight, 0, workers)))
 			}
-			learn(m.LogHeight, true, 0)
 			if stage == StageCommit {
-				learn(m.LogHeight+b, false, 1+m.Chunk)
+				learn(m.LogHeight, true, 1+m.Chunk)
 			} else {
-				learn(m.LogHeight+b, false, 0)
+				learn(m.LogHeight, true, 0)
+			}
+			learn(m.LogHeight+b, false, 0)
+			if stage == StageCommit && s.Hides() { // masking a chunk takes two transforms of half the height
+				learn(m.LogHeight-1, true, 1+m.Chunk)
+				learn(m.LogHeight-1, false, 1+m.Chunk)
 			}
 			held += size(mats[i:i+1], b)
 			if inPlace {
@@ -148,6 +151,9 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 
 	if prep := rounds[system.Preprocessed]; len(prep) > 0 {
 		heapHeld, held = size(prep, b), tree(prep)
+		for _, m := range prep {
+			heapHeld += field.WordBytes * s.PrepSaltElements(m.Table)
+		}
 	}
 	traces, inPlace := unmasked(main), consume && mapped && len(perm) == 0 && !s.Hides()
 	where := &held
@@ -199,7 +205,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	at(StageOpen, held, 2*longest>>b) // barycentric weights at two points
 	if shard.ExtendsCodeword(s.Rounds(logHeights), top, workers) {
 		if frugal { // from whichever coset is held, into one at a time
-			learn(top+b, false, -1)
+			learn(top+b, false, 0)
 		}
 		at(StageReduce, held+int64(ntt.ScratchBytes(stride, top, max(b-1, 0), 1)), longest)
 	}
@@ -211,9 +217,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		rows = 0
 	}
 	lasting = longest + rows
-	leaves := 1 << max(top+b-a, 0)
-	salts := field.WordBytes * int64(s.Hiding().FoldSalt*leaves) << a / (1<<a - 1)
-	at(StageFold, held+salts+treeBytes(leaves), 0)
+	// With a low arity, the trees of the later rounds add up to as much as the first.
+	at(StageFold, held+treeBytes(1<<max(top+b-a, 0))<<a/(1<<a-1), 0)
 	return f
 }
 

@@ -162,9 +162,9 @@ func (f *folding[T]) round(a int) error {
 	var mats []matrix.Matrix
 	if !r.cut {
 		r.word = f.words[f.cur]
-		mats = f.own.Leaves(f.next(), []matrix.Matrix{shard.CodewordRowsOf(x, r.word, a)})
+		mats = []matrix.Matrix{shard.CodewordRowsOf(x, r.word, a)}
 	}
-	r.crown = f.dev.Tree(j.Folds.Suite, base, mats, 1<<merkle.LogCap(j.Folds.CapHeight, r.logMax))
+	r.crown = j.Crown(f.dev, f.next(), base, mats)
 	f.rounds = append(f.rounds, r)
 	f.proof.Commits = append(f.proof.Commits, r.cap())
 	f.t.ObserveCap("fri-commit", r.cap())

@@ -55,14 +55,14 @@ const sampled = 16
 // of the i-th node are its i-th share.
 type sample struct {
 	whole, part *Tree
-	below       int // levels between the nodes and the widest
-	from        []matrix.Matrix
-	share       []int // rows of each matrix below a node
+	below       int          // levels between the nodes and the widest
+	from        []SaltReader // the matrices, and their salts if there are any
+	share       []int        // rows of each matrix below a node
 }
 
 func (t *Tree) newSample(below int) *sample {
 	s := &sample{whole: t, part: &Tree{suite: t.suite, width: sampled << below}, below: below}
-	for _, m := range t.mats {
+	for i, m := range t.mats {
 		shorter := logOf(t.width) - logOf(m.Height())
 		if shorter > below {
 			continue // joins the tree above
@@ -70,6 +70,11 @@ func (t *Tree) newSample(below int) *sample {
 		n := 1 << (below - shorter)
 		s.from, s.share = append(s.from, m), append(s.share, n)
 		s.part.mats = append(s.part.mats, matrix.New(n*sampled, m.Width))
+		if t.salter != nil {
+			salts := t.salter(i)
+			s.from, s.share = append(s.from, salts), append(s.share, n)
+			s.part.mats = append(s.part.mats, matrix.New(n*sampled, salts.Rows(0, 0).Width))
+		}
 	}
 	if t.base != nil {
 		s.part.base = make([]merkle.Digest, sampled<<below)

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"math/bits"
+	"slices"
 	"unsafe"
 
 	"rpp-node/prover/matrix"
@@ -26,6 +27,8 @@ type Tree struct {
 	suite  merkle.Suite
 	base   []merkle.Digest
 	mats   []matrix.Matrix
+	salter Salter            // nil without salts
+	salts  []SaltReader      // by matrix; only in the copy that one goroutine uses
 	width  int               // of the widest level
 	layers [][]merkle.Digest // those kept, widest first: without the first `dropped`
 	buffer []uint32          // what they lie in
@@ -43,7 +46,12 @@ var keepAll = 1 << 14
 // tree grows from there: matrices as high as base is wide are hashed into it, taller
 // ones do not occur.
 func Build(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.Matrix, stop int) *Tree {
-	t := &Tree{suite: s, base: base, mats: mats, width: len(base)}
+	return BuildSalted(s, loop, base, mats, nil, stop)
+}
+
+// BuildSalted is Build for a tree in which a salt follows each row of each matrix, unless salter is nil.
+func BuildSalted(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.Matrix, salter Salter, stop int) *Tree {
+	t := &Tree{suite: s, base: base, mats: mats, salter: salter, width: len(base)}
 	for _, m := range mats {
 		t.width = max(t.width, m.Height())
 	}
@@ -54,21 +62,21 @@ func Build(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.Matrix,
 	width := t.width >> dropped
 	take := t.reserve(width, stop)
 	layer := take(width)
-	loop(width, func(from, to int) { t.fromRows(layer[from:to], dropped, from) })
+	loop(width, func(from, to int) { t.private().fromRows(layer[from:to], dropped, from) })
 	t.layers = append(t.layers, layer)
 	for width > stop {
 		width /= 2
 		below := layer
 		layer = take(width)
 		if width <= narrow {
-			t.up(layer, below, width, 0)
+			t.private().up(layer, below, width, 0)
 		} else {
-			loop(width, func(from, to int) { t.up(layer[from:to], below[2*from:2*to], width, from) })
+			loop(width, func(from, to int) { t.private().up(layer[from:to], below[2*from:2*to], width, from) })
 		}
 		t.layers = append(t.layers, layer)
 	}
 	if dropped == 0 {
-		t.base, t.mats = nil, nil // nothing will be hashed again
+		t.base, t.mats, t.salter = nil, nil, nil // nothing will be hashed again
 	}
 	return t
 }
@@ -115,8 +123,8 @@ func (t *Tree) fromRows(dst []merkle.Digest, below, from int) {
 
 // widest sets dst to the nodes from `from` on of the widest level.
 func (t *Tree) widest(dst []merkle.Digest, from int) {
-	if at := t.at(t.width, from, len(dst)); len(at) > 0 && t.base == nil {
-		t.suite.HashRows(dst, at...)
+	if t.base == nil {
+		t.suite.HashRows(dst, t.at(t.width, from, len(dst))...)
 		return
 	}
 	copy(dst, t.base[from:])
@@ -145,7 +153,7 @@ func (t *Tree) up(dst, nodes []merkle.Digest, width, from int) {
 // inject hashes the rows of the matrices that are as high as a level is wide into its
 // nodes, from `from` on.
 func (t *Tree) inject(nodes []merkle.Digest, width, from int) {
-	if len(t.at(width, 0, 0)) == 0 {
+	if !slices.ContainsFunc(t.mats, func(m matrix.Matrix) bool { return m.Height() == width }) {
 		return
 	}
 	var leaves [narrow]merkle.Digest
@@ -161,11 +169,15 @@ func (t *Tree) inject(nodes []merkle.Digest, width, from int) {
 	}
 }
 
-// at returns n rows of every matrix of the given height.
+// at returns n rows of every matrix of the given height, each followed by its salts if there are any.
 func (t *Tree) at(height, from, n int) (rows []merkle.Rows) {
-	for _, m := range t.mats {
-		if m.Height() == height {
-			rows = append(rows, merkle.Rows{Width: m.Width, Values: m.Rows(from, from+n).Values})
+	for i, m := range t.mats {
+		if m.Height() != height {
+			continue
+		}
+		rows = append(rows, merkle.Rows{Width: m.Width, Values: m.Rows(from, from+n).Values})
+		if t.salts != nil {
+			rows = append(rows, merkle.Rows(t.salts[i].Rows(from, from+n)))
 		}
 	}
 	return rows
