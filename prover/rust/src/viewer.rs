@@ -2,6 +2,29 @@
 
 use std::any::TypeId;
 use std::fmt::Debug;
+use std::mem::offset_of;
+
+use crate::Error;
+use crate::debug_text::Hidden;
+
+/// Checks that the compiler lays out a struct in the same way when an argument gets a
+/// `repr(transparent)` wrapper. The language does not promise that, and every view relies on it.
+pub(crate) fn check_layouts() -> Result<(), Error> {
+    // A shuffle of this many fields does not keep their order by chance.
+    struct Probe<T>(T, T, T, T, T, T, T, T, T, T, T, T, T, T);
+    macro_rules! keeps {
+        ($($field:tt)*) => {
+            $(offset_of!(Probe<u64>, $field) == offset_of!(Probe<Hidden<u64>>, $field))&&*
+        };
+    }
+    if keeps!(0 1 2 3 4 5 6 7 8 9 10 11 12 13) {
+        return Ok(());
+    }
+    Err(Error::Unsupported {
+        reason: "the configuration cannot be read in a build that shuffles struct fields".into(),
+        remedy: "Build without -Zrandomize-layout.".into(),
+    })
+}
 
 /// Casts a pointer to one fixed type.
 pub(crate) type Widen = fn(*const ()) -> *const dyn Debug;

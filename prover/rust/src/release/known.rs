@@ -17,7 +17,7 @@ use super::api::FORMAT;
 use super::p3;
 use super::pcs::{Found, find};
 use crate::format::scheme::{Challenger, Prime, Suite};
-use crate::viewer::Viewer;
+use crate::viewer::{Viewer, check_layouts};
 use crate::{Error, type_names};
 
 type KoalaBear4 = BinomialExtensionField<KoalaBear, 4>;
@@ -136,6 +136,7 @@ pub(super) fn recognise(
     pcs: Type,
     challenger: Type,
 ) -> Result<Known, Error> {
+    check_layouts()?;
     let prime = prime(field)?;
     let (degree, found) = if extension.is::<KoalaBear4>() {
         (4, find_pcs!(pcs, KoalaBear, KoalaBear4, Poseidon2KoalaBear))

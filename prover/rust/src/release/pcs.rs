@@ -9,8 +9,8 @@
 //! - Arguments that are not stored become `()` or 0. These are the fields, the packings
 //!   and the length of the salts. [`Row::of`] checks at compile time that they take no room.
 //!
-//! The compiler lays out a struct from the layouts of its fields. Both changes keep those, even
-//! under `-Zrandomize-layout`.
+//! The compiler lays out a struct from the layouts of its fields. Both changes keep those.
+//! `-Zrandomize-layout` is the exception, and no PCS is recognised under it.
 
 use std::any::TypeId;
 use std::fmt::Debug;
