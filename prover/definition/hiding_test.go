@@ -244,6 +244,16 @@ func TestHidingRefusals(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, err, c.want)
 		}
 	}
+	for seed, found := uint64(0), false; !found; seed++ {
+		c, st := drawHiding(t, seed, 7).open(t)
+		c.Sys.FRI.CapHeight = 7 + c.Sys.LogCosets()
+		for i, h := range st.LogHeights {
+			found = found || h < slices.Max(st.LogHeights) && c.Sys.Circuit.Tables[i].PrepWidth > 0
+		}
+		if err := c.Sys.CheckProvable(st.LogHeights); errors.Is(err, system.ErrHeights) != found {
+			t.Errorf("seed %d: preprocessed columns are shorter than the cap: %t; got %v", seed, found, err)
+		}
+	}
 	// Every table has 64 rows and is opened at two points.
 	c, st := f.open(t)
 	c.Sys.FRI.NumQueries = 32 - 2*c.Sys.Ext.D

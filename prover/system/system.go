@@ -126,7 +126,8 @@ func (s *System) CheckHeights(logHeights []int) error { return s.checkHeights(lo
 
 // CheckProvable is CheckHeights for the prover. It lets a user's circuit have tables that are
 // shorter than the Merkle cap, as Plonky3 does. Nothing binds the rows of such a table, so our
-// verifier refuses the proof.
+// verifier refuses the proof. In a hiding circuit such a table may not have preprocessed columns: the
+// masks depend on those only through their commitment, so two different proofs could share masks.
 func (s *System) CheckProvable(logHeights []int) error {
 	return s.checkHeights(logHeights, s.Custom == nil)
 }
@@ -149,7 +150,7 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 			return fmt.Errorf("%w: table %q: 2^%d rows, but the limit is 2^%d", ErrHeights, t.Name, h, top)
 		case 1<<h < s.LeastHidingRows(i):
 			return &shortTableError{t.Name, 1 << h, s.LeastHidingRows(i), s.FRI.NumQueries}
-		case belowCap && h < least:
+		case h < least && (belowCap || s.Hides() && t.PrepWidth > 0):
 			return fmt.Errorf("%w: table %q: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, t.Name, h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
 			return fmt.Errorf("%w: table %q: 2^%d rows, but its preprocessed columns have %d", ErrHeights, t.Name, h, t.PrepHeight())

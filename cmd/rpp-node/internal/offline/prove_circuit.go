@@ -64,6 +64,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	if err := secrecy.DisableCoreDumps(); err != nil {
 		return err
 	}
+	secrecy.SilenceDumpSignals()
 	s, err := readDefinition(c.Circuit)
 	if err != nil {
 		return err
@@ -144,8 +145,14 @@ func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Stateme
 	return mode, err
 }
 
-func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, mode fit.Choice, dev *device.CPU, watch *Stages) ([]byte, error) {
+func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, mode fit.Choice, dev *device.CPU, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
+	defer func() {
+		// The prover panics if the system refuses it memory. A stack trace could show cells of the witness.
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("the prover failed: %v", cause)
+		}
+	}()
 	tidy, err := proving.Admit(mode.Footprint, int64(c.Memory))
 	if err != nil {
 		return nil, err
