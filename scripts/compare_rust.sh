@@ -2,12 +2,14 @@
 # Measures the crate rpp-p3 against the released Plonky3 0.8.0:
 #   scripts/compare_rust.sh time [--build tuned|default|both] [--pairs 5] [CELLS]
 #   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
+#   scripts/compare_rust.sh cap [--build tuned|default]
 #   scripts/compare_rust.sh build [--build tuned|default]
 # 'time' compares the duration of whole calls in alternating runs. Default: both builds. 'memory'
-# compares peak memory. Both commands exit with 1 if a measurement exceeds its limit. 'build' only
-# builds the program and prints its path. 'make compare' also uses the tuned build.
+# compares peak memory. 'cap' has the engine make a hiding proof in half of Plonky3's memory. These
+# commands exit with 1 if a measurement exceeds its limit. 'build' only builds the program and
+# prints its path. 'make compare' also uses the tuned build.
 #
-# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, or names such as keccak-f-14), --suites
+# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, hiding, or names such as keccak-f-14), --suites
 # (poseidon2, poseidon2-w16, keccak, keccak-bytes) and --pow-bits. Lists are separated by commas.
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #
@@ -15,7 +17,7 @@
 # 'cargo build --release'. Both have Plonky3's feature 'parallel'.
 set -euo pipefail
 
-usage() { sed -n '3,5p' "$0" | cut -c5- >&2; exit 2; }
+usage() { sed -n '3,6p' "$0" | cut -c5- >&2; exit 2; }
 root=$(cd "$(dirname "$0")/.." && pwd)
 target=$root/prover/rust/target
 
@@ -41,7 +43,7 @@ while [ $# -gt 0 ]; do
 done
 case $command:$builds in
   time:both) builds='tuned default' ;;
-  time:tuned | time:default | memory:tuned | memory:default) ;;
+  time:tuned | time:default | memory:tuned | memory:default | cap:tuned | cap:default) ;;
   build:tuned | build:default) build "$builds"; exit ;;
   *) usage ;;
 esac
@@ -58,7 +60,7 @@ for kind in $builds; do
   if [ "$command" = time ]; then
     "$program" time --build "$kind" --tuned-times "$target/tuned-times.txt" "${flags[@]}" || status=1
   else
-    "$program" memory "${flags[@]}" || status=1
+    "$program" "$command" "${flags[@]}" || status=1
   fi
   echo
 done

@@ -4,6 +4,7 @@
 pub enum Release {
     V07,
     V08,
+    V09,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,29 +18,41 @@ pub enum Kind {
 pub enum Field {
     KoalaBear4,
     KoalaBear5,
+    KoalaBear8,
     BabyBear4,
+    BabyBear5,
+    BabyBear8,
 }
 
 impl Field {
+    fn is_baby_bear(self) -> bool {
+        matches!(self, Self::BabyBear4 | Self::BabyBear5 | Self::BabyBear8)
+    }
+
     pub fn modulus(self) -> u32 {
-        match self {
-            Self::KoalaBear4 | Self::KoalaBear5 => 2_130_706_433,
-            Self::BabyBear4 => 2_013_265_921,
+        if self.is_baby_bear() {
+            2_013_265_921
+        } else {
+            2_130_706_433
         }
     }
 
     /// Returns the usual number of partial rounds of Poseidon2 of width 16 or 24.
     pub fn partial_rounds(self, width: usize) -> usize {
-        match (self, width) {
-            (Self::BabyBear4, 16) => 13,
-            (Self::BabyBear4, _) => 21,
-            (_, 16) => 20,
-            (_, _) => 23,
+        match (self.is_baby_bear(), width) {
+            (true, 16) => 13,
+            (true, _) => 21,
+            (false, 16) => 20,
+            (false, _) => 23,
         }
     }
 
     pub fn degree(self) -> usize {
-        if self == Self::KoalaBear5 { 5 } else { 4 }
+        match self {
+            Self::KoalaBear4 | Self::BabyBear4 => 4,
+            Self::KoalaBear5 | Self::BabyBear5 => 5,
+            Self::KoalaBear8 | Self::BabyBear8 => 8,
+        }
     }
 }
 
@@ -68,6 +81,19 @@ pub struct Types {
     pub release: Release,
     pub field: Field,
     pub suite: Suite,
+    /// The salt elements of each committed row if FRI hides. With 0, the trees are plain.
+    pub salt: Option<usize>,
+}
+
+impl Types {
+    pub fn hides(self) -> bool {
+        self.salt.is_some()
+    }
+
+    /// Returns 1 if random rows double the height of every committed trace, and 0 otherwise.
+    pub fn log_masking(self) -> usize {
+        self.hides().into()
+    }
 }
 
 /// The proof-of-work bits at the five places. Release 0.7.0 has only the last two.
@@ -104,6 +130,8 @@ pub struct Scheme {
     pub num_queries: usize,
     pub cap_height: usize,
     pub fri_cap_height: usize,
+    /// The random columns of each committed matrix if FRI hides.
+    pub random_codewords: usize,
     pub grinding: Grinding,
     /// The leaves and nodes of the trees over traces, those of FRI's trees, and the transcript.
     /// `None` selects Plonky3's default constants.
@@ -172,4 +200,18 @@ pub struct Case {
     pub kind: Kind,
     pub scheme: Scheme,
     pub tables: Vec<Table>,
+}
+
+impl Case {
+    /// Returns the most queries that the random rows of every table can hide.
+    ///
+    /// A table needs two rows for each query and for each base-field element opened in a column.
+    pub fn query_budget(&self) -> usize {
+        let budget = |table: &Table| {
+            let next = table.main_next || table.preprocessed_next || !table.lookups.is_empty();
+            let opened = self.types.field.degree() * (1 + usize::from(next));
+            ((1usize << table.log_height) / 2).saturating_sub(opened)
+        };
+        self.tables.iter().map(budget).min().unwrap_or(0)
+    }
 }

@@ -8,9 +8,15 @@
 
 pub mod case;
 pub mod flags;
+pub mod node;
+#[cfg(feature = "checks")]
+pub mod replay;
 #[cfg(feature = "checks")]
 pub mod subject;
 #[cfg(feature = "checks")]
 mod v07;
 #[cfg(feature = "checks")]
 mod v08;
+#[cfg(feature = "checks")]
+mod v09;
+pub mod workspace;

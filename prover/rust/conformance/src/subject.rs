@@ -4,12 +4,13 @@ use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Once;
 
-use crate::case::{Case, Types};
-use crate::{v07, v08};
+use crate::case::{Case, Kind, Release, Types};
+use crate::replay::Draws;
+use crate::{v07, v08, v09};
 
 pub(crate) enum Request<'a> {
-    UpstreamProof,
-    EngineProof,
+    UpstreamProof(Option<&'a Draws>),
+    EngineProof(Option<[u8; 32]>),
     Verify(&'a [u8]),
 }
 
@@ -19,16 +20,25 @@ pub(crate) type Handler<'a> = Box<dyn Fn(Request<'_>) -> Result<Vec<u8>, String>
 /// The set-up function for one combination of types.
 pub(crate) struct Entry {
     pub types: Types,
+    pub kind: Kind,
     pub set_up: fn(&Case) -> Result<Handler<'_>, String>,
 }
 
 fn entries() -> impl Iterator<Item = &'static Entry> {
-    v07::ENTRIES.iter().chain(v08::ENTRIES)
+    [
+        v07::ENTRIES,
+        v08::ENTRIES,
+        v08::HIDING_ENTRIES,
+        v09::HIDING_ENTRIES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
-/// Returns the combinations of types that this build contains.
-pub fn compiled_types() -> Vec<Types> {
-    entries().map(|entry| entry.types).collect()
+/// Returns the combinations of types for which this build contains Plonky3's prover.
+pub fn compiled_types() -> Vec<(Types, Kind)> {
+    let provers = entries().filter(|entry| entry.types.release != Release::V09);
+    provers.map(|entry| (entry.types, entry.kind)).collect()
 }
 
 /// Returns the number of threads on which Plonky3 proves.
@@ -42,18 +52,23 @@ pub struct Subject<'a>(Handler<'a>);
 impl<'a> Subject<'a> {
     pub fn new(case: &'a Case) -> Result<Self, String> {
         let entry = entries()
-            .find(|entry| entry.types == case.types)
+            .find(|entry| entry.types == case.types && entry.kind == case.kind)
             .ok_or_else(|| format!("this build does not contain {:?}", case.types))?;
         caught(|| (entry.set_up)(case)).map(Self)
     }
 
     pub fn upstream_proof(&self) -> Result<Vec<u8>, String> {
-        caught(|| self.0(Request::UpstreamProof))
+        caught(|| self.0(Request::UpstreamProof(None)))
     }
 
-    /// Proves with `Prover::local`, which never falls back.
-    pub fn engine_proof(&self) -> Result<Vec<u8>, String> {
-        caught(|| self.0(Request::EngineProof))
+    /// Has Plonky3 prove a hiding case with these masks. It must draw all of them and no more.
+    pub fn replayed_proof(&self, draws: &Draws) -> Result<Vec<u8>, String> {
+        caught(|| self.0(Request::UpstreamProof(Some(draws))))
+    }
+
+    /// Proves with `Prover::local`, which never falls back. Without a seed, it draws its own.
+    pub fn engine_proof(&self, seed: Option<[u8; 32]>) -> Result<Vec<u8>, String> {
+        caught(|| self.0(Request::EngineProof(seed)))
     }
 
     /// Decodes a proof and runs Plonky3's verifier on it.

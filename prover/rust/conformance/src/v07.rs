@@ -26,6 +26,8 @@ mod p3 {
 mod air;
 #[path = "release/hashes.rs"]
 mod hashes;
+#[path = "release/provers.rs"]
+mod provers;
 #[path = "release/subject.rs"]
 mod subject;
 
@@ -33,7 +35,7 @@ use crate::case::Scheme;
 use crate::subject::Entry;
 use p3::fri::FriParameters;
 use p3::uni_stark::StarkConfig;
-use subject::entry;
+use provers::entry;
 
 /// Returns the number of threads on which this release proves.
 pub(crate) fn threads() -> usize {
@@ -66,18 +68,32 @@ fn outcome<T>(value: T) -> Result<T, String> {
 }
 
 pub(crate) const ENTRIES: &[Entry] = &[
-    entry!(V07, KoalaBear4, Poseidon2),
-    entry!(V07, KoalaBear4, Poseidon2W16),
-    entry!(V07, KoalaBear4, Keccak),
-    entry!(V07, KoalaBear4, KeccakBytes),
-    entry!(V07, BabyBear4, Poseidon2),
-    entry!(V07, BabyBear4, Poseidon2W16),
-    entry!(V07, BabyBear4, Keccak),
-    entry!(V07, BabyBear4, KeccakBytes),
-    entry!(V07, KoalaBear5, Poseidon2),
+    entry!(V07, Uni, KoalaBear4, Poseidon2),
+    entry!(V07, Batch, KoalaBear4, Poseidon2),
+    entry!(V07, Uni, KoalaBear4, Poseidon2W16),
+    entry!(V07, Batch, KoalaBear4, Poseidon2W16),
+    entry!(V07, Uni, KoalaBear4, Keccak),
+    entry!(V07, Batch, KoalaBear4, Keccak),
+    entry!(V07, Uni, KoalaBear4, KeccakBytes),
+    entry!(V07, Batch, KoalaBear4, KeccakBytes),
+    entry!(V07, Uni, BabyBear4, Poseidon2),
+    entry!(V07, Batch, BabyBear4, Poseidon2),
+    entry!(V07, Uni, BabyBear4, Poseidon2W16),
+    entry!(V07, Batch, BabyBear4, Poseidon2W16),
+    entry!(V07, Uni, BabyBear4, Keccak),
+    entry!(V07, Batch, BabyBear4, Keccak),
+    entry!(V07, Uni, BabyBear4, KeccakBytes),
+    entry!(V07, Batch, BabyBear4, KeccakBytes),
+    entry!(V07, Uni, KoalaBear5, Poseidon2),
+    entry!(V07, Batch, KoalaBear5, Poseidon2),
     #[cfg(feature = "exhaustive")]
-    entry!(V07, KoalaBear5, Poseidon2W16),
-    entry!(V07, KoalaBear5, Keccak),
+    entry!(V07, Uni, KoalaBear5, Poseidon2W16),
     #[cfg(feature = "exhaustive")]
-    entry!(V07, KoalaBear5, KeccakBytes),
+    entry!(V07, Batch, KoalaBear5, Poseidon2W16),
+    entry!(V07, Uni, KoalaBear5, Keccak),
+    entry!(V07, Batch, KoalaBear5, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Uni, KoalaBear5, KeccakBytes),
+    #[cfg(feature = "exhaustive")]
+    entry!(V07, Batch, KoalaBear5, KeccakBytes),
 ];

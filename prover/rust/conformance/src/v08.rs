@@ -24,62 +24,96 @@ mod p3 {
 
 #[path = "release/air.rs"]
 mod air;
+#[path = "release/config_08.rs"]
+mod config;
 #[path = "release/hashes.rs"]
 mod hashes;
+#[path = "release/hiding.rs"]
+mod hiding;
+#[path = "release/provers.rs"]
+mod provers;
 #[path = "release/subject.rs"]
 mod subject;
 
-use crate::case::Scheme;
 use crate::subject::Entry;
-use p3::fri::FriParameters;
-use p3::uni_stark::StarkConfig;
-use subject::entry;
+use config::{fri_parameters, outcome, stark_config};
+use provers::entry;
 
 /// Returns the number of threads on which this release proves.
 pub(crate) fn threads() -> usize {
     p3::maybe_rayon::prelude::current_num_threads()
 }
 
-fn fri_parameters<M>(scheme: &Scheme, mmcs: M) -> FriParameters<M> {
-    FriParameters {
-        log_blowup: scheme.log_blowup,
-        log_final_poly_len: scheme.log_final_poly_len,
-        max_log_arity: scheme.max_log_arity,
-        num_queries: scheme.num_queries,
-        batch_proof_of_work_bits: scheme.grinding.batch,
-        commit_proof_of_work_bits: scheme.grinding.fold,
-        query_proof_of_work_bits: scheme.grinding.query,
-        mmcs,
-    }
-}
-
-fn stark_config<P: Clone, E: Clone, C: Clone>(
-    scheme: &Scheme,
-    pcs: P,
-    challenger: C,
-) -> StarkConfig<P, E, C> {
-    StarkConfig::new(pcs, challenger)
-        .with_lookup_proof_of_work_bits(scheme.grinding.lookup)
-        .with_ood_proof_of_work_bits(scheme.grinding.out_of_domain)
-}
-
-fn outcome<T>(result: Result<T, impl std::fmt::Debug>) -> Result<T, String> {
-    result.map_err(|error| format!("{error:?}"))
-}
-
 pub(crate) const ENTRIES: &[Entry] = &[
-    entry!(V08, KoalaBear4, Poseidon2),
-    entry!(V08, KoalaBear4, Poseidon2W16),
-    entry!(V08, KoalaBear4, Keccak),
-    entry!(V08, KoalaBear4, KeccakBytes),
-    entry!(V08, BabyBear4, Poseidon2),
-    entry!(V08, BabyBear4, Poseidon2W16),
-    entry!(V08, BabyBear4, Keccak),
-    entry!(V08, BabyBear4, KeccakBytes),
+    entry!(V08, Uni, KoalaBear4, Poseidon2),
+    entry!(V08, Batch, KoalaBear4, Poseidon2),
+    entry!(V08, Uni, KoalaBear4, Poseidon2W16),
+    entry!(V08, Batch, KoalaBear4, Poseidon2W16),
+    entry!(V08, Uni, KoalaBear4, Keccak),
+    entry!(V08, Batch, KoalaBear4, Keccak),
+    entry!(V08, Uni, KoalaBear4, KeccakBytes),
+    entry!(V08, Batch, KoalaBear4, KeccakBytes),
+    entry!(V08, Uni, BabyBear4, Poseidon2),
+    entry!(V08, Batch, BabyBear4, Poseidon2),
+    entry!(V08, Uni, BabyBear4, Poseidon2W16),
+    entry!(V08, Batch, BabyBear4, Poseidon2W16),
+    entry!(V08, Uni, BabyBear4, Keccak),
+    entry!(V08, Batch, BabyBear4, Keccak),
+    entry!(V08, Uni, BabyBear4, KeccakBytes),
+    entry!(V08, Batch, BabyBear4, KeccakBytes),
     #[cfg(feature = "exhaustive")]
-    entry!(V08, KoalaBear5, Poseidon2),
-    entry!(V08, KoalaBear5, Poseidon2W16),
+    entry!(V08, Uni, KoalaBear5, Poseidon2),
     #[cfg(feature = "exhaustive")]
-    entry!(V08, KoalaBear5, Keccak),
-    entry!(V08, KoalaBear5, KeccakBytes),
+    entry!(V08, Batch, KoalaBear5, Poseidon2),
+    entry!(V08, Uni, KoalaBear5, Poseidon2W16),
+    entry!(V08, Batch, KoalaBear5, Poseidon2W16),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, KoalaBear5, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Batch, KoalaBear5, Keccak),
+    entry!(V08, Uni, KoalaBear5, KeccakBytes),
+    entry!(V08, Batch, KoalaBear5, KeccakBytes),
+    entry!(V08, Batch, KoalaBear8, Poseidon2),
+    entry!(V08, Uni, BabyBear8, Poseidon2W16),
+    entry!(V08, Batch, BabyBear5, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, KoalaBear8, KeccakBytes),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Batch, BabyBear8, Keccak),
+    #[cfg(feature = "exhaustive")]
+    entry!(V08, Uni, BabyBear5, Poseidon2),
 ];
+
+/// Expands to the `Entry` of a hiding combination of types.
+///
+/// The crate recognises only the usual generators, so it has a configuration of its own. Both
+/// configurations salt the preprocessed columns alike.
+macro_rules! hiding_entry {
+    ($kind:ident, $field:ident, $suite:ident, $salt:tt) => {
+        subject::typed_entry!(V08, $kind, $field, $suite, Some($salt), |case| {
+            use crate::replay::Generators;
+            use crate::subject::Request;
+
+            let generators = Generators::new();
+            let pcs = hiding::pcs!(case.scheme, $salt, generators.handles());
+            let replayed = subject::prepare!($kind, case, pcs);
+            let pcs = hiding::pcs!(case.scheme, $salt, crate::replay::usual_generators());
+            let usual = subject::prepare!($kind, case, pcs);
+            move |request: Request<'_>| match request {
+                Request::UpstreamProof(draws) => {
+                    generators.replay(draws, &|| provers::prove!($kind, replayed))
+                }
+                Request::EngineProof(seed) => {
+                    let prover = p3::Prover::local().map(|prover| match seed {
+                        Some(seed) => prover.with_seed(seed),
+                        None => prover,
+                    });
+                    provers::prove!($kind, usual, prover)
+                }
+                Request::Verify(bytes) => subject::verify!($kind, usual, bytes),
+            }
+        })
+    };
+}
+
+pub(crate) const HIDING_ENTRIES: &[Entry] = hiding::entries!(hiding_entry);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rpp_p3_conformance::case::{Case, Constants, Lookup, Node, Step, Table};
 
-use crate::layout::Part;
+use crate::layout::{self, Part};
 
 /// Counts by section and label.
 #[derive(Default)]
@@ -25,12 +25,16 @@ impl Counts {
     /// Counts the types and features of a case whose proof has the given parts.
     pub fn add_case(&mut self, case: &Case, parts: &[Part<'_>]) {
         let types = case.types;
+        let salt = types
+            .salt
+            .map(|salt| format!(", salt {salt}"))
+            .unwrap_or_default();
         let label = format!(
-            "{:?} {:?} {:?} {:?}",
+            "{:?} {:?} {:?} {:?}{salt}",
             types.release, case.kind, types.field, types.suite
         );
         self.add("Cases by types", label, 1);
-        for (label, present) in [scheme_features(case, parts), table_features(case)].concat() {
+        for (label, present) in features(case, parts) {
             self.add(FEATURES, label, present.into());
         }
     }
@@ -54,25 +58,59 @@ impl Counts {
     }
 }
 
+/// Returns every feature that a case of its type can have, and whether this one has it.
+pub fn features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)> {
+    let (scheme, degree) = (&case.scheme, case.types.field.degree());
+    let particular = if case.types.hides() {
+        vec![
+            (
+                "hiding: as many queries as the budget allows",
+                scheme.num_queries == case.query_budget(),
+            ),
+            (
+                "hiding: fewest random codewords",
+                scheme.random_codewords == degree,
+            ),
+            (
+                "hiding: more random codewords",
+                scheme.random_codewords > degree,
+            ),
+        ]
+    } else {
+        // Hiding tables are too tall for these.
+        vec![
+            ("FRI: no fold", layout::lengths(parts, "rounds") == [0]),
+            (
+                "heights: one row",
+                case.tables.iter().any(|t| t.log_height == 0),
+            ),
+        ]
+    };
+    [
+        scheme_features(case, parts),
+        table_features(case),
+        particular,
+    ]
+    .concat()
+}
+
+/// Returns the logarithm of the rows of a table's low-degree extension.
+pub fn log_extended_height(case: &Case, table: &Table) -> usize {
+    table.log_height + case.types.log_masking() + case.scheme.log_blowup
+}
+
 /// Reports whether a table's extension has fewer rows than the cap of its tree has digests.
 ///
 /// The commitment does not bind such a table, so rpp-node's verifier refuses the proof.
 pub fn has_table_below_cap(case: &Case) -> bool {
-    let heights = || {
-        case.tables
-            .iter()
-            .map(|t| t.log_height + case.scheme.log_blowup)
-    };
+    let heights = || case.tables.iter().map(|t| log_extended_height(case, t));
     let cap_height = case.scheme.cap_height.min(heights().max().unwrap_or(0));
     heights().any(|height| height < cap_height)
 }
 
 fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)> {
     let (scheme, grinding) = (&case.scheme, case.scheme.grinding);
-    let longest = |name: &str| {
-        let lists = parts.iter().filter(|part| part.name == name);
-        lists.map(|part| part.items.len()).max().unwrap_or(0)
-    };
+    let longest = |name| layout::lengths(parts, name).into_iter().max().unwrap_or(0);
     let widths = case.types.suite.permutation_widths();
     let seeded = scheme.permutations.iter().flatten().count();
     let unusual = |(constants, &width): (&Option<Constants>, &usize)| {
@@ -83,7 +121,7 @@ fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)>
     };
     let (steps, bytes) = (&scheme.start_steps, &scheme.start_bytes);
     let lookups = case.tables.iter().any(|t| !t.lookups.is_empty());
-    let tallest = case.tables.iter().map(|t| t.log_height).max().unwrap_or(0);
+    let heights = case.tables.iter().map(|t| log_extended_height(case, t));
     vec![
         ("FRI: blow-up of 8 or more", scheme.log_blowup >= 3),
         (
@@ -98,7 +136,6 @@ fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)>
             "FRI: fold of arity 32 or more",
             longest("round values") >= 31,
         ),
-        ("FRI: no fold", longest("rounds") == 0),
         (
             "caps: different heights",
             scheme.cap_height != scheme.fri_cap_height,
@@ -109,7 +146,7 @@ fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)>
         ),
         (
             "caps: cap height above the tree",
-            scheme.cap_height > tallest + scheme.log_blowup,
+            scheme.cap_height > heights.max().unwrap_or(0),
         ),
         (
             "grinding: lookup challenges",
@@ -156,14 +193,13 @@ fn table_features(case: &Case) -> Vec<(&'static str, bool)> {
         })
         .collect();
     vec![
-        ("heights: one row", table(&|t| t.log_height == 0)),
         (
             "heights: mixed",
             table(&|t| t.log_height != case.tables[0].log_height),
         ),
         (
             "heights: extension above 2^13 rows",
-            table(&|t| t.log_height + case.scheme.log_blowup > 13),
+            table(&|t| log_extended_height(case, t) > 13),
         ),
         (
             "main: next row read",

@@ -1,27 +1,47 @@
 //! The differential test: equal proofs, and no mutated proof that only our verifier accepts.
 
-use rpp_p3_conformance::case::{Case, Kind};
+use rpp_p3_conformance::case::{Case, Kind, Types};
 use rpp_p3_conformance::flags::Flags;
+use rpp_p3_conformance::node;
 use rpp_p3_conformance::subject::{self, Subject};
+use rpp_p3_conformance::workspace::Workspace;
 
 use crate::coverage::{Counts, has_table_below_cap};
-use crate::layout::{self, Part};
+use crate::layout::{self, Part, Shape};
 use crate::mutate::mutate;
 use crate::random::Random;
-use crate::workspace::Workspace;
-use crate::{draw, node};
+use crate::{draw, hiding};
 
-/// A run of this many cases must cover every feature.
-const COVERING_CASES: usize = 200;
+/// One of the two differential tests.
+pub struct Test {
+    command: &'static str,
+    hides: bool,
+    /// A run of this many cases must cover every feature.
+    covering_cases: usize,
+}
+
+pub const PLAIN: Test = Test {
+    command: "differential",
+    hides: false,
+    covering_cases: 200,
+};
+pub const HIDING: Test = Test {
+    command: "hiding",
+    hides: true,
+    covering_cases: 50,
+};
+
 /// Every so many cases, one has a tall table. A prime spreads them over the types.
 const TALL_EVERY: usize = 23;
 const MAX_DRAWS: usize = 100;
 const MAX_FAILURES: usize = 20;
 
-const FILES: &str = "--circuit case.circuit --statement case.statement --security-floor 0";
-const RESULTS: &str = "Results";
+pub const FILES: &str = "--circuit case.circuit --statement case.statement --security-floor 0";
+pub const RESULTS: &str = "Results";
 
 struct Run {
+    command: &'static str,
+    types: Vec<(Types, Kind)>,
     seed: u64,
     workspace: Workspace,
     counts: Counts,
@@ -29,15 +49,8 @@ struct Run {
     due: usize,
 }
 
-pub fn run(mut flags: Flags) -> Result<(), String> {
-    let cases = flags.take("--cases")?.unwrap_or(COVERING_CASES);
-    let mutations: usize = flags.take("--mutations")?.unwrap_or(5 * cases);
-    let seed = flags.take("--seed")?.unwrap_or(1);
-    let first: usize = flags.take("--first")?.unwrap_or(0);
-    flags.finish()?;
-    if cases == 0 {
-        return Err("--cases must be at least 1".into());
-    }
+/// Returns a workspace into which the crate dumps its calls. The program must have one thread.
+pub fn dumping_workspace() -> Result<Workspace, String> {
     let workspace = Workspace::new()?;
     // SAFETY: the program has no other thread yet.
     unsafe { std::env::set_var("RPP_DUMP", workspace.path()) };
@@ -47,10 +60,25 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
         );
     }
     node::run(workspace.path(), "--help")?;
+    Ok(workspace)
+}
 
+pub fn run(mut flags: Flags, test: &Test) -> Result<(), String> {
+    let cases = flags.take("--cases")?.unwrap_or(test.covering_cases);
+    let mutations: usize = flags.take("--mutations")?.unwrap_or(5 * cases);
+    let seed = flags.take("--seed")?.unwrap_or(1);
+    let first: usize = flags.take("--first")?.unwrap_or(0);
+    flags.finish()?;
+    if cases == 0 {
+        return Err("--cases must be at least 1".into());
+    }
+    let mut types = subject::compiled_types();
+    types.retain(|(types, _)| types.hides() == test.hides);
     let mut run = Run {
+        command: test.command,
+        types,
         seed,
-        workspace,
+        workspace: dumping_workspace()?,
         counts: Counts::default(),
         due: 0,
     };
@@ -76,7 +104,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     if failures > 0 {
         return Err(format!("{failures} of {cases} cases failed."));
     }
-    if cases >= COVERING_CASES && !missing.is_empty() {
+    if cases >= test.covering_cases && !missing.is_empty() {
         return Err(format!(
             "No case had these features: {}.",
             missing.join("; ")
@@ -103,17 +131,16 @@ impl Run {
             kept.display()
         );
         eprintln!(
-            "  cargo run -p rpp-p3-conformance{features} -- differential \
-             --seed {seed} --first {index} --cases 1 --mutations {mutations}"
+            "  cargo run -p rpp-p3-conformance{features} -- {} \
+             --seed {seed} --first {index} --cases 1 --mutations {mutations}",
+            self.command
         );
         Ok(())
     }
 
     /// Draws until Plonky3 makes a proof that it accepts, and checks the engine on that case.
     fn draw_and_check(&mut self, index: usize) -> Result<(), String> {
-        let all_types = subject::compiled_types();
-        let types = all_types[index / 2 % all_types.len()];
-        let kind = [Kind::Uni, Kind::Batch][index % 2];
+        let (types, kind) = self.types[index % self.types.len()];
         let mut random = Random::new(self.seed, index);
         for _ in 0..MAX_DRAWS {
             let case = draw::case(
@@ -128,6 +155,10 @@ impl Run {
                     self.workspace
                         .write("case.txt", describe(&case).as_bytes())?;
                     return checked.map_err(|error| format!("{types:?}, {kind:?}: {error}"));
+                }
+                Err(why) if why.contains(hiding::OVER_BUDGET) => {
+                    hiding::check_too_short(&case, &mut self.counts)?;
+                    self.workspace.clear()?;
                 }
                 Err(why) => {
                     let gist = why.chars().filter(|c| !c.is_ascii_digit()).take(100);
@@ -155,25 +186,32 @@ impl Run {
         self.counts.add_case(case, &parts);
         self.workspace.write("upstream.proof", proof)?;
 
-        let ours = subject.engine_proof();
-        let dumped = ["circuit", "statement", "traces"].map(|e| self.workspace.adopt(e));
-        let ours = ours.map_err(|error| format!("the engine made no proof: {error}"))?;
-        dumped.into_iter().collect::<Result<(), _>>()?;
+        let (ours, expected) = prove_both(random, &self.workspace, case, subject, proof)?;
         self.workspace.write("engine.proof", &ours)?;
-        compare(proof, &parts, &ours)?;
+        self.workspace.write("expected.proof", &expected)?;
+        compare(&shape, &expected, &ours)?;
         self.counts
             .add(RESULTS, "equal proofs through the crate", 1);
 
         let threads = random.pick(&[1, 2, 3, 4, 7]);
         let device = random.pick(&["cpu", "cpu", "cpu-portable"]);
-        let command = format!(
+        let mut command = format!(
             "prove {FILES} --traces case.traces --threads {threads} --device {device} -o files.proof"
         );
+        if case.types.hides() {
+            command += " --seed-file case.seed";
+            command += random.pick(&["", "", " --frugal", " --log-shards 1"]);
+        }
         node::run(self.workspace.path(), &command)?;
-        compare(proof, &parts, &self.workspace.read("files.proof")?)
+        compare(&shape, &expected, &self.workspace.read("files.proof")?)
             .map_err(|error| format!("`rpp-node {command}`: {error}"))?;
         self.counts
             .add(RESULTS, "equal proofs from files, on 1 to 7 threads", 1);
+
+        if case.types.hides() {
+            hiding::check_fresh_seeds(&self.workspace, case, subject, &ours, &mut self.counts)?;
+            hiding::check_limits(&self.workspace, case, &mut self.counts)?;
+        }
 
         match (self.refusal("upstream.proof")?, has_table_below_cap(case)) {
             (None, false) => self.counts.add(RESULTS, "proofs that rpp-node accepted", 1),
@@ -225,7 +263,7 @@ impl Run {
 }
 
 /// Sets a case up and returns Plonky3's proof, which its verifier has accepted.
-fn upstream(case: &Case) -> Result<(Subject<'_>, Vec<u8>), String> {
+pub fn upstream(case: &Case) -> Result<(Subject<'_>, Vec<u8>), String> {
     let subject = Subject::new(case).map_err(|why| format!("set-up: {why}"))?;
     let proof = subject
         .upstream_proof()
@@ -236,7 +274,31 @@ fn upstream(case: &Case) -> Result<(Subject<'_>, Vec<u8>), String> {
     Ok((subject, proof))
 }
 
-fn compare(upstream: &[u8], parts: &[Part<'_>], ours: &[u8]) -> Result<(), String> {
+/// Returns the engine's proof and the proof of Plonky3 that it must equal, and leaves the files
+/// of the case in the workspace. `own` is the proof that Plonky3 made with its own generators.
+pub fn prove_both(
+    random: &mut Random,
+    workspace: &Workspace,
+    case: &Case,
+    subject: &Subject<'_>,
+    own: &[u8],
+) -> Result<(Vec<u8>, Vec<u8>), String> {
+    let seed = case
+        .types
+        .hides()
+        .then(|| std::array::from_fn(|_| random.below(256) as u8));
+    let ours = subject.engine_proof(seed);
+    let dumped = ["circuit", "statement", "traces"].map(|e| workspace.adopt(e));
+    let ours = ours.map_err(|error| format!("the engine made no proof: {error}"))?;
+    dumped.into_iter().collect::<Result<(), _>>()?;
+    let expected = match seed {
+        Some(seed) => hiding::replay(workspace, case, subject, own, &seed)?,
+        None => own.to_vec(),
+    };
+    Ok((ours, expected))
+}
+
+fn compare(shape: &Shape, upstream: &[u8], ours: &[u8]) -> Result<(), String> {
     if upstream == ours {
         return Ok(());
     }
@@ -245,6 +307,7 @@ fn compare(upstream: &[u8], parts: &[Part<'_>], ours: &[u8]) -> Result<(), Strin
         .zip(ours)
         .take_while(|(a, b)| a == b)
         .count();
+    let parts = layout::parts(shape, upstream).unwrap_or_default();
     let part = parts.iter().find(|part| part.bytes.contains(&at));
     let name = part.map_or("the end", |part| part.name);
     Err(format!(

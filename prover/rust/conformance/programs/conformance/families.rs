@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use rpp_p3_conformance::node;
 use rpp_p3_conformance::subject::Subject;
+use rpp_p3_conformance::workspace::Workspace;
 use serde::Deserialize;
 
-use crate::workspace::Workspace;
-use crate::{interop, layout, node};
+use crate::{interop, layout};
 
 /// The families that rpp-node must list. Any further family is judged too.
 const FAMILIES: [&str; 5] = ["consensus", "pruning", "state", "transaction", "uptime"];

@@ -121,6 +121,7 @@ pub fn read_case(circuit: &[u8], instance: &[u8]) -> Result<Case, String> {
             release: Release::V07,
             field,
             suite,
+            salt: None,
         },
         kind: Kind::Batch,
         scheme,

@@ -40,7 +40,7 @@ fn optional(name: &'static str, value: Shape) -> Shape {
 
 /// Returns the shape of the proofs of a case.
 pub fn proof_shape(case: &Case) -> Shape {
-    let new = case.types.release == Release::V08;
+    let new = case.types.release != Release::V07;
     let only = |present: bool, shape| if present { shape } else { Tuple(Vec::new()) };
     let extension = |name| Tuple(vec![Element(name); case.types.field.degree()]);
     let row = |name| list(name, extension(name));
@@ -51,6 +51,10 @@ pub fn proof_shape(case: &Case) -> Shape {
             Suite::KeccakBytes => Bytes(name, 32),
         };
         list(name, digest)
+    };
+    let salts = |name| {
+        let salts = list(name, list(name, list(name, Element(name))));
+        only(case.types.salt.is_some_and(|salt| salt > 0), salts)
     };
     let optional_row = |name| optional(name, row(name));
     let optional_cap = |name| optional(name, digests(name));
@@ -66,14 +70,21 @@ pub fn proof_shape(case: &Case) -> Shape {
     let queried_row = list("queried row", Element("queried row"));
     let input = Tuple(vec![
         list("input queries", list("queried matrices", queried_row)),
+        salts("input salts"),
         digests("input siblings"),
     ]);
     let round = Tuple(vec![
         only(!new, Number("log arity")),
         list("round queries", row("round values")),
+        salts("round salts"),
         digests("round siblings"),
     ]);
+    let codewords = list(
+        "codeword matrices",
+        list("codeword points", row("codeword values")),
+    );
     let fri = Tuple(vec![
+        only(case.types.hides(), list("codeword commitments", codewords)),
         only(new, Element("batch witness")),
         list("fold caps", digests("fold cap")),
         list("fold witnesses", Element("fold witness")),
@@ -128,6 +139,12 @@ pub struct Part<'a> {
 pub fn parts<'a>(shape: &'a Shape, proof: &[u8]) -> Option<Vec<Part<'a>>> {
     let mut parts = Vec::new();
     (walk(shape, proof, 0, &mut parts)? == proof.len()).then_some(parts)
+}
+
+/// Returns the length of each list that has this name, in the order of the proof.
+pub fn lengths(parts: &[Part<'_>], name: &str) -> Vec<usize> {
+    let lists = (parts.iter()).filter(|part| part.name == name && matches!(part.shape, List(..)));
+    lists.map(|part| part.items.len()).collect()
 }
 
 /// Records the value that begins at `start` and returns its end.

@@ -4,12 +4,13 @@ mod coverage;
 mod differential;
 mod draw;
 mod families;
+mod hiding;
 mod interop;
 mod layout;
+mod masks;
 mod mutate;
-mod node;
 mod random;
-mod workspace;
+mod vectors;
 
 use std::process::ExitCode;
 
@@ -17,10 +18,14 @@ use rpp_p3_conformance::flags::Flags;
 
 const USAGE: &str = "\
 usage: conformance differential [--cases 200] [--mutations 1000] [--seed 1] [--first 0]
+       conformance hiding [--cases 50] [--mutations 250] [--seed 1] [--first 0]
+       conformance vectors --out FOLDER
        conformance families
 
 differential  Draws random circuits and configurations. The engine's proof must equal Plonky3's,
               and rpp-node must refuse every mutated proof that Plonky3 refuses.
+hiding        Does the same with hiding FRI, where Plonky3's generators replay the engine's masks.
+vectors       Writes small cases with Plonky3's proofs, for the tests in prover/proving.
 families      Has Plonky3 0.7.0 verify a fresh proof of every circuit family.
 
 RPP_NODE names the rpp-node under test. Without it, the one on PATH is used.";
@@ -29,7 +34,9 @@ fn run(arguments: &[String]) -> Result<(), String> {
     let (command, flags) = arguments.split_first().ok_or(USAGE)?;
     let flags = Flags::parse(flags).map_err(|error| format!("{error}\n{USAGE}"))?;
     match command.as_str() {
-        "differential" => differential::run(flags),
+        "differential" => differential::run(flags, &differential::PLAIN),
+        "hiding" => differential::run(flags, &differential::HIDING),
+        "vectors" => vectors::run(flags),
         "families" => flags.finish().and_then(|()| families::run()),
         _ => Err(USAGE.into()),
     }

@@ -12,7 +12,11 @@ pub enum Circuit {
     /// Plonky3's Keccak-f AIR, proved by uni-stark.
     Keccak,
     /// A table of cubic constraints and lookup messages, proved by batch-stark.
-    Cubic { width: usize, messages: usize },
+    Cubic {
+        width: usize,
+        messages: usize,
+        periodic: usize,
+    },
 }
 
 #[derive(Clone, Copy)]
@@ -49,14 +53,52 @@ impl Shape {
     ) -> Self {
         Self {
             group,
-            circuit: Circuit::Cubic { width, messages },
+            circuit: Circuit::Cubic {
+                width,
+                messages,
+                periodic: 0,
+            },
             log_rows,
             log_blowup,
         }
     }
 
+    const fn hiding(
+        log_rows: usize,
+        width: usize,
+        messages: usize,
+        periodic: usize,
+        log_blowup: usize,
+    ) -> Self {
+        Self {
+            group: "hiding",
+            circuit: Circuit::Cubic {
+                width,
+                messages,
+                periodic,
+            },
+            log_rows,
+            log_blowup,
+        }
+    }
+
+    pub fn hides(&self) -> bool {
+        self.group == "hiding"
+    }
+
+    pub fn queries(&self) -> usize {
+        if self.hides() {
+            48
+        } else {
+            100usize.div_ceil(self.log_blowup)
+        }
+    }
+
     pub fn name(&self) -> String {
         match self.circuit {
+            Circuit::Cubic { width, .. } if self.hides() => {
+                format!("hiding-{}x{width}", self.log_rows)
+            }
             Circuit::Poseidon2 => format!("poseidon2-{}", self.log_rows),
             Circuit::Keccak => format!("keccak-f-{}", self.log_rows),
             Circuit::Cubic { width, .. } => format!("cubic-{}x{width}", self.log_rows),
@@ -64,7 +106,7 @@ impl Shape {
     }
 }
 
-const SHAPES: [Shape; 23] = [
+const SHAPES: [Shape; 26] = [
     Shape::wide(Circuit::Poseidon2, 15),
     Shape::wide(Circuit::Poseidon2, 17),
     Shape::wide(Circuit::Keccak, 14),
@@ -92,7 +134,16 @@ const SHAPES: [Shape; 23] = [
     Shape::boundary(Circuit::Poseidon2, 13),
     Shape::cubic("boundary", 15, 50, 8, 1),
     Shape::cubic("boundary", 16, 8, 0, 1),
+    Shape::hiding(7, 261, 0, 35, 4),
+    HIDING_WIDE,
+    Shape::hiding(17, 50, 8, 0, 3),
 ];
+
+/// The shape that the engine must also prove in half of Plonky3's memory.
+pub const HIDING_WIDE: Shape = Shape::hiding(14, 261, 0, 0, 4);
+
+/// The suites for which hiding provers are compiled.
+pub const HIDING_SUITES: [Suite; 2] = [Suite::Poseidon2W16, Suite::Keccak];
 
 const SUITES: [(&str, Suite); 4] = [
     ("poseidon2", Suite::Poseidon2),
@@ -128,11 +179,16 @@ impl Cell {
                 BENCH_POW_BITS
             };
             let pow_bits = pow_bits.unwrap_or(usual);
-            cells.extend(suites.iter().map(|&(_, suite)| Self {
+            let compiled = |suite: &Suite| !shape.hides() || HIDING_SUITES.contains(suite);
+            let suites = suites.iter().map(|named| named.1).filter(compiled);
+            cells.extend(suites.map(|suite| Self {
                 shape,
                 suite,
                 pow_bits,
             }));
+        }
+        if cells.is_empty() {
+            return Err("The hiding shapes have only the suites poseidon2-w16 and keccak.".into());
         }
         Ok(cells)
     }

@@ -1,5 +1,6 @@
 //! Measures released Plonky3 0.8.0, alone and in turns with rpp-p3.
 
+mod cap;
 mod cell;
 mod cubic;
 mod memory;
@@ -15,15 +16,18 @@ use rpp_p3_conformance::flags::Flags;
 const USAGE: &str = "\
 usage: speed time   [CELLS] [--pairs 5] [--build tuned|default] [--tuned-times FILE]
        speed memory [CELLS]
+       speed cap
        speed --field koala-bear --objective ... (the flags of `rpp-node bench compare --upstream`)
 
 time    Times the whole call of Plonky3's prover and of rpp-p3's in turns, after one warm-up call
         of each. A tuned build records Plonky3's times in FILE. A default build reads them, because
         its bound applies where the tuned build needs over a second.
 memory  Compares Plonky3's peak memory with that of rpp-p3 and the engine together.
+cap     Has the engine prove hiding-14x261 in half of Plonky3's peak memory. The proof must equal
+        the one that the same seed gives without a limit.
 
 CELLS:
-  --shapes LIST   Groups (wide, narrow, tiny, boundary) or shapes, such as keccak-f-14 or cubic-17x50.
+  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding) or shapes, such as keccak-f-14.
   --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes.
   --pow-bits N    The grinding before the queries; by default 16, and 0 for tiny shapes.
 
@@ -36,6 +40,7 @@ fn run(arguments: &[String]) -> Result<(), String> {
     match command.as_str() {
         "time" => time::run(flags(rest)?),
         "memory" => memory::run(flags(rest)?),
+        "cap" => flags(rest)?.finish().and_then(|()| cap::run()),
         memory::CHILD_COMMAND => memory::child(flags(rest)?),
         "--field" => peer::run(flags(arguments)?),
         _ => Err(USAGE.into()),

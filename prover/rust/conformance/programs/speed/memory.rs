@@ -1,5 +1,6 @@
 //! Compares peak memory. Each side of each cell runs in a process of its own.
 
+use std::ffi::OsStr;
 use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Duration;
@@ -14,7 +15,7 @@ pub const CHILD_COMMAND: &str = "memory-of-one-side";
 
 /// What both processes may use beyond Plonky3's peak and one copy of the trace.
 const ALLOWANCE: u64 = 64 << 20;
-const SAMPLE_EVERY: Duration = Duration::from_millis(1);
+pub const SAMPLE_EVERY: Duration = Duration::from_millis(1);
 
 pub fn run(mut flags: Flags) -> Result<(), String> {
     let cells = Cell::chosen(&mut flags)?;
@@ -26,8 +27,8 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
     println!("|---|---|---:|---:|---:|---:|---|");
     let mut missed = 0;
     for cell in cells {
-        let (upstream, trace) = measure(cell, "upstream")?;
-        let (ours, _) = measure(cell, "ours")?;
+        let (upstream, trace) = measure(cell, "upstream", &[])?;
+        let (ours, _) = measure(cell, "ours", &[])?;
         let bound = upstream + trace + ALLOWANCE;
         missed += usize::from(ours > bound);
         let verdict = if ours > bound { "MISSED" } else { "ok" };
@@ -44,7 +45,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
 }
 
 /// Returns the peak of one side and the size of its trace, in bytes.
-fn measure(cell: Cell, side: &str) -> Result<(u64, u64), String> {
+pub fn measure(cell: Cell, side: &str, variables: &[(&str, &OsStr)]) -> Result<(u64, u64), String> {
     let output = Command::new(std::env::current_exe().map_err(|error| error.to_string())?)
         .args([
             CHILD_COMMAND,
@@ -59,6 +60,7 @@ fn measure(cell: Cell, side: &str) -> Result<(u64, u64), String> {
             "--pow-bits",
             &cell.pow_bits.to_string(),
         ])
+        .envs(variables.iter().copied())
         .stderr(Stdio::inherit())
         .output()
         .map_err(|error| error.to_string())?;

@@ -8,21 +8,21 @@ use p3_commit_08::ExtensionMmcs;
 use p3_dft_08::Radix2DitParallel;
 use p3_field_08::Field;
 use p3_field_08::extension::BinomialExtensionField;
-use p3_fri_08::{FriParameters, TwoAdicFriPcs};
+use p3_fri_08::{FriParameters, HidingFriPcs, TwoAdicFriPcs};
 use p3_keccak_08::{Keccak256Hash, KeccakF, VECTOR_LEN};
 use p3_keccak_air_08::{KeccakAir, NUM_ROUNDS};
 use p3_koala_bear_08::{
     GenericPoseidon2LinearLayersKoalaBear, KoalaBear, default_koalabear_poseidon2_16,
     default_koalabear_poseidon2_24,
 };
-use p3_merkle_tree_08::MerkleTreeMmcs;
+use p3_merkle_tree_08::{MerkleTreeHidingMmcs, MerkleTreeMmcs};
 use p3_poseidon2_air_08::{RoundConstants, VectorizedPoseidon2Air};
 use p3_symmetric_08::{
     CompressionFunctionFromHasher, PaddingFreeSponge, SerializingHasher, TruncatedPermutation,
 };
-use p3_uni_stark_08::{StarkConfig, verify};
+use p3_uni_stark_08::{StarkConfig, StarkGenericConfig, verify};
 use rand::SeedableRng;
-use rand::rngs::SmallRng;
+use rand::rngs::{SmallRng, StdRng};
 use rpp_p3_conformance::case::Suite;
 
 use crate::cell::{Cell, Circuit};
@@ -31,6 +31,8 @@ use crate::cubic::CubicAir;
 type F = KoalaBear;
 type E = BinomialExtensionField<F, 4>;
 type Packed = <F as Field>::Packing;
+type Cells = [F; VECTOR_LEN];
+type Lanes = [u64; VECTOR_LEN];
 type ByteChallenger = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
 
 const PERMUTATIONS_IN_ROW: usize = 8;
@@ -46,6 +48,8 @@ type Poseidon2Air = VectorizedPoseidon2Air<
 >;
 
 const CAP_HEIGHT: usize = 3;
+const SALT: usize = 4;
+const RANDOM_CODEWORDS: usize = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Side {
@@ -106,8 +110,9 @@ macro_rules! uni {
 macro_rules! batch {
     ($config:ident, $side:ident, $air:expr, $log_rows:expr) => {{
         let airs = [$air];
-        let data = ProverData::from_airs_and_degrees(&$config, &airs, &[$log_rows])
-            .expect("set-up failed");
+        let data =
+            ProverData::from_airs_and_degrees(&$config, &airs, &[$log_rows + $config.is_zk()])
+                .expect("set-up failed");
         let (trace, publics) = (airs[0].trace::<F>(1 << $log_rows), [Vec::new()]);
         Box::new(move || {
             let traces = [&trace];
@@ -123,19 +128,46 @@ macro_rules! batch {
     }};
 }
 
+fn fri<M>(cell: Cell, tree: M) -> FriParameters<ExtensionMmcs<F, E, M>> {
+    FriParameters {
+        log_blowup: cell.shape.log_blowup,
+        log_final_poly_len: 0,
+        max_log_arity: 3,
+        num_queries: cell.shape.queries(),
+        batch_proof_of_work_bits: 0,
+        commit_proof_of_work_bits: 0,
+        query_proof_of_work_bits: cell.pow_bits,
+        mmcs: ExtensionMmcs::new(tree),
+    }
+}
+
+macro_rules! hiding {
+    ($cell:ident, $side:ident, $tree:expr, $challenger:expr) => {{
+        let Circuit::Cubic {
+            width,
+            messages,
+            periodic,
+        } = $cell.shape.circuit
+        else {
+            unreachable!("every hiding shape is cubic");
+        };
+        let (tree, dft) = ($tree, Radix2DitParallel::<F>::default());
+        let (fri, masks) = (fri($cell, tree.clone()), StdRng::seed_from_u64(2));
+        let pcs = HidingFriPcs::<F, _, _, _, _>::new(dft, tree, fri, RANDOM_CODEWORDS, masks);
+        let config = StarkConfig::<_, E, _>::new(pcs, $challenger);
+        let air = CubicAir {
+            width,
+            messages,
+            periodic,
+        };
+        batch!(config, $side, air, $cell.shape.log_rows)
+    }};
+}
+
 macro_rules! with_hashes {
     ($cell:ident, $side:ident, $tree:expr, $challenger:expr) => {{
         let (shape, tree) = ($cell.shape, $tree);
-        let fri = FriParameters {
-            log_blowup: shape.log_blowup,
-            log_final_poly_len: 0,
-            max_log_arity: 3,
-            num_queries: 100usize.div_ceil(shape.log_blowup),
-            batch_proof_of_work_bits: 0,
-            commit_proof_of_work_bits: 0,
-            query_proof_of_work_bits: $cell.pow_bits,
-            mmcs: ExtensionMmcs::<F, E, _>::new(tree.clone()),
-        };
+        let fri = fri($cell, tree.clone());
         let pcs = TwoAdicFriPcs::<F, _, _, _>::new(Radix2DitParallel::<F>::default(), tree, fri);
         let config = StarkConfig::<_, E, _>::new(pcs, $challenger);
         // The generators reserve room for the extension, as in Plonky3's own example.
@@ -160,8 +192,17 @@ macro_rules! with_hashes {
                     air.generate_random_trace_rows::<F>(rows / NUM_ROUNDS, spare)
                 )
             }
-            Circuit::Cubic { width, messages } => {
-                batch!(config, $side, CubicAir { width, messages }, shape.log_rows)
+            Circuit::Cubic {
+                width,
+                messages,
+                periodic,
+            } => {
+                let air = CubicAir {
+                    width,
+                    messages,
+                    periodic,
+                };
+                batch!(config, $side, air, shape.log_rows)
             }
         }
     }};
@@ -175,6 +216,7 @@ pub fn set_up(cell: Cell, side: Side) -> Run {
     );
     let nodes = TruncatedPermutation::<_, 2, 8, 16>::new(narrow.clone());
     let bytes = ByteChallenger::from_hasher(Vec::new(), Keccak256Hash);
+    let salts = StdRng::seed_from_u64(1);
     match cell.suite {
         Suite::Poseidon2 => {
             let leaves = PaddingFreeSponge::<_, 24, 16, 8>::new(wide.clone());
@@ -188,21 +230,27 @@ pub fn set_up(cell: Cell, side: Side) -> Run {
         }
         Suite::Poseidon2W16 => {
             let leaves = PaddingFreeSponge::<_, 16, 8, 8>::new(narrow.clone());
+            let challenger = DuplexChallenger::<F, _, 16, 8>::new(narrow);
+            if cell.shape.hides() {
+                let tree = MerkleTreeHidingMmcs::<Packed, Packed, _, _, _, 2, 8, SALT>::new(
+                    leaves, nodes, CAP_HEIGHT, salts,
+                );
+                return hiding!(cell, side, tree, challenger);
+            }
             let tree = MerkleTreeMmcs::<Packed, Packed, _, _, 2, 8>::new(leaves, nodes, CAP_HEIGHT);
-            with_hashes!(
-                cell,
-                side,
-                tree,
-                DuplexChallenger::<F, _, 16, 8>::new(narrow)
-            )
+            with_hashes!(cell, side, tree, challenger)
         }
         Suite::Keccak => {
             let hash = PaddingFreeSponge::<KeccakF, 25, 17, 4>::new(KeccakF);
-            let tree = MerkleTreeMmcs::<[F; VECTOR_LEN], [u64; VECTOR_LEN], _, _, 2, 4>::new(
-                SerializingHasher::new(hash),
-                CompressionFunctionFromHasher::<_, 2, 4>::new(hash),
-                CAP_HEIGHT,
-            );
+            let leaves = SerializingHasher::new(hash);
+            let nodes = CompressionFunctionFromHasher::<_, 2, 4>::new(hash);
+            if cell.shape.hides() {
+                let tree = MerkleTreeHidingMmcs::<Cells, Lanes, _, _, _, 2, 4, SALT>::new(
+                    leaves, nodes, CAP_HEIGHT, salts,
+                );
+                return hiding!(cell, side, tree, bytes);
+            }
+            let tree = MerkleTreeMmcs::<Cells, Lanes, _, _, 2, 4>::new(leaves, nodes, CAP_HEIGHT);
             with_hashes!(cell, side, tree, bytes)
         }
         Suite::KeccakBytes => {

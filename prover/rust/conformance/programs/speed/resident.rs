@@ -16,10 +16,14 @@ fn status(process: u32) -> String {
     fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default()
 }
 
+/// Returns the most bytes that a process has had resident, or `None` if it has ended.
+pub fn peak(process: u32) -> Option<u64> {
+    Some(field(&status(process), "VmHWM")? << 10)
+}
+
 /// Returns the most bytes that this process has had resident.
 pub fn own_peak() -> Result<u64, String> {
-    let peak = field(&status(std::process::id()), "VmHWM");
-    Ok(peak.ok_or("Memory can be measured only on Linux.")? << 10)
+    peak(std::process::id()).ok_or("Memory can be measured only on Linux.".into())
 }
 
 /// Returns this process and its children.

@@ -55,7 +55,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             tuned_times.insert(key, upstream);
             file.as_deref()
                 .map_or(Ok(()), |file| write_times(file, &tuned_times))?;
-            Some(tuned_bound(cell.suite, upstream))
+            Some(tuned_bound(cell, upstream))
         } else {
             tuned_times
                 .get(&key)
@@ -82,14 +82,22 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
 }
 
 /// Returns the largest ratio that is allowed beside a tuned build that takes so many seconds.
-fn tuned_bound(suite: Suite, seconds: f64) -> f64 {
+fn tuned_bound(cell: Cell, seconds: f64) -> f64 {
     let (avx512, avx2) = (
         cfg!(target_feature = "avx512f"),
         cfg!(target_feature = "avx2"),
     );
-    match suite {
-        _ if seconds <= 1.0 || !avx2 => 1.15,
+    // The bound of a hiding shape depends on its size, however fast the machine is.
+    let large = if cell.shape.hides() {
+        cell.shape.log_rows > 7
+    } else {
+        seconds > 1.0
+    };
+    match cell.suite {
+        _ if !large || !avx2 => 1.15,
         _ if !avx512 => 0.9,
+        Suite::Poseidon2W16 if cell.shape.hides() => 0.8,
+        _ if cell.shape.hides() => 0.65,
         Suite::Poseidon2W16 => 0.85,
         _ => 0.75,
     }

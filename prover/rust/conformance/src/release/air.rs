@@ -15,7 +15,7 @@ pub fn elements<F: Field>(values: &[u32]) -> Vec<F> {
 /// `LOOKUPS` is false for uni-stark, whose builders cannot record lookups.
 #[derive(Clone)]
 pub struct TableAir<'a, F, const LOOKUPS: bool> {
-    table: &'a Table,
+    pub table: &'a Table,
     periodic: Vec<Vec<F>>,
 }
 
@@ -23,10 +23,6 @@ impl<'a, F: Field, const LOOKUPS: bool> TableAir<'a, F, LOOKUPS> {
     pub fn new(table: &'a Table) -> Self {
         let periodic = table.periodic.iter().map(|c| elements(c)).collect();
         Self { table, periodic }
-    }
-
-    pub fn trace(&self) -> RowMajorMatrix<F> {
-        RowMajorMatrix::new(elements(&self.table.trace), self.table.width)
     }
 
     pub fn publics(&self) -> Vec<F> {

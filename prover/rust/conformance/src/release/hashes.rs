@@ -15,30 +15,30 @@ use super::p3::symmetric::{
 };
 use crate::case::{Constants, Scheme};
 
-/// Names the types behind a variant of `case::Field`.
+/// Names the base field of an extension.
 pub trait Fields {
     type Base;
-    type Extension;
 }
 
-pub struct KoalaBear4;
-pub struct KoalaBear5;
-pub struct BabyBear4;
-
-impl Fields for KoalaBear4 {
-    type Base = KoalaBear;
-    type Extension = BinomialExtensionField<KoalaBear, 4>;
+impl<F, const D: usize> Fields for BinomialExtensionField<F, D> {
+    type Base = F;
 }
 
-impl Fields for KoalaBear5 {
-    type Base = KoalaBear;
-    type Extension = QuinticTrinomialExtensionField<KoalaBear>;
+impl<F> Fields for QuinticTrinomialExtensionField<F> {
+    type Base = F;
 }
 
-impl Fields for BabyBear4 {
-    type Base = BabyBear;
-    type Extension = BinomialExtensionField<BabyBear, 4>;
+/// Expands to the extension field behind a variant of `case::Field`.
+macro_rules! extension {
+    (KoalaBear4) => { p3::field::extension::BinomialExtensionField<p3::koala_bear::KoalaBear, 4> };
+    (KoalaBear5) => { p3::field::extension::QuinticTrinomialExtensionField<p3::koala_bear::KoalaBear> };
+    (KoalaBear8) => { p3::field::extension::BinomialExtensionField<p3::koala_bear::KoalaBear, 8> };
+    (BabyBear4) => { p3::field::extension::BinomialExtensionField<p3::baby_bear::BabyBear, 4> };
+    (BabyBear5) => { p3::field::extension::BinomialExtensionField<p3::baby_bear::BabyBear, 5> };
+    (BabyBear8) => { p3::field::extension::BinomialExtensionField<p3::baby_bear::BabyBear, 8> };
 }
+
+pub(super) use extension;
 
 /// A field that has a Poseidon2 permutation of width `W`.
 pub trait Permutes<const W: usize>: PrimeField32 {
@@ -95,11 +95,13 @@ permutes!(
 
 /// Names the types behind a variant of `case::Suite`.
 pub trait Hashes<F> {
+    type Leaves;
+    type Nodes;
     type Tree;
     type Challenger;
 
-    /// Returns a tree that hashes with the first two of the given permutations, if with any.
-    fn tree(permutations: &[Option<Constants>], cap_height: usize) -> Self::Tree;
+    /// Returns the hash functions of a tree. They use the first two permutations, if any.
+    fn hashers(permutations: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes);
 
     fn challenger(scheme: &Scheme) -> Self::Challenger;
 }
@@ -113,20 +115,15 @@ pub struct KeccakBytes;
 type Permutation<F, const W: usize> = <F as Permutes<W>>::Permutation;
 
 impl<F: Permutes<W> + Permutes<16>, const W: usize, const R: usize> Hashes<F> for Sponge<W, R> {
-    type Tree = MerkleTreeMmcs<
-        F,
-        F,
-        PaddingFreeSponge<Permutation<F, W>, W, R, 8>,
-        TruncatedPermutation<Permutation<F, 16>, 2, 8, 16>,
-        2,
-        8,
-    >;
+    type Leaves = PaddingFreeSponge<Permutation<F, W>, W, R, 8>;
+    type Nodes = TruncatedPermutation<Permutation<F, 16>, 2, 8, 16>;
+    type Tree = MerkleTreeMmcs<F, F, Self::Leaves, Self::Nodes, 2, 8>;
     type Challenger = DuplexChallenger<F, Permutation<F, W>, W, R>;
 
-    fn tree(permutations: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+    fn hashers(permutations: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
         let leaves = PaddingFreeSponge::new(<F as Permutes<W>>::permutation(&permutations[0]));
         let nodes = TruncatedPermutation::new(<F as Permutes<16>>::permutation(&permutations[1]));
-        MerkleTreeMmcs::new(leaves, nodes, cap_height)
+        (leaves, nodes)
     }
 
     fn challenger(scheme: &Scheme) -> Self::Challenger {
@@ -136,17 +133,17 @@ impl<F: Permutes<W> + Permutes<16>, const W: usize, const R: usize> Hashes<F> fo
 
 type ByteChallenger<F> = SerializingChallenger32<F, HashChallenger<u8, Keccak256Hash, 32>>;
 type Lanes = PaddingFreeSponge<KeccakF, 25, 17, 4>;
-type KeccakTree<F, Word, H, const N: usize> =
-    MerkleTreeMmcs<F, Word, SerializingHasher<H>, CompressionFunctionFromHasher<H, 2, N>, 2, N>;
 
 impl<F: PrimeField32> Hashes<F> for Keccak {
-    type Tree = KeccakTree<F, u64, Lanes, 4>;
+    type Leaves = SerializingHasher<Lanes>;
+    type Nodes = CompressionFunctionFromHasher<Lanes, 2, 4>;
+    type Tree = MerkleTreeMmcs<F, u64, Self::Leaves, Self::Nodes, 2, 4>;
     type Challenger = ByteChallenger<F>;
 
-    fn tree(_: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+    fn hashers(_: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
         let hash = Lanes::new(KeccakF);
         let nodes = CompressionFunctionFromHasher::new(hash);
-        MerkleTreeMmcs::new(SerializingHasher::new(hash), nodes, cap_height)
+        (SerializingHasher::new(hash), nodes)
     }
 
     fn challenger(scheme: &Scheme) -> Self::Challenger {
@@ -155,12 +152,14 @@ impl<F: PrimeField32> Hashes<F> for Keccak {
 }
 
 impl<F: PrimeField32> Hashes<F> for KeccakBytes {
-    type Tree = KeccakTree<F, u8, Keccak256Hash, 32>;
+    type Leaves = SerializingHasher<Keccak256Hash>;
+    type Nodes = CompressionFunctionFromHasher<Keccak256Hash, 2, 32>;
+    type Tree = MerkleTreeMmcs<F, u8, Self::Leaves, Self::Nodes, 2, 32>;
     type Challenger = ByteChallenger<F>;
 
-    fn tree(_: &[Option<Constants>], cap_height: usize) -> Self::Tree {
+    fn hashers(_: &[Option<Constants>]) -> (Self::Leaves, Self::Nodes) {
         let nodes = CompressionFunctionFromHasher::new(Keccak256Hash);
-        MerkleTreeMmcs::new(SerializingHasher::new(Keccak256Hash), nodes, cap_height)
+        (SerializingHasher::new(Keccak256Hash), nodes)
     }
 
     fn challenger(scheme: &Scheme) -> Self::Challenger {

@@ -1,120 +1,21 @@
 //! Sets a case up with Plonky3's types.
+//!
+//! These are macros because generic functions would need other trait bounds in each release.
 
-/// Expands to the `Entry` of one combination of types.
+/// Expands to an `Entry` whose set-up function returns the given handler.
 ///
-/// This is a macro because a generic function would need other trait bounds in each release.
-macro_rules! entry {
-    ($release:ident, $field:ident, $suite:ident) => {{
-        use air::TableAir;
-        use hashes::{Fields, Hashes};
-        use p3::challenger::{CanObserve, CanSample};
-        use p3::field::PrimeCharacteristicRing;
-        use p3::{batch_stark, uni_stark};
-        use $crate::case::{Case, Field, Kind, Release, Step, Suite, Types};
-        use $crate::subject::{Handler, Request};
+/// The handler's expression sees the case under the given name, and the types `F`, `E` and `Hash`.
+macro_rules! typed_entry {
+    ($release:ident, $kind:ident, $field:ident, $suite:ident, $salt:expr, |$case:ident| $handler:expr) => {{
+        use $crate::case::{Case, Field, Kind, Release, Suite, Types};
+        use $crate::subject::{Entry, Handler};
 
-        type F = <hashes::$field as Fields>::Base;
-        type E = <hashes::$field as Fields>::Extension;
-        type Tree = <hashes::$suite as Hashes<F>>::Tree;
-        type Challenger = <hashes::$suite as Hashes<F>>::Challenger;
-        type Folds = p3::commit::ExtensionMmcs<F, E, Tree>;
-        type Pcs = p3::fri::TwoAdicFriPcs<F, p3::dft::Radix2Dit<F>, Tree, Folds>;
-        type Config = StarkConfig<Pcs, E, Challenger>;
+        type E = hashes::extension!($field);
+        type F = <E as hashes::Fields>::Base;
+        type Hash = hashes::$suite;
 
-        fn config(scheme: &Scheme) -> Config {
-            let tree = <hashes::$suite as Hashes<F>>::tree;
-            let traces = tree(&scheme.permutations, scheme.cap_height);
-            let folds = Folds::new(tree(&scheme.permutations[2..], scheme.fri_cap_height));
-            let pcs = Pcs::new(Default::default(), traces, fri_parameters(scheme, folds));
-            let mut challenger = <hashes::$suite as Hashes<F>>::challenger(scheme);
-            for step in &scheme.start_steps {
-                match *step {
-                    Step::Observe(value) => challenger.observe(F::from_u32(value)),
-                    Step::Sample => {
-                        let _: F = challenger.sample();
-                    }
-                }
-            }
-            stark_config(scheme, pcs, challenger)
-        }
-
-        fn uni(case: &Case) -> Result<Handler<'_>, String> {
-            let (config, table) = (config(&case.scheme), &case.tables[0]);
-            let air = TableAir::<F, false>::new(table);
-            let publics = air.publics();
-            let (data, key) = outcome(uni_stark::setup_preprocessed(
-                &config,
-                &air,
-                table.log_height,
-            ))?
-            .unzip();
-            Ok(Box::new(move |request| {
-                let (data, key) = (data.as_ref(), key.as_ref());
-                let proof = match request {
-                    Request::UpstreamProof => outcome(uni_stark::prove_with_preprocessed(
-                        &config,
-                        &air,
-                        air.trace(),
-                        &publics,
-                        data,
-                    ))?,
-                    Request::EngineProof => p3::Prover::local()
-                        .and_then(|prover| {
-                            prover.prove_with_preprocessed(
-                                &config,
-                                &air,
-                                air.trace(),
-                                &publics,
-                                data,
-                            )
-                        })
-                        .map_err(|error| error.to_string())?,
-                    Request::Verify(bytes) => {
-                        let proof = postcard::from_bytes(bytes).map_err(|e| e.to_string())?;
-                        uni_stark::verify_with_preprocessed(&config, &air, &proof, &publics, key)
-                            .map_err(|error| format!("{error:?}"))?;
-                        return Ok(Vec::new());
-                    }
-                };
-                postcard::to_allocvec(&proof).map_err(|error| error.to_string())
-            }))
-        }
-
-        fn batch(case: &Case) -> Result<Handler<'_>, String> {
-            let config = config(&case.scheme);
-            let airs: Vec<_> = case.tables.iter().map(TableAir::<F, true>::new).collect();
-            let publics: Vec<_> = airs.iter().map(TableAir::publics).collect();
-            let traces: Vec<_> = airs.iter().map(TableAir::trace).collect();
-            let heights: Vec<_> = case.tables.iter().map(|t| t.log_height).collect();
-            let budgets: Vec<_> = case.tables.iter().map(|t| t.lookup_budget).collect();
-            let data = outcome(
-                batch_stark::ProverData::from_airs_and_degrees_with_lookup_budgets(
-                    &config,
-                    &airs,
-                    &heights,
-                    &budgets,
-                    case.scheme.log_blowup,
-                ),
-            )?;
-            Ok(Box::new(move |request| {
-                let traces: Vec<_> = traces.iter().collect();
-                let instances = batch_stark::StarkInstance::new_multiple(&airs, &traces, &publics);
-                let proof = match request {
-                    Request::UpstreamProof => {
-                        outcome(batch_stark::prove_batch(&config, &instances, &data))?
-                    }
-                    Request::EngineProof => p3::Prover::local()
-                        .and_then(|prover| prover.prove_batch(&config, &instances, &data))
-                        .map_err(|error| error.to_string())?,
-                    Request::Verify(bytes) => {
-                        let proof = postcard::from_bytes(bytes).map_err(|e| e.to_string())?;
-                        batch_stark::verify_batch(&config, &airs, &proof, &publics, &data.common)
-                            .map_err(|error| format!("{error:?}"))?;
-                        return Ok(Vec::new());
-                    }
-                };
-                postcard::to_allocvec(&proof).map_err(|error| error.to_string())
-            }))
+        fn set_up($case: &Case) -> Result<Handler<'_>, String> {
+            Ok(Box::new($handler))
         }
 
         Entry {
@@ -122,13 +23,89 @@ macro_rules! entry {
                 release: Release::$release,
                 field: Field::$field,
                 suite: Suite::$suite,
+                salt: $salt,
             },
-            set_up: |case| match case.kind {
-                Kind::Uni => uni(case),
-                Kind::Batch => batch(case),
-            },
+            kind: Kind::$kind,
+            set_up,
         }
     }};
 }
 
-pub(super) use entry;
+/// Expands to the configuration with the given PCS, its AIRs and its preprocessed data.
+macro_rules! prepare {
+    (Uni, $case:ident, $pcs:expr) => {{
+        let (config, table) = (subject::config!($case.scheme, $pcs), &$case.tables[0]);
+        let air = air::TableAir::<F, false>::new(table);
+        let data = p3::uni_stark::setup_preprocessed(&config, &air, table.log_height);
+        let (data, key) = outcome(data)?.unzip();
+        (config, air, data, key)
+    }};
+    (Batch, $case:ident, $pcs:expr) => {{
+        let (config, tables) = (subject::config!($case.scheme, $pcs), &$case.tables);
+        let airs: Vec<_> = tables.iter().map(air::TableAir::<F, true>::new).collect();
+        let publics: Vec<_> = airs.iter().map(air::TableAir::publics).collect();
+        let masking = $case.types.log_masking();
+        let heights: Vec<_> = tables.iter().map(|t| t.log_height + masking).collect();
+        let budgets: Vec<_> = tables.iter().map(|t| t.lookup_budget).collect();
+        let data = p3::batch_stark::ProverData::from_airs_and_degrees_with_lookup_budgets(
+            &config,
+            &airs,
+            &heights,
+            &budgets,
+            $case.scheme.log_blowup,
+        );
+        (config, airs, publics, outcome(data)?)
+    }};
+}
+
+macro_rules! config {
+    ($scheme:expr, $pcs:expr) => {{
+        use p3::challenger::{CanObserve, CanSample};
+        use p3::field::PrimeCharacteristicRing;
+        use $crate::case::Step;
+
+        let mut challenger = <Hash as hashes::Hashes<F>>::challenger(&$scheme);
+        for step in &$scheme.start_steps {
+            match *step {
+                Step::Observe(value) => challenger.observe(F::from_u32(value)),
+                Step::Sample => {
+                    let _: F = challenger.sample();
+                }
+            }
+        }
+        stark_config::<_, E, _>(&$scheme, $pcs, challenger)
+    }};
+}
+
+/// Expands to the tree over traces and the parameters of FRI. The last two arguments build a
+/// tree from its hash functions and its cap height.
+macro_rules! trees {
+    ($scheme:expr, $tree:expr, $fold_tree:expr) => {{
+        let hashers = <Hash as hashes::Hashes<F>>::hashers;
+        let folds = $fold_tree(hashers(&$scheme.permutations[2..]), $scheme.fri_cap_height);
+        (
+            $tree(hashers(&$scheme.permutations), $scheme.cap_height),
+            fri_parameters(&$scheme, p3::commit::ExtensionMmcs::<F, E, _>::new(folds)),
+        )
+    }};
+}
+
+/// Expands to the verdict of Plonky3's verifier on an encoded proof.
+macro_rules! verify {
+    (Uni, $prepared:ident, $bytes:ident) => {{
+        let (config, air, _, key) = &$prepared;
+        let proof = postcard::from_bytes($bytes).map_err(|error| error.to_string())?;
+        p3::uni_stark::verify_with_preprocessed(config, air, &proof, &air.publics(), key.as_ref())
+            .map(|()| Vec::new())
+            .map_err(|error| format!("{error:?}"))
+    }};
+    (Batch, $prepared:ident, $bytes:ident) => {{
+        let (config, airs, publics, data) = &$prepared;
+        let proof = postcard::from_bytes($bytes).map_err(|error| error.to_string())?;
+        p3::batch_stark::verify_batch(config, airs, &proof, publics, &data.common)
+            .map(|()| Vec::new())
+            .map_err(|error| format!("{error:?}"))
+    }};
+}
+
+pub(super) use {config, prepare, trees, typed_entry, verify};

@@ -16,12 +16,19 @@ pub fn case(random: &mut Random, types: Types, kind: Kind, tall: bool) -> Case {
         Kind::Uni => 1,
         Kind::Batch => random.pick(&[1, 2, 2, 3, 3, 4, 6]),
     };
-    let mut log_heights: Vec<_> = (0..count).map(|_| random.within(0..=7)).collect();
+    // A hiding table needs two rows for each element of an opened value, and more for its queries.
+    // A few cases ignore that, and must be refused.
+    let least = match types.salt {
+        Some(_) if random.percent(90) => (2 * types.field.degree()).ilog2() as usize + 1,
+        _ => 0,
+    };
+    let masking = types.log_masking();
+    let mut log_heights: Vec<_> = (0..count).map(|_| random.within(least..=7)).collect();
     if tall {
-        log_heights[random.below(count)] = random.within(14..=15) - scheme.log_blowup;
+        log_heights[random.below(count)] = random.within(14..=15) - scheme.log_blowup - masking;
     }
     // Plonky3 takes a final polynomial that is constant or shorter than every table.
-    let shortest = log_heights.iter().copied().min().unwrap_or(0);
+    let shortest = log_heights.iter().copied().min().unwrap_or(0) + masking;
     scheme.log_final_poly_len = random.sometimes(55, 0..=shortest.saturating_sub(1).min(7));
 
     let modulus = types.field.modulus();
@@ -33,10 +40,24 @@ pub fn case(random: &mut Random, types: Types, kind: Kind, tall: bool) -> Case {
         lookups::add(random, &mut drafts, scheme.log_blowup);
     }
     let tables = drafts.into_iter().map(draft::Draft::finish).collect();
-    Case {
+    let mut case = Case {
         types,
         kind,
         scheme,
         tables,
+    };
+    if types.hides() {
+        fit_hiding(random, &mut case);
+    }
+    case
+}
+
+/// Draws the random codewords, and keeps the queries within the budget if that allows any.
+fn fit_hiding(random: &mut Random, case: &mut Case) {
+    let budget = case.query_budget().max(1);
+    let scheme = &mut case.scheme;
+    scheme.random_codewords = case.types.field.degree() + random.pick(&[0, 0, 0, 1, 2, 3, 7, 20]);
+    if scheme.num_queries > budget || (budget <= 64 && random.percent(20)) {
+        scheme.num_queries = budget;
     }
 }

@@ -1,0 +1,191 @@
+//! The checks of the differential test that only concern hiding proofs.
+
+use rpp_p3_conformance::case::{Case, Release, Table};
+use rpp_p3_conformance::node;
+use rpp_p3_conformance::subject::Subject;
+use rpp_p3_conformance::workspace::Workspace;
+
+use crate::coverage::{Counts, has_table_below_cap, log_extended_height};
+use crate::differential::{FILES, RESULTS};
+use crate::layout::{self, Shape};
+use crate::masks::Masks;
+
+/// The name of Plonky3's error for a table that is too short for its queries.
+pub const OVER_BUDGET: &str = "HidingBudgetExceeded";
+const UNKNOWN_LAYOUT: &str = "a proof has an unknown layout";
+
+/// The offsets in a definition file of the number of queries and of the list of permutations.
+const QUERIES_AT: usize = 44;
+const PERMUTATIONS_AT: usize = 76;
+
+/// Returns Plonky3's proof with the masks of a seed, and writes the seed to `case.seed`.
+/// `own` is any proof of the case.
+pub fn replay(
+    workspace: &Workspace,
+    case: &Case,
+    subject: &Subject<'_>,
+    own: &[u8],
+    seed: &[u8; 32],
+) -> Result<Vec<u8>, String> {
+    let digits = seed.map(|byte| format!("{byte:02x}")).concat();
+    workspace.write("case.seed", digits.as_bytes())?;
+    let circuit = workspace.read("case.circuit")?;
+    let body = (circuit.len().checked_sub(bytes_after_body(case)))
+        .ok_or("the definition file is shorter than its preprocessed values")?;
+    let masks = Masks::new(
+        case,
+        seed,
+        &circuit[..body],
+        &workspace.read("case.statement")?,
+    );
+    let shape = layout::proof_shape(case);
+    let parts = layout::parts(&shape, own).ok_or(UNKNOWN_LAYOUT)?;
+    subject.replayed_proof(&masks.draws(&parts))
+}
+
+/// Returns the size of a definition's flag, preprocessed values and preprocessed salts.
+fn bytes_after_body(case: &Case) -> usize {
+    let words = |table: &Table| {
+        table.preprocessed.len()
+            + (case.types.salt.unwrap_or(0) << log_extended_height(case, table))
+    };
+    let tables = case.tables.iter().filter(|t| t.preprocessed_width > 0);
+    4 * (1 + tables.map(words).sum::<usize>())
+}
+
+/// Checks the proofs for which the crate and the command draw the seed: all verifiers accept
+/// them, and they share no commitment with each other or with the proof `seeded`.
+pub fn check_fresh_seeds(
+    workspace: &Workspace,
+    case: &Case,
+    subject: &Subject<'_>,
+    seeded: &[u8],
+    counts: &mut Counts,
+) -> Result<(), String> {
+    let mut newer = case.clone();
+    newer.types.release = Release::V09;
+    let verifiers = [("0.8", subject), ("0.9", &Subject::new(&newer)?)];
+
+    workspace.write("crate.proof", &subject.engine_proof(None)?)?;
+    let command = format!("prove {FILES} --traces case.traces -o command.proof");
+    node::run(workspace.path(), &command)?;
+    let mut seen = commitments(case, seeded)?;
+    for name in ["crate.proof", "command.proof"] {
+        let proof = workspace.read(name)?;
+        for (release, verifier) in verifiers {
+            (verifier.verify(&proof))
+                .map_err(|why| format!("Plonky3 {release} refused {name}: {why}"))?;
+        }
+        if !has_table_below_cap(case) {
+            node::run(workspace.path(), &format!("verify {FILES} {name}"))?;
+        }
+        let fresh = commitments(case, &proof)?;
+        if fresh.iter().any(|commitment| seen.contains(commitment)) {
+            return Err(format!("{name} shares a commitment with another proof"));
+        }
+        seen.extend(fresh);
+        counts.add(
+            RESULTS,
+            "proofs with fresh seeds that 0.8 and 0.9 accepted",
+            1,
+        );
+    }
+    Ok(())
+}
+
+fn commitments(case: &Case, proof: &[u8]) -> Result<Vec<Vec<u8>>, String> {
+    let shape = layout::proof_shape(case);
+    let parts = layout::parts(&shape, proof).ok_or(UNKNOWN_LAYOUT)?;
+    let caps = (parts.into_iter())
+        .filter(|part| part.name.ends_with(" cap") && matches!(part.shape, Shape::List(..)));
+    Ok(caps.map(|part| proof[part.bytes].to_vec()).collect())
+}
+
+/// Requires that the crate refuses a case that Plonky3 refuses with `OVER_BUDGET`.
+pub fn check_too_short(case: &Case, counts: &mut Counts) -> Result<(), String> {
+    // Without the preprocessed commitment, nobody can call the crate.
+    if let Ok(subject) = Subject::new(case) {
+        expect("the crate", subject.engine_proof(None), "quer")?;
+        counts.add(
+            RESULTS,
+            "refusals of a table too short for any query by both",
+            1,
+        );
+    }
+    Ok(())
+}
+
+/// Takes a case that lies at a limit of hiding one step beyond it. All provers must refuse that.
+pub fn check_limits(workspace: &Workspace, case: &Case, counts: &mut Counts) -> Result<(), String> {
+    let circuit = workspace.read("case.circuit")?;
+    if case.scheme.num_queries == case.query_budget() {
+        let mut beyond = case.clone();
+        beyond.scheme.num_queries += 1;
+        let circuit = with_word(&circuit, QUERIES_AT, beyond.scheme.num_queries);
+        check_refused(workspace, &beyond, &circuit, OVER_BUDGET, "quer")?;
+        counts.add(RESULTS, "refusals of one query too many by both", 1);
+    }
+    if case.scheme.random_codewords == case.types.field.degree() {
+        let mut beyond = case.clone();
+        beyond.scheme.random_codewords -= 1;
+        let at = after_permutations(&circuit);
+        let circuit = with_word(&circuit, at, beyond.scheme.random_codewords);
+        check_refused(
+            workspace,
+            &beyond,
+            &circuit,
+            "InsufficientRandomCodewords",
+            "codeword",
+        )?;
+        counts.add(
+            RESULTS,
+            "refusals of one random codeword too few by both",
+            1,
+        );
+    }
+    Ok(())
+}
+
+/// Requires that Plonky3 refuses a case with the given error, and that the crate and the command
+/// refuse it with a message that names the topic. `circuit` is the definition file of the case.
+fn check_refused(
+    workspace: &Workspace,
+    case: &Case,
+    circuit: &[u8],
+    error: &str,
+    topic: &str,
+) -> Result<(), String> {
+    match Subject::new(case) {
+        Ok(subject) => {
+            expect("Plonky3", subject.upstream_proof(), error)?;
+            expect("the crate", subject.engine_proof(None), topic)?;
+        }
+        refusal => expect("Plonky3's set-up", refusal, error)?,
+    }
+    workspace.write("beyond.circuit", circuit)?;
+    let command = "prove --circuit beyond.circuit --statement case.statement \
+                   --traces case.traces -o beyond.proof";
+    expect("rpp-node", node::run(workspace.path(), command), topic)
+}
+
+/// Requires a refusal whose message contains a word.
+fn expect<T>(who: &str, outcome: Result<T, String>, word: &str) -> Result<(), String> {
+    match outcome {
+        Err(why) if why.contains(word) => Ok(()),
+        Err(why) => Err(format!(
+            "{who} refused a case without naming {word:?}: {why}"
+        )),
+        Ok(_) => Err(format!("{who} proved a case beyond a limit of hiding")),
+    }
+}
+
+/// Returns the offset of the word after the permutations, which counts the random codewords.
+fn after_permutations(circuit: &[u8]) -> usize {
+    let word = |at: usize| u32::from_le_bytes(std::array::from_fn(|i| circuit[at + i])) as usize;
+    let lists = 3 * word(PERMUTATIONS_AT);
+    (0..lists).fold(PERMUTATIONS_AT + 4, |at, _| at + 4 + 4 * word(at))
+}
+
+fn with_word(file: &[u8], at: usize, value: usize) -> Vec<u8> {
+    [&file[..at], &(value as u32).to_le_bytes(), &file[at + 4..]].concat()
+}

@@ -1,0 +1,62 @@
+//! Proves a case with Plonky3 and with the engine.
+
+use super::air::elements;
+use super::p3::field::Field;
+use super::p3::matrix::dense::RowMajorMatrix;
+use crate::case::Table;
+
+pub(super) fn trace<F: Field>(table: &Table) -> RowMajorMatrix<F> {
+    RowMajorMatrix::new(elements(&table.trace), table.width)
+}
+
+pub(super) fn encoded(proof: Result<impl serde::Serialize, String>) -> Result<Vec<u8>, String> {
+    postcard::to_allocvec(&proof?).map_err(|error| error.to_string())
+}
+
+/// Expands to the encoded proof of what `prepare` returned, by Plonky3 or by the given `Prover`.
+macro_rules! prove {
+    (Uni, $prepared:ident) => {
+        provers::encoded(outcome(provers::prove!(@Uni, $prepared, p3::uni_stark::)))
+    };
+    (Batch, $prepared:ident) => {
+        provers::encoded(outcome(provers::prove!(@Batch, $prepared, p3::batch_stark::)))
+    };
+    ($kind:ident, $prepared:ident, $prover:expr) => {{
+        let proof = $prover.and_then(|prover| provers::prove!(@$kind, $prepared, prover.));
+        provers::encoded(proof.map_err(|error| format!("{}: {error}", error.code())))
+    }};
+    (@Uni, $prepared:ident, $($owner:tt)+) => {{
+        let (config, air, data, _) = &$prepared;
+        $($owner)+ prove_with_preprocessed(config, air, provers::trace(air.table), &air.publics(), data.as_ref())
+    }};
+    (@Batch, $prepared:ident, $($owner:tt)+) => {{
+        let (config, airs, publics, data) = &$prepared;
+        let traces: Vec<_> = airs.iter().map(|air| provers::trace(air.table)).collect();
+        let traces: Vec<_> = traces.iter().collect();
+        let instances = p3::batch_stark::StarkInstance::new_multiple(airs, &traces, publics);
+        $($owner)+ prove_batch(config, &instances, data)
+    }};
+}
+
+/// Expands to the `Entry` of a combination of types that does not hide.
+macro_rules! entry {
+    ($release:ident, $kind:ident, $field:ident, $suite:ident) => {
+        subject::typed_entry!($release, $kind, $field, $suite, None, |case| {
+            use $crate::subject::Request;
+
+            type Tree = <Hash as hashes::Hashes<F>>::Tree;
+            let tree = |(leaves, nodes), cap_height| Tree::new(leaves, nodes, cap_height);
+            let (traces, fri) = subject::trees!(case.scheme, tree, tree);
+            let dft = p3::dft::Radix2Dit::<F>::default();
+            let pcs = p3::fri::TwoAdicFriPcs::<F, _, _, _>::new(dft, traces, fri);
+            let prepared = subject::prepare!($kind, case, pcs);
+            move |request: Request<'_>| match request {
+                Request::UpstreamProof(_) => provers::prove!($kind, prepared),
+                Request::EngineProof(_) => provers::prove!($kind, prepared, p3::Prover::local()),
+                Request::Verify(bytes) => subject::verify!($kind, prepared, bytes),
+            }
+        })
+    };
+}
+
+pub(super) use {entry, prove};
