@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
@@ -26,9 +27,10 @@ const (
 	processBytes = 18 << 20
 )
 
-// Sizes of what lies in the Go heap.
 const (
-	digestBytes = 32
+	// A tree of up to smallTreeBytes lies in the Go heap, where it takes a third more. Frugal mode at a
+	// high blow-up has many such trees.
+	smallTreeBytes = 1 << 20
 	// garbage is what the heap holds beside what is live, for the collector's default
 	// pace of this product.
 	garbageNumerator, garbageDenominator = 6, 5
@@ -88,12 +90,16 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		}
 		return bytes
 	}
-	tree := func(mats []system.Mat) int64 {
+	logShards := 0
+	if frugal {
+		logShards = b
+	}
+	treeOf := func(mats []system.Mat) int64 {
 		top := 0
 		for _, m := range mats {
 			top = max(top, m.LogHeight+b)
 		}
-		return treeBytes(1 << top)
+		return treeBytes(top, logShards)
 	}
 	// unmasked is the size of matrices before they get their random rows and columns.
 	unmasked := func(mats []system.Mat) (bytes int64) {
@@ -150,7 +156,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	main, perm := rounds[system.Main], rounds[system.Permutation]
 
 	if prep := rounds[system.Preprocessed]; len(prep) > 0 {
-		heapHeld, held = size(prep, b), tree(prep)
+		heapHeld, held = size(prep, b), treeOf(prep)
 		for _, m := range prep {
 			heapHeld += field.WordBytes * s.PrepSaltElements(m.Table)
 		}
@@ -166,7 +172,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	if consume && !inPlace && len(perm) == 0 {
 		*where -= traces
 	}
-	held += tree(main) + again
+	held += treeOf(main) + again
 	if len(perm) > 0 {
 		held += size(perm, 0) // masking briefly needs the unmasked columns too, but the extension needs more
 		at(StageLookup, held, 0)
@@ -174,7 +180,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			*where -= traces
 		}
 		extend(StageLookup, perm, true)
-		held += tree(perm)
+		held += treeOf(perm)
 	}
 	var values, longest int64 // quotient values; all codewords
 	var wider int64           // the most rows that are made for a quotient with more chunks than the blow-up
@@ -196,10 +202,10 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	chunks := rounds[system.Quotient]
 	at(StageQuotient, held+max(wider, size(chunks, b)), values)
 	extend(StageCommit, chunks, false)
-	held += tree(chunks)
+	held += treeOf(chunks)
 	if random := rounds[system.Random]; len(random) > 0 {
 		extend(StageCommit, random, false)
-		held += tree(random)
+		held += treeOf(random)
 		at(StageCommit, held, 0)
 	}
 	at(StageOpen, held, 2*longest>>b) // barycentric weights at two points
@@ -217,10 +223,21 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		rows = 0
 	}
 	lasting = longest + rows
-	// With a low arity, the trees of the later rounds add up to as much as the first.
-	at(StageFold, held+treeBytes(1<<max(top+b-a, 0))<<a/(1<<a-1), 0)
+	log := top + b
+	for _, arity := range s.Arities(logHeights) {
+		log -= arity
+		held += treeBytes(log, logShards)
+	}
+	at(StageFold, held, 0)
 	return f
 }
 
-// treeBytes is what a tree keeps.
-func treeBytes(leaves int) int64 { return int64(2*leaves) * digestBytes / 4 }
+// treeBytes is what the subtrees of all shards keep of a tree with 2^logLeaves leaves.
+func treeBytes(logLeaves, logShards int) int64 {
+	logShards = min(logShards, logLeaves)
+	bytes := tree.KeptBytes(1 << (logLeaves - logShards))
+	if bytes <= smallTreeBytes {
+		bytes += bytes / 3
+	}
+	return bytes << logShards
+}

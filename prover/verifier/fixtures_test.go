@@ -2,11 +2,13 @@ package verifier_test
 
 import (
 	"errors"
+	"os"
 	"path"
 	"strings"
 	"testing"
 
 	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/interop"
@@ -56,9 +58,36 @@ func openSystem(tb testing.TB, name string) *stark.Key {
 // format08 begins the name of a fixture in format 0.8, whose circuit is that of batch2.
 const format08 = "format08/"
 
+// hidingFixture is a hiding proof that Plonky3 made.
+const hidingFixture = "../proving/testdata/upstream/batch-koalabear4-keccak-hiding-salt5"
+
+func loadHiding(tb testing.TB) *fixture {
+	tb.Helper()
+	read := func(extension string) []byte {
+		b, err := os.ReadFile(hidingFixture + extension)
+		if err != nil {
+			tb.Fatal(err)
+		}
+		return b
+	}
+	f := &fixture{name: hidingFixture, bin: read(".proof")}
+	var err error
+	if f.sys, err = definition.Decode(read(".circuit")); err == nil {
+		f.st, err = definition.DecodeStatement(read(".statement"), f.sys)
+	}
+	if err != nil {
+		tb.Fatal(err)
+	}
+	f.proof = f.decode(tb)
+	return f
+}
+
 // loadFixture reads a vector of batch2 by name; the verifier must accept it.
 func loadFixture(tb testing.TB, fullName string) *fixture {
 	tb.Helper()
+	if fullName == hidingFixture {
+		return loadHiding(tb)
+	}
 	name, is08 := strings.CutPrefix(fullName, format08)
 	f := &fixture{name: fullName, key: openSystem(tb, name), bin: vectors.Bytes(tb, "batch2/"+name+".bin")}
 	f.sys = f.key.Sys

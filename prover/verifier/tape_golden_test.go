@@ -150,7 +150,7 @@ func TestTapeBindsEveryField(t *testing.T) {
 			t.Errorf("codec.Proof.%s has no row in bindings: say which challenge depends on it", path)
 		}
 	}
-	for _, name := range []string{"mixed_p2_d4_odd", "mixed_kk_d5_seeded", "fib6_p2_d5_seeded", format08 + "mixed_kk_d4_odd"} {
+	for _, name := range []string{"mixed_p2_d4_odd", "mixed_kk_d5_seeded", "fib6_p2_d5_seeded", format08 + "mixed_kk_d4_odd", hidingFixture} {
 		f := loadFixture(t, name)
 		absent := only08
 		if f.format().V08 {

@@ -41,6 +41,14 @@ const droppedLevels = 2
 // keepAll is the width up to which all levels are kept. Tests lower it.
 var keepAll = 1 << 14
 
+// KeptBytes is the memory that a tree of the given width keeps.
+func KeptBytes(width int) int64 {
+	if width > keepAll {
+		width >>= droppedLevels
+	}
+	return int64(2*width) * int64(unsafe.Sizeof(merkle.Digest{}))
+}
+
 // Build makes the tree over mats (each with a power of two of rows, in commitment order)
 // up to the level of width stop. With base, the digests of a level made elsewhere, the
 // tree grows from there: matrices as high as base is wide are hashed into it, taller
