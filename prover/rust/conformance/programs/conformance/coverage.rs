@@ -77,8 +77,12 @@ pub fn features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)> {
             ),
         ]
     } else {
-        // Hiding tables are too tall for these.
+        // Hiding tables are too tall to have these features often, or at all.
         vec![
+            (
+                "caps: table shorter than the cap",
+                has_table_below_cap(case),
+            ),
             ("FRI: no fold", layout::lengths(parts, "rounds") == [0]),
             (
                 "heights: one row",
@@ -103,9 +107,13 @@ pub fn log_extended_height(case: &Case, table: &Table) -> usize {
 ///
 /// The commitment does not bind such a table, so rpp-node's verifier refuses the proof.
 pub fn has_table_below_cap(case: &Case) -> bool {
-    let heights = || case.tables.iter().map(|t| log_extended_height(case, t));
-    let cap_height = case.scheme.cap_height.min(heights().max().unwrap_or(0));
-    heights().any(|height| height < cap_height)
+    tables_below_cap(case).next().is_some()
+}
+
+pub fn tables_below_cap(case: &Case) -> impl Iterator<Item = &Table> {
+    let heights = case.tables.iter().map(|t| log_extended_height(case, t));
+    let cap_height = case.scheme.cap_height.min(heights.max().unwrap_or(0));
+    (case.tables.iter()).filter(move |t| log_extended_height(case, t) < cap_height)
 }
 
 fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)> {
@@ -139,10 +147,6 @@ fn scheme_features(case: &Case, parts: &[Part<'_>]) -> Vec<(&'static str, bool)>
         (
             "caps: different heights",
             scheme.cap_height != scheme.fri_cap_height,
-        ),
-        (
-            "caps: table shorter than the cap",
-            has_table_below_cap(case),
         ),
         (
             "caps: cap height above the tree",

@@ -150,6 +150,13 @@ impl Run {
                 index % TALL_EVERY == TALL_EVERY - 1,
             );
             match upstream(&case) {
+                Ok((subject, _)) if hiding::has_unbound_columns(&case) => {
+                    hiding::expect("the crate", subject.engine_proof(None), "cap_height")?;
+                    let label =
+                        "refusals of preprocessed columns below the cap by the engine alone";
+                    self.counts.add(RESULTS, label, 1);
+                    self.workspace.clear()?;
+                }
                 Ok((subject, proof)) => {
                     let checked = self.check(&mut random, &case, &subject, &proof);
                     self.workspace

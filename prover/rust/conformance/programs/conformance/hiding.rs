@@ -5,7 +5,7 @@ use rpp_p3_conformance::node;
 use rpp_p3_conformance::subject::Subject;
 use rpp_p3_conformance::workspace::Workspace;
 
-use crate::coverage::{Counts, has_table_below_cap, log_extended_height};
+use crate::coverage::{Counts, has_table_below_cap, log_extended_height, tables_below_cap};
 use crate::differential::{FILES, RESULTS};
 use crate::layout::{self, Shape};
 use crate::masks::Masks;
@@ -101,8 +101,19 @@ fn commitments(case: &Case, proof: &[u8]) -> Result<Vec<Vec<u8>>, String> {
     Ok(caps.map(|part| proof[part.bytes].to_vec()).collect())
 }
 
+/// Reports whether a hiding case has preprocessed columns that their commitment does not bind.
+///
+/// The masks would not depend on those columns, so the engine refuses the case, unlike Plonky3.
+pub fn has_unbound_columns(case: &Case) -> bool {
+    case.types.hides() && tables_below_cap(case).any(|table| table.preprocessed_width > 0)
+}
+
 /// Requires that the crate refuses a case that Plonky3 refuses with `OVER_BUDGET`.
 pub fn check_too_short(case: &Case, counts: &mut Counts) -> Result<(), String> {
+    // The engine would name these faults first.
+    if case.scheme.log_blowup == 0 || has_unbound_columns(case) {
+        return Ok(());
+    }
     // Without the preprocessed commitment, nobody can call the crate.
     if let Ok(subject) = Subject::new(case) {
         expect("the crate", subject.engine_proof(None), "quer")?;
@@ -169,7 +180,7 @@ fn check_refused(
 }
 
 /// Requires a refusal whose message contains a word.
-fn expect<T>(who: &str, outcome: Result<T, String>, word: &str) -> Result<(), String> {
+pub fn expect<T>(who: &str, outcome: Result<T, String>, word: &str) -> Result<(), String> {
     match outcome {
         Err(why) if why.contains(word) => Ok(()),
         Err(why) => Err(format!(
