@@ -35,6 +35,11 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
     }
     match prove(call, &mut dump, None) {
         Ok(proof) => Ok(proof),
+        Err(error @ Error::Unsatisfied { .. }) if hides(call) => {
+            // Upstream would print cells of the trace, or return an invalid proof that does not hide them.
+            let (code, remedy) = (error.code(), error.remedy());
+            panic!("rpp-p3: the trace of a hiding proof is invalid: {error} [{code}]. {remedy}")
+        }
         Err(error) => {
             announce(mode, &error);
             Err(Fallback(dump))
@@ -68,6 +73,11 @@ fn engine_proof(call: &dyn Call, replay: Option<&Replay>) -> Result<Vec<u8>, Err
 
 fn engine_threads(call: &dyn Call) -> usize {
     call.pool_size().unwrap_or_else(settings::default_threads)
+}
+
+fn hides(call: &dyn Call) -> bool {
+    call.outline()
+        .is_ok_and(|outline| outline.parameters.hiding.is_some())
 }
 
 /// An unsupported call is never small, so that users learn of it from their first small test.

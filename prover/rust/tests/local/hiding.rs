@@ -174,3 +174,19 @@ fn a_broken_trace_is_located_under_its_masks() {
         "{error:?}"
     );
 }
+
+#[test]
+fn a_broken_trace_never_reaches_upstreams_prover() {
+    let test = Isolated::new().env("RPP_FALLBACK", "unsupported");
+    test.warns(&[], || {
+        let panic = std::panic::catch_unwind(|| {
+            let mut trace = Counter::trace();
+            trace.row_mut(5)[1] = F::ONE;
+            prove(&config(4, 2), &PLAIN, trace, &[F::ZERO]).is_ok()
+        });
+        let message = *panic.unwrap_err().downcast::<String>().unwrap();
+        assert!(message.contains("hiding proof is invalid"), "{message}");
+        assert!(message.contains("row 5"), "{message}");
+        assert_outcomes([0, 0, 0]);
+    });
+}
