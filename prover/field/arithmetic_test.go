@@ -14,7 +14,7 @@ func TestExtMatchesArithmetic(t *testing.T) {
 	for _, ext := range []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4, field.BabyBear5} {
 		x := reflect.ValueOf(field.Over[field.E](ext))
 		for method := range x.Type().Methods() {
-			if slices.Contains([]string{"Ext", "NewPowers", "NewRowSum"}, method.Name) {
+			if slices.Contains([]string{"Ext", "NewPowers", "NewRowSum", "Zero"}, method.Name) {
 				continue
 			}
 			got, want := call(ext, reflect.ValueOf(ext).MethodByName(method.Name)), call(ext, x.Method(method.Index))

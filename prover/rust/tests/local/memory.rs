@@ -14,7 +14,7 @@ fn a_proof_beyond_the_limit_is_made_in_frugal_mode() {
         // Frugal mode saves memory on wide matrices, and the random codewords make them wide.
         let config = config(64, 2);
         let prove = || {
-            let trace = Counter::trace_with(1 << 12);
+            let trace = Counter::trace_with(1 << 14);
             Prover::local()?.prove(&config, &PLAIN, trace, &[F::ZERO])
         };
 
