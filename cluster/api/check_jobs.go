@@ -12,13 +12,26 @@ var (
 
 func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 	return first(
-		s.checkFamily("family", r.Family),
+		s.checkSubject(r),
 		checkBytes("witness", r.Witness, WitnessBytesMax),
 		checkOneOf("profile", r.Profile, profiles...),
 		checkOneOf("hash", r.Hash, hashes...),
 		checkText("idempotency_key", r.IdempotencyKey, idempotencyBytesMax),
 		checkTenant("tenant", r.Tenant),
 	)
+}
+
+// checkSubject requires either a family or a registered circuit.
+func (s *Server) checkSubject(r *rppv1.SubmitRequest) error {
+	switch {
+	case len(r.CircuitFingerprint) == 0:
+		return s.checkFamily("family", r.Family)
+	case r.Family != "" || r.Profile != "" || r.Hash != "":
+		return badField("circuit_fingerprint", "family, profile and hash must be empty, because the circuit's definition has its own parameters")
+	case len(r.Follows) != 0:
+		return badField("follows", "a job of a registered circuit cannot be part of a bundle")
+	}
+	return checkDigest("circuit_fingerprint", r.CircuitFingerprint)
 }
 
 // checkEither wants a job by its identifier or by its idempotency key.

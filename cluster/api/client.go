@@ -47,6 +47,7 @@ type Client struct {
 	Jobs      rppv1connect.JobServiceClient
 	Cluster   rppv1connect.ClusterServiceClient
 	Keys      rppv1connect.KeyServiceClient
+	Circuits  rppv1connect.CircuitServiceClient
 	Incidents rppv1connect.IncidentServiceClient
 	Control   rppv1connect.ControlServiceClient
 	Audit     rppv1connect.AuditServiceClient
@@ -79,6 +80,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Jobs = rppv1connect.NewJobServiceClient(through, anywhere, options)
 	client.Cluster = rppv1connect.NewClusterServiceClient(through, anywhere, options)
 	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
+	client.Circuits = rppv1connect.NewCircuitServiceClient(through, anywhere, options)
 	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
 	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
 	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)

@@ -6,6 +6,7 @@ import "time"
 const (
 	WitnessBytesMax = 64 << 20
 	ProofBytesMax   = 5 << 20
+	CircuitBytesMax = 64 << 20 // the body of a definition together with its preprocessed values
 	ListCountMax    = 1000
 	BundleCountMax  = 256
 	KeyGraceMax     = 7 * 24 * time.Hour
@@ -33,6 +34,7 @@ const (
 	variantCountMax     = 128
 	stageCountMax       = 32
 	seatCountMax        = 4
+	floorBitsMax        = 256
 	entryCountMax       = 4096
 )
 
@@ -44,6 +46,7 @@ const (
 	slackBytes      = 64 << 10
 	smallBodyMax    = 64 << 10
 	witnessBodyMax  = WitnessBytesMax + slackBytes
+	circuitBodyMax  = CircuitBytesMax + slackBytes
 	proofBodyMax    = ProofBytesMax + slackBytes
 	reportBodyMax   = 128 << 10
 	restoreBodyMax  = restoreChunkMax + slackBytes // a message
@@ -79,6 +82,7 @@ const (
 	recordsPerCaller, recordIntervalOfCaller = 100, time.Minute
 	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
 	cancelInterval                           = time.Second
+	registerInterval                         = 100 * time.Millisecond // some programs register a new circuit for every proof
 )
 
 // uploadStepBytes of a body must arrive within each readTimeout.

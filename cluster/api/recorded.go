@@ -27,9 +27,12 @@ func newRecorded() *recorded {
 		}
 	}
 	cancels := share.Rate{Burst: recordsPerTenant, Interval: cancelInterval}
+	registrations := share.Rate{Burst: recordsPerTenant, Interval: registerInterval}
 	return &recorded{rates: map[identity.Action]*recordRates{
 		identity.KeyRegisterValidator: rare(),
 		identity.PeerRenew:            rare(),
+		identity.CircuitRemove:        {caller: cancels, tenant: cancels},
+		identity.CircuitRegister:      {caller: registrations, tenant: registrations},
 		identity.JobCancel:            {caller: cancels, tenant: cancels},
 	}}
 }

@@ -114,6 +114,12 @@ var routes = actions(map[identity.Action]route{
 	identity.KeySpendLeaf:         short(leader, once),
 	identity.KeyListValidators:    short(leader, repeatable),
 
+	identity.CircuitRegister:  heavy(leader, large, circuitBodyMax),
+	identity.CircuitGet:       short(leader, repeatable),
+	identity.CircuitList:      short(leader, repeatable),
+	identity.CircuitRemove:    short(leader, once),
+	identity.CircuitConfigure: short(leader, repeatable),
+
 	identity.IncidentContain:    short(leader, repeatable),
 	identity.IncidentRecheck:    streaming(leader, smallBodyMax),
 	identity.IncidentList:       short(leader, repeatable),
@@ -172,6 +178,7 @@ func Routes() []string {
 var contracts = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_jobs_proto,
 	rppv1.File_rpp_v1_cluster_proto,
+	rppv1.File_rpp_v1_circuits_proto,
 	rppv1.File_rpp_v1_incidents_proto,
 	rppv1.File_rpp_v1_control_proto,
 	rppv1.File_rpp_v1_audit_proto,

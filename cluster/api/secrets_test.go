@@ -38,7 +38,7 @@ func holds(m protoreflect.MessageDescriptor, seen map[protoreflect.FullName]bool
 func TestMessagesShowNoSecrets(t *testing.T) {
 	const secret = "0123456789abcdef0123456789abcdef"
 	count := 0
-	for _, file := range []protoreflect.FileDescriptor{internalv1.File_rpp_internal_v1_internal_proto, rppv1.File_rpp_v1_cluster_proto, rppv1.File_rpp_v1_jobs_proto} {
+	for _, file := range []protoreflect.FileDescriptor{internalv1.File_rpp_internal_v1_internal_proto, rppv1.File_rpp_v1_cluster_proto, rppv1.File_rpp_v1_jobs_proto, rppv1.File_rpp_v1_circuits_proto} {
 		for i := range file.Messages().Len() {
 			d := file.Messages().Get(i)
 			if !holds(d, map[protoreflect.FullName]bool{}) {

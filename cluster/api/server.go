@@ -54,6 +54,8 @@ type Config struct {
 	Jobs    Jobs
 	Cluster Cluster
 	Keys    Keys
+	// Circuits may be nil if this server does not register circuits.
+	Circuits Circuits
 	// Incidents may be nil: then nobody contains any here.
 	Incidents Incidents
 	// Control may be nil: then nobody approves anything here.
@@ -126,6 +128,9 @@ func New(c Config) (*Server, error) {
 	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobs{s}, all))
 	s.mux.Handle(rppv1connect.NewClusterServiceHandler(cluster{s}, all))
 	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keys{s}, all))
+	if c.Circuits != nil {
+		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuits{s}, all))
+	}
 	if c.Incidents != nil {
 		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidents{s}, all))
 	}

@@ -56,6 +56,10 @@ const (
 	CodeLink Code = "C208-bundle-link"
 	// CodeMinVersion means that the witness is for a circuit version below the cluster's minimum.
 	CodeMinVersion Code = "C209-min-version"
+	// CodeCircuit means that the definition of a circuit is damaged or invalid.
+	CodeCircuit Code = "C210-circuit"
+	// CodeHiding means that the circuit makes zero-knowledge proofs, whose secret traces a cluster does not store.
+	CodeHiding Code = "C211-hiding-circuit"
 )
 
 // Codes C3xx are about admission of jobs.
@@ -72,6 +76,9 @@ const (
 	CodeOverload Code = "C305-overload"
 	// CodeNoDevice means that no device is available that can prove the job.
 	CodeNoDevice Code = "C306-no-device"
+	// CodeCircuitQuota means that the tenant or the cluster has reached its limit of registered circuits, and jobs
+	// still need all of them.
+	CodeCircuitQuota Code = "C307-circuit-quota"
 )
 
 // Codes C4xx are about jobs and proofs.
@@ -98,6 +105,10 @@ const (
 	CodeLost Code = "C410-lost"
 	// CodeWrongResult means that a device computed a wrong result.
 	CodeWrongResult Code = "C411-wrong-result"
+	// CodeNoCircuit means that the tenant has not registered the circuit, or that the registration was removed.
+	CodeNoCircuit Code = "C412-no-such-circuit"
+	// CodeCircuitInUse means that a registered circuit cannot be removed or changed, because jobs still need it.
+	CodeCircuitInUse Code = "C413-circuit-in-use"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -131,6 +142,8 @@ const (
 	CodeNotFinalised Code = "C513-not-finalised"
 	// CodeTwin means that two processes run with copies of the same node's identity.
 	CodeTwin Code = "C514-twin"
+	// CodeCircuitsOff means that no operator has enabled registered circuits in this cluster.
+	CodeCircuitsOff Code = "C515-circuits-off"
 )
 
 // Codes C6xx are about storage and keys.
@@ -188,6 +201,8 @@ var codes = map[Code]struct {
 	CodeIdemKey:    {Conflict, "use a new idempotency key for each different job"},
 	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
+	CodeCircuit:    {Invalid, "check the definition with 'rpp-node inspect', or export it again"},
+	CodeHiding:     {Invalid, "prove this circuit on your own machine, so that its traces stay secret"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},
@@ -195,6 +210,7 @@ var codes = map[Code]struct {
 	CodeIntakeClosed: {Exhausted, "several jobs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
 	CodeOverload:     {Exhausted, "wait and submit again"},
 	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
+	CodeCircuitQuota: {Exhausted, "wait until the jobs of older circuits have expired, or prove this circuit on your own machine"},
 
 	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
 	CodeNotReleased:    {Conflict, "wait for the proof with 'rpp-node validator proofs watch'"},
@@ -207,6 +223,8 @@ var codes = map[Code]struct {
 	CodeFrozen:         {Conflict, "an operator has frozen this family: wait until the freeze is lifted"},
 	CodeLost:           {Conflict, "submit the job again with the same witness and idempotency key"},
 	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine, and repair the GPU or its driver before you lift the quarantine"},
+	CodeNoCircuit:      {NotFound, "register the circuit with 'rpp-node validator circuits register'"},
+	CodeCircuitInUse:   {Conflict, "wait until the circuit's jobs have ended and their retention period is over"},
 
 	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
 	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},
@@ -222,6 +240,7 @@ var codes = map[Code]struct {
 	CodeLogLost:      {Conflict, "do not start this node again: remove it ('rpp-node cluster remove NAME') and join again with a new data directory"},
 	CodeNotFinalised: {Conflict, "upgrade every voter, then run 'rpp-node cluster finalise'"},
 	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
+	CodeCircuitsOff:  {Conflict, "ask an operator to run 'rpp-node cluster circuits enable'"},
 
 	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},
 	CodeCorrupt:    {Corrupt, "try again: a node quarantines a damaged copy and fetches the data again"},

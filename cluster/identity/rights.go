@@ -51,6 +51,15 @@ const (
 	KeyListValidators    Action = "/rpp.v1.KeyService/ListValidators"
 )
 
+// CircuitService.
+const (
+	CircuitRegister  Action = "/rpp.v1.CircuitService/Register"
+	CircuitGet       Action = "/rpp.v1.CircuitService/Get"
+	CircuitList      Action = "/rpp.v1.CircuitService/List"
+	CircuitRemove    Action = "/rpp.v1.CircuitService/Remove"
+	CircuitConfigure Action = "/rpp.v1.CircuitService/Configure"
+)
+
 // IncidentService.
 const (
 	IncidentContain    Action = "/rpp.v1.IncidentService/Contain"
@@ -163,6 +172,12 @@ var rights = map[Action]map[Role]Scope{
 	KeyRegisterValidator: {Validator: All, Operator: All},
 	KeySpendLeaf:         {Validator: All, Operator: All},
 	KeyListValidators:    {Validator: All, Operator: All, Auditor: All},
+
+	CircuitRegister:  {Validator: OwnTenant, Operator: All},
+	CircuitGet:       {Validator: OwnTenant, Operator: All, Auditor: All},
+	CircuitList:      {Validator: OwnTenant, Operator: All, Auditor: All},
+	CircuitRemove:    {Validator: OwnTenant, Operator: All},
+	CircuitConfigure: {Operator: All},
 
 	IncidentContain:    {Operator: All},
 	IncidentRecheck:    {Operator: All},

@@ -104,7 +104,15 @@ type Spec struct {
 	// If that version is superseded, this describes what its proofs do not guarantee. Otherwise it is empty.
 	Weakness string `protobuf:"bytes,10,opt,name=weakness,proto3" json:"weakness,omitempty"`
 	// The public values by name, in the order in which the family declares them.
-	Statement     []*NamedValue `protobuf:"bytes,11,rep,name=statement,proto3" json:"statement,omitempty"`
+	Statement []*NamedValue `protobuf:"bytes,11,rep,name=statement,proto3" json:"statement,omitempty"`
+	// The following fields are set only for a registered circuit, and are part of its encoding. Its family, variant
+	// and profile are "registered", key_fingerprint is the circuit's fingerprint, and publics is empty.
+	Tenant string `protobuf:"bytes,12,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	// The BLAKE3-256 digest of the statement file.
+	StatementDigest []byte `protobuf:"bytes,13,opt,name=statement_digest,json=statementDigest,proto3" json:"statement_digest,omitempty"`
+	// The base-2 logarithm of each table's height.
+	LogHeights    []uint32 `protobuf:"varint,14,rep,packed,name=log_heights,json=logHeights,proto3" json:"log_heights,omitempty"`
+	Field         string   `protobuf:"bytes,15,opt,name=field,proto3" json:"field,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -214,6 +222,34 @@ func (x *Spec) GetStatement() []*NamedValue {
 		return x.Statement
 	}
 	return nil
+}
+
+func (x *Spec) GetTenant() string {
+	if x != nil {
+		return x.Tenant
+	}
+	return ""
+}
+
+func (x *Spec) GetStatementDigest() []byte {
+	if x != nil {
+		return x.StatementDigest
+	}
+	return nil
+}
+
+func (x *Spec) GetLogHeights() []uint32 {
+	if x != nil {
+		return x.LogHeights
+	}
+	return nil
+}
+
+func (x *Spec) GetField() string {
+	if x != nil {
+		return x.Field
+	}
+	return ""
 }
 
 // NamedValue is a public value as text: a digest in hexadecimal, a number in decimal.
@@ -334,9 +370,12 @@ type SubmitRequest struct {
 	// state of the previous job.
 	Follows []byte `protobuf:"bytes,8,opt,name=follows,proto3" json:"follows,omitempty"`
 	// More children will be submitted soon, so the scheduler does not use their devices to split this job.
-	More          bool `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	More bool `protobuf:"varint,9,opt,name=more,proto3" json:"more,omitempty"`
+	// The fingerprint of a circuit that the tenant has registered. The witness then holds the statement and the
+	// traces, and family, profile, hash and follows must be empty.
+	CircuitFingerprint []byte `protobuf:"bytes,10,opt,name=circuit_fingerprint,json=circuitFingerprint,proto3" json:"circuit_fingerprint,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *SubmitRequest) Reset() {
@@ -432,6 +471,13 @@ func (x *SubmitRequest) GetMore() bool {
 	return false
 }
 
+func (x *SubmitRequest) GetCircuitFingerprint() []byte {
+	if x != nil {
+		return x.CircuitFingerprint
+	}
+	return nil
+}
+
 type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -512,8 +558,12 @@ type Job struct {
 	KeyEpoch uint64 `protobuf:"varint,17,opt,name=key_epoch,json=keyEpoch,proto3" json:"key_epoch,omitempty"`
 	// The first 16 subscriptions of the tenants that the caller may see. Set in the responses of Get and List.
 	Subscriptions []*Subscription `protobuf:"bytes,18,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// The security of the job's proof in bits: proven, and under the usual conjecture about FRI. Both are 0 if
+	// the node cannot determine them.
+	ProvenBits      float64 `protobuf:"fixed64,19,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
+	ConjecturedBits float64 `protobuf:"fixed64,20,opt,name=conjectured_bits,json=conjecturedBits,proto3" json:"conjectured_bits,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
@@ -670,6 +720,20 @@ func (x *Job) GetSubscriptions() []*Subscription {
 		return x.Subscriptions
 	}
 	return nil
+}
+
+func (x *Job) GetProvenBits() float64 {
+	if x != nil {
+		return x.ProvenBits
+	}
+	return 0
+}
+
+func (x *Job) GetConjecturedBits() float64 {
+	if x != nil {
+		return x.ConjecturedBits
+	}
+	return 0
 }
 
 type Subscription struct {
@@ -2009,7 +2073,7 @@ var File_rpp_v1_jobs_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\n" +
-	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xe3\x02\n" +
+	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xdd\x03\n" +
 	"\x04Spec\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -2022,13 +2086,18 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aversion\x18\t \x01(\rR\aversion\x12\x1a\n" +
 	"\bweakness\x18\n" +
 	" \x01(\tR\bweakness\x120\n" +
-	"\tstatement\x18\v \x03(\v2\x12.rpp.v1.NamedValueR\tstatement\"6\n" +
+	"\tstatement\x18\v \x03(\v2\x12.rpp.v1.NamedValueR\tstatement\x12\x16\n" +
+	"\x06tenant\x18\f \x01(\tR\x06tenant\x12)\n" +
+	"\x10statement_digest\x18\r \x01(\fR\x0fstatementDigest\x12\x1f\n" +
+	"\vlog_heights\x18\x0e \x03(\rR\n" +
+	"logHeights\x12\x14\n" +
+	"\x05field\x18\x0f \x01(\tR\x05field\"6\n" +
 	"\n" +
 	"NamedValue\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xfe\x01\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xaf\x02\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -2038,10 +2107,12 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0fidempotency_key\x18\x06 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
 	"\x06tenant\x18\a \x01(\tR\x06tenant\x12\x18\n" +
 	"\afollows\x18\b \x01(\fR\afollows\x12\x12\n" +
-	"\x04more\x18\t \x01(\bR\x04more\"K\n" +
+	"\x04more\x18\t \x01(\bR\x04more\x12/\n" +
+	"\x13circuit_fingerprint\x18\n" +
+	" \x01(\fR\x12circuitFingerprint\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xbe\x04\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x8a\x05\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2064,7 +2135,10 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\rwitness_bytes\x18\x0f \x01(\x04R\fwitnessBytes\x12\x18\n" +
 	"\arevived\x18\x10 \x01(\rR\arevived\x12\x1b\n" +
 	"\tkey_epoch\x18\x11 \x01(\x04R\bkeyEpoch\x12:\n" +
-	"\rsubscriptions\x18\x12 \x03(\v2\x14.rpp.v1.SubscriptionR\rsubscriptions\"O\n" +
+	"\rsubscriptions\x18\x12 \x03(\v2\x14.rpp.v1.SubscriptionR\rsubscriptions\x12\x1f\n" +
+	"\vproven_bits\x18\x13 \x01(\x01R\n" +
+	"provenBits\x12)\n" +
+	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\"O\n" +
 	"\fSubscription\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\"S\n" +

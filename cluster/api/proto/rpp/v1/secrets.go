@@ -15,3 +15,9 @@ func (x *CreateTokenResponse) LogValue() slog.Value       { return redact.LogVal
 
 func (x *SubmitRequest) Format(f fmt.State, _ rune) { redact.Format(f, x) }
 func (x *SubmitRequest) LogValue() slog.Value       { return redact.LogValue(x) }
+
+func (x *RegisterCircuitRequest) Format(f fmt.State, _ rune) { redact.Format(f, x) }
+func (x *RegisterCircuitRequest) LogValue() slog.Value       { return redact.LogValue(x) }
+
+func (x *GetCircuitResponse) Format(f fmt.State, _ rune) { redact.Format(f, x) }
+func (x *GetCircuitResponse) LogValue() slog.Value       { return redact.LogValue(x) }

@@ -1,0 +1,72 @@
+package api
+
+import (
+	"context"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+)
+
+// Circuits is CircuitService. The tenant of a request is filled in. It is empty only in a List of a caller who
+// may see all tenants.
+type Circuits interface {
+	Register(context.Context, Caller, *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error)
+	Get(context.Context, Caller, *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error)
+	List(context.Context, Caller, *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error)
+	Remove(context.Context, Caller, *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error)
+	Configure(context.Context, Caller, *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error)
+}
+
+// circuits serves CircuitService.
+type circuits struct{ s *Server }
+
+func (c circuits) Register(ctx context.Context, req *connect.Request[rppv1.RegisterCircuitRequest]) (*connect.Response[rppv1.RegisterCircuitResponse], error) {
+	return answer(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
+		return first(checkRegisterCircuit(r), ownTenant(ctx, &r.Tenant, true))
+	}, c.s.Circuits.Register)
+}
+
+func (c circuits) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
+	return answer(ctx, c.s, req, func(r *rppv1.GetCircuitRequest) error {
+		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
+	}, c.s.Circuits.Get)
+}
+
+func (c circuits) List(ctx context.Context, req *connect.Request[rppv1.ListCircuitsRequest]) (*connect.Response[rppv1.ListCircuitsResponse], error) {
+	return answer(ctx, c.s, req, func(r *rppv1.ListCircuitsRequest) error {
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+	}, c.s.Circuits.List)
+}
+
+func (c circuits) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveCircuitRequest]) (*connect.Response[rppv1.RemoveCircuitResponse], error) {
+	return answer(ctx, c.s, req, func(r *rppv1.RemoveCircuitRequest) error {
+		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
+	}, c.s.Circuits.Remove)
+}
+
+func (c circuits) Configure(ctx context.Context, req *connect.Request[rppv1.ConfigureCircuitsRequest]) (*connect.Response[rppv1.ConfigureCircuitsResponse], error) {
+	return answer(ctx, c.s, req, checkConfigureCircuits, c.s.Circuits.Configure)
+}
+
+func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {
+	if n := len(r.Body) + len(r.Values); n > CircuitBytesMax {
+		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d", n, CircuitBytesMax)
+	}
+	return first(checkBytes("body", r.Body, CircuitBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
+}
+
+func checkRegistration(tenant string, fingerprint []byte) error {
+	return first(checkDigest("fingerprint", fingerprint), checkTenant("tenant", tenant))
+}
+
+func checkConfigureCircuits(r *rppv1.ConfigureCircuitsRequest) error {
+	switch {
+	case r.Settings == nil:
+		return badField("settings", "is missing")
+	case r.Settings.FloorBits > floorBitsMax:
+		return badField("settings.floor_bits", "%d is more than the maximum of %d", r.Settings.FloorBits, floorBitsMax)
+	}
+	return nil
+}
