@@ -62,11 +62,8 @@ func checkRegistration(tenant string, fingerprint []byte) error {
 }
 
 func checkConfigureCircuits(r *rppv1.ConfigureCircuitsRequest) error {
-	switch {
-	case r.Settings == nil:
+	if r.Settings == nil {
 		return badField("settings", "is missing")
-	case r.Settings.FloorBits > floorBitsMax:
-		return badField("settings.floor_bits", "%d is more than the maximum of %d", r.Settings.FloorBits, floorBitsMax)
 	}
 	return nil
 }

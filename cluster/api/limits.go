@@ -34,7 +34,6 @@ const (
 	variantCountMax     = 128
 	stageCountMax       = 32
 	seatCountMax        = 4
-	floorBitsMax        = 256
 	entryCountMax       = 4096
 )
 

@@ -33,8 +33,12 @@ type Circuit struct {
 	// The size of the preprocessed values; 0 if the circuit has none.
 	ValuesBytes  uint64 `protobuf:"varint,5,opt,name=values_bytes,json=valuesBytes,proto3" json:"values_bytes,omitempty"`
 	RegisteredMs int64  `protobuf:"varint,6,opt,name=registered_ms,json=registeredMs,proto3" json:"registered_ms,omitempty"`
-	// When the circuit was last registered or used by a job.
-	LastUsedMs    int64 `protobuf:"varint,7,opt,name=last_used_ms,json=lastUsedMs,proto3" json:"last_used_ms,omitempty"`
+	// When the circuit was registered, or when its latest job was submitted.
+	LastUsedMs int64 `protobuf:"varint,7,opt,name=last_used_ms,json=lastUsedMs,proto3" json:"last_used_ms,omitempty"`
+	// The number of the circuit's jobs that have not ended.
+	LiveJobs uint32 `protobuf:"varint,8,opt,name=live_jobs,json=liveJobs,proto3" json:"live_jobs,omitempty"`
+	// The number of the circuit's jobs that have ended and are still retained.
+	FinishedJobs  uint32 `protobuf:"varint,9,opt,name=finished_jobs,json=finishedJobs,proto3" json:"finished_jobs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -118,17 +122,31 @@ func (x *Circuit) GetLastUsedMs() int64 {
 	return 0
 }
 
+func (x *Circuit) GetLiveJobs() uint32 {
+	if x != nil {
+		return x.LiveJobs
+	}
+	return 0
+}
+
+func (x *Circuit) GetFinishedJobs() uint32 {
+	if x != nil {
+		return x.FinishedJobs
+	}
+	return 0
+}
+
 // CircuitSettings are the operator's settings for registered circuits.
 type CircuitSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Tenants may register circuits and submit jobs for them.
 	Enabled bool `protobuf:"varint,1,opt,name=enabled,proto3" json:"enabled,omitempty"`
-	// A job is refused if it has fewer bits of security than this. The default is 80.
-	FloorBits uint32 `protobuf:"varint,2,opt,name=floor_bits,json=floorBits,proto3" json:"floor_bits,omitempty"`
-	// The floor applies to proven bits. Otherwise it applies to conjectured bits.
-	FloorProven   bool `protobuf:"varint,3,opt,name=floor_proven,json=floorProven,proto3" json:"floor_proven,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// A job is refused if it has fewer conjectured bits of security than this. The default is 80.
+	FloorConjecturedBits uint32 `protobuf:"varint,2,opt,name=floor_conjectured_bits,json=floorConjecturedBits,proto3" json:"floor_conjectured_bits,omitempty"`
+	// A job is refused if it has fewer proven bits of security than this. The default is 0.
+	FloorProvenBits uint32 `protobuf:"varint,3,opt,name=floor_proven_bits,json=floorProvenBits,proto3" json:"floor_proven_bits,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *CircuitSettings) Reset() {
@@ -168,18 +186,18 @@ func (x *CircuitSettings) GetEnabled() bool {
 	return false
 }
 
-func (x *CircuitSettings) GetFloorBits() uint32 {
+func (x *CircuitSettings) GetFloorConjecturedBits() uint32 {
 	if x != nil {
-		return x.FloorBits
+		return x.FloorConjecturedBits
 	}
 	return 0
 }
 
-func (x *CircuitSettings) GetFloorProven() bool {
+func (x *CircuitSettings) GetFloorProvenBits() uint32 {
 	if x != nil {
-		return x.FloorProven
+		return x.FloorProvenBits
 	}
-	return false
+	return 0
 }
 
 type RegisterCircuitRequest struct {
@@ -713,7 +731,7 @@ var File_rpp_v1_circuits_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_circuits_proto_rawDesc = "" +
 	"\n" +
-	"\x15rpp/v1/circuits.proto\x12\x06rpp.v1\"\xe0\x01\n" +
+	"\x15rpp/v1/circuits.proto\x12\x06rpp.v1\"\xa2\x02\n" +
 	"\aCircuit\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x12\n" +
@@ -723,12 +741,13 @@ const file_rpp_v1_circuits_proto_rawDesc = "" +
 	"\fvalues_bytes\x18\x05 \x01(\x04R\vvaluesBytes\x12#\n" +
 	"\rregistered_ms\x18\x06 \x01(\x03R\fregisteredMs\x12 \n" +
 	"\flast_used_ms\x18\a \x01(\x03R\n" +
-	"lastUsedMs\"m\n" +
+	"lastUsedMs\x12\x1b\n" +
+	"\tlive_jobs\x18\b \x01(\rR\bliveJobs\x12#\n" +
+	"\rfinished_jobs\x18\t \x01(\rR\ffinishedJobs\"\x8d\x01\n" +
 	"\x0fCircuitSettings\x12\x18\n" +
-	"\aenabled\x18\x01 \x01(\bR\aenabled\x12\x1d\n" +
-	"\n" +
-	"floor_bits\x18\x02 \x01(\rR\tfloorBits\x12!\n" +
-	"\ffloor_proven\x18\x03 \x01(\bR\vfloorProven\"z\n" +
+	"\aenabled\x18\x01 \x01(\bR\aenabled\x124\n" +
+	"\x16floor_conjectured_bits\x18\x02 \x01(\rR\x14floorConjecturedBits\x12*\n" +
+	"\x11floor_proven_bits\x18\x03 \x01(\rR\x0ffloorProvenBits\"z\n" +
 	"\x16RegisterCircuitRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
