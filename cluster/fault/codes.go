@@ -210,7 +210,7 @@ var codes = map[Code]struct {
 	CodeIntakeClosed: {Exhausted, "several jobs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
 	CodeOverload:     {Exhausted, "wait and submit again"},
 	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
-	CodeCircuitQuota: {Exhausted, "wait until the jobs of older circuits have expired, or prove this circuit on your own machine"},
+	CodeCircuitQuota: {Exhausted, "wait until the jobs of another circuit have ended, or prove this circuit on your own machine"},
 
 	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
 	CodeNotReleased:    {Conflict, "wait for the proof with 'rpp-node validator proofs watch'"},
@@ -224,7 +224,7 @@ var codes = map[Code]struct {
 	CodeLost:           {Conflict, "submit the job again with the same witness and idempotency key"},
 	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine, and repair the GPU or its driver before you lift the quarantine"},
 	CodeNoCircuit:      {NotFound, "register the circuit with 'rpp-node validator circuits register'"},
-	CodeCircuitInUse:   {Conflict, "wait until the circuit's jobs have ended and their retention period is over"},
+	CodeCircuitInUse:   {Conflict, "wait until the circuit's jobs have ended, or cancel them"},
 
 	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
 	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},

@@ -19,7 +19,7 @@ var (
 
 // CommandVersion is the newest version that this release reads and writes, which a node
 // announces. Finalise puts it in force.
-const CommandVersion = 4
+const CommandVersion = 5
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
@@ -87,6 +87,10 @@ const (
 	kindRevokeStranger    kind = 131
 	kindSetMinVersion     kind = 140
 	kindRewind            kind = 145
+	kindPutCircuit        kind = 150
+	kindDropCircuit       kind = 151
+	kindSetCircuitPolicy  kind = 152
+	kindSubmitRegistered  kind = 153
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -112,6 +116,11 @@ var later = map[kind]uint8{
 	kindRevokeStranger:  4,
 	kindSetMinVersion:   4,
 	kindRewind:          4,
+
+	kindPutCircuit:       5,
+	kindDropCircuit:      5,
+	kindSetCircuitPolicy: 5,
+	kindSubmitRegistered: 5,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -163,6 +172,10 @@ var commands = map[kind]func() Command{
 	kindRevokeStranger:    func() Command { return new(RevokeStranger) },
 	kindSetMinVersion:     func() Command { return new(SetMinVersion) },
 	kindRewind:            func() Command { return new(Rewind) },
+	kindPutCircuit:        func() Command { return new(PutCircuit) },
+	kindDropCircuit:       func() Command { return new(DropCircuit) },
+	kindSetCircuitPolicy:  func() Command { return new(SetCircuitPolicy) },
+	kindSubmitRegistered:  func() Command { return &SubmitJob{readSecurity: true} },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

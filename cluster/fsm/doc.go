@@ -1,6 +1,6 @@
 // Package fsm is the cluster's replicated state machine. It records the accepted jobs, the
-// released proofs, the current circuit keys, the members and the quarantine. It stores only the
-// digests of witnesses, proofs and keys, never their contents.
+// released proofs, the current circuit keys, the tenants' registered circuits, the members and the
+// quarantine. It stores only the digests of witnesses, proofs, keys and circuits, never their contents.
 //
 // # Use
 //
@@ -26,6 +26,7 @@
 //   - Every command is idempotent: applying it a second time changes nothing.
 //   - A released job never changes its proof, and has receipts from a quorum of voters.
 //   - A job is in the state Accepted if and only if it has an active subscription.
+//   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.
 //   - Every size and count is bounded (limits.go).
 //
 // CheckInvariants checks a given state.

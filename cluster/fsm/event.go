@@ -19,6 +19,7 @@ const (
 	VotersChanged
 	IncidentsChanged
 	ControlChanged
+	CircuitsChanged
 )
 
 // Event tells a subscriber what changed at an index of the log. Whoever then reads finds

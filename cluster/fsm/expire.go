@@ -18,6 +18,7 @@ func (c *Expire) apply(t *change) *fault.Error {
 	t.expireIntakes()
 	t.expireJobs()
 	t.expireKeys()
+	t.expireCircuits()
 	return nil
 }
 

@@ -2,13 +2,14 @@ package fsm
 
 // index is what can be computed from the jobs. It is kept beside them, never written.
 type index struct {
-	byKey   map[subscriptionKey]JobID
-	tenants map[string]int // live jobs that a tenant wants
-	inUse   map[Digest]int // live jobs by the fingerprint of their key
-	count   [Quarantined + 1]int
-	all     timeline // in the order in which they were accepted
-	live    timeline // of all, those that are live
-	ended   timeline // in the order in which they finished
+	byKey     map[subscriptionKey]JobID
+	tenants   map[string]int // live jobs that a tenant wants
+	inUse     map[Digest]int // live jobs by the fingerprint of their key
+	ofCircuit map[circuitKey]circuitJobs
+	count     [Quarantined + 1]int
+	all       timeline // in the order in which they were accepted
+	live      timeline // of all, those that are live
+	ended     timeline // in the order in which they finished
 }
 
 // subscriptionKey is what a client knows of a job.
@@ -16,10 +17,11 @@ type subscriptionKey struct{ tenant, key string }
 
 func newIndex() index {
 	return index{
-		byKey:   map[subscriptionKey]JobID{},
-		tenants: map[string]int{},
-		inUse:   map[Digest]int{},
-		all:     timeline{place: func(j *Job) uint64 { return j.AcceptIndex }},
+		byKey:     map[subscriptionKey]JobID{},
+		tenants:   map[string]int{},
+		inUse:     map[Digest]int{},
+		ofCircuit: map[circuitKey]circuitJobs{},
+		all:       timeline{place: func(j *Job) uint64 { return j.AcceptIndex }},
 		live: timeline{place: func(j *Job) uint64 {
 			if j.Live() {
 				return j.AcceptIndex
@@ -52,6 +54,7 @@ func (s *State) replace(old, new *Job) {
 
 func (s *State) recount(j *Job) {
 	s.count[j.State]++
+	s.countForCircuit(j, 1)
 	for _, sub := range j.Subscriptions {
 		s.byKey[subscriptionKey{sub.Tenant, sub.Key}] = j.ID
 	}
@@ -65,6 +68,7 @@ func (s *State) recount(j *Job) {
 
 func (s *State) uncount(j *Job) {
 	s.count[j.State]--
+	s.countForCircuit(j, -1)
 	for _, sub := range j.Subscriptions {
 		delete(s.byKey, subscriptionKey{sub.Tenant, sub.Key})
 	}

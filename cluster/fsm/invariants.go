@@ -18,6 +18,9 @@ func CheckInvariants(s *State) error {
 	if err := s.checkIndex(); err != nil {
 		return err
 	}
+	if err := s.checkCircuitJobs(); err != nil {
+		return err
+	}
 	return s.checkReceipts()
 }
 
@@ -68,7 +71,7 @@ func (s *State) checkStructure() error {
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkRest} {
+	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkRest} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -161,6 +164,8 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: jobs of tenants")
 	case !maps.Equal(fresh.inUse, s.inUse):
 		return fmt.Errorf("index: keys in use")
+	case !maps.Equal(fresh.ofCircuit, s.ofCircuit):
+		return fmt.Errorf("index: jobs of circuits")
 	case fresh.count != s.count:
 		return fmt.Errorf("index: counters %v, recounted %v", s.count, fresh.count)
 	case !slices.Equal(fresh.all.order(), names(&s.all)):

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"math"
 	"slices"
 
 	"rpp-node/cluster/fault"
@@ -77,6 +78,23 @@ type Demand struct {
 	Class       uint8
 	Cells       uint64
 	MemoryBytes uint64
+
+	// The security of the proof at the job's heights. It is recorded only for the job of a
+	// registered circuit, which may outlive its circuit.
+	ProvenBits, ConjecturedBits float64
+}
+
+func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedBits != 0 }
+
+func (d *Demand) walkSecurity(w *wire.Coder) {
+	for _, p := range []*float64{&d.ProvenBits, &d.ConjecturedBits} {
+		bits := math.Float64bits(*p)
+		if w.U64(&bits, "security"); bits >= math.Float64bits(math.Inf(1)) {
+			w.Fail("security", "negative or not finite")
+		} else if w.Reading() {
+			*p = math.Float64frombits(bits)
+		}
+	}
 }
 
 func (d *Demand) walk(w *wire.Coder) {

@@ -83,6 +83,9 @@ func (c *PutKey) apply(t *change) *fault.Error {
 	if c.Family == "" || c.Variant == "" || c.Profile == "" || c.Hash == "" {
 		return fault.New(fault.CodeField, "key %s: family, variant, profile and hash must not be empty", c.VariantID)
 	}
+	if t.isRegistered(c.VariantID) {
+		return fault.New(fault.CodeField, "key %s: registered circuits have no keys of a family", c.VariantID)
+	}
 	f := t.families[c.Family]
 	if f == nil && len(t.families) >= maxFamilies {
 		return fault.New(fault.CodeTooBig, "the limit of %d families is reached", maxFamilies)
@@ -142,7 +145,7 @@ func (c *RotateKeys) walk(w *wire.Coder) {
 func (c *RotateKeys) apply(t *change) *fault.Error {
 	f := t.families[c.Family]
 	switch {
-	case f == nil:
+	case f == nil, t.isRegistered(VariantID{Family: c.Family}):
 		return fault.New(fault.CodeNoEntry, "family %q has no keys", c.Family)
 	case f.Epoch == c.Epoch && f.RotatedMS > 0:
 		return nil

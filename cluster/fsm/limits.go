@@ -60,6 +60,27 @@ const (
 	maxSnapshotBytes       int64 = 8 << 30
 )
 
+// Bounds of registered circuits.
+const (
+	// MaxCircuits bounds the registered circuits of a cluster.
+	MaxCircuits = 4096
+	// MaxTenantCircuits bounds the registered circuits of one tenant.
+	MaxTenantCircuits = 256
+	// MaxTenantCircuitBytes bounds the size of one tenant's registered circuits together.
+	MaxTenantCircuitBytes = 1 << 30
+	// MaxCircuitNameBytes bounds the name of a registered circuit.
+	MaxCircuitNameBytes = maxNameBytes
+	// MaxFloorBits bounds the security floor of registered circuits.
+	MaxFloorBits = 256
+	// CircuitLifetime is how long a circuit without jobs is kept after its last use.
+	CircuitLifetime = 7 * 24 * time.Hour
+
+	// circuitFreshMS is how long a new registration is expected to wait for its first job.
+	circuitFreshMS = int64(10 * time.Minute / time.Millisecond)
+	// defaultFloorBits is the floor, in conjectured bits, until an operator sets another floor.
+	defaultFloorBits = 80
+)
+
 // Defaults of Configuration.
 const (
 	defaultJobsPerTenant = 1000

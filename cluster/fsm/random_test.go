@@ -79,11 +79,15 @@ func draw(t *rapid.T, l *lab) Command {
 		"check": func() Command {
 			return &RecordCheck{ID: key, Check: Check{Proofs: uint32(digest[0]), Suspects: []JobID{job(i)}}}
 		},
-		"over":        func() Command { return &LiftIncident{ID: key} },
-		"witness":     func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Reason: "r"} },
-		"liftWitness": func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Lift: true} },
-		"expire":      func() Command { return &Expire{} },
-		"finalise":    func() Command { return &Finalise{Version: 2} },
+		"over":          func() Command { return &LiftIncident{ID: key} },
+		"witness":       func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Reason: "r"} },
+		"liftWitness":   func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Lift: true} },
+		"policy":        func() Command { return &SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: i > 0}} },
+		"putCircuit":    func() Command { return putCircuit(tenant, i%2) },
+		"dropCircuit":   func() Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(i % 2)} },
+		"submitCircuit": func() Command { return submitCircuit(i, tenant, i%2) },
+		"expire":        func() Command { return &Expire{} },
+		"finalise":      func() Command { return &Finalise{Version: 2} },
 	}
 	names := slices.Sorted(func(yield func(string) bool) {
 		for name := range commands {
@@ -134,7 +138,7 @@ func (w *witness) see(s *State) error {
 // the log, and a snapshot with the rest of the log, lead to the same digest on any machine.
 func TestRandomLogs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		l := newLab()
+		l := circuitLab()
 		w := &witness{state: map[JobID]JobState{}, released: map[JobID]Digest{}}
 		count := rapid.IntRange(1, 60).Draw(t, "count")
 		cut := rapid.IntRange(0, count).Draw(t, "cut")

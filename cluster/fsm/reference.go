@@ -16,11 +16,12 @@ const (
 	ProofArtifact
 	VerifyingKeyArtifact
 	ProvingKeyArtifact
+	CircuitArtifact // the body or the preprocessed values of a registered circuit
 )
 
 // References names every artifact that must be kept: witnesses of live jobs, released
-// proofs, keys that are current, within grace or needed by a live job. The order is
-// always the same; an artifact may be named more than once. visit must be brief.
+// proofs, keys that are current, within grace or needed by a live job, and registered circuits.
+// The order is always the same; an artifact may be named more than once. visit must be brief.
 func (s *State) References(visit func(ArtifactKind, Digest)) {
 	for j := range s.all.jobs() {
 		switch j.State {
@@ -36,6 +37,11 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 				visit(VerifyingKeyArtifact, k.VerifyingBlob)
 				visit(ProvingKeyArtifact, k.ProvingBlob)
 			}
+		}
+	}
+	for _, c := range s.Circuits("") {
+		for d := range c.Blobs() {
+			visit(CircuitArtifact, d)
 		}
 	}
 }

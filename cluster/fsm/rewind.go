@@ -43,6 +43,7 @@ func (c *Rewind) apply(t *change) *fault.Error {
 	r.keys()
 	r.intakes()
 	r.requests()
+	r.circuits()
 	t.peakMS, t.nowMS, t.jump = t.latestMS(), r.toMS, clockJump{}
 	return nil
 }
@@ -98,5 +99,15 @@ func (r rewinding) requests() {
 	r.control.Requests = slices.Clone(r.control.Requests)
 	for i := range r.control.Requests {
 		r.control.Requests[i].UntilMS = r.deadline(r.control.Requests[i].UntilMS)
+	}
+}
+
+func (r rewinding) circuits() {
+	for key, c := range r.State.circuits {
+		if c.LastUsedMS > r.toMS {
+			next := *c
+			next.RegisteredMS, next.LastUsedMS = min(c.RegisteredMS, r.toMS), r.toMS
+			r.State.circuits[key] = &next
+		}
 	}
 }

@@ -9,6 +9,8 @@ type Salvage struct {
 	Header
 	Voter    NodeID            // the only one, from here on
 	HasProof func(Digest) bool // whether a released proof is still there
+	// HasCircuit reports whether a blob of a registered circuit is still there. If it is nil, none is.
+	HasCircuit func(Digest) bool
 }
 
 // Salvaged says what that has meant.
@@ -49,7 +51,9 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 		}
 		out.Removed = append(out.Removed, m)
 	}
-	out.Lost = s.FailLost("every voter was lost", func(kind ArtifactKind, d Digest) bool { return kind == ProofArtifact && by.HasProof(d) })
+	out.Lost = s.FailLost("every voter was lost", func(kind ArtifactKind, d Digest) bool {
+		return kind == ProofArtifact && by.HasProof(d) || kind == CircuitArtifact && by.HasCircuit != nil && by.HasCircuit(d)
+	})
 	s.origin.recoveredMS = by.NowMS
 	t.applied++
 	return out, (&Finalise{Version: CommandVersion}).apply(t)
@@ -57,19 +61,34 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.
 type Lost struct {
-	UnderWay []*Job // that had been accepted: their witnesses are gone
-	Unproved []*Job // that had been released: their proofs are gone
+	UnderWay []*Job    // that had been accepted: their witnesses are gone
+	Unproved []*Job    // that had been released: their proofs are gone
+	Circuits []Circuit // that were removed: their blobs are gone
 }
 
 // FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
-// a job again proves it again. FailLost must not be called on a state that is in use.
+// a job again proves it again. It also removes the registered circuits whose blobs are not stored any
+// more, and ends their jobs. FailLost must not be called on a state that is in use.
 func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lost Lost) {
+	for _, c := range s.Circuits("") {
+		for d := range c.Blobs() {
+			if !stored(CircuitArtifact, d) {
+				delete(s.circuits, c.key())
+				lost.Circuits = append(lost.Circuits, c)
+				break
+			}
+		}
+	}
 	for _, j := range s.liveRecords() {
+		gone := "witness"
 		if stored(WitnessArtifact, j.WitnessDigest) {
-			continue
+			if _, known := s.CircuitOf(j); known || !j.IsRegistered() {
+				continue
+			}
+			gone = "circuit"
 		}
 		next := *j
-		next.Code, next.Reason = fault.CodeLost, why+", and the witness is gone"
+		next.Code, next.Reason = fault.CodeLost, why+", and the "+gone+" is gone"
 		s.outsideLog(j).finish(j, &next, Failed)
 		lost.UnderWay = append(lost.UnderWay, j.clone())
 	}

@@ -88,8 +88,19 @@ func fleetSamples() []Command {
 	)
 }
 
+// circuitSamples has one command of each kind of version 5, to follow fleetSamples.
+func circuitSamples() []Command {
+	return append(announce(5, 0, 1, 2), &Finalise{Version: 5},
+		&SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: true, ConjecturedBits: 90, ProvenBits: 50}},
+		putCircuit("zeta", 1), putCircuit("zeta", 2), putCircuit("omega", 1),
+		&PutCircuit{Tenant: "zeta", Name: "größe", CircuitBlobs: CircuitBlobs{Fingerprint: d(3), BodyBytes: 300}},
+		submitCircuit(20, "zeta", 1),
+		&DropCircuit{Tenant: "zeta", Fingerprint: circuitID(2)},
+	)
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, circuitSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

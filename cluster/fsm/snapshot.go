@@ -44,6 +44,8 @@ type Frozen struct {
 	quarantine []*Quarantine
 	incidents  []*Incident
 	witnesses  []*Quarantine // quarantined
+	circuits   []*Circuit
+	policy     circuitPolicy
 
 	once sync.Once // sorts
 }
@@ -60,6 +62,8 @@ func (s *State) Freeze() *Frozen {
 		members:    values(s.members),
 		revoked:    values(s.revoked),
 		incidents:  values(s.incidents),
+		circuits:   values(s.circuits),
+		policy:     s.policy,
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -90,6 +94,7 @@ func (f *Frozen) sort() {
 	slices.SortFunc(f.quarantine, compareQuarantine)
 	slices.SortFunc(f.incidents, compareIncidents)
 	slices.SortFunc(f.witnesses, compareQuarantine)
+	slices.SortFunc(f.circuits, compareCircuits)
 }
 
 // sorted says that records stand in that order, each once.
@@ -97,7 +102,7 @@ func (f *Frozen) sorted() bool {
 	return ascending(f.jobs, compareJobs) && ascending(f.families, compareFamilies) && ascending(f.keys, compareKeys) &&
 		ascending(f.validators, compareValidators) && ascending(f.tokens, compareTokens) && ascending(f.members, compareMembers) &&
 		ascending(f.revoked, compareRevoked) && ascending(f.quarantine, compareQuarantine) &&
-		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine)
+		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine) && ascending(f.circuits, compareCircuits)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -194,6 +199,9 @@ func (f *Frozen) walk(c *wire.Coder) {
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
 		}
+		if f.version >= circuitsVersion && j.IsRegistered() {
+			j.walkSecurity(c)
+		}
 	})
 	if f.version >= 2 {
 		records(c, &f.incidents, maxIncidents, "incidents", (*Incident).walk)
@@ -206,6 +214,10 @@ func (f *Frozen) walk(c *wire.Coder) {
 		c.U32(&f.minVersion, "minimum circuit version")
 		f.origin.walk(c)
 		c.Millis(&f.peakMS, "peak")
+	}
+	if f.version >= circuitsVersion {
+		f.policy.walk(c)
+		records(c, &f.circuits, MaxCircuits, "circuits", (*Circuit).walk)
 	}
 }
 

@@ -32,6 +32,9 @@ type State struct {
 	origin     origin
 	minVersion uint32 // of circuits; see SetMinVersion
 
+	circuits map[circuitKey]*Circuit
+	policy   circuitPolicy
+
 	index
 }
 
@@ -54,6 +57,7 @@ func New(cluster string) *State {
 		revoked:    map[NodeID]*Revocation{},
 		quarantine: map[quarantineKey]*Quarantine{},
 		incidents:  map[string]*Incident{},
+		circuits:   map[circuitKey]*Circuit{},
 		index:      newIndex(),
 	}
 }

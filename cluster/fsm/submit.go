@@ -17,15 +17,32 @@ type SubmitJob struct {
 	IdempotencyKey string
 	Statement
 	Demand
+
+	readSecurity bool // set only while a command of the kind kindSubmitRegistered is decoded
 }
 
-func (*SubmitJob) kind() kind { return kindSubmitJob }
+// kind tells the two encodings apart. The first has no room for the security of a job.
+func (c *SubmitJob) kind() kind {
+	if c.readSecurity || c.IsRegistered() && c.hasSecurity() {
+		return kindSubmitRegistered
+	}
+	return kindSubmitJob
+}
 
 func (c *SubmitJob) walk(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
 	c.Statement.walk(w)
 	c.Demand.walk(w)
+	if c.kind() != kindSubmitRegistered {
+		return
+	}
+	c.walkSecurity(w)
+	if w.Reading() {
+		if c.readSecurity = false; c.kind() != kindSubmitRegistered {
+			w.Fail("security", "missing, or not of a registered circuit")
+		}
+	}
 }
 
 func (c *SubmitJob) apply(t *change) *fault.Error {
@@ -72,7 +89,9 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 		t.accept(&j)
 		t.totals.Revived++
 	}
-	if t.inForce() >= 2 && j.Live() { // also one that was under way: it is wanted in this epoch
+	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
+		t.useCircuit(c.Tenant, c.Fingerprint)
+	} else if t.inForce() >= 2 && j.Live() { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	j.subscribe(c.Tenant, c.IdempotencyKey, t.nowMS)
@@ -87,9 +106,8 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	if q := t.quarantine[specKey(c.Tenant, id)]; q != nil {
 		return fault.New(fault.CodeQuarantined, "spec %s of tenant %s: %s", id, c.Tenant, q.Reason)
 	}
-	if q := t.quarantine[tenantKey(c.Tenant)]; q != nil && q.UntilMS > t.nowMS {
-		wait := time.Duration(q.UntilMS-t.nowMS) * time.Millisecond
-		return fault.New(fault.CodeIntakeClosed, "tenant %s: %s", c.Tenant, q.Reason).After(wait)
+	if err := t.checkIntakeOpen(c.Tenant); err != nil {
+		return err
 	}
 	if err := t.notFrozen(c.Family); err != nil {
 		return err
@@ -97,7 +115,7 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	if err := t.checkNotQuarantined(c.WitnessDigest); err != nil {
 		return err
 	}
-	if err := t.currentEpoch(c.VariantID, c.Fingerprint); err != nil {
+	if err := c.checkCircuit(t, old); err != nil {
 		return err
 	}
 	becomesLive := old == nil || !old.Live() && old.State != Released
@@ -119,6 +137,30 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	}
 	if ofTenant >= maxTenantSubscriptions || len(old.Subscriptions) >= maxSubscriptions {
 		return fault.New(fault.CodeTenantQuota, "job %s already has %d subscriptions, %d of them from tenant %s", id, len(old.Subscriptions), ofTenant, c.Tenant)
+	}
+	return nil
+}
+
+func (s *State) checkIntakeOpen(tenant string) *fault.Error {
+	if q := s.quarantine[tenantKey(tenant)]; q != nil && q.UntilMS > s.nowMS {
+		wait := time.Duration(q.UntilMS-s.nowMS) * time.Millisecond
+		return fault.New(fault.CodeIntakeClosed, "tenant %s: %s", tenant, q.Reason).After(wait)
+	}
+	return nil
+}
+
+// checkCircuit decides whether the tenant may use the job's circuit: a family's with a current key,
+// or a circuit that the tenant has registered.
+func (c *SubmitJob) checkCircuit(t *change, old *Job) *fault.Error {
+	if !t.isRegistered(c.VariantID) {
+		return t.currentEpoch(c.VariantID, c.Fingerprint)
+	}
+	if err := t.CircuitsEnabled(); err != nil {
+		return err
+	}
+	// The spec names the tenant, so only a faulty leader proposes another tenant's job.
+	if t.circuits[circuitKey{c.Tenant, c.Fingerprint}] == nil || old != nil && !old.Known(c.Tenant) {
+		return NoCircuit(c.Tenant, c.Fingerprint)
 	}
 	return nil
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // Succeed makes the state of a backup one that may take the place of a cluster's present
-// state. Jobs and circuit keys are the backup's, but nothing that was stopped since goes
-// on because of it: who was removed stays so, no token can be spent again, voting keys,
+// state. Jobs, circuit keys and registered circuits are the backup's, but nothing that was stopped
+// since goes on because of it: who was removed stays so, no token can be spent again, voting keys,
 // incidents, frozen families, quarantine and dual control stay as they are, and no epoch of keys comes
 // again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
 // run, and are the present ones; those that only the backup knows are members again.
@@ -23,6 +23,9 @@ func (s *State) Succeed(present *State) *fault.Error {
 	}
 	s.version, s.origin = present.version, present.origin
 	s.minVersion = max(s.minVersion, present.minVersion)
+	if present.policy.set {
+		s.policy = present.policy
+	}
 	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
 	if err := s.succeedMembers(present); err != nil {

@@ -31,6 +31,8 @@ func (f *Frozen) toState() (*State, error) {
 	collect(s.quarantine, f.quarantine, (*Quarantine).key)
 	collect(s.quarantine, f.witnesses, (*Quarantine).key)
 	collect(s.incidents, f.incidents, func(v *Incident) string { return v.ID })
+	collect(s.circuits, f.circuits, (*Circuit).key)
+	s.policy = f.policy
 	for _, j := range f.jobs {
 		if s.jobs[j.ID] != nil {
 			return nil, fmt.Errorf("job %s is listed twice", j.ID)

@@ -1,0 +1,208 @@
+package fsm
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// RegisteredFamily stands in place of the family, the variant and the profile in the jobs of
+// registered circuits. It has no keys and no epochs. Freezing it holds all of those jobs.
+const RegisteredFamily = "registered"
+
+// circuitsVersion is the log version that introduces registered circuits.
+const circuitsVersion = 5
+
+// IsRegistered reports whether the names are those of a registered circuit, not of a built-in family.
+func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
+
+// isRegistered is IsRegistered for the rules of commands. Earlier log versions treat the name
+// like that of any other family.
+func (t *change) isRegistered(v VariantID) bool {
+	return v.IsRegistered() && t.inForce() >= circuitsVersion
+}
+
+// CircuitBlobs names the stored parts of a registered circuit.
+type CircuitBlobs struct {
+	Fingerprint  Digest // the digest of the definition's body
+	BodyBytes    uint64
+	ValuesDigest Digest // of the preprocessed values; zero if the circuit has none
+	ValuesBytes  uint64
+}
+
+// Blobs yields the digest and the size of the body, and then of the values if there are any.
+func (b CircuitBlobs) Blobs() iter.Seq2[Digest, uint64] {
+	return func(yield func(Digest, uint64) bool) {
+		if yield(b.Fingerprint, b.BodyBytes) && b.ValuesBytes != 0 {
+			yield(b.ValuesDigest, b.ValuesBytes)
+		}
+	}
+}
+
+// Bytes is what the circuit counts against its tenant's quota.
+func (b CircuitBlobs) Bytes() uint64 { return b.BodyBytes + b.ValuesBytes }
+
+func (b *CircuitBlobs) walk(w *wire.Coder) {
+	w.Fixed(b.Fingerprint[:], "fingerprint")
+	w.U64(&b.BodyBytes, "body bytes")
+	w.Fixed(b.ValuesDigest[:], "values digest")
+	w.U64(&b.ValuesBytes, "values bytes")
+}
+
+func (b *CircuitBlobs) check() *fault.Error {
+	switch {
+	case b.BodyBytes == 0 || (b.ValuesBytes == 0) != (b.ValuesDigest == Digest{}):
+		return fault.New(fault.CodeField, "circuit %s: the body is empty, or the size of the values does not match their digest", b.Fingerprint)
+	case b.BodyBytes > MaxTenantCircuitBytes || b.ValuesBytes > MaxTenantCircuitBytes-b.BodyBytes:
+		return fault.New(fault.CodeTooBig, "circuit %s is larger than a tenant's quota of %d bytes", b.Fingerprint, MaxTenantCircuitBytes)
+	}
+	return nil
+}
+
+// Circuit is a tenant's registration of a circuit.
+type Circuit struct {
+	Tenant string
+	Name   string // chosen by the tenant, and only for display
+	CircuitBlobs
+	RegisteredMS int64
+	LastUsedMS   int64  // when the circuit was registered, or its latest job was submitted
+	Index        uint64 // of the log entry that registered the circuit
+}
+
+type circuitKey struct {
+	tenant      string
+	fingerprint Digest
+}
+
+func (c *Circuit) key() circuitKey { return circuitKey{c.Tenant, c.Fingerprint} }
+
+func compareCircuits(a, b *Circuit) int {
+	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), bytes.Compare(a.Fingerprint[:], b.Fingerprint[:]))
+}
+
+func (c *Circuit) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Text(&c.Name, MaxCircuitNameBytes, "name")
+	c.CircuitBlobs.walk(w)
+	w.Millis(&c.RegisteredMS, "registered")
+	w.Millis(&c.LastUsedMS, "last used")
+	w.U64(&c.Index, "index")
+}
+
+// NoCircuit is the error for a circuit that the tenant has not registered. It does not reveal
+// whether another tenant has.
+func NoCircuit(tenant string, fingerprint Digest) *fault.Error {
+	return fault.New(fault.CodeNoCircuit, "tenant %s has no registered circuit %s", tenant, fingerprint)
+}
+
+// Circuit returns a tenant's registration of a circuit.
+func (s *State) Circuit(tenant string, fingerprint Digest) (Circuit, bool) {
+	if c := s.circuits[circuitKey{tenant, fingerprint}]; c != nil {
+		return *c, true
+	}
+	return Circuit{}, false
+}
+
+// CircuitOf returns the registration of a job's circuit. A job of a built-in family has none, and
+// a finished job may have outlived its circuit.
+func (s *State) CircuitOf(j *Job) (Circuit, bool) {
+	if key, ok := j.circuitKey(); ok {
+		return s.Circuit(key.tenant, key.fingerprint)
+	}
+	return Circuit{}, false
+}
+
+// Circuits lists the circuits of a tenant, or of all tenants if tenant is empty, ordered by tenant
+// and fingerprint.
+func (s *State) Circuits(tenant string) []Circuit {
+	var found []*Circuit
+	for _, c := range s.circuits {
+		if tenant == "" || c.Tenant == tenant {
+			found = append(found, c)
+		}
+	}
+	slices.SortFunc(found, compareCircuits)
+	list := make([]Circuit, len(found))
+	for i, c := range found {
+		list[i] = *c
+	}
+	return list
+}
+
+// CircuitJobs counts a tenant's jobs of a circuit that are live, and those that have finished and
+// are still retained.
+func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished int) {
+	n := s.ofCircuit[circuitKey{tenant, fingerprint}]
+	return n.live, n.finished
+}
+
+// circuitJobs counts the jobs of one circuit.
+type circuitJobs struct{ live, finished int }
+
+// circuitKey names the registration that a job uses. All subscriptions of such a job have one tenant.
+func (j *Job) circuitKey() (circuitKey, bool) {
+	if !j.IsRegistered() || len(j.Subscriptions) == 0 {
+		return circuitKey{}, false
+	}
+	return circuitKey{j.Subscriptions[0].Tenant, j.Fingerprint}, true
+}
+
+func (s *State) countForCircuit(j *Job, delta int) {
+	key, ok := j.circuitKey()
+	if !ok {
+		return
+	}
+	n := s.ofCircuit[key]
+	if j.Live() {
+		n.live += delta
+	} else {
+		n.finished += delta
+	}
+	if s.ofCircuit[key] = n; n == (circuitJobs{}) {
+		delete(s.ofCircuit, key)
+	}
+}
+
+// checkCircuits checks the registrations and the quotas.
+func (s *State) checkCircuits() error {
+	if err := s.CircuitPolicy().check(); err != nil {
+		return fmt.Errorf("policy of circuits: %w", err)
+	}
+	if len(s.circuits) > MaxCircuits {
+		return fmt.Errorf("%d circuits", len(s.circuits))
+	}
+	for _, c := range s.circuits {
+		if c.Tenant == "" || c.check() != nil || c.LastUsedMS < c.RegisteredMS || c.Index > s.applied {
+			return fmt.Errorf("circuit %s: %+v", c.Fingerprint, *c)
+		}
+	}
+	for tenant, h := range s.holdings() {
+		if h.exceedsQuota() {
+			return fmt.Errorf("tenant %s: %d circuits of %d bytes", tenant, h.count, h.bytes)
+		}
+	}
+	return nil
+}
+
+// checkCircuitJobs checks the jobs of registered circuits. It is no condition for reading a snapshot:
+// before log version 5, a faulty leader can have a job accepted under any family's name.
+func (s *State) checkCircuitJobs() error {
+	for j := range s.all.jobs() {
+		key, ok := j.circuitKey()
+		switch {
+		case !ok:
+		case j.Live() && s.circuits[key] == nil:
+			return fmt.Errorf("job %s is live, but its circuit is not registered", j.ID)
+		case j.Epoch != 0:
+			return fmt.Errorf("job %s of a registered circuit has key epoch %d", j.ID, j.Epoch)
+		case slices.ContainsFunc(j.Subscriptions, func(sub Subscription) bool { return sub.Tenant != key.tenant }):
+			return fmt.Errorf("job %s of a registered circuit has several tenants", j.ID)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,82 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// CircuitPolicy is what an operator has decided about registered circuits. The state machine only
+// stores the floors. The leader enforces them, because the analysis of a circuit depends on the
+// software version.
+type CircuitPolicy struct {
+	Enabled         bool
+	ConjecturedBits uint32 // the least conjectured security of a job
+	ProvenBits      uint32 // the least proven security of a job; 0 demands none
+}
+
+func (p *CircuitPolicy) walk(w *wire.Coder) {
+	w.Bool(&p.Enabled, "enabled")
+	w.U32(&p.ConjecturedBits, "conjectured bits")
+	w.U32(&p.ProvenBits, "proven bits")
+}
+
+func (p CircuitPolicy) check() *fault.Error {
+	if max(p.ConjecturedBits, p.ProvenBits) > MaxFloorBits {
+		return fault.New(fault.CodeField, "floor: must be at most %d bits", MaxFloorBits)
+	}
+	return nil
+}
+
+// circuitPolicy is the policy in the state. It is zero until an operator sets a policy.
+type circuitPolicy struct {
+	set bool
+	CircuitPolicy
+}
+
+func (p *circuitPolicy) walk(w *wire.Coder) {
+	if w.Bool(&p.set, "policy is set"); p.set {
+		p.CircuitPolicy.walk(w)
+	}
+}
+
+// CircuitPolicy returns the policy. By default, registered circuits are disabled, and the floor is
+// 80 conjectured bits.
+func (s *State) CircuitPolicy() CircuitPolicy {
+	if !s.policy.set {
+		return CircuitPolicy{ConjecturedBits: defaultFloorBits}
+	}
+	return s.policy.CircuitPolicy
+}
+
+// CircuitsEnabled returns an error unless tenants may register circuits and submit jobs for them.
+func (s *State) CircuitsEnabled() *fault.Error {
+	if v := s.CommandVersion(); v < circuitsVersion {
+		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but registered circuits require version %d", v, circuitsVersion)
+	}
+	if !s.policy.Enabled {
+		return fault.New(fault.CodeCircuitsOff, "registered circuits are disabled in this cluster")
+	}
+	return nil
+}
+
+// SetCircuitPolicy replaces the policy. Disabling refuses new registrations and new jobs. It keeps
+// the registrations, and lets accepted jobs finish.
+type SetCircuitPolicy struct {
+	Header
+	CircuitPolicy
+}
+
+func (*SetCircuitPolicy) kind() kind { return kindSetCircuitPolicy }
+
+func (c *SetCircuitPolicy) walk(w *wire.Coder) { c.CircuitPolicy.walk(w) }
+
+func (c *SetCircuitPolicy) apply(t *change) *fault.Error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	if next := (circuitPolicy{true, c.CircuitPolicy}); t.policy != next {
+		t.policy = next
+		t.event(Event{Kind: ConfigurationChanged})
+	}
+	return nil
+}

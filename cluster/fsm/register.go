@@ -1,0 +1,130 @@
+package fsm
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The
+// blobs are stored on a quorum of voters before the command is proposed. Registering the same blobs
+// again changes nothing. Other values for the same body replace the registration, because only a
+// worker finds out that values do not match their commitment.
+type PutCircuit struct {
+	Header
+	Tenant string
+	Name   string
+	CircuitBlobs
+}
+
+func (*PutCircuit) kind() kind { return kindPutCircuit }
+
+func (c *PutCircuit) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Text(&c.Name, MaxCircuitNameBytes, "name")
+	c.CircuitBlobs.walk(w)
+}
+
+// AdmitCircuit returns the error with which the command would be refused now. The leader asks
+// before it stores the blobs.
+func (s *State) AdmitCircuit(c *PutCircuit) *fault.Error {
+	_, err := c.plan(s)
+	return err
+}
+
+// plan returns the circuits that must be evicted.
+func (c *PutCircuit) plan(s *State) ([]*Circuit, *fault.Error) {
+	if err := s.CircuitsEnabled(); err != nil {
+		return nil, err
+	}
+	if c.Tenant == "" {
+		return nil, fault.New(fault.CodeField, "tenant: must not be empty")
+	}
+	if err := c.check(); err != nil {
+		return nil, err
+	}
+	key := circuitKey{c.Tenant, c.Fingerprint}
+	if old := s.circuits[key]; old != nil && old.CircuitBlobs == c.CircuitBlobs {
+		return nil, nil
+	}
+	if err := s.checkIntakeOpen(c.Tenant); err != nil {
+		return nil, err
+	}
+	if err := s.checkIdle(key); err != nil {
+		return nil, err
+	}
+	return s.roomFor(key, c.Bytes())
+}
+
+func (c *PutCircuit) apply(t *change) *fault.Error {
+	evicted, err := c.plan(t.State)
+	if err != nil {
+		return err
+	}
+	for _, e := range evicted {
+		delete(t.circuits, e.key())
+	}
+	key := circuitKey{c.Tenant, c.Fingerprint}
+	old := t.circuits[key]
+	if t.result.Existing = old != nil && old.CircuitBlobs == c.CircuitBlobs; !t.result.Existing {
+		t.circuits[key] = &Circuit{Tenant: c.Tenant, Name: c.Name, CircuitBlobs: c.CircuitBlobs, RegisteredMS: t.nowMS, LastUsedMS: t.nowMS, Index: t.applied}
+		t.event(Event{Kind: CircuitsChanged})
+	}
+	registered := *t.circuits[key]
+	t.result.Circuit = &registered
+	return nil
+}
+
+// DropCircuit removes a tenant's circuit that has no live job. Its finished jobs and their proofs stay.
+type DropCircuit struct {
+	Header
+	Tenant      string
+	Fingerprint Digest
+}
+
+func (*DropCircuit) kind() kind { return kindDropCircuit }
+
+func (c *DropCircuit) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Fixed(c.Fingerprint[:], "fingerprint")
+}
+
+func (c *DropCircuit) apply(t *change) *fault.Error {
+	key := circuitKey{c.Tenant, c.Fingerprint}
+	if t.circuits[key] == nil {
+		return NoCircuit(c.Tenant, c.Fingerprint)
+	}
+	if err := t.checkIdle(key); err != nil {
+		return err
+	}
+	delete(t.circuits, key)
+	t.event(Event{Kind: CircuitsChanged})
+	return nil
+}
+
+func (s *State) checkIdle(key circuitKey) *fault.Error {
+	if live := s.ofCircuit[key].live; live > 0 {
+		return fault.New(fault.CodeCircuitInUse, "circuit %s of tenant %s has %d jobs that are waiting or running", key.fingerprint, key.tenant, live)
+	}
+	return nil
+}
+
+// useCircuit records that a job of a registered circuit was submitted.
+func (t *change) useCircuit(tenant string, fingerprint Digest) {
+	next := *t.circuits[circuitKey{tenant, fingerprint}]
+	next.LastUsedMS = max(next.LastUsedMS, t.nowMS)
+	t.circuits[next.key()] = &next
+}
+
+// expireCircuits forgets the circuits that have no jobs and were not used for CircuitLifetime.
+func (t *change) expireCircuits() {
+	before := len(t.circuits)
+	for key, c := range t.circuits {
+		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key] == (circuitJobs{}) {
+			delete(t.circuits, key)
+		}
+	}
+	if n := before - len(t.circuits); n > 0 {
+		t.result.Expired += n
+		t.event(Event{Kind: CircuitsChanged})
+	}
+}
