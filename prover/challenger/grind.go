@@ -1,6 +1,7 @@
 package challenger
 
 import (
+	"errors"
 	"sync"
 	"sync/atomic"
 
@@ -10,6 +11,9 @@ import (
 // grindChunk witnesses are tried by a worker before it asks for more.
 const grindChunk = 1 << 11
 
+// ErrUnsolvable is the value with which Grind panics if the proof of work has no solution.
+var ErrUnsolvable = errors.New("challenger: no field element solves the proof of work")
+
 // Grind implements Transcript.
 func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 	if bits == 0 {
@@ -18,7 +22,7 @@ func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 	f := t.x.Base
 	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), workers)
 	if found == uint64(f.Modulus()) {
-		panic("challenger: no field element solves the proof of work") // see MaxPoWBits
+		panic(ErrUnsolvable) // see MaxPoWBits
 	}
 	w := f.FromUint(found)
 	t.CheckWitness(label, bits, w)

@@ -37,10 +37,16 @@ type File struct {
 	LogHeights  []int
 	Publics     [][]field.Elem // by table
 	Proof       []byte         // upstream's encoding
+	// Statement is the statement file of a registered circuit. It takes the place of ChainID,
+	// LogHeights and Publics.
+	Statement []byte
 }
 
 // Encode writes the file. The field must be one that the program knows.
 func (c *File) Encode() []byte {
+	if c.IsRegistered() {
+		return c.encodeRegistered()
+	}
 	f := field.ByName(c.Field)
 	b := []byte(magic)
 	b = binary.LittleEndian.AppendUint32(b, version)
@@ -58,8 +64,13 @@ func (c *File) Encode() []byte {
 			b = f.AppendCanonical(b, v)
 		}
 	}
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.Proof)))
-	b = append(b, c.Proof...)
+	return appendProof(b, c.Proof)
+}
+
+// appendProof ends a file of either version with the proof and the checksum.
+func appendProof(b, proof []byte) []byte {
+	b = binary.LittleEndian.AppendUint32(b, uint32(len(proof)))
+	b = append(b, proof...)
 	d := blake3.Sum256(b)
 	return append(b, d[:]...)
 }
@@ -73,8 +84,8 @@ func CheckHeader(first []byte) error {
 	if string(r.Take(len(magic), "magic")) != magic {
 		return fmt.Errorf("%w: magic: not a proof file", ErrContainer)
 	}
-	if v := r.U32("version"); r.Err() == nil && v != version {
-		return fmt.Errorf("%w: version: %d, but this software version reads version %d", ErrContainer, v, version)
+	if v := r.U32("version"); r.Err() == nil && v != version && v != registeredVersion {
+		return fmt.Errorf("%w: version: %d, but this software version reads versions %d and %d", ErrContainer, v, version, registeredVersion)
 	}
 	return r.Err()
 }
@@ -82,6 +93,9 @@ func CheckHeader(first []byte) error {
 // Decode reads a file. It accepts exactly what Encode writes; the proof inside, which stays
 // where it is in b, is checked by the verifier.
 func Decode(b []byte) (*File, error) {
+	if CheckHeader(b) == nil && binary.LittleEndian.Uint32(b[len(magic):]) == registeredVersion {
+		return decodeRegistered(b)
+	}
 	if len(b) > MaxBytes {
 		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrContainer, len(b), MaxBytes)
 	}
@@ -92,6 +106,9 @@ func Decode(b []byte) (*File, error) {
 	c := &File{}
 	for _, s := range []*string{&c.Family, &c.Variant, &c.Profile, &c.Hash, &c.Field} {
 		*s = readName(r)
+	}
+	if c.IsRegistered() {
+		r.Fail("family", "a registered circuit needs version 2")
 	}
 	c.ChainID = r.U64("chain id")
 	copy(c.Fingerprint[:], r.Take(32, "fingerprint"))
@@ -111,7 +128,12 @@ func Decode(b []byte) (*File, error) {
 		c.LogHeights = append(c.LogHeights, h)
 		c.Publics = append(c.Publics, r.Elems(f, "public values", air.MaxPublics))
 	}
-	c.Proof = r.Bytes("proof", codec.MaxProofBytes)
+	return c.readProof(r, b, codec.MaxProofBytes)
+}
+
+// readProof reads what appendProof has written at the end of the file b.
+func (c *File) readProof(r *wire.Reader, b []byte, limit int) (*File, error) {
+	c.Proof = r.Bytes("proof", limit)
 	want := blake3.Sum256(b[:len(b)-r.Left()])
 	var got [32]byte
 	copy(got[:], r.Take(32, "digest"))

@@ -131,8 +131,8 @@ func TestRefused(t *testing.T) {
 		change func(b []byte)
 	}{
 		{"magic: not a proof file", func(b []byte) { b[0] = 'r' }},
-		{"version: 2, but this software version reads version 1", func(b []byte) { u32(b[len(magic):], 2) }},
-		{"version: 0, but this software version reads version 1", func(b []byte) { u32(b[len(magic):], 0) }},
+		{"version: 3, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(magic):], 3) }},
+		{"version: 0, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(magic):], 0) }},
 		{"name: 65 bytes, but the limit is 64", func(b []byte) { b[names] = maxName + 1 }},
 		{`field: unknown "xoalabear"`, func(b []byte) { b[chain-len("koalabear")] = 'x' }},
 		{"tables: 255, but the limit is", func(b []byte) { b[tables] = 255 }},

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/system"
@@ -19,14 +21,12 @@ func Encode(s *system.System) []byte {
 		return w.b
 	}
 	w.words(1)
-	for i := range s.Circuit.Tables {
-		w.b = append(w.b, asBytes(s.Circuit.Tables[i].Prep)...)
-	}
-	for _, salts := range s.PrepSalts {
-		w.b = append(w.b, asBytes(salts)...)
-	}
-	return w.b
+	return appendValues(w.b, s)
 }
+
+// Fingerprint names a circuit: it is the BLAKE3 digest of the body of its definition. A system with
+// preprocessed columns must have their commitment, which binds their values.
+func Fingerprint(s *system.System) [32]byte { return blake3.Sum256(EncodeBody(s)) }
 
 // EncodeBody returns the body of a definition, which lacks the preprocessed values.
 func EncodeBody(s *system.System) []byte {
@@ -64,7 +64,7 @@ func Read(file io.ReaderAt, size int64) (*system.System, error) {
 		return nil, err
 	}
 	r := &reader{rest: head}
-	s, err := r.body()
+	s, err := r.body(nil)
 	if err != nil {
 		if r.truncated && size > int64(len(head)) {
 			err = fmt.Errorf("%w: the body of the definition exceeds the limit of %d bytes", ErrTooLarge, MaxBodyBytes)
@@ -108,12 +108,17 @@ func readHead(file io.ReaderAt, size int64, magic string, most int) (head []byte
 }
 
 // DecodeBody reads the body of a definition. ReadValues adds the preprocessed values.
-func DecodeBody(body []byte) (*system.System, error) {
+func DecodeBody(body []byte) (*system.System, error) { return DecodeBodyIf(body, nil) }
+
+// DecodeBodyIf is DecodeBody for a caller with stricter limits. If accept is not nil, it is shown the
+// tables before they are validated and laid out, and an error from it is returned. Up to that point,
+// the decoder takes only a small multiple of the body's size in memory.
+func DecodeBodyIf(body []byte, accept func(*air.Circuit) error) (*system.System, error) {
 	if len(body) > MaxBodyBytes {
 		return nil, fmt.Errorf("%w: the body of the definition has %d bytes, but the limit is %d", ErrTooLarge, len(body), MaxBodyBytes)
 	}
 	r := &reader{rest: body}
-	s, err := r.body()
+	s, err := r.body(accept)
 	if err == nil {
 		err = r.end()
 	}
@@ -123,7 +128,7 @@ func DecodeBody(body []byte) (*system.System, error) {
 	return s, nil
 }
 
-func (r *reader) body() (*system.System, error) {
+func (r *reader) body(accept func(*air.Circuit) error) (*system.System, error) {
 	r.magic(definitionMagic)
 	scheme := r.scheme()
 	scheme.protocol.Hiding = r.hiding()
@@ -138,6 +143,11 @@ func (r *reader) body() (*system.System, error) {
 	commitment := r.bytes("the preprocessed commitment", MaxBodyBytes)
 	if r.err != nil {
 		return nil, r.err
+	}
+	if accept != nil {
+		if err := accept(c); err != nil {
+			return nil, err
+		}
 	}
 	s, err := system.NewCustom(c, scheme.ext, scheme.hash, scheme.fri, scheme.protocol)
 	if err != nil {

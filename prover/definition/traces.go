@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math/bits"
+	"slices"
 	"sync"
 
 	"rpp-node/prover/field"
@@ -70,7 +71,7 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 		if mapped {
 			continue
 		}
-		if err := f.fill(s.Ext.Base, trace.Values, offsets[i], each); err != nil {
+		if err := f.fill(s.Ext.Base, trace, offsets[i], each); err != nil {
 			for _, trace := range traces {
 				trace.Put()
 			}
@@ -78,6 +79,13 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 		}
 	}
 	return traces, nil
+}
+
+// CheckHeader refuses a file whose header or size does not fit the system and the heights, which
+// have been checked. It does not read the tables.
+func (f TraceFile) CheckHeader(s *system.System, logHeights []int) error {
+	_, err := f.offsets(s, logHeights)
+	return err
 }
 
 // offsets reads the header. It returns where each table begins, followed by the size of the file.
@@ -132,8 +140,9 @@ func (f TraceFile) buffer(offset, next int64, height, capacity, width int) (m ma
 }
 
 // fill reads the words at an offset and checks them.
-func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, each func(n int, body func(from, to int))) (err error) {
+func (f TraceFile) fill(base *field.Field, trace matrix.Matrix, offset int64, each func(n int, body func(from, to int))) (err error) {
 	var first sync.Once
+	words := trace.Values
 	each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
 		for at := from * pieceWords; at < min(to*pieceWords, len(words)); at += pieceWords {
 			piece := words[at:min(at+pieceWords, len(words))]
@@ -142,7 +151,8 @@ func (f TraceFile) fill(base *field.Field, words []field.Elem, offset int64, eac
 				return
 			}
 			if !reduced(base, piece) {
-				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus", ErrFile) })
+				row := (at + slices.IndexFunc(piece, func(w field.Elem) bool { return uint32(w) >= base.Modulus() })) / trace.Width
+				first.Do(func() { err = fmt.Errorf("%w: a word of the trace is not below the modulus, in row %d", ErrFile, row) })
 				return
 			}
 		}

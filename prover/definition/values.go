@@ -28,6 +28,19 @@ func HasValues(s *system.System) bool {
 	return false
 }
 
+// EncodeValues returns what ReadValues reads. It returns nil for a system without values.
+func EncodeValues(s *system.System) []byte { return appendValues(nil, s) }
+
+func appendValues(b []byte, s *system.System) []byte {
+	for i := range s.Circuit.Tables {
+		b = append(b, asBytes(s.Circuit.Tables[i].Prep)...)
+	}
+	for _, salts := range s.PrepSalts {
+		b = append(b, asBytes(salts)...)
+	}
+	return b
+}
+
 // ReadValues gives a system from DecodeBody its preprocessed values and their salts, of which src
 // has size bytes.
 func ReadValues(src io.Reader, size int64, s *system.System) (err error) {

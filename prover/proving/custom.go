@@ -88,10 +88,18 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // as the witness. The same seed and inputs give the same proof.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
 	o.Consume = true
-	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
+	w := witnessOf(st, traces)
 	if c.Sys.Hides() && seed != nil {
 		w.Masks = mask.New(c.Sys.Ext.Base, seed, definition.EncodeBody(c.Sys), definition.EncodeStatement(st), traces)
 	}
+	return c.prove(w, o)
+}
+
+func witnessOf(st *verifier.Statement, traces []matrix.Matrix) *stark.Witness {
+	return &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
+}
+
+func (c *Custom) prove(w *stark.Witness, o stark.Options) ([]byte, error) {
 	if c.Sys.Ext.Wide() {
 		return proveEncoded[field.E8](c.Key, w, o)
 	}

@@ -10,6 +10,8 @@
 //   - Predict estimates the cost of a spec before proving.
 //   - Help runs a helper when several processes make one proof. It is the counterpart of
 //     Options.Helpers.
+//   - Custom proves a user's own circuit. Order is such a proof as a job of a cluster, with the
+//     memory limit, the helpers and the assignment of blame that Make has for the families.
 //
 // The command line, a worker's device process and the voters use this package. It uses no clock and
 // no files. A caller that measures the stages is notified of each stage. Options.MemoryLimit sets

@@ -31,12 +31,12 @@ func (h *Helper) Bytes() (sent, received int64) { return h.link.Sent, h.link.Rec
 
 // cut completes the plan for helpers: cosets of the trace domain, which need nothing of each
 // other, unless there are more participants than these.
-func (o *Options) cut(k *Keys) error {
+func (o *Options) cut(pk *stark.Key) error {
 	if o.Frugal {
 		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
 	}
 	if o.Plan.LogShards == 0 {
-		o.Plan.LogShards = max(k.PK.Sys.FRI.LogBlowup, bits.Len(uint(len(o.Helpers))))
+		o.Plan.LogShards = max(pk.Sys.FRI.LogBlowup, bits.Len(uint(len(o.Helpers))))
 	}
 	if err := o.Plan.Validate(); err != nil {
 		return err
@@ -47,20 +47,25 @@ func (o *Options) cut(k *Keys) error {
 	return nil
 }
 
+// invite asks the helpers into a proof. The caller must dismiss them.
+func (o *Options) invite(in *crew.Invitation) *crew.Crew {
+	var links []*crew.Link
+	for _, h := range o.Helpers {
+		links = append(links, &h.link)
+	}
+	return crew.Invite(links, in, o.Clock)
+}
+
 // share conducts a proof from a seat, and verifies it.
 func (p *Prepared) share(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
-	if err := o.cut(k); err != nil {
+	if err := o.cut(k.PK); err != nil {
 		return nil, err
 	}
 	in := &crew.Invitation{Fingerprint: k.VK.Fingerprint(), ChainID: chainID, Plan: o.Plan}
 	if !o.HelpersHaveWitness {
 		in.Witness = p.Witness.Binary()
 	}
-	var links []*crew.Link
-	for _, h := range o.Helpers {
-		links = append(links, &h.link)
-	}
-	helpers, s := crew.Invite(links, in, o.Clock), o.Seat
+	helpers, s := o.invite(in), o.Seat
 	defer helpers.Dismiss()
 	if err := s.take(k, p, &o); err != nil {
 		return nil, err
@@ -91,7 +96,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 	defer stream.Close()
 	link := &crew.Link{Stream: stream}
 	for {
-		in, err := accept(link, k, chainID, circuit.MaxWitnessBytes, nil)
+		in, err := accept(link, k.VK.Fingerprint(), chainID, circuit.MaxWitnessBytes, nil)
 		if err == io.EOF {
 			return nil
 		} else if err != nil {
@@ -116,10 +121,10 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 	}
 }
 
-// accept waits for an invitation to a proof under these keys.
-func accept(l *crew.Link, k *Keys, chainID uint64, maxWitnessBytes int, held []int) (*crew.Invitation, error) {
+// accept waits for an invitation to a proof under the key with this fingerprint.
+func accept(l *crew.Link, fingerprint [32]byte, chainID uint64, maxWitnessBytes int, held []int) (*crew.Invitation, error) {
 	in, err := crew.Accept(l, maxWitnessBytes, held)
-	if err == nil && (in.Fingerprint != k.VK.Fingerprint() || in.ChainID != chainID) {
+	if err == nil && (in.Fingerprint != fingerprint || in.ChainID != chainID) {
 		err = fmt.Errorf("%w: the coordinator asked for key %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
 	return in, err

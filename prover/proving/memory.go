@@ -44,6 +44,11 @@ func (o *Options) footprint(pk *stark.Key, heights []int) stark.Footprint {
 	if o.Seat == nil && o.Accelerator == nil { // the processor may have to take over
 		return f
 	}
+	return seated(f, pk, heights)
+}
+
+// seated is the footprint of a participant, given that of the same proof made alone.
+func seated(f stark.Footprint, pk *stark.Key, heights []int) stark.Footprint {
 	var cells int64
 	for i, h := range heights {
 		cells += int64(pk.Sys.Circuit.Tables[i].Width) << h
@@ -56,10 +61,14 @@ func (o *Options) footprint(pk *stark.Key, heights []int) stark.Footprint {
 }
 
 func (o *Options) admit(pk *stark.Key, heights []int) (begin func(stark.Stage), err error) {
+	return o.admitFootprint(o.footprint(pk, heights))
+}
+
+func (o *Options) admitFootprint(f stark.Footprint) (begin func(stark.Stage), err error) {
 	if o.KeepMemory {
-		return admitRoomy(o.footprint(pk, heights), o.MemoryLimit)
+		return admitRoomy(f, o.MemoryLimit)
 	}
-	return Admit(o.footprint(pk, heights), o.MemoryLimit)
+	return Admit(f, o.MemoryLimit)
 }
 
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares

@@ -45,16 +45,22 @@ func (s *Seat) Made() shard.Work {
 
 // Release gives the buffers back, and leaves an empty seat.
 func (s *Seat) Release() {
+	s.vacate()
+	s.seat = crew.Seat{}
+}
+
+// vacate gives the buffers back, but keeps the journal and the count of the work.
+func (s *Seat) vacate() {
 	if s.seat.Part != nil {
 		s.seat.Part.Release()
 	}
 	putAll(s.traces)
-	s.seat, s.traces = crew.Seat{}, nil
+	s.seat.Job, s.traces = nil, nil
 }
 
 // take expands a witness, unless the seat has it for that plan.
 func (s *Seat) take(k *Keys, p *Prepared, o *Options) error {
-	if s.seat.Job != nil && s.seat.Job.Plan == o.Plan {
+	if s.has(o.Plan) {
 		return nil
 	}
 	s.Release()
@@ -62,14 +68,24 @@ func (s *Seat) take(k *Keys, p *Prepared, o *Options) error {
 	if err != nil {
 		return err
 	}
+	return s.fill(k.PK, &stark.Witness{Traces: traces, Publics: publics}, o)
+}
+
+// has reports whether the seat holds a proof that is cut by this plan.
+func (s *Seat) has(plan shard.Plan) bool { return s.seat.Job != nil && s.seat.Job.Plan == plan }
+
+// fill gives an empty seat the traces of a witness.
+func (s *Seat) fill(pk *stark.Key, w *stark.Witness, o *Options) error {
+	traces := w.Traces
 	if s.traces = traces; s.Expanded != nil {
 		s.Expanded(traces)
 	}
 	heights := heightsOf(traces)
-	if err := k.PK.Sys.CheckHeights(heights); err != nil {
+	if err := pk.Sys.CheckHeights(heights); err != nil {
 		return err
 	}
-	job := shard.NewJob(k.PK.Sys, k.PK.Prep, k.PK.Programs, heights, publics, o.Plan)
+	job := shard.NewJob(pk.Sys, pk.Prep, pk.Programs, heights, w.Publics, o.Plan)
+	job.Periodic = w.Periodic
 	s.seat = crew.Seat{Job: job, Part: shard.NewParticipant(job, traces, o.Device, shard.Part{Accelerator: o.Accelerator})}
 	return nil
 }
@@ -83,20 +99,12 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 		return err
 	}
 	o.Seat = s
-	if err := cmp.Or(o.cut(k), fitsAny(k.PK, p.Variant.Heights, &o)); err != nil {
+	if err := cmp.Or(o.cut(k.PK), fitsAny(k.PK, p.Variant.Heights, &o)); err != nil {
 		return err
 	}
-	var held []int
-	if s.seat.Part != nil {
-		held = s.seat.Part.Holds()
-	}
-	link := &crew.Link{Stream: stream}
-	in, err := accept(link, k, sp.ChainID, 0, held)
+	link, err := s.join(stream, sp, o.Plan)
 	if err != nil {
 		return err
-	}
-	if in.Plan != o.Plan { // the memory was admitted for ours
-		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
 	if err := s.take(k, p, &o); err != nil {
 		return err
@@ -107,4 +115,21 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness [
 	}
 	keep(stark.StageFold) // the one that leaves the heap least
 	return s.seat.Serve(link, o.Clock)
+}
+
+// join accepts the invitation to the proof of a spec, which must be cut by the given plan.
+func (s *Seat) join(stream io.ReadWriteCloser, sp *spec.Spec, plan shard.Plan) (*crew.Link, error) {
+	var held []int
+	if s.seat.Part != nil {
+		held = s.seat.Part.Holds()
+	}
+	link := &crew.Link{Stream: stream}
+	in, err := accept(link, sp.Fingerprint, sp.ChainID, 0, held)
+	if err != nil {
+		return nil, err
+	}
+	if in.Plan != plan { // the memory was admitted for ours
+		return nil, fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, plan)
+	}
+	return link, nil
 }

@@ -17,8 +17,11 @@ func Decode(b []byte) (*Spec, error) {
 	if string(r.Take(len(magic), "magic")) != magic {
 		return nil, fmt.Errorf("%w: magic: not a spec", ErrSpec)
 	}
-	if v := r.U32("version"); r.Err() == nil && v != version {
-		return nil, fmt.Errorf("%w: version: %d, but this software version reads version %d", ErrSpec, v, version)
+	switch v := r.U32("version"); {
+	case v == registeredVersion:
+		return decodeRegistered(r)
+	case r.Err() == nil && v != version:
+		return nil, fmt.Errorf("%w: version: %d, but this software version reads versions %d and %d", ErrSpec, v, version, registeredVersion)
 	}
 	s := &Spec{}
 	for _, n := range s.names() {

@@ -42,6 +42,11 @@ type Spec struct {
 	Fingerprint [32]byte       // of the verifying key
 	Publics     [][]field.Elem // by table
 	Witness     [32]byte       // BLAKE3-256 of the witness in its binary form
+
+	// Only the spec of a registered circuit has these fields. It has no chain ID and no Publics.
+	Tenant     string
+	Statement  [32]byte // BLAKE3-256 of the statement file
+	LogHeights []int
 }
 
 // Check refuses what has no encoding.
@@ -53,6 +58,12 @@ func (s *Spec) Check() error {
 	}
 	if field.ByName(s.Field) == nil {
 		return fmt.Errorf("%w: field: unknown %q", ErrSpec, s.Field)
+	}
+	if s.IsRegistered() {
+		return s.checkRegistered()
+	}
+	if s.Tenant != "" || s.Statement != [32]byte{} || len(s.LogHeights) > 0 {
+		return fmt.Errorf("%w: only a registered circuit has a tenant, a statement digest and heights", ErrSpec)
 	}
 	if len(s.Publics) > air.MaxTables {
 		return fmt.Errorf("%w: %d tables, but the limit is %d", ErrSpec, len(s.Publics), air.MaxTables)
@@ -78,6 +89,9 @@ func (s *Spec) names() []name {
 
 // Encode writes a spec that passes Check.
 func (s *Spec) Encode() []byte {
+	if s.IsRegistered() {
+		return s.encodeRegistered()
+	}
 	f := field.ByName(s.Field)
 	b := append([]byte(nil), magic...)
 	b = binary.LittleEndian.AppendUint32(b, version)

@@ -2,7 +2,6 @@ package estimate
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"time"
 
@@ -22,10 +21,6 @@ import (
 const (
 	// trialCells bounds the committed cells of the trial proof, so that it takes under a second.
 	trialCells = 1 << 25
-	// rowCells is the work that a committed row causes apart from its cells, counted in cells.
-	rowCells = 32
-	// nodesPerCell nodes of the constraints take about as long to evaluate as one cell to commit.
-	nodesPerCell = 16
 	// trialQueries bounds the queries of the trial proof.
 	trialQueries = 32
 	// hidingLogRows is a height at which every hiding table can mask trialQueries queries.
@@ -42,7 +37,7 @@ var errTooWide = errors.New("the circuit is too large for a trial proof, even wi
 // ProofTime estimates the time of one proof with the given heights, once the proving key exists.
 func ProofTime(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (time.Duration, error) {
 	short, least := slices.Clone(logHeights), hidingLogRows*s.LogMasking()
-	for cells(s, short) > trialCells {
+	for proving.CustomCells(s, short) > trialCells {
 		if slices.Max(short) <= least {
 			return 0, errTooWide
 		}
@@ -57,7 +52,7 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 		return 0, err
 	}
 	logs := float64(slices.Max(logHeights)+1) / float64(slices.Max(short)+1)
-	scale := cells(s, logHeights) / cells(s, short) * (1 - transformShare + transformShare*logs)
+	scale := proving.CustomCells(s, logHeights) / proving.CustomCells(s, short) * (1 - transformShare + transformShare*logs)
 	var total float64
 	for stage, took := range stages {
 		switch stage {
@@ -70,25 +65,7 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 		}
 	}
 	try, err := grindingTry(s, dev, now)
-	return time.Duration(total + try*grindingTries(s, logHeights)), err
-}
-
-// cells measures the work of a proof by the size of its commitments and quotient domains.
-func cells(s *system.System, logHeights []int) (n float64) {
-	for _, r := range s.Rounds(logHeights) {
-		for _, m := range r.Mats {
-			width, h, log := m.Width, logHeights[m.Table], s.LogCosets()
-			if r.Kind != system.Quotient {
-				log = s.LogExtension(m.Table)
-			}
-			if r.Kind == system.Main {
-				width += rowCells + s.Circuit.Tables[m.Table].Periodic
-				n += math.Ldexp(float64(len(s.Circuit.Tables[m.Table].Nodes))/nodesPerCell, h+s.Layout.Tables[m.Table].LogChunks)
-			}
-			n += math.Ldexp(float64(width), h+log)
-		}
-	}
-	return n
+	return time.Duration(total + try*proving.GrindingTries(s, logHeights)), err
 }
 
 // trial proves tables of zeros without grinding, and returns the time of each stage.
@@ -130,20 +107,6 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 		current, since = next, at
 	}})
 	return stages, err
-}
-
-// grindingTries is the expected number of witnesses that a proof tries.
-func grindingTries(s *system.System, logHeights []int) float64 {
-	p := s.Protocol()
-	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.Arities(logHeights))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
-	if s.Circuit.HasLookups() {
-		bits = append(bits, p.LookupPoWBits)
-	}
-	var tries float64
-	for _, b := range bits {
-		tries += math.Ldexp(1, b)
-	}
-	return tries
 }
 
 // grindingTry measures the nanoseconds that the device takes for one witness.

@@ -1,0 +1,219 @@
+package proving
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/internal/crew"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// Order is a job of a cluster that asks for a proof of a user's own circuit. The circuit does not
+// hide, and the caller has checked the statement and the traces against the spec.
+type Order struct {
+	Key       *Custom
+	Spec      *spec.Spec
+	Statement *verifier.Statement
+	Traces    definition.TraceFile
+	// OtherBytes is the memory that the process needs for the job beside CustomFootprint.
+	OtherBytes int64
+}
+
+// errSpoiled is wrapped by the error of an attempt that has ended without a valid proof, although it
+// could read its inputs. It does not say whether the job or a machine is to blame.
+var errSpoiled = errors.New("no valid proof")
+
+// Splittable reports whether helpers can share the proofs of a user's circuit. The messages between
+// participants cannot carry an extension of degree 8, or a quotient with more chunks than the blow-up.
+func Splittable(s *system.System) bool {
+	for i := range s.Circuit.Tables {
+		if s.LogExtension(i) > s.LogCosets() {
+			return false
+		}
+	}
+	return !s.Ext.Wide()
+}
+
+// Make returns the proof, which it has verified as a voter will. It proves on the CPU, even if the
+// options have an accelerator, and chooses frugal mode if only that fits the memory limit. It dismisses
+// the helpers if the proof cannot be split. If the job itself rules a valid proof out, the error is an
+// *InvalidWitness that contains no cell's value.
+func (r *Order) Make(o Options) ([]byte, error) {
+	o.Accelerator = nil
+	if o.Seat == nil && len(o.Helpers) > 0 {
+		o.Seat = new(Seat)
+		defer o.Seat.Release()
+	}
+	attempt := r.alone
+	if o.Seat != nil {
+		attempt = r.shared
+	}
+	proof, spoiled := r.verified(attempt, o)
+	if !errors.Is(spoiled, errSpoiled) {
+		return proof, spoiled
+	}
+	if o.Seat != nil {
+		o.Seat.vacate()
+	}
+	traces, err := r.read(&o)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.Key.Diagnose(r.Statement, traces, nil); err != nil {
+		return nil, &InvalidWitness{Broken: true, Err: err}
+	}
+	// Some circuits have no proof although every row is right. Proving is deterministic, so such a
+	// job fails again, whereas a passing fault or a helper's false result does not.
+	o.Begin = nil
+	switch _, err := r.verified(r.alone, o); {
+	case errors.Is(err, errSpoiled):
+		return nil, &InvalidWitness{Broken: true, Err: fmt.Errorf("every row satisfies the circuit, but two attempts gave %w", err)}
+	case err != nil:
+		return nil, err
+	}
+	return nil, fmt.Errorf("%w, on this machine or on a helper: %v", ErrFault, spoiled)
+}
+
+// verified makes one attempt and verifies its proof.
+func (r *Order) verified(attempt func(Options) ([]byte, error), o Options) (proof []byte, err error) {
+	defer func() {
+		if cause := recover(); cause == challenger.ErrUnsolvable {
+			proof, err = nil, fmt.Errorf("%w: %v", errSpoiled, cause)
+		} else if cause != nil {
+			panic(cause)
+		}
+	}()
+	proof, err = attempt(o)
+	switch {
+	case err == nil:
+		if err = verifier.VerifyBytes(r.Key.Sys, r.Statement, proof, container.MaxRegisteredProofBytes); err == nil {
+			return proof, nil
+		}
+	case !errors.Is(err, stark.ErrContradiction) && !errors.Is(err, stark.ErrResult) && !errors.Is(err, system.ErrZeta):
+		return nil, err
+	}
+	return nil, fmt.Errorf("%w: %v", errSpoiled, err)
+}
+
+func (r *Order) footprint(o *Options) stark.Footprint {
+	f := CustomFootprint(r.Key.Sys, r.Statement, o.Device.Workers(), o.Frugal)
+	f.Peak += r.OtherBytes
+	return f
+}
+
+func (r *Order) seatFootprint(o *Options) stark.Footprint {
+	return seated(r.footprint(o), r.Key.Key, r.Statement.LogHeights)
+}
+
+// read returns a new copy of the traces.
+func (r *Order) read(o *Options) ([]matrix.Matrix, error) {
+	traces, err := r.Traces.Read(r.Key.Sys, r.Statement.LogHeights, o.Device.For)
+	if err != nil {
+		return nil, &InvalidWitness{Err: err}
+	}
+	return traces, nil
+}
+
+// admit makes room for a proof with the given footprint, and returns the options of the prover.
+func (r *Order) admit(f stark.Footprint, o *Options) (stark.Options, error) {
+	keep, err := o.admitFootprint(f)
+	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Begin: func(s stark.Stage) {
+		keep(s)
+		if o.Begin != nil {
+			o.Begin(s)
+		}
+	}}, err
+}
+
+// alone proves as local mode does.
+func (r *Order) alone(o Options) ([]byte, error) {
+	f := r.footprint(&o)
+	if CheckMemory(f.Peak, o.MemoryLimit) != nil {
+		frugal := o
+		frugal.Frugal = true
+		if less := r.footprint(&frugal); less.Peak < f.Peak {
+			o, f = frugal, less
+		}
+	}
+	how, err := r.admit(f, &o)
+	if err != nil {
+		return nil, err
+	}
+	traces, err := r.read(&o)
+	if err != nil {
+		return nil, err
+	}
+	return r.Key.Prove(r.Statement, traces, how)
+}
+
+// shared conducts the proof from the seat of the options.
+func (r *Order) shared(o Options) ([]byte, error) {
+	whole := o
+	if err := o.cut(r.Key.Key); err != nil {
+		return nil, err
+	}
+	helpers, s := o.invite(&crew.Invitation{Fingerprint: r.Spec.Fingerprint, Plan: o.Plan}), o.Seat
+	f := r.seatFootprint(&o)
+	if !Splittable(r.Key.Sys) || CheckMemory(f.Peak, o.MemoryLimit) != nil {
+		helpers.Dismiss()
+		s.vacate()
+		return r.alone(whole)
+	}
+	defer helpers.Dismiss()
+	how, err := r.admit(f, &o)
+	if err == nil {
+		err = r.take(s, &o)
+	}
+	if err != nil {
+		return nil, err
+	}
+	helpers.Conduct(&s.seat)
+	how.Own, how.Runner = s.seat.Part, func(*shard.Job, *shard.Participant) shard.Runner { return helpers }
+	return r.Key.prove(witnessOf(r.Statement, s.traces), how)
+}
+
+// take reads the traces into a seat, unless it has them for that plan.
+func (r *Order) take(s *Seat, o *Options) error {
+	if s.has(o.Plan) {
+		return nil
+	}
+	s.Release()
+	traces, err := r.read(o)
+	if err != nil {
+		return err
+	}
+	return s.fill(r.Key.Key, witnessOf(r.Statement, traces), o)
+}
+
+// Help is Seat.Help for an order. The other end of the stream runs Make.
+func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
+	o.Accelerator = nil
+	if err := o.cut(r.Key.Key); err != nil {
+		return err
+	}
+	link, err := s.join(stream, r.Spec, o.Plan)
+	if err != nil {
+		return err
+	}
+	if !Splittable(r.Key.Sys) {
+		return crew.Decline(link)
+	}
+	keep, err := o.admitFootprint(r.seatFootprint(&o))
+	if err == nil {
+		err = r.take(s, &o)
+	}
+	if err != nil {
+		return err
+	}
+	keep(stark.StageFold) // the one that leaves the heap least
+	return s.seat.Serve(link, o.Clock)
+}

@@ -1,0 +1,158 @@
+package registered
+
+import (
+	"math"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/system"
+)
+
+// Work is counted in committed cells, as by proving.CustomCells.
+const (
+	// familyWork is about the work that one trace cell of a built-in family causes in the default profile.
+	familyWork = 8
+	// tryWork is the work of trying one witness for a proof of work.
+	tryWork = 4
+	// operationsPerCell operations on a row take about as long as committing to one cell.
+	operationsPerCell = 16
+	// compileWork is the work of compiling one operation, which the first job on a device pays.
+	compileWork = 32
+	// leastWork is what a job costs however small it is.
+	leastWork = 1 << 19
+)
+
+// cells counts the work of a proof in trace cells of the built-in families.
+func cells(s *system.System, logHeights []int) uint64 {
+	work := leastWork + proving.CustomCells(s, logHeights) + tryWork*proving.GrindingTries(s, logHeights) + compileWork*float64(operations(s))
+	for i, h := range logHeights {
+		// CustomCells counts the nodes, but not the folding of the constraints or the lookups.
+		t := &s.Circuit.Tables[i]
+		more := float64(int64(s.Ext.D*len(t.Constraints))+lookupOperations(s, t)/2) / operationsPerCell
+		work += math.Ldexp(more, h+t.LogChunks)
+	}
+	return uint64(min(work/familyWork, 1<<62))
+}
+
+// operations bounds the length of a system's compiled programs.
+func operations(s *system.System) (n int64) {
+	for i := range s.Circuit.Tables {
+		t := &s.Circuit.Tables[i]
+		n += int64(len(t.Nodes) + len(t.Constraints))
+		if len(t.Lookups) > 0 { // such a table has two programs, which read the challenges of all buses
+			n += int64(len(t.Nodes)+2*s.Ext.D*(s.Layout.MaxWidth+len(s.Layout.BusNames))) + lookupOperations(s, t)
+		}
+	}
+	return n
+}
+
+// lookupOperations bounds the operations in the base field that a table's lookups add to its two
+// programs. A message takes a few products in the extension, and one inverse.
+func lookupOperations(s *system.System, t *air.Table) (n int64) {
+	const products, inverse = 8, 64
+	d := int64(s.Ext.D)
+	for _, l := range t.Lookups {
+		for _, message := range l.Tuples {
+			n += products*2*d*d + inverse + 4*d*int64(len(message.Fields))
+		}
+	}
+	return n
+}
+
+// mostProofBytes bounds the size of a proof from above.
+func mostProofBytes(s *system.System, logHeights []int) int64 {
+	// A digest of Keccak's lanes is four varints, and a list begins with its length.
+	const digestBytes, listBytes, tableBytes = 40, 3, 256
+	queries := int64(s.FRI.NumQueries)
+	n := s.LeastProofBytes(logHeights) + tableBytes*int64(2+len(logHeights))
+	tree := func(logLeaves, capHeight, lists int) {
+		top := merkle.LogCap(capHeight, logLeaves)
+		n += digestBytes<<top + listBytes*(queries+4)*int64(lists)
+		for level := top; level < logLeaves; level++ {
+			n += digestBytes * min(queries, 1<<level)
+		}
+	}
+	logRows := 0
+	for _, r := range s.Rounds(logHeights) {
+		tallest := s.Shape(&r).LogMax()
+		logRows = max(logRows, tallest)
+		tree(tallest, s.FRI.CapHeight, 1+len(r.Mats))
+		for _, m := range r.Mats {
+			if m.Next {
+				n += int64(field.WordBytes * s.Ext.D * m.Width)
+			}
+		}
+	}
+	for _, arity := range s.Arities(logHeights) {
+		logRows -= arity
+		tree(logRows, s.Protocol().FoldCapHeight, 1)
+	}
+	return n
+}
+
+// What a device holds beside the matrices of a proof.
+const (
+	// plannedWorkers is the number of threads for which Prepare predicts the memory. A device
+	// checks its limit with its own number.
+	plannedWorkers = 32
+	// operationBytes is the most that one operation takes while it is compiled, and
+	// programBytes is what it takes afterwards.
+	operationBytes, programBytes = 384, 96
+	// The prover's threads evaluate packetRows rows at a time, and the search for a broken row checkRows.
+	packetRows, checkRows = 64, 256
+	// slackBytes covers the buffers of the device's process, and a small job that waits in it.
+	slackBytes = 24 << 20
+)
+
+// peakBytes is the memory of a process that proves a job alone, without frugal mode.
+func peakBytes(s *system.System, in *inputs, workers int) int64 {
+	return proving.CustomFootprint(s, in.statement, workers, false).Peak + otherBytes(s, in, workers)
+}
+
+// otherBytes is the memory that a job needs beside proving.CustomFootprint.
+func otherBytes(s *system.System, in *inputs, workers int) int64 {
+	// The previous job's witness may not have been collected yet. The statement is copied when it is
+	// decoded and into the proof file, and verifying it takes extension elements for its periodic values.
+	const witnessCopies, statementCopies, proofCopies = 2, 16, 4
+	// The values arrive as bytes and are decoded.
+	const valuesCopies = 2
+	vectors := 0
+	for i := range s.Circuit.Tables {
+		vectors = max(vectors, liveVectors(s, &s.Circuit.Tables[i]))
+	}
+	heights := in.statement.LogHeights
+	return slackBytes + witnessCopies*int64(len(in.witness)) + statementCopies*int64(len(in.statementFile)) +
+		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
+		operationBytes*operations(s) + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
+}
+
+// liveVectors estimates how many values of one row an evaluator of a table holds at once.
+func liveVectors(s *system.System, t *air.Table) int {
+	last := make([]int32, len(t.Nodes)) // the last node that reads each node
+	for i, n := range t.Nodes {
+		if !n.Op.Leaf() {
+			if last[n.A] = int32(i); n.Op != air.OpNeg {
+				last[n.B] = int32(i)
+			}
+		}
+	}
+	ending := make([]int32, len(t.Nodes)) // how many values each node is the last to read
+	live, most := 0, 0
+	for i, n := range t.Nodes {
+		if !n.Op.Leaf() && last[i] > 0 {
+			live++
+			ending[last[i]]++
+		}
+		most = max(most, live)
+		live -= int(ending[i])
+	}
+	for _, l := range t.Lookups {
+		for _, message := range l.Tuples {
+			most += len(message.Fields) + 4*s.Ext.D
+		}
+	}
+	return most + 2*(t.Width+t.PrepWidth) + t.Periodic
+}

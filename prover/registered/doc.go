@@ -1,0 +1,14 @@
+// Package registered is what a cluster needs to prove a tenant's own circuit: the limits, the witness
+// blob, the spec and the cost of a job, the prover's key, and the check of a proof file.
+//
+//   - Open decodes the body of a definition within the limits.
+//   - Prepare derives the spec and the cost of a job. The client and the leader both call it.
+//   - Load makes the key with which a device proves.
+//   - Verify decides whether a proof file is what a spec asks for.
+//
+// A definition, a statement and traces are untrusted. The limits bound the memory and the time that
+// they can take from a voter or a device. No error contains the value of a trace's cell.
+// docs/formats/witness-registered.md describes the witness blob and lists the limits.
+//
+// The package uses no clock and no files. No goroutine outlives a call.
+package registered

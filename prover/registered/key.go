@@ -1,0 +1,131 @@
+package registered
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/system"
+)
+
+// Key proves the jobs of one registered circuit.
+type Key struct {
+	custom      *proving.Custom
+	fingerprint [32]byte
+}
+
+// Load makes the key of a circuit from the body of its definition and its preprocessed values. It
+// recomputes their commitment. A circuit that has no key fails every job, so each error is a
+// *proving.InvalidWitness. The caller calls Release after the last proof.
+func Load(body, values []byte, dev device.Device) (*Key, error) {
+	return LoadIf(body, values, dev, func(int64) error { return nil })
+}
+
+// LoadIf is Load for a process with a memory limit. Before it extends the preprocessed columns, it
+// calls room with the most memory that the process needs for loading. An error from room is returned
+// as it is.
+func LoadIf(body, values []byte, dev device.Device, room func(bytes int64) error) (*Key, error) {
+	s, err := Open(body)
+	if err != nil {
+		return nil, &proving.InvalidWitness{Err: err}
+	}
+	if err := room(slackBytes + int64(len(body)+len(values)) + keyBytes(s) + (operationBytes-programBytes)*operations(s)); err != nil {
+		return nil, err
+	}
+	if err := definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err != nil {
+		return nil, &proving.InvalidWitness{Err: err}
+	}
+	c, err := proving.NewCustom(s, dev)
+	if err != nil {
+		return nil, &proving.InvalidWitness{Err: err}
+	}
+	c.Programs.Compile()
+	return &Key{c, blake3.Sum256(body)}, nil
+}
+
+// keyBytes is about the memory of a system's key: the preprocessed values, their extension, the
+// tree over it, and the programs.
+func keyBytes(s *system.System) int64 {
+	const leafBytes = 16
+	var leaves int64
+	for i := range s.Circuit.Tables {
+		if t := &s.Circuit.Tables[i]; t.PrepWidth > 0 {
+			leaves = max(leaves, int64(t.PrepHeight())<<s.LogCosets())
+		}
+	}
+	return definition.ValuesBytes(s) + proving.KeyBytes(s) + leafBytes*leaves + programBytes*operations(s)
+}
+
+// Fingerprint names the key's circuit.
+func (k *Key) Fingerprint() [32]byte { return k.fingerprint }
+
+// Bytes is about the memory that the key holds.
+func (k *Key) Bytes() int64 { return keyBytes(k.custom.Sys) }
+
+// Release gives back what the key holds outside the Go heap.
+func (k *Key) Release() { k.custom.Release() }
+
+// PeakBytes is the memory with which a job needs no frugal mode on a device with that many workers.
+// It is 0 if the witness cannot be read.
+func (k *Key) PeakBytes(witness []byte, workers int) int64 {
+	s := k.custom.Sys
+	in, err := readWitness(s, witness)
+	if err != nil {
+		return 0
+	}
+	return peakBytes(s, in, workers)
+}
+
+// Make is proving.Make for a registered circuit. See proving.Order.Make for the options and the errors.
+// The result has no soundness report, because the job's bits are known from Prepare.
+func (k *Key) Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error) {
+	order, in, err := k.order(sp, witness, o.Device.Workers())
+	if err != nil {
+		return nil, err
+	}
+	proof, err := order.Make(o)
+	if err != nil {
+		return nil, err
+	}
+	return &proving.Made{Cells: cells(k.custom.Sys, sp.LogHeights), File: &container.File{
+		Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash, Field: sp.Field, Fingerprint: sp.Fingerprint,
+		Statement: bytes.Clone(in.statementFile), Proof: proof, // the caller overwrites the witness
+	}}, nil
+}
+
+// Help is proving.Seat.Help for a registered circuit.
+func (k *Key) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
+	order, _, err := k.order(sp, witness, o.Device.Workers())
+	if err != nil {
+		return err
+	}
+	return order.Help(seat, stream, o)
+}
+
+// order checks a witness against its spec.
+func (k *Key) order(sp *spec.Spec, witness []byte, workers int) (*proving.Order, *inputs, error) {
+	s := k.custom.Sys
+	if err := checkSpec(s, k.fingerprint, sp); err != nil {
+		return nil, nil, err
+	}
+	if d := blake3.Sum256(witness); d != sp.Witness {
+		return nil, nil, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
+	}
+	in, err := readWitness(s, witness)
+	if err != nil {
+		return nil, nil, &proving.InvalidWitness{Err: err}
+	}
+	if blake3.Sum256(in.statementFile) != sp.Statement || !slices.Equal(in.statement.LogHeights, sp.LogHeights) {
+		return nil, nil, &proving.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
+	}
+	return &proving.Order{Key: k.custom, Spec: sp, Statement: in.statement, Traces: in.traces, OtherBytes: otherBytes(s, in, workers)}, in, nil
+}
