@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/spec"
 )
 
 // Checks refuse what no backend should see. Each names the field.
@@ -149,6 +150,14 @@ func (s *Server) checkFamily(field, family string) error {
 		return fault.New(fault.CodeFamily, "%s: unknown family %.64q", field, family)
 	}
 	return nil
+}
+
+// checkFamilyOfJobs also allows the name that stands for the family in the jobs of registered circuits.
+func (s *Server) checkFamilyOfJobs(field, family string) error {
+	if family == spec.Registered {
+		return nil
+	}
+	return s.checkFamily(field, family)
 }
 
 // checkPeriod takes 0 for an end that does not bound.

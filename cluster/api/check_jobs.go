@@ -63,7 +63,7 @@ func (s *Server) checkList(r *rppv1.ListRequest) error {
 		return badField("state", "unknown state %d", r.State)
 	}
 	if r.Family != "" {
-		if err := s.checkFamily("family", r.Family); err != nil {
+		if err := s.checkFamilyOfJobs("family", r.Family); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 func checkReceipt(r *internalv1.ReceiptRequest) error {
 	return first(
 		checkDigest("job", r.Job),
-		checkBytes("proof_file", r.ProofFile, ProofBytesMax),
+		checkBytes("proof_file", r.ProofFile, releasedBytesMax),
 		checkDigest("proof_digest", r.ProofDigest),
 	)
 }

@@ -48,7 +48,7 @@ func (s *Server) checkContain(r *rppv1.ContainRequest) error {
 	if r.SinceMs < 0 {
 		return badField("since_ms", "%d", r.SinceMs)
 	}
-	return first(s.checkFamily("family", r.Family), optional(checkName)("id", r.Id), checkReason("reason", r.Reason))
+	return first(s.checkFamilyOfJobs("family", r.Family), optional(checkName)("id", r.Id), checkReason("reason", r.Reason))
 }
 
 func checkQuarantine(r *rppv1.QuarantineRequest) error {

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/prover/container"
+)
 
 // What a request may hold.
 const (
@@ -10,6 +14,9 @@ const (
 	ListCountMax    = 1000
 	BundleCountMax  = 256
 	KeyGraceMax     = 7 * 24 * time.Hour
+
+	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
+	releasedBytesMax = container.MaxRegisteredBytes
 
 	listCountDefault    = 100
 	digestBytes         = 32
@@ -47,6 +54,7 @@ const (
 	witnessBodyMax  = WitnessBytesMax + slackBytes
 	circuitBodyMax  = CircuitBytesMax + slackBytes
 	proofBodyMax    = ProofBytesMax + slackBytes
+	releasedBodyMax = releasedBytesMax + slackBytes
 	reportBodyMax   = 128 << 10
 	restoreBodyMax  = restoreChunkMax + slackBytes // a message
 	pieceBodyMax    = 256<<10 + slackBytes

@@ -69,7 +69,7 @@ func (h shards) Conduct(ctx context.Context, stream *connect.BidiStream[internal
 type workers struct{ s *Server }
 
 func (w workers) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
-	paced := pacing.NewLeaderEnd(stream, proofBodyMax+journalBytesMax, time.Now)
+	paced := pacing.NewLeaderEnd(stream, releasedBodyMax+journalBytesMax, time.Now)
 	defer paced.Close()
 	return w.s.ended(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }

@@ -16,8 +16,12 @@ import (
 
 // FetchProof downloads the proof of a released job without trusting the cluster. It checks that the file has the
 // released digest, that the job's spec matches the job's ID, and that the proof verifies against the spec. Each
-// verifying key is derived locally, once per Caller.
+// verifying key is derived locally, once per Caller. The definition of a registered circuit is downloaded, and checked
+// against the fingerprint in the spec.
 func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error) {
+	if job.GetSpec().GetFamily() == spec.Registered {
+		return c.fetchRegistered(ctx, job)
+	}
 	b, err := c.FetchFile(ctx, job.Id, job.ProofDigest)
 	if err != nil {
 		return nil, err

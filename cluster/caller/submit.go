@@ -44,34 +44,36 @@ func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 // checkJob computes the identifier that the request must have and compares the job's with it. The
 // cluster chooses only the circuit version. checkJob replaces the job's spec by the computed one.
 func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rppv1.Job) error {
-	other := func(format string, args ...any) error {
-		err := fault.New(fault.CodeProofRejected, "the cluster answered with job %x, which is not the job of this request: "+format, append([]any{job.Id}, args...)...)
-		err.Remedy = "do not use that job's proof; submit to another voter with --api, and tell the operator"
-		return err
-	}
 	p, err := proving.Prepare(req.Family, req.Witness)
 	if err != nil {
-		return other("%w", err)
+		return otherJob(job, "%w", err)
 	}
 	vk, err := c.keys.Named(req.Family, p.Variant.Name, cmp.Or(req.Profile, jobspec.DefaultProfile), cmp.Or(req.Hash, jobspec.DefaultHash), key.Digest(job.Spec.KeyFingerprint))
 	if err != nil {
-		return other("%w", err)
+		return otherJob(job, "%w", err)
 	}
 	want, _, err := p.Spec(vk, req.ChainId)
 	if err != nil {
-		return other("%w", err)
+		return otherJob(job, "%w", err)
 	}
 	if id := want.ID(); !bytes.Equal(id[:], job.Id) {
-		return other("its chain, public values or witness differ")
+		return otherJob(job, "its chain, public values or witness differ")
 	}
 	if vk.Version < p.Variant.Version {
 		if err := c.awaitsFinalise(ctx, p.Variant); err != nil {
-			return other("it uses circuit version %d, although the witness supports version %d: %w", vk.Version, p.Variant.Version, err)
+			return otherJob(job, "it uses circuit version %d, although the witness supports version %d: %w", vk.Version, p.Variant.Version, err)
 		}
 	}
 	job.Spec = jobspec.Message(want)
 	jobspec.Describe(job.Spec, vk.Version)
 	return nil
+}
+
+// otherJob is the error for an answer whose job is not the job of the request.
+func otherJob(job *rppv1.Job, format string, args ...any) error {
+	err := fault.New(fault.CodeProofRejected, "the cluster answered with job %x, which is not the job of this request: "+format, append([]any{job.Id}, args...)...)
+	err.Remedy = "do not use that job's proof; submit to another voter with --api, and tell the operator"
+	return err
 }
 
 // awaitsFinalise confirms the only reason for which a cluster may use an older circuit than the

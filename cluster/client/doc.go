@@ -4,6 +4,11 @@
 //	c, err := client.Open("me") // the directory that 'rpp-node join TOKEN --data me' created
 //	proof, err := c.Prove(ctx, client.Request{Family: "pruning", Witness: witness})
 //
+// The client also proves a program's own circuits, from the files that the Rust crate writes:
+//
+//	circuit, err := client.NewCircuit(definition)
+//	proof, err := c.ProveCircuit(ctx, client.CircuitRequest{Circuit: circuit, Statement: statement, Traces: traces})
+//
 // The client retries a call while the cluster has no leader or is overloaded, and tries other
 // nodes if a node does not respond. It stops when the context ends. Retries are safe, because
 // submitting the same request twice creates only one job.

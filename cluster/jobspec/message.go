@@ -16,10 +16,17 @@ const (
 
 // Message converts a spec to its API form.
 func Message(s *spec.Spec) *rppv1.Spec {
-	return &rppv1.Spec{
+	m := &rppv1.Spec{
 		Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash, ChainId: s.ChainID,
 		KeyFingerprint: s.Fingerprint[:], WitnessDigest: s.Witness[:], Publics: values(s.Field, s.Publics),
 	}
+	if s.IsRegistered() {
+		m.Tenant, m.Field, m.StatementDigest = s.Tenant, s.Field, s.Statement[:]
+		for _, h := range s.LogHeights {
+			m.LogHeights = append(m.LogHeights, uint32(h))
+		}
+	}
+	return m
 }
 
 // OfFile returns the spec that a proof file claims to prove. It has no witness digest.

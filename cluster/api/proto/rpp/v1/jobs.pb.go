@@ -358,7 +358,7 @@ type SubmitRequest struct {
 	Profile string `protobuf:"bytes,3,opt,name=profile,proto3" json:"profile,omitempty"`
 	// Empty means poseidon2.
 	Hash string `protobuf:"bytes,4,opt,name=hash,proto3" json:"hash,omitempty"`
-	// Must be the cluster's chain ID.
+	// Must be the cluster's chain ID. It is ignored for a registered circuit, whose proofs are not bound to a chain.
 	ChainId uint64 `protobuf:"varint,5,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
 	// A key of at most 128 bytes that the client chooses. A repeated call with the same key returns the same
 	// job. Empty means the job's ID.

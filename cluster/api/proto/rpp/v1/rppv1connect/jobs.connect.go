@@ -64,7 +64,7 @@ type JobServiceClient interface {
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
-	// Verify verifies a proof file on the called node.
+	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
 	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
 	// progress.
@@ -202,7 +202,7 @@ type JobServiceHandler interface {
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
-	// Verify verifies a proof file on the called node.
+	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
 	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
 	// progress.

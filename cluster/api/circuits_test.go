@@ -1,0 +1,104 @@
+package api
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+)
+
+// circuitDesk answers with the tenant that reached the backend.
+type circuitDesk struct{ *desk }
+
+func (d circuitDesk) Register(ctx context.Context, c Caller, r *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.RegisterCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+}
+
+func (d circuitDesk) Get(ctx context.Context, c Caller, r *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.GetCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+}
+
+func (d circuitDesk) List(ctx context.Context, c Caller, r *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.ListCircuitsResponse{Circuits: []*rppv1.Circuit{{Tenant: r.Tenant}}})
+}
+
+func (d circuitDesk) Remove(ctx context.Context, c Caller, r *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.RemoveCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+}
+
+func (d circuitDesk) Configure(ctx context.Context, c Caller, r *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error) {
+	return note(ctx, d.desk, c, r, &rppv1.ConfigureCircuitsResponse{Settings: r.Settings})
+}
+
+func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
+	w, n := solo(t)
+	ctx := t.Context()
+	one, operator := w.client(identity.Validator, "one", n).Circuits, w.client(identity.Operator, "", n).Circuits
+
+	registered, err := one.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: []byte{1}}))
+	if err != nil || registered.Msg.Circuit.Tenant != "one" {
+		t.Errorf("a registration without a tenant: %v, %v", registered, err)
+	}
+	own, err := one.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+	if err != nil || own.Msg.Circuits[0].Tenant != "one" {
+		t.Errorf("a tenant's list: %v, %v", own, err)
+	}
+	all, err := operator.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+	if err != nil || all.Msg.Circuits[0].Tenant != "" {
+		t.Errorf("an operator's list: %v, %v", all, err)
+	}
+
+	before := n.desk.count()
+	denied := func(_ any, err error) {
+		t.Helper()
+		if !fault.Is(err, fault.CodeDenied) {
+			t.Errorf("a call for another tenant: %v", err)
+		}
+	}
+	denied(one.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Tenant: "two", Body: []byte{1}})))
+	denied(one.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))
+	denied(one.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: "two"})))
+	denied(one.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))
+	if _, err := operator.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: digest(1)})); !fault.Is(err, fault.CodeField) {
+		t.Errorf("an operator who names no tenant: %v", err)
+	}
+	if n.desk.count() != before {
+		t.Error("a refused call reached the backend")
+	}
+}
+
+func TestCircuitRequestsAreChecked(t *testing.T) {
+	s, half := &Server{}, make([]byte, CircuitBytesMax/2+1)
+	submit := func(change func(*rppv1.SubmitRequest)) error {
+		r := &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Witness: []byte{1}}
+		change(r)
+		return s.checkSubmit(r)
+	}
+	if err := first(submit(func(*rppv1.SubmitRequest) {}), s.checkList(&rppv1.ListRequest{Family: "registered"})); err != nil {
+		t.Errorf("a valid request: %v", err)
+	}
+	for _, c := range []struct {
+		field string
+		code  fault.Code
+		err   error
+	}{
+		{"body", fault.CodeField, checkRegisterCircuit(&rppv1.RegisterCircuitRequest{})},
+		{"body, values", fault.CodeTooBig, checkRegisterCircuit(&rppv1.RegisterCircuitRequest{Body: half, Values: half})},
+		{"name", fault.CodeField, checkRegisterCircuit(&rppv1.RegisterCircuitRequest{Body: []byte{1}, Name: "\x1b[2J"})},
+		{"fingerprint", fault.CodeField, checkRegistration("one", []byte{1})},
+		{"settings", fault.CodeField, checkConfigureCircuits(&rppv1.ConfigureCircuitsRequest{})},
+		{"circuit_fingerprint", fault.CodeField, submit(func(r *rppv1.SubmitRequest) { r.CircuitFingerprint = []byte{1} })},
+		{"circuit_fingerprint", fault.CodeField, submit(func(r *rppv1.SubmitRequest) { r.Profile = "fast" })},
+		{"follows", fault.CodeField, submit(func(r *rppv1.SubmitRequest) { r.Follows = digest(2) })},
+		{"family", fault.CodeFamily, submit(func(r *rppv1.SubmitRequest) { r.Family, r.CircuitFingerprint = "registered", nil })},
+	} {
+		if !fault.Is(c.err, c.code) || !strings.HasPrefix(fault.Of(c.err).Message, c.field+":") {
+			t.Errorf("%s: %v, want %s", c.field, c.err, c.code)
+		}
+	}
+}

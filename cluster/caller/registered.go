@@ -1,0 +1,131 @@
+package caller
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/registered"
+)
+
+const (
+	// askFirstBytes is the size of a witness from which it pays to ask whether the circuit is registered, instead of
+	// perhaps sending the witness twice.
+	askFirstBytes = 1 << 20
+	// registerTries is how often one submission registers its circuit. Other registrations can evict the circuit
+	// before its job is accepted.
+	registerTries = 3
+)
+
+// RegisterCircuit registers a circuit for a tenant, with an optional label. An empty tenant means the caller's own.
+func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, name string) (*rppv1.RegisterCircuitResponse, error) {
+	resp, err := c.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{
+		Tenant: tenant, Name: name, Body: circuit.body, Values: circuit.values,
+	}))
+	if err != nil {
+		return nil, err
+	}
+	return resp.Msg, nil
+}
+
+// CircuitRequest describes a proof of a user's own circuit.
+type CircuitRequest struct {
+	Circuit           *Circuit
+	Statement, Traces []byte // the contents of the two files
+	Name              string // the circuit's label, if this request has to register it
+	Tenant            string // empty means the caller's own
+	IdempotencyKey    string // optional
+}
+
+// SubmitCircuit submits a job for a user's own circuit, and registers the circuit if the cluster does not have it.
+// It computes the job's ID before it sends anything, and refuses an answer with another ID. The ID covers the
+// definition, the statement and the traces, so FetchCircuitProof can then accept no other proof.
+func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.SubmitResponse, error) {
+	tenant := cmp.Or(r.Tenant, c.Identity.Tenant)
+	if tenant == "" {
+		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")
+	}
+	if n := len(r.Statement) + len(r.Traces); n > registered.MaxWitnessBytes {
+		return nil, fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster accepts at most %d", n, registered.MaxWitnessBytes)
+	}
+	witness := registered.EncodeWitness(r.Statement, r.Traces)
+	want, _, err := registered.Prepare(r.Circuit.system, tenant, witness)
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	resp, err := c.submitRegistering(ctx, r, &rppv1.SubmitRequest{
+		CircuitFingerprint: r.Circuit.fingerprint[:], Witness: witness, Tenant: tenant, IdempotencyKey: r.IdempotencyKey,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if id := want.ID(); !bytes.Equal(id[:], resp.Job.Id) {
+		return nil, otherJob(resp.Job, "that is job %s", id)
+	}
+	resp.Job.Spec = jobspec.Message(want)
+	return resp, nil
+}
+
+// submitRegistering submits a request, and registers its circuit whenever the cluster does not have it.
+func (c *Caller) submitRegistering(ctx context.Context, r CircuitRequest, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+	missing := false
+	if len(req.Witness) >= askFirstBytes {
+		// After any other error, Submit decides.
+		_, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: req.Tenant, Fingerprint: req.CircuitFingerprint}))
+		missing = fault.Is(err, fault.CodeNoCircuit)
+	}
+	for try := 0; ; try++ {
+		if missing {
+			if _, err := c.RegisterCircuit(ctx, r.Circuit, req.Tenant, r.Name); err != nil {
+				return nil, err
+			}
+		}
+		resp, err := c.submit(ctx, req)
+		if missing = fault.Is(err, fault.CodeNoCircuit); !missing || try == registerTries {
+			return resp, err
+		}
+	}
+}
+
+// FetchCircuitProof is like FetchProofOf for a job of the given circuit. It does not need the cluster's copy of the
+// definition.
+func (c *Caller) FetchCircuitProof(ctx context.Context, circuit *Circuit, id []byte, job *rppv1.Job) ([]byte, error) {
+	if err := SameJob(id, job); err != nil {
+		return nil, err
+	}
+	asked, err := jobspec.Registered(job)
+	if err != nil {
+		return nil, err
+	}
+	if asked.Fingerprint != circuit.fingerprint {
+		return nil, fault.New(fault.CodeProofRejected, "job %x is for circuit %x, not for circuit %x", id, asked.Fingerprint, circuit.fingerprint)
+	}
+	file, err := c.FetchFile(ctx, id, job.ProofDigest)
+	if err != nil {
+		return nil, err
+	}
+	if err := registered.Verify(circuit.system, asked, file); err != nil {
+		return nil, fault.New(fault.CodeProofRejected, "job %x was released with a file that is not a valid proof of the job: %w", id, err)
+	}
+	return file, nil
+}
+
+// fetchRegistered fetches the proof of a job whose definition the caller does not have.
+func (c *Caller) fetchRegistered(ctx context.Context, job *rppv1.Job) ([]byte, error) {
+	resp, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{
+		Tenant: job.Spec.Tenant, Fingerprint: job.Spec.KeyFingerprint, WithBody: true,
+	}))
+	if err != nil {
+		return nil, err
+	}
+	circuit, err := openCircuit(resp.Msg.Body)
+	if err != nil {
+		return nil, err
+	}
+	return c.FetchCircuitProof(ctx, circuit, job.Id, job)
+}
