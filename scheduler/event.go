@@ -11,7 +11,7 @@ type Job struct {
 	Tenant string
 	Spec   [32]byte
 	// RateKey groups jobs that run at one speed in cells a second:
-	// family/variant/profile/hash.
+	// family/variant/profile/hash, or registered/field/hash for a tenant's own circuit.
 	RateKey     string
 	Class       Class
 	Cells       uint64
@@ -19,6 +19,8 @@ type Job struct {
 	// Shards is into how many the proof is cut if it is split, SeatBytes what each device must then have.
 	Shards    int
 	SeatBytes uint64
+	// InputBytes is what each helper of a split must download before it begins, if that is much.
+	InputBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
 	Level    uint32
 	Accepted time.Time

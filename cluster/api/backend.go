@@ -81,6 +81,7 @@ type Peer interface {
 	AdmitOperator(context.Context, Caller, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error)
 	RenewIssuer(context.Context, Caller, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
 	StoreWitness(context.Context, Caller, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
+	StoreCircuit(context.Context, Caller, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
 	Receipt(context.Context, Caller, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)
 	Chunk(context.Context, Caller, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	GossipKey(context.Context, Caller, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)

@@ -42,6 +42,14 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 	)
 }
 
+func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
+	return first(
+		checkBytes("body", r.Body, CircuitBytesMax-len(r.Values)),
+		checkDigest("fingerprint", r.Fingerprint),
+		checkDigest("values_digest", r.ValuesDigest),
+	)
+}
+
 func checkReceipt(r *internalv1.ReceiptRequest) error {
 	return first(
 		checkDigest("job", r.Job),

@@ -63,6 +63,8 @@ func checked(s *Server, m proto.Message) error {
 		return checkAdmitOperator(r)
 	case *internalv1.StoreWitnessRequest:
 		return checkStoreWitness(r)
+	case *internalv1.StoreCircuitRequest:
+		return checkStoreCircuit(r)
 	case *internalv1.ReceiptRequest:
 		return checkReceipt(r)
 	case *internalv1.ChunkRequest:
@@ -198,6 +200,9 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"csr", fault.CodeField, &internalv1.RenewIssuerRequest{}},
 		{"witness", fault.CodeField, with(goodStore, func(r *internalv1.StoreWitnessRequest) { r.Witness = nil })},
 		{"digest", fault.CodeField, with(goodStore, func(r *internalv1.StoreWitnessRequest) { r.Digest = nil })},
+		{"body", fault.CodeField, &internalv1.StoreCircuitRequest{Fingerprint: digest(1), ValuesDigest: digest(2)}},
+		{"fingerprint", fault.CodeField, &internalv1.StoreCircuitRequest{Body: []byte{1}, ValuesDigest: digest(2)}},
+		{"values_digest", fault.CodeField, &internalv1.StoreCircuitRequest{Body: []byte{1}, Fingerprint: digest(1)}},
 		{"job", fault.CodeField, with(goodStore, func(r *internalv1.StoreWitnessRequest) { r.Job = []byte{1} })},
 		{"job", fault.CodeField, with(goodProof, func(r *internalv1.ReceiptRequest) { r.Job = nil })},
 		{"proof_file", fault.CodeTooBig, with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, releasedBytesMax+1) })},

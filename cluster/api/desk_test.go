@@ -256,6 +256,10 @@ func (d *desk) StoreWitness(ctx context.Context, c Caller, r *internalv1.StoreWi
 	return note(ctx, d, c, r, &internalv1.StoreWitnessResponse{})
 }
 
+func (d *desk) StoreCircuit(ctx context.Context, c Caller, r *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
+	return note(ctx, d, c, r, &internalv1.StoreCircuitResponse{})
+}
+
 func (d *desk) Receipt(ctx context.Context, c Caller, r *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
 	return note(ctx, d, c, r, &internalv1.ReceiptResponse{})
 }

@@ -38,6 +38,10 @@ func (p peers) StoreWitness(ctx context.Context, req *connect.Request[internalv1
 	return answer(ctx, p.s, req, checkStoreWitness, p.s.Peer.StoreWitness)
 }
 
+func (p peers) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+	return answer(ctx, p.s, req, checkStoreCircuit, p.s.Peer.StoreCircuit)
+}
+
 func (p peers) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
 	return answer(ctx, p.s, req, checkReceipt, p.s.Peer.Receipt)
 }

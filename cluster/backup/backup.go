@@ -37,7 +37,7 @@ func NewWriter(w io.Writer) (*Writer, error) {
 	return p, err
 }
 
-// Add writes a proof.
+// Add writes a proof, or a blob of a registered circuit. The state tells which digest is which.
 func (p *Writer) Add(proof []byte) error {
 	if len(proof) == 0 || len(proof) > MaxProofBytes {
 		return fault.New(fault.CodeBackup, "a proof has an invalid size of %d bytes", len(proof))

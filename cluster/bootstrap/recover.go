@@ -130,7 +130,7 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 	for page := uint64(0); ; {
 		jobs, next := s.Jobs(fsm.Filter{}, page, 1)
 		for _, j := range jobs {
-			if sp, err := spec.Decode(j.Spec); err == nil {
+			if sp, err := spec.Decode(j.Spec); err == nil && !j.IsRegistered() { // a registered circuit has no chain
 				chains = append(chains, sp.ChainID)
 			}
 		}
@@ -151,10 +151,10 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 	return chains[0], nil
 }
 
-// fillStores fills the node's stores. The proofs come first, because the recovered state depends on which proofs
-// exist.
+// fillStores fills the node's stores. The proofs and circuits come first, because the recovered state depends on
+// which of them exist.
 func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) error {
-	proofs, err := r.restoreProofs(l, state)
+	stored, err := r.restoreArtifacts(l, state)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,8 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	var failed *fault.Error
 	if out.Salvaged, failed = state.Salvage(fsm.Salvage{
 		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
-		HasProof: func(d fsm.Digest) bool { return proofs[artifact.Digest(d)] },
+		HasProof:   func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
+		HasCircuit: func(d fsm.Digest) bool { return stored[d] != 0 },
 	}); failed != nil {
 		return failed
 	}
@@ -175,7 +176,12 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 		return err
 	}
 	count := state.Counters()
-	out.Jobs, out.Proofs, out.Members = count.Live+count.Finished, len(proofs), state.Members()
+	out.Jobs, out.Members = count.Live+count.Finished, state.Members()
+	for _, kind := range stored {
+		if kind == artifact.Proof {
+			out.Proofs++
+		}
+	}
 	db, err := store.Open(store.Options{Dir: l.Raft(), Log: r.Log, StopOnCorruption: true})
 	if err != nil {
 		return err
@@ -191,12 +197,15 @@ func (r *Recovery) fillStores(l datadir.Dir, state *fsm.State, out *Recovered) e
 	return errors.Join(err, db.Close())
 }
 
-// restoreProofs stores the backup's proofs that a job refers to, and returns their digests.
-func (r *Recovery) restoreProofs(l datadir.Dir, state *fsm.State) (map[artifact.Digest]bool, error) {
-	wanted := map[artifact.Digest]bool{}
+// restoreArtifacts stores the backup's proofs and blobs of registered circuits that the state refers to, and returns
+// the kinds that they are stored as.
+func (r *Recovery) restoreArtifacts(l datadir.Dir, state *fsm.State) (map[fsm.Digest]artifact.Kind, error) {
+	wanted := map[fsm.Digest]artifact.Kind{}
 	state.References(func(k fsm.ArtifactKind, d fsm.Digest) {
 		if k == fsm.ProofArtifact {
-			wanted[artifact.Digest(d)] = true
+			wanted[d] = artifact.Proof
+		} else if k == fsm.CircuitArtifact && wanted[d] == 0 {
+			wanted[d] = artifact.Witness // a circuit is stored as secretly as a witness
 		}
 	})
 	seal, _, err := secrets.OpenSealer(r.Disk, l, r.Rand)
@@ -207,14 +216,14 @@ func (r *Recovery) restoreProofs(l datadir.Dir, state *fsm.State) (map[artifact.
 	if err != nil {
 		return nil, err
 	}
-	stored := map[artifact.Digest]bool{}
+	stored := map[fsm.Digest]artifact.Kind{}
 	artifacts, err := artifact.New(db, artifact.Options{QuotaBytes: 1 << 60, Now: r.Now, Rand: r.Rand, Sealer: seal})
 	for err == nil {
 		var d [32]byte
 		var proof []byte
-		if d, proof, err = r.Backup.Proof(); err == nil && wanted[d] {
-			if err = artifacts.PutChecked(artifact.Proof, d, proof); err == nil {
-				stored[d] = true
+		if d, proof, err = r.Backup.Proof(); err == nil && wanted[d] != 0 {
+			if err = artifacts.PutChecked(wanted[d], d, proof); err == nil {
+				stored[d] = wanted[d]
 			}
 		}
 	}

@@ -15,8 +15,8 @@ import (
 // registered circuits. It has no keys and no epochs. Freezing it holds all of those jobs.
 const RegisteredFamily = "registered"
 
-// circuitsVersion is the log version that introduces registered circuits.
-const circuitsVersion = 5
+// CircuitsVersion is the log version that introduces registered circuits.
+const CircuitsVersion = 5
 
 // IsRegistered reports whether the names are those of a registered circuit, not of a built-in family.
 func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
@@ -24,7 +24,7 @@ func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
 // isRegistered is IsRegistered for the rules of commands. Earlier log versions treat the name
 // like that of any other family.
 func (t *change) isRegistered(v VariantID) bool {
-	return v.IsRegistered() && t.inForce() >= circuitsVersion
+	return v.IsRegistered() && t.inForce() >= CircuitsVersion
 }
 
 // CircuitBlobs names the stored parts of a registered circuit.
@@ -33,6 +33,9 @@ type CircuitBlobs struct {
 	BodyBytes    uint64
 	ValuesDigest Digest // of the preprocessed values; zero if the circuit has none
 	ValuesBytes  uint64
+	// Shards is into how many parts a proof can be split; below 2, it is never split. It follows from
+	// the body, and is recorded so that scheduling does not need the body.
+	Shards uint32
 }
 
 // Blobs yields the digest and the size of the body, and then of the values if there are any.
@@ -52,6 +55,7 @@ func (b *CircuitBlobs) walk(w *wire.Coder) {
 	w.U64(&b.BodyBytes, "body bytes")
 	w.Fixed(b.ValuesDigest[:], "values digest")
 	w.U64(&b.ValuesBytes, "values bytes")
+	w.U32(&b.Shards, "shards")
 }
 
 func (b *CircuitBlobs) check() *fault.Error {

@@ -21,7 +21,7 @@ func circuitLab() *lab {
 func circuitID(circuit int) Digest { return Digest{byte(circuit), byte(circuit >> 8)} }
 
 func putCircuit(tenant string, circuit int) *PutCircuit {
-	return &PutCircuit{Tenant: tenant, Name: "fibonacci", CircuitBlobs: CircuitBlobs{circuitID(circuit), 100, Digest{byte(circuit), byte(circuit >> 8), 1}, 200}}
+	return &PutCircuit{Tenant: tenant, Name: "fibonacci", CircuitBlobs: CircuitBlobs{circuitID(circuit), 100, Digest{byte(circuit), byte(circuit >> 8), 1}, 200, 4}}
 }
 
 func putSized(tenant string, circuit int, valuesBytes uint64) *PutCircuit {
@@ -71,7 +71,7 @@ func (l *lab) sound(t *testing.T) {
 }
 
 func TestCircuitCommands(t *testing.T) {
-	before := func() *lab { return labOf(circuitsVersion - 1) }
+	before := func() *lab { return labOf(CircuitsVersion - 1) }
 	put := func() Command { return putCircuit("a", 1) }
 	job := func() Command { return submitCircuit(0, "a", 1) }
 	drop := func(tenant string) Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(1)} }

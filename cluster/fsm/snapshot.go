@@ -199,7 +199,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
 		}
-		if f.version >= circuitsVersion && j.IsRegistered() {
+		if f.version >= CircuitsVersion && j.IsRegistered() {
 			j.walkSecurity(c)
 		}
 	})
@@ -215,7 +215,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 		f.origin.walk(c)
 		c.Millis(&f.peakMS, "peak")
 	}
-	if f.version >= circuitsVersion {
+	if f.version >= CircuitsVersion {
 		f.policy.walk(c)
 		records(c, &f.circuits, MaxCircuits, "circuits", (*Circuit).walk)
 	}

@@ -90,6 +90,7 @@ const (
 	PeerAdmitOperator Action = "/rpp.internal.v1.PeerService/AdmitOperator"
 	PeerRenewIssuer   Action = "/rpp.internal.v1.PeerService/RenewIssuer"
 	PeerStoreWitness  Action = "/rpp.internal.v1.PeerService/StoreWitness"
+	PeerStoreCircuit  Action = "/rpp.internal.v1.PeerService/StoreCircuit"
 	PeerReceipt       Action = "/rpp.internal.v1.PeerService/Receipt"
 	PeerChunk         Action = "/rpp.internal.v1.PeerService/Chunk"
 	PeerGossipKey     Action = "/rpp.internal.v1.PeerService/GossipKey"
@@ -200,6 +201,7 @@ var rights = map[Action]map[Role]Scope{
 	PeerAdmitOperator: {Voter: All},
 	PeerRenewIssuer:   {Voter: All},
 	PeerStoreWitness:  {Voter: All},
+	PeerStoreCircuit:  {Voter: All},
 	PeerReceipt:       {Voter: All},
 	PeerChunk:         {Voter: All, Worker: All},
 	PeerGossipKey:     {Voter: All},

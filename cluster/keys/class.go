@@ -3,6 +3,7 @@ package keys
 import (
 	"sync"
 
+	"rpp-node/cluster/fsm"
 	"rpp-node/prover/circuit"
 	"rpp-node/scheduler"
 )
@@ -25,8 +26,12 @@ var priorities = sync.OnceValue(func() map[string]circuit.Priority {
 })
 
 // ClassOf returns the scheduler's priority class for the jobs of a family. An unknown family gets
-// the pruning class; its job is refused later, when the witness is read.
+// the pruning class; its job is refused later, when the witness is read. Registered circuits get the
+// lowest class.
 func ClassOf(family string) scheduler.Class {
+	if family == fsm.RegisteredFamily {
+		return scheduler.Transaction
+	}
 	if class, ok := classOfPriority[priorities()[family]]; ok {
 		return class
 	}

@@ -13,6 +13,9 @@
 // requests coverage and preloading. Follow runs on its caller's goroutine. Each download and each
 // derivation has its own goroutine, which exits when it is done.
 //
+// Tenants' registered circuits are kept apart from those keys, in Circuits. They are not listed for
+// coverage or preloading, and a worker gets a circuit only under the lease of one of its jobs.
+//
 // An incomplete or damaged key is never served. Concurrent requests for a key share one download
 // or derivation.
 package keys

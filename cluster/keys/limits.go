@@ -7,6 +7,15 @@ const (
 	// how much larger than its encoding one is taken to be.
 	decodedBytes  = 16 << 20
 	decodedFactor = 4
+	// systemsBytes bounds the registered circuits that a voter keeps decoded. A decoded circuit is
+	// taken to need systemFactor times the size of its body, and systemOverheadBytes more.
+	systemsBytes        = 256 << 20
+	systemFactor        = 12
+	systemOverheadBytes = 256 << 10
+	// leasedBytes bounds the blobs of registered circuits that a worker keeps in memory. Each blob
+	// counts leasedOverheadBytes more than its size, which also bounds their number.
+	leasedBytes         = 128 << 20
+	leasedOverheadBytes = 64 << 10
 	// followPause lies between two looks at what is held, retryPause if one failed.
 	followPause = 10 * time.Second
 	retryPause  = time.Second

@@ -8,6 +8,9 @@ import (
 // Since returns the log version that introduced a key's circuit. A worker whose release does
 // not know that log version does not have the circuit. For an unknown circuit it returns 1.
 func Since(id fsm.VariantID) uint32 {
+	if id.IsRegistered() {
+		return fsm.CircuitsVersion
+	}
 	if v := circuitOfKey(id); v != nil {
 		return v.LogVersion
 	}

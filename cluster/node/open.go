@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
@@ -135,6 +136,7 @@ func (n *Node) openArtifacts() error {
 		Log: s.Log, Workers: runtime.GOMAXPROCS(0),
 	})
 	n.replica.KeysChanged = n.keys.Kick
+	n.circuits = keys.NewCircuits(circuitSource{n.replica, n.peers})
 	return nil
 }
 
@@ -145,9 +147,23 @@ func (k keySource) Fetch(ctx context.Context, blob [32]byte, size int64) error {
 	return k.replica.FetchSized(ctx, artifact.Key, blob, size)
 }
 
+// circuitSource reads the blobs of registered circuits for their cache.
+type circuitSource struct {
+	replica *replica.Replica
+	peers   *peers.Pool
+}
+
+func (c circuitSource) Stored(ctx context.Context, blob fsm.Digest) ([]byte, error) {
+	return c.replica.CircuitBlob(ctx, blob)
+}
+
+func (c circuitSource) Leased(ctx context.Context, g *internalv1.Grant, blob fsm.Digest) ([]byte, error) {
+	return c.replica.FetchUnderLease(ctx, c.peers.Leader(), g, blob[:])
+}
+
 func (n *Node) openDevices() error {
 	n.devices = &devices.Host{
-		Self: n.self, Tasks: n.tasks, Keys: n.keys, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, View: n.view,
+		Self: n.self, Tasks: n.tasks, Keys: n.keys, Circuits: n.circuits, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, View: n.view,
 		NewDevice: n.cfg.Device, Count: n.cfg.Devices, GPUs: n.cfg.GPUs,
 		Report: func(ctx context.Context) bool { return n.services.reporter.Send(ctx) },
 	}

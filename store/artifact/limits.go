@@ -17,7 +17,7 @@ const (
 
 	// What an artifact of each kind holds at most.
 	MaxWitnessBytes = 64 << 20
-	MaxProofBytes   = 6 << 20 // a proof file, and room for its format to grow
+	MaxProofBytes   = 24 << 20 // a proof file, and room for its format to grow
 	MaxKeyBytes     = 1 << 30
 	MaxOtherBytes   = 64 << 20
 

@@ -14,8 +14,8 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 		return nil
 	}
 	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
-		Tenant: c.Tenant, Spec: job, RateKey: c.VariantID.String(), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
+		Tenant: c.Tenant, Spec: job, RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
+		Cells: work(c.VariantID, c.Cells), MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
 	})
 	if v.OK {
 		t.reserve(job, v.Reservation)

@@ -169,12 +169,16 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 // schedulerJob is what the scheduler must know of a job.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	profile, _ := soundness.ProfileByName(j.Profile) // one that is unknown has one shard
-	return scheduler.Job{
-		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: j.VariantID.String(),
-		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
+	job := scheduler.Job{
+		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
+		Class: scheduler.Class(j.Class), Cells: work(j.VariantID, j.Cells), MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
 		Accepted: time.UnixMilli(j.AcceptedMS), Revived: j.Revived,
 		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
 	}
+	if c := t.circuitOf(j); c.Tenant != "" {
+		job.Shards, job.InputBytes = int(c.Shards), j.WitnessBytes
+	}
+	return job
 }
 
 // level is what a worker's release must know to prove a job of that key.

@@ -55,6 +55,9 @@ func (t *Term) grant(a scheduler.Grant) {
 		return
 	}
 	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
+	if c := t.circuitOf(j); c.ValuesBytes != 0 {
+		g.CircuitValuesDigest = c.ValuesDigest[:]
+	}
 	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.WitnessBytes <= inlineWitnessBytes})
 }
 

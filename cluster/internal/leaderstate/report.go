@@ -14,8 +14,8 @@ import (
 
 // proofDigest is that of the proof file in a report.
 func proofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
-	if len(r.ProofFile) > container.MaxBytes {
-		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxBytes)
+	if len(r.ProofFile) > container.MaxRegisteredBytes {
+		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxRegisteredBytes)
 	}
 	d = blake3.Sum256(r.ProofFile)
 	if want, ok := digestOf(r.ProofDigest); !ok || want != d {

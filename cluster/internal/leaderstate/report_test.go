@@ -28,7 +28,7 @@ func TestFlawedProofEndsOnlyTheAttempt(t *testing.T) {
 	}{
 		{func(p *internalv1.PartReport) { p.ProofFile[0]++ }, fault.CodeCorrupt},
 		{func(p *internalv1.PartReport) { p.ProofDigest = nil }, fault.CodeCorrupt},
-		{func(p *internalv1.PartReport) { p.ProofFile = make([]byte, container.MaxBytes+1) }, fault.CodeTooBig},
+		{func(p *internalv1.PartReport) { p.ProofFile = make([]byte, container.MaxRegisteredBytes+1) }, fault.CodeTooBig},
 	} {
 		r, a, g := running(t)
 		p := proof(g, "proof")

@@ -81,7 +81,13 @@ func (rep *Replica) fetchFrom(ctx context.Context, address string, kind artifact
 
 // FetchLeased downloads the witness of a grant that did not include it. It asks the leader, which knows the lease.
 func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error) {
-	req := &internalv1.ChunkRequest{Digest: g.WitnessDigest, Job: g.Job, Fence: g.Fence}
+	return rep.FetchUnderLease(ctx, leader, g, g.WitnessDigest)
+}
+
+// FetchUnderLease downloads the witness or a blob of the registered circuit of a grant's job. The caller must
+// check the digest.
+func (rep *Replica) FetchUnderLease(ctx context.Context, leader *api.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
+	req := &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence}
 	from := rep.newDownload(leader)
 	var b []byte
 	for count := uint32(1); req.Index < count; req.Index++ {

@@ -15,7 +15,7 @@ func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
 	rep.Machine.View(func(s *fsm.State) {
 		s.References(func(k fsm.ArtifactKind, d fsm.Digest) {
 			switch k {
-			case fsm.WitnessArtifact:
+			case fsm.WitnessArtifact, fsm.CircuitArtifact: // see circuit.go
 				set[artifact.Digest(d)] = artifact.Witness
 			case fsm.ProofArtifact:
 				set[artifact.Digest(d)] = artifact.Proof
@@ -33,7 +33,7 @@ func (rep *Replica) RepairLoop(ctx context.Context) {
 	events := rep.Machine.Subscribe(1024)
 	defer events.Close()
 	due := map[fsm.JobID]bool{}
-	all := true
+	all, circuits := true, false
 	timer := time.NewTicker(repairPause)
 	defer timer.Stop()
 	for {
@@ -47,6 +47,8 @@ func (rep *Replica) RepairLoop(ctx context.Context) {
 				rep.KeysChanged()
 			case fsm.KeysChanged:
 				rep.KeysChanged()
+			case fsm.CircuitsChanged:
+				circuits = true
 			case fsm.JobChanged:
 				due[e.Job] = true
 			}
@@ -55,6 +57,9 @@ func (rep *Replica) RepairLoop(ctx context.Context) {
 		}
 		if all {
 			all = !rep.repairAll(ctx)
+		}
+		if circuits {
+			circuits = !rep.repairCircuits(ctx)
 		}
 		for id := range due {
 			if rep.repairJob(ctx, id) {

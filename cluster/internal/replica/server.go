@@ -79,7 +79,8 @@ func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact
 	return fault.New(fault.CodeDenied, "artifacts of kind %s cannot be downloaded", kind)
 }
 
-// holdsLease returns an error unless the caller holds a lease on the job whose witness it requests.
+// holdsLease returns an error unless the caller holds a lease on the job whose witness or registered circuit it
+// requests.
 func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) error {
 	if srv.Leader == nil || len(req.Job) != 32 {
 		return fault.New(fault.CodeNoLease, "a request for a witness must go to the leader, and must name the job and the fence of the lease")
@@ -92,6 +93,11 @@ func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *inter
 		}
 		if j, ok := s.Job(fsm.JobID(req.Job)); ok {
 			matches = string(j.WitnessDigest[:]) == string(req.Digest)
+			if c, ok := s.CircuitOf(j); ok {
+				for d := range c.Blobs() {
+					matches = matches || string(d[:]) == string(req.Digest)
+				}
+			}
 		}
 	})
 	if !matches {

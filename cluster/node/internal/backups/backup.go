@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/retention"
 	"rpp-node/cluster/node/internal/self"
@@ -41,7 +43,11 @@ func (bs *Service) Snapshot(ctx context.Context, caller api.Caller, _ *rppv1.Sna
 }
 
 // Backup streams a backup of the replicated state. The last message carries the BLAKE3 digest of the backup.
-func (bs *Service) Backup(ctx context.Context, caller api.Caller, _ *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error {
+// A request that names a blob of a registered circuit gets that blob instead.
+func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error {
+	if len(req.CircuitBlob) != 0 {
+		return bs.backupCircuitBlob(ctx, caller, req.CircuitBlob, send)
+	}
 	bs.Authority.RecordRoots(ctx)
 	sum := blake3.New()
 	w := &sender{send: func(b []byte) error {
@@ -57,6 +63,23 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, _ *rppv1.Backu
 	}
 	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(index), "digest", hex.EncodeToString(sum.Sum(nil)))
 	return send(&rppv1.BackupResponse{Digest: sum.Sum(nil)})
+}
+
+func (bs *Service) backupCircuitBlob(ctx context.Context, caller api.Caller, digest []byte, send func(*rppv1.BackupResponse) error) error {
+	if len(digest) != len(fsm.Digest{}) {
+		return fault.New(fault.CodeField, "circuit_blob: has %d bytes, but must have %d", len(digest), len(fsm.Digest{}))
+	}
+	blob, err := bs.Replica.CircuitBlob(ctx, fsm.Digest(digest))
+	if err != nil {
+		return err
+	}
+	bs.Recorder.Record(caller, "cluster.backup", "circuit", "digest", hex.EncodeToString(digest))
+	for chunk := range slices.Chunk(blob, backupChunkBytes) {
+		if err := send(&rppv1.BackupResponse{Data: chunk}); err != nil {
+			return err
+		}
+	}
+	return send(&rppv1.BackupResponse{Digest: digest})
 }
 
 // sender is an io.Writer that splits its input into messages.

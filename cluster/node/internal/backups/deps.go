@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/fsm"
 	"rpp-node/store/artifact"
 )
 
@@ -32,6 +33,7 @@ type Recorder interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Admit(bytes int64) error
+	CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error)
 	DiskError(err error) error
 	Referenced() map[artifact.Digest]artifact.Kind
 }

@@ -75,8 +75,8 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	return resp, nil
 }
 
-// RestoreProof stores a proof before the restore that refers to it. The other voters fetch it after the restore. A
-// proof that no restored job refers to is garbage-collected.
+// RestoreProof stores a proof, or a blob of a registered circuit, before the restore that refers to it. The other
+// voters fetch it after the restore. A proof that no restored job refers to is garbage-collected.
 func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	d := artifact.Digest(req.Digest)
 	bs.Retention.Hold(bs.Self.Now())
@@ -87,9 +87,13 @@ func (bs *Service) RestoreProof(_ context.Context, _ api.Caller, req *rppv1.Rest
 	if artifact.Digest(fsm.DigestOf(req.ProofFile)) != d {
 		return nil, fault.New(fault.CodeBackup, "the proof does not match its digest; it was damaged in transit")
 	}
+	kind := artifact.Proof
+	if req.CircuitBlob {
+		kind = artifact.Witness // a circuit is stored as secretly as a witness
+	}
 	err := bs.Replica.Admit(int64(len(req.ProofFile)))
 	if err == nil {
-		err = bs.Stores.Artifacts.PutChecked(artifact.Proof, d, req.ProofFile)
+		err = bs.Stores.Artifacts.PutChecked(kind, d, req.ProofFile)
 	}
 	return &rppv1.RestoreProofResponse{Stored: err == nil}, bs.Replica.DiskError(err)
 }

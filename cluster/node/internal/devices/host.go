@@ -25,6 +25,7 @@ type Host struct {
 	Self      *self.Self
 	Tasks     *lifecycle.Group
 	Keys      *keys.Cache
+	Circuits  *keys.Circuits
 	Telemetry *telemetry.Telemetry
 	Peers     Peers
 	Recorder  Recorder

@@ -42,7 +42,8 @@ type Cmd struct {
 
 func (c *Cmd) Help() string {
 	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
-		"proofs. With --proofs, it also contains the proofs. It never contains witnesses or private keys. The " +
+		"proofs. It contains the tenants' registered circuits, unencrypted. With --proofs, it also contains the " +
+		"proofs. It never contains witnesses or private keys. The " +
 		"command checks the backup's digest before it writes the file.\n\nIf every voter is lost, 'rpp-node " +
 		"recover' rebuilds the cluster from a backup, root.sealed and its passphrase.\n\nExamples:\n  rpp-node " +
 		"cluster backup -o cluster.backup --data a\n  rpp-node cluster backup --proofs -o cluster.backup --data a"
@@ -62,21 +63,21 @@ type backupResult struct {
 }
 
 func (c *Cmd) Run(e *cli.Env) error {
-	run := c.CallLong
-	if c.Proofs {
-		run = c.CallUnbounded // there may be many
-	}
-	return run(func(ctx context.Context, to *caller.Caller) error {
-		b, digest, err := fetchBackup(ctx, to)
+	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
+		b, digest, err := c.fetch(ctx, to, &rppv1.BackupRequest{})
 		if err != nil {
 			return err
 		}
-		if sum := blake3.Sum256(b); !bytes.Equal(sum[:], digest) {
-			return fault.New(fault.CodeBackup, "the backup does not match its digest: it was damaged in transit")
+		s, err := stateOf(b)
+		if err != nil && c.Proofs {
+			return err
 		}
 		r := backupResult{File: c.Out, Bytes: len(b), Digest: hex.EncodeToString(digest)}
-		if c.Proofs {
-			err = fileio.WriteStream(c.Out, func(w io.Writer) error { return withProofs(ctx, e, to, w, b, &r) })
+		if err != nil { // the cluster runs a newer version
+			fmt.Fprintf(e.Err, "warning: this program cannot read the state, so the backup contains no registered circuits: %v\n", err)
+		}
+		if s != nil && (c.Proofs || len(s.Circuits("")) > 0) {
+			err = fileio.WriteStream(c.Out, func(w io.Writer) error { return c.withArtifacts(ctx, e, to, w, b, s, &r) })
 		} else {
 			err = fileio.Write(c.Out, b)
 		}
@@ -98,22 +99,33 @@ func (c *Cmd) Run(e *cli.Env) error {
 	})
 }
 
-// withProofs writes a backup and, behind it, the proofs that it says are released.
-func withProofs(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, r *backupResult) error {
-	f, err := backup.Open(bytes.NewReader(state))
+// stateOf decodes the replicated state of a backup.
+func stateOf(b []byte) (*fsm.State, error) {
+	f, err := backup.Open(bytes.NewReader(b))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	s, err := fsm.ReadSnapshot(bytes.NewReader(f.State))
 	if err != nil {
-		return fault.New(fault.CodeBackup, "%w", err)
+		return nil, fault.New(fault.CodeBackup, "%w", err)
 	}
+	return s, nil
+}
+
+// withArtifacts writes a backup and, behind it, its registered circuits and, with --proofs, its released proofs.
+func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, s *fsm.State, r *backupResult) error {
 	if _, err := w.Write(state); err != nil {
 		return err
 	}
 	out, err := backup.NewWriter(w)
 	if err != nil {
 		return err
+	}
+	if err := c.addCircuits(ctx, e, from, out, s, r); err != nil {
+		return err
+	}
+	if !c.Proofs {
+		return out.Close()
 	}
 	r.Proofs, r.Lacks = new(int), new(int)
 	progress := terminal.NewNotes(nil)
@@ -145,8 +157,11 @@ func withProofs(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Write
 	}
 }
 
-func fetchBackup(ctx context.Context, from *caller.Caller) (b, digest []byte, err error) {
-	stream, err := from.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+// fetch downloads the state or a blob of a circuit, and checks its digest.
+func (c *Cmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
+	defer cancel()
+	stream, err := from.Cluster.Backup(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -163,6 +178,9 @@ func fetchBackup(ctx context.Context, from *caller.Caller) (b, digest []byte, er
 	}
 	if len(digest) != backupDigestBytes {
 		return nil, nil, fault.New(fault.CodeUnreachable, "the backup stream ended before it was complete")
+	}
+	if sum := blake3.Sum256(b); !bytes.Equal(sum[:], digest) {
+		return nil, nil, fault.New(fault.CodeBackup, "the backup does not match its digest: it was damaged in transit")
 	}
 	return b, digest, nil
 }
@@ -222,12 +240,16 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 	})
 }
 
-// returnProofs sends the leader the proofs of a backup that it lacks, and counts them.
+// returnProofs sends the leader the proofs and circuits of a backup that it lacks, and counts the proofs.
 func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Caller, f *backup.File) (count int, _ error) {
+	circuits := map[fsm.Digest]bool{}
+	if s, err := stateOf(f.Restorable); err == nil { // otherwise the leader refuses the restore, or is newer
+		circuits = circuitBlobs(s)
+	}
 	offer := func(digest [32]byte, proof []byte) (stored bool, err error) {
 		ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 		defer cancel()
-		resp, err := to.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: proof}))
+		resp, err := to.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: proof, CircuitBlob: circuits[digest]}))
 		return err == nil && resp.Msg.Stored, err
 	}
 	for {
@@ -241,7 +263,9 @@ func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Ca
 		stored, err := offer(digest, nil)
 		if err == nil && !stored {
 			_, err = offer(digest, proof)
-			count++
+			if !circuits[digest] {
+				count++
+			}
 		}
 		if fault.Is(err, fault.CodeVersion) {
 			fmt.Fprintln(e.Err, "warning: the cluster runs an older version that cannot restore proofs. Restore again after the upgrade.")

@@ -912,6 +912,114 @@ func (*StoreWitnessResponse) Descriptor() ([]byte, []int) {
 	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{12}
 }
 
+type StoreCircuitRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The body of the definition.
+	Body []byte `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
+	// BLAKE3-256 of the body.
+	Fingerprint []byte `protobuf:"bytes,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	// The preprocessed values; empty if the circuit has none.
+	Values []byte `protobuf:"bytes,3,opt,name=values,proto3" json:"values,omitempty"`
+	// BLAKE3-256 of the values; all zero if the circuit has none.
+	ValuesDigest  []byte `protobuf:"bytes,4,opt,name=values_digest,json=valuesDigest,proto3" json:"values_digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StoreCircuitRequest) Reset() {
+	*x = StoreCircuitRequest{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StoreCircuitRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StoreCircuitRequest) ProtoMessage() {}
+
+func (x *StoreCircuitRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StoreCircuitRequest.ProtoReflect.Descriptor instead.
+func (*StoreCircuitRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *StoreCircuitRequest) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *StoreCircuitRequest) GetFingerprint() []byte {
+	if x != nil {
+		return x.Fingerprint
+	}
+	return nil
+}
+
+func (x *StoreCircuitRequest) GetValues() []byte {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
+func (x *StoreCircuitRequest) GetValuesDigest() []byte {
+	if x != nil {
+		return x.ValuesDigest
+	}
+	return nil
+}
+
+type StoreCircuitResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StoreCircuitResponse) Reset() {
+	*x = StoreCircuitResponse{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StoreCircuitResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StoreCircuitResponse) ProtoMessage() {}
+
+func (x *StoreCircuitResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StoreCircuitResponse.ProtoReflect.Descriptor instead.
+func (*StoreCircuitResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
+}
+
 type ReceiptRequest struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Job         []byte                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -925,7 +1033,7 @@ type ReceiptRequest struct {
 
 func (x *ReceiptRequest) Reset() {
 	*x = ReceiptRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -937,7 +1045,7 @@ func (x *ReceiptRequest) String() string {
 func (*ReceiptRequest) ProtoMessage() {}
 
 func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[13]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -950,7 +1058,7 @@ func (x *ReceiptRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptRequest.ProtoReflect.Descriptor instead.
 func (*ReceiptRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ReceiptRequest) GetJob() []byte {
@@ -995,7 +1103,7 @@ type ReceiptResponse struct {
 
 func (x *ReceiptResponse) Reset() {
 	*x = ReceiptResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1007,7 +1115,7 @@ func (x *ReceiptResponse) String() string {
 func (*ReceiptResponse) ProtoMessage() {}
 
 func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[14]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1020,7 +1128,7 @@ func (x *ReceiptResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptResponse.ProtoReflect.Descriptor instead.
 func (*ReceiptResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{14}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ReceiptResponse) GetVoter() []byte {
@@ -1062,7 +1170,7 @@ type ChunkRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Digest []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
 	Index  uint32                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
-	// For witnesses: the job and the fence of the caller's lease.
+	// For witnesses and registered circuits: the job and the fence of the caller's lease.
 	Job   []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
 	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
 	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset. A length of 0
@@ -1076,7 +1184,7 @@ type ChunkRequest struct {
 
 func (x *ChunkRequest) Reset() {
 	*x = ChunkRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1088,7 +1196,7 @@ func (x *ChunkRequest) String() string {
 func (*ChunkRequest) ProtoMessage() {}
 
 func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[15]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1101,7 +1209,7 @@ func (x *ChunkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkRequest.ProtoReflect.Descriptor instead.
 func (*ChunkRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{15}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ChunkRequest) GetDigest() []byte {
@@ -1159,7 +1267,7 @@ type ChunkResponse struct {
 
 func (x *ChunkResponse) Reset() {
 	*x = ChunkResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1171,7 +1279,7 @@ func (x *ChunkResponse) String() string {
 func (*ChunkResponse) ProtoMessage() {}
 
 func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[16]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1184,7 +1292,7 @@ func (x *ChunkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChunkResponse.ProtoReflect.Descriptor instead.
 func (*ChunkResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{16}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ChunkResponse) GetData() []byte {
@@ -1227,7 +1335,7 @@ type GossipKeyRequest struct {
 
 func (x *GossipKeyRequest) Reset() {
 	*x = GossipKeyRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1239,7 +1347,7 @@ func (x *GossipKeyRequest) String() string {
 func (*GossipKeyRequest) ProtoMessage() {}
 
 func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[17]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1252,7 +1360,7 @@ func (x *GossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{17}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GossipKeyRequest) GetStep() string {
@@ -1285,7 +1393,7 @@ type GossipKeyResponse struct {
 
 func (x *GossipKeyResponse) Reset() {
 	*x = GossipKeyResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1297,7 +1405,7 @@ func (x *GossipKeyResponse) String() string {
 func (*GossipKeyResponse) ProtoMessage() {}
 
 func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[18]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1310,7 +1418,7 @@ func (x *GossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{18}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GossipKeyResponse) GetDigests() []string {
@@ -1354,7 +1462,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1366,7 +1474,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[19]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1379,7 +1487,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{19}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReportRequest) GetKeys() [][]byte {
@@ -1528,7 +1636,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1540,7 +1648,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[20]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1553,7 +1661,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{20}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReportResponse) GetKeys() []*WantedKey {
@@ -1663,7 +1771,7 @@ type Assessment struct {
 
 func (x *Assessment) Reset() {
 	*x = Assessment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1783,7 @@ func (x *Assessment) String() string {
 func (*Assessment) ProtoMessage() {}
 
 func (x *Assessment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[21]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1688,7 +1796,7 @@ func (x *Assessment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assessment.ProtoReflect.Descriptor instead.
 func (*Assessment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{21}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Assessment) GetFindings() []*v1.HealthFinding {
@@ -1708,7 +1816,7 @@ type Revoked struct {
 
 func (x *Revoked) Reset() {
 	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1720,7 +1828,7 @@ func (x *Revoked) String() string {
 func (*Revoked) ProtoMessage() {}
 
 func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[22]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1733,7 +1841,7 @@ func (x *Revoked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
 func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{22}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Revoked) GetId() []byte {
@@ -1768,7 +1876,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1780,7 +1888,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[23]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1793,7 +1901,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{23}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -1878,7 +1986,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1890,7 +1998,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[24]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1903,7 +2011,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{24}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Peer) GetId() []byte {
@@ -1945,7 +2053,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1957,7 +2065,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[25]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1970,7 +2078,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{25}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -2004,7 +2112,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2016,7 +2124,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[26]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2029,7 +2137,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{26}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -2146,7 +2254,7 @@ type Fragment struct {
 
 func (x *Fragment) Reset() {
 	*x = Fragment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2158,7 +2266,7 @@ func (x *Fragment) String() string {
 func (*Fragment) ProtoMessage() {}
 
 func (x *Fragment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[27]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2171,7 +2279,7 @@ func (x *Fragment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
 func (*Fragment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{27}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Fragment) GetData() []byte {
@@ -2197,7 +2305,7 @@ type FragmentAck struct {
 
 func (x *FragmentAck) Reset() {
 	*x = FragmentAck{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2209,7 +2317,7 @@ func (x *FragmentAck) String() string {
 func (*FragmentAck) ProtoMessage() {}
 
 func (x *FragmentAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[28]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2222,7 +2330,7 @@ func (x *FragmentAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
 func (*FragmentAck) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{28}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
 }
 
 // Hello opens a session.
@@ -2250,7 +2358,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2262,7 +2370,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[29]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2275,7 +2383,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{29}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Hello) GetVersion() string {
@@ -2361,7 +2469,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2373,7 +2481,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[30]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2386,7 +2494,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{30}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -2455,7 +2563,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2467,7 +2575,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[31]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2480,7 +2588,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{31}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -2545,7 +2653,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2557,7 +2665,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[32]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2570,7 +2678,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{32}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -2616,7 +2724,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2628,7 +2736,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[33]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2641,7 +2749,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{33}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DeviceState) GetName() string {
@@ -2713,7 +2821,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2725,7 +2833,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[34]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2738,7 +2846,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{34}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -2871,7 +2979,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2883,7 +2991,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[35]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2896,7 +3004,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{35}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -2964,7 +3072,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2976,7 +3084,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[36]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2989,7 +3097,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{36}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -3081,7 +3189,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3093,7 +3201,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[37]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3106,7 +3214,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{37}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -3141,7 +3249,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3153,7 +3261,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[38]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3166,7 +3274,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{38}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -3301,7 +3409,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3313,7 +3421,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[39]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3326,7 +3434,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{39}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -3383,7 +3491,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3395,7 +3503,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[40]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3408,7 +3516,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{40}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -3452,14 +3560,16 @@ type Grant struct {
 	// The key epoch of the job. Work for an epoch whose grace period has ended is discarded.
 	Epoch uint64 `protobuf:"varint,12,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// Set if the proof is split.
-	Crew          *Crew `protobuf:"bytes,13,opt,name=crew,proto3" json:"crew,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Crew *Crew `protobuf:"bytes,13,opt,name=crew,proto3" json:"crew,omitempty"`
+	// For a job of a registered circuit that has preprocessed values: their digest.
+	CircuitValuesDigest []byte `protobuf:"bytes,14,opt,name=circuit_values_digest,json=circuitValuesDigest,proto3" json:"circuit_values_digest,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3471,7 +3581,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[41]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3484,7 +3594,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{41}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -3578,6 +3688,13 @@ func (x *Grant) GetCrew() *Crew {
 	return nil
 }
 
+func (x *Grant) GetCircuitValuesDigest() []byte {
+	if x != nil {
+		return x.CircuitValuesDigest
+	}
+	return nil
+}
+
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
 type Crew struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3592,7 +3709,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3604,7 +3721,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[42]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3617,7 +3734,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{42}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -3653,7 +3770,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3665,7 +3782,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3678,7 +3795,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Seat) GetDevice() string {
@@ -3721,7 +3838,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3733,7 +3850,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3746,7 +3863,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -3782,7 +3899,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3794,7 +3911,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3807,7 +3924,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -3841,7 +3958,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3853,7 +3970,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3866,7 +3983,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -3933,7 +4050,13 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\awitness\x18\x01 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\x12\x10\n" +
 	"\x03job\x18\x03 \x01(\fR\x03job\"\x16\n" +
-	"\x14StoreWitnessResponse\"\x89\x01\n" +
+	"\x14StoreWitnessResponse\"\x92\x01\n" +
+	"\x13StoreCircuitRequest\x12\x17\n" +
+	"\x04body\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04body\x12 \n" +
+	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\x12\x1b\n" +
+	"\x06values\x18\x03 \x01(\fB\x03\x80\x01\x01R\x06values\x12#\n" +
+	"\rvalues_digest\x18\x04 \x01(\fR\fvaluesDigest\"\x16\n" +
+	"\x14StoreCircuitResponse\"\x89\x01\n" +
 	"\x0eReceiptRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12\x1d\n" +
 	"\n" +
@@ -4161,7 +4284,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\x81\x03\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xb5\x03\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4176,7 +4299,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	" \x01(\tR\x06reason\x12\x18\n" +
 	"\aholders\x18\v \x03(\tR\aholders\x12\x14\n" +
 	"\x05epoch\x18\f \x01(\x04R\x05epoch\x12)\n" +
-	"\x04crew\x18\r \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"a\n" +
+	"\x04crew\x18\r \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x122\n" +
+	"\x15circuit_values_digest\x18\x0e \x01(\fR\x13circuitValuesDigest\"a\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
@@ -4214,12 +4338,13 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x14ORDER_KEEP_COMPUTING\x10\x02\x12\x16\n" +
 	"\x12ORDER_CANCEL_STALE\x10\x032R\n" +
 	"\vJoinService\x12C\n" +
-	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xf2\x05\n" +
+	"\x04Join\x12\x1c.rpp.internal.v1.JoinRequest\x1a\x1d.rpp.internal.v1.JoinResponse2\xcf\x06\n" +
 	"\vPeerService\x12F\n" +
 	"\x05Renew\x12\x1d.rpp.internal.v1.RenewRequest\x1a\x1e.rpp.internal.v1.RenewResponse\x12^\n" +
 	"\rAdmitOperator\x12%.rpp.internal.v1.AdmitOperatorRequest\x1a&.rpp.internal.v1.AdmitOperatorResponse\x12X\n" +
 	"\vRenewIssuer\x12#.rpp.internal.v1.RenewIssuerRequest\x1a$.rpp.internal.v1.RenewIssuerResponse\x12[\n" +
-	"\fStoreWitness\x12$.rpp.internal.v1.StoreWitnessRequest\x1a%.rpp.internal.v1.StoreWitnessResponse\x12L\n" +
+	"\fStoreWitness\x12$.rpp.internal.v1.StoreWitnessRequest\x1a%.rpp.internal.v1.StoreWitnessResponse\x12[\n" +
+	"\fStoreCircuit\x12$.rpp.internal.v1.StoreCircuitRequest\x1a%.rpp.internal.v1.StoreCircuitResponse\x12L\n" +
 	"\aReceipt\x12\x1f.rpp.internal.v1.ReceiptRequest\x1a .rpp.internal.v1.ReceiptResponse\x12F\n" +
 	"\x05Chunk\x12\x1d.rpp.internal.v1.ChunkRequest\x1a\x1e.rpp.internal.v1.ChunkResponse\x12R\n" +
 	"\tGossipKey\x12!.rpp.internal.v1.GossipKeyRequest\x1a\".rpp.internal.v1.GossipKeyResponse\x12I\n" +
@@ -4243,7 +4368,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Outcome)(0),                  // 0: rpp.internal.v1.Outcome
 	(Order)(0),                    // 1: rpp.internal.v1.Order
@@ -4260,120 +4385,124 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*RenewIssuerResponse)(nil),   // 12: rpp.internal.v1.RenewIssuerResponse
 	(*StoreWitnessRequest)(nil),   // 13: rpp.internal.v1.StoreWitnessRequest
 	(*StoreWitnessResponse)(nil),  // 14: rpp.internal.v1.StoreWitnessResponse
-	(*ReceiptRequest)(nil),        // 15: rpp.internal.v1.ReceiptRequest
-	(*ReceiptResponse)(nil),       // 16: rpp.internal.v1.ReceiptResponse
-	(*ChunkRequest)(nil),          // 17: rpp.internal.v1.ChunkRequest
-	(*ChunkResponse)(nil),         // 18: rpp.internal.v1.ChunkResponse
-	(*GossipKeyRequest)(nil),      // 19: rpp.internal.v1.GossipKeyRequest
-	(*GossipKeyResponse)(nil),     // 20: rpp.internal.v1.GossipKeyResponse
-	(*ReportRequest)(nil),         // 21: rpp.internal.v1.ReportRequest
-	(*ReportResponse)(nil),        // 22: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 23: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 24: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 25: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 26: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 27: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 28: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 29: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 30: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 31: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 32: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 33: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 34: rpp.internal.v1.Heartbeat
-	(*DeviceState)(nil),           // 35: rpp.internal.v1.DeviceState
-	(*PartReport)(nil),            // 36: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 37: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 38: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 39: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 40: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 41: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 42: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 43: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 44: rpp.internal.v1.Crew
-	(*Seat)(nil),                  // 45: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 46: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 47: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 48: rpp.internal.v1.Taken
-	nil,                           // 49: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 50: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 51: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 52: rpp.v1.HealthFinding
+	(*StoreCircuitRequest)(nil),   // 15: rpp.internal.v1.StoreCircuitRequest
+	(*StoreCircuitResponse)(nil),  // 16: rpp.internal.v1.StoreCircuitResponse
+	(*ReceiptRequest)(nil),        // 17: rpp.internal.v1.ReceiptRequest
+	(*ReceiptResponse)(nil),       // 18: rpp.internal.v1.ReceiptResponse
+	(*ChunkRequest)(nil),          // 19: rpp.internal.v1.ChunkRequest
+	(*ChunkResponse)(nil),         // 20: rpp.internal.v1.ChunkResponse
+	(*GossipKeyRequest)(nil),      // 21: rpp.internal.v1.GossipKeyRequest
+	(*GossipKeyResponse)(nil),     // 22: rpp.internal.v1.GossipKeyResponse
+	(*ReportRequest)(nil),         // 23: rpp.internal.v1.ReportRequest
+	(*ReportResponse)(nil),        // 24: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 25: rpp.internal.v1.Assessment
+	(*Revoked)(nil),               // 26: rpp.internal.v1.Revoked
+	(*WantedKey)(nil),             // 27: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 28: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 29: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 30: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 31: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 32: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 33: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 34: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 35: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 36: rpp.internal.v1.Heartbeat
+	(*DeviceState)(nil),           // 37: rpp.internal.v1.DeviceState
+	(*PartReport)(nil),            // 38: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 39: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 40: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 41: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 42: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 43: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 44: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 45: rpp.internal.v1.Grant
+	(*Crew)(nil),                  // 46: rpp.internal.v1.Crew
+	(*Seat)(nil),                  // 47: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 48: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 49: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 50: rpp.internal.v1.Taken
+	nil,                           // 51: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 52: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 53: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 54: rpp.v1.HealthFinding
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	27, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	27, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	52, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	25, // 3: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	26, // 4: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	24, // 5: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	23, // 6: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	52, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	31, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	34, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	36, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	39, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	29, // 12: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	30, // 13: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	32, // 14: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	33, // 15: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	33, // 16: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	49, // 17: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	50, // 18: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	27, // 19: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	44, // 20: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	35, // 21: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	27, // 22: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	27, // 23: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	27, // 24: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	29, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	29, // 1: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	54, // 2: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	27, // 3: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	28, // 4: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	26, // 5: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	25, // 6: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	54, // 7: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	33, // 8: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	36, // 9: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	38, // 10: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	41, // 11: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	31, // 12: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	32, // 13: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	34, // 14: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	35, // 15: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	35, // 16: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	51, // 17: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	52, // 18: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	29, // 19: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	46, // 20: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	37, // 21: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	29, // 22: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	29, // 23: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	29, // 24: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
 	0,  // 25: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	51, // 26: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	37, // 27: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	38, // 28: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	27, // 29: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	41, // 30: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	43, // 31: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	46, // 32: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	47, // 33: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	48, // 34: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	29, // 35: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	30, // 36: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	42, // 37: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	27, // 38: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	53, // 26: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	39, // 27: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	40, // 28: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	29, // 29: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	43, // 30: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	45, // 31: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	48, // 32: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	49, // 33: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	50, // 34: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	31, // 35: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	32, // 36: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	44, // 37: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	29, // 38: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
 	1,  // 39: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	27, // 40: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	27, // 41: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	44, // 42: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	45, // 43: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	27, // 44: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	27, // 45: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	27, // 46: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	27, // 47: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	29, // 40: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	29, // 41: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	46, // 42: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	47, // 43: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	29, // 44: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	29, // 45: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	29, // 46: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	29, // 47: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
 	5,  // 48: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
 	7,  // 49: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
 	9,  // 50: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
 	11, // 51: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
 	13, // 52: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 53: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	17, // 54: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	19, // 55: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	21, // 56: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 57: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	28, // 58: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 59: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 60: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 61: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 62: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 63: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 64: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 65: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	18, // 66: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	20, // 67: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	22, // 68: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 69: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	40, // 70: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 71: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	60, // [60:72] is the sub-list for method output_type
-	48, // [48:60] is the sub-list for method input_type
+	15, // 53: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	17, // 54: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	19, // 55: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	21, // 56: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	23, // 57: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 58: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	30, // 59: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 60: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 61: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 62: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 63: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 64: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 65: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 66: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	18, // 67: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	20, // 68: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	22, // 69: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	24, // 70: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 71: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	42, // 72: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 73: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	61, // [61:74] is the sub-list for method output_type
+	48, // [48:61] is the sub-list for method input_type
 	48, // [48:48] is the sub-list for extension type_name
 	48, // [48:48] is the sub-list for extension extendee
 	0,  // [0:48] is the sub-list for field type_name
@@ -4384,7 +4513,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[26].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[28].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
@@ -4392,7 +4521,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[38].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[40].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -4407,7 +4536,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   50,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -22,6 +22,10 @@ func (x *StoreWitnessRequest) Format(f fmt.State, _ rune)   { redact.Format(f, x
 func (x *StoreWitnessRequest) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *StoreWitnessRequest) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
 
+func (x *StoreCircuitRequest) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
+func (x *StoreCircuitRequest) LogValue() slog.Value         { return redact.LogValue(x) }
+func (x *StoreCircuitRequest) MarshalJSON() ([]byte, error) { return redact.JSON(x) }
+
 func (x *ChunkResponse) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *ChunkResponse) LogValue() slog.Value         { return redact.LogValue(x) }
 func (x *ChunkResponse) MarshalJSON() ([]byte, error) { return redact.JSON(x) }

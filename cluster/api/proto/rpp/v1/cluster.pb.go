@@ -2507,7 +2507,10 @@ func (x *SnapshotResponse) GetBytes() uint64 {
 }
 
 type BackupRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If set, the stream does not carry the state, but the body or the preprocessed values of a registered
+	// circuit, with this BLAKE3-256 digest.
+	CircuitBlob   []byte `protobuf:"bytes,1,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2540,6 +2543,13 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
 	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *BackupRequest) GetCircuitBlob() []byte {
+	if x != nil {
+		return x.CircuitBlob
+	}
+	return nil
 }
 
 type BackupResponse struct {
@@ -2722,7 +2732,9 @@ type RestoreProofRequest struct {
 	// BLAKE3-256 of the proof file.
 	Digest []byte `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
 	// Leave this empty to ask whether the proof is already stored.
-	ProofFile     []byte `protobuf:"bytes,2,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
+	ProofFile []byte `protobuf:"bytes,2,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
+	// The file is not a proof, but the body or the preprocessed values of a registered circuit.
+	CircuitBlob   bool `protobuf:"varint,3,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2769,6 +2781,13 @@ func (x *RestoreProofRequest) GetProofFile() []byte {
 		return x.ProofFile
 	}
 	return nil
+}
+
+func (x *RestoreProofRequest) GetCircuitBlob() bool {
+	if x != nil {
+		return x.CircuitBlob
+	}
+	return false
 }
 
 type RestoreProofResponse struct {
@@ -4317,8 +4336,9 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x10SnapshotResponse\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x14\n" +
-	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"\x0f\n" +
-	"\rBackupRequest\"<\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"2\n" +
+	"\rBackupRequest\x12!\n" +
+	"\fcircuit_blob\x18\x01 \x01(\fR\vcircuitBlob\"<\n" +
 	"\x0eBackupResponse\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12\x16\n" +
 	"\x06digest\x18\x02 \x01(\fR\x06digest\"P\n" +
@@ -4329,11 +4349,12 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0fRestoreResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04jobs\x18\x02 \x01(\rR\x04jobs\x12\x12\n" +
-	"\x04lost\x18\x03 \x01(\rR\x04lost\"L\n" +
+	"\x04lost\x18\x03 \x01(\rR\x04lost\"o\n" +
 	"\x13RestoreProofRequest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x1d\n" +
 	"\n" +
-	"proof_file\x18\x02 \x01(\fR\tproofFile\".\n" +
+	"proof_file\x18\x02 \x01(\fR\tproofFile\x12!\n" +
+	"\fcircuit_blob\x18\x03 \x01(\bR\vcircuitBlob\".\n" +
 	"\x14RestoreProofResponse\x12\x16\n" +
 	"\x06stored\x18\x01 \x01(\bR\x06stored\"\x18\n" +
 	"\x16RotateGossipKeyRequest\"I\n" +

@@ -51,6 +51,9 @@ const (
 	// PeerServiceStoreWitnessProcedure is the fully-qualified name of the PeerService's StoreWitness
 	// RPC.
 	PeerServiceStoreWitnessProcedure = "/rpp.internal.v1.PeerService/StoreWitness"
+	// PeerServiceStoreCircuitProcedure is the fully-qualified name of the PeerService's StoreCircuit
+	// RPC.
+	PeerServiceStoreCircuitProcedure = "/rpp.internal.v1.PeerService/StoreCircuit"
 	// PeerServiceReceiptProcedure is the fully-qualified name of the PeerService's Receipt RPC.
 	PeerServiceReceiptProcedure = "/rpp.internal.v1.PeerService/Receipt"
 	// PeerServiceChunkProcedure is the fully-qualified name of the PeerService's Chunk RPC.
@@ -150,10 +153,14 @@ type PeerServiceClient interface {
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
+	// StoreCircuit checks a tenant's circuit, stores it and syncs it to disk before its registration is
+	// proposed. Only voters handle this call.
+	StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error)
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact. Reading a witness requires a lease; reading a key does not.
+	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
+	// reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
@@ -198,6 +205,12 @@ func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithSchema(peerServiceMethods.ByName("StoreWitness")),
 			connect.WithClientOptions(opts...),
 		),
+		storeCircuit: connect.NewClient[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse](
+			httpClient,
+			baseURL+PeerServiceStoreCircuitProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("StoreCircuit")),
+			connect.WithClientOptions(opts...),
+		),
 		receipt: connect.NewClient[internalv1.ReceiptRequest, internalv1.ReceiptResponse](
 			httpClient,
 			baseURL+PeerServiceReceiptProcedure,
@@ -237,6 +250,7 @@ type peerServiceClient struct {
 	admitOperator *connect.Client[internalv1.AdmitOperatorRequest, internalv1.AdmitOperatorResponse]
 	renewIssuer   *connect.Client[internalv1.RenewIssuerRequest, internalv1.RenewIssuerResponse]
 	storeWitness  *connect.Client[internalv1.StoreWitnessRequest, internalv1.StoreWitnessResponse]
+	storeCircuit  *connect.Client[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse]
 	receipt       *connect.Client[internalv1.ReceiptRequest, internalv1.ReceiptResponse]
 	chunk         *connect.Client[internalv1.ChunkRequest, internalv1.ChunkResponse]
 	gossipKey     *connect.Client[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse]
@@ -262,6 +276,11 @@ func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *connect.Reques
 // StoreWitness calls rpp.internal.v1.PeerService.StoreWitness.
 func (c *peerServiceClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
 	return c.storeWitness.CallUnary(ctx, req)
+}
+
+// StoreCircuit calls rpp.internal.v1.PeerService.StoreCircuit.
+func (c *peerServiceClient) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+	return c.storeCircuit.CallUnary(ctx, req)
 }
 
 // Receipt calls rpp.internal.v1.PeerService.Receipt.
@@ -302,10 +321,14 @@ type PeerServiceHandler interface {
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
 	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
+	// StoreCircuit checks a tenant's circuit, stores it and syncs it to disk before its registration is
+	// proposed. Only voters handle this call.
+	StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error)
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact. Reading a witness requires a lease; reading a key does not.
+	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
+	// reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
@@ -344,6 +367,12 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 		PeerServiceStoreWitnessProcedure,
 		svc.StoreWitness,
 		connect.WithSchema(peerServiceMethods.ByName("StoreWitness")),
+		connect.WithHandlerOptions(opts...),
+	)
+	peerServiceStoreCircuitHandler := connect.NewUnaryHandler(
+		PeerServiceStoreCircuitProcedure,
+		svc.StoreCircuit,
+		connect.WithSchema(peerServiceMethods.ByName("StoreCircuit")),
 		connect.WithHandlerOptions(opts...),
 	)
 	peerServiceReceiptHandler := connect.NewUnaryHandler(
@@ -386,6 +415,8 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 			peerServiceRenewIssuerHandler.ServeHTTP(w, r)
 		case PeerServiceStoreWitnessProcedure:
 			peerServiceStoreWitnessHandler.ServeHTTP(w, r)
+		case PeerServiceStoreCircuitProcedure:
+			peerServiceStoreCircuitHandler.ServeHTTP(w, r)
 		case PeerServiceReceiptProcedure:
 			peerServiceReceiptHandler.ServeHTTP(w, r)
 		case PeerServiceChunkProcedure:
@@ -419,6 +450,10 @@ func (UnimplementedPeerServiceHandler) RenewIssuer(context.Context, *connect.Req
 
 func (UnimplementedPeerServiceHandler) StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreWitness is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreCircuit is not implemented"))
 }
 
 func (UnimplementedPeerServiceHandler) Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {

@@ -1,0 +1,119 @@
+package replica
+
+import (
+	"context"
+	"fmt"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/keys"
+	"rpp-node/store/artifact"
+)
+
+// A tenant's circuit can be a secret, so its blobs are stored like witnesses: encrypted on disk, and
+// served to a worker only under a lease. Storing a blob pins it, also if it is there already. The pin
+// protects it from garbage collection until the registration is committed.
+
+// StoreCircuit stores a circuit that keys.OpenCircuit has checked, and returns when a quorum of the
+// voters has synced it. The voters that have not answered by then fetch it after its registration.
+func (rep *Replica) StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error {
+	var voters []fsm.NodeID
+	rep.Machine.View(func(s *fsm.State) { voters = s.Voters() })
+	// The leader serves the circuit to the workers, so it must be among the quorum.
+	if err := rep.storeCircuit(blobs, body, values); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
+	defer cancel()
+	req := &internalv1.StoreCircuitRequest{Body: body, Fingerprint: blobs.Fingerprint[:], Values: values, ValuesDigest: blobs.ValuesDigest[:]}
+	answers := make(chan error, len(voters))
+	for _, voter := range voters {
+		go func() { answers <- rep.storeCircuitOn(ctx, voter, req) }()
+	}
+	lacking := len(voters)/2 + 1
+	failed := error(fault.New(fault.CodeNoMember, "no voter is known"))
+	for range voters {
+		if err := <-answers; err != nil {
+			failed = err
+		} else if lacking--; lacking == 0 {
+			return nil
+		}
+	}
+	if fault.Of(failed).Kind == fault.NoSpace {
+		return failed
+	}
+	return fault.New(fault.CodeNoQuorum, "the circuit could not be stored on a majority of voters: %w", failed)
+}
+
+func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *internalv1.StoreCircuitRequest) error {
+	if voter == rep.ID {
+		return nil // it was stored first
+	}
+	c, ok := rep.Peers.Of(voter)
+	if !ok {
+		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
+	}
+	if _, err := c.Peer.StoreCircuit(ctx, connect.NewRequest(req)); err != nil {
+		return api.FromError(err)
+	}
+	return nil
+}
+
+func (rep *Replica) storeCircuit(blobs fsm.CircuitBlobs, body, values []byte) error {
+	if err := rep.StoreWitness(blobs.Fingerprint, body); err != nil || len(values) == 0 {
+		return err
+	}
+	return rep.StoreWitness(blobs.ValuesDigest, values)
+}
+
+// StoreCircuit checks a circuit against its digests and the cluster's limits, and stores it on this voter.
+func (srv *Server) StoreCircuit(_ context.Context, _ api.Caller, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
+	if srv.Replica.Machine == nil {
+		return nil, fault.New(fault.CodeDenied, "only voters store circuits")
+	}
+	blobs, _, err := keys.OpenCircuit(req.Body, req.Values)
+	if err != nil {
+		return nil, err
+	}
+	if string(blobs.Fingerprint[:]) != string(req.Fingerprint) || string(blobs.ValuesDigest[:]) != string(req.ValuesDigest) {
+		return nil, fault.New(fault.CodeCorrupt, "circuit: digest mismatch")
+	}
+	return &internalv1.StoreCircuitResponse{}, srv.Replica.storeCircuit(blobs, req.Body, req.Values)
+}
+
+// CircuitBlob returns the body or the values of a registered circuit. If the local copy is missing or
+// damaged, it is fetched from another voter. It never returns an artifact that no registration names.
+func (rep *Replica) CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error) {
+	registered := false
+	if rep.Machine != nil {
+		rep.Machine.View(func(s *fsm.State) { registered = s.HasCircuitBlob(digest) })
+	}
+	if !registered {
+		return nil, fault.New(fault.CodeNoCircuit, "no registered circuit has the blob %s", digest)
+	}
+	b, err := rep.Witness(ctx, digest)
+	if err != nil {
+		return nil, fmt.Errorf("registered circuit: %w", err)
+	}
+	return b, nil
+}
+
+// repairCircuits fetches the missing blobs of registered circuits, and reports whether the node has all of them now.
+func (rep *Replica) repairCircuits(ctx context.Context) bool {
+	var circuits []fsm.Circuit
+	rep.Machine.View(func(s *fsm.State) { circuits = s.Circuits("") })
+	whole := true
+	for _, c := range circuits {
+		for d := range c.Blobs() {
+			if ctx.Err() != nil {
+				return false
+			}
+			whole = rep.repair(ctx, artifact.Witness, d) && whole
+		}
+	}
+	return whole
+}

@@ -1,0 +1,137 @@
+package keys
+
+import (
+	"context"
+	"errors"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/system"
+	"rpp-node/store/keycache/lru"
+)
+
+// OpenCircuit checks a tenant's circuit against the cluster's limits, and returns what its registration
+// records. It checks only the size of the values. Comparing them with their commitment is expensive, so
+// it is left to the device that proves a job.
+func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) {
+	s, err := openBody(body)
+	if err != nil {
+		return fsm.CircuitBlobs{}, nil, err
+	}
+	if want := definition.ValuesBytes(s); int64(len(values)) != want {
+		return fsm.CircuitBlobs{}, nil, fault.New(fault.CodeCircuit, "there are %d bytes of preprocessed values, but the circuit needs %d", len(values), want)
+	}
+	blobs := fsm.CircuitBlobs{Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(len(values)), Shards: 1}
+	if len(values) != 0 {
+		blobs.ValuesDigest = fsm.DigestOf(values)
+	}
+	if registered.Splittable(s) {
+		blobs.Shards = 1 << s.FRI.LogBlowup
+	}
+	return blobs, s, nil
+}
+
+func openBody(body []byte) (*system.System, error) {
+	s, err := registered.Open(body)
+	switch {
+	case err == nil:
+		return s, nil
+	case errors.Is(err, registered.ErrHiding):
+		return nil, fault.New(fault.CodeHiding, "%w", err)
+	case errors.Is(err, registered.ErrLimit):
+		return nil, fault.New(fault.CodeTooBig, "%w", err)
+	}
+	return nil, fault.New(fault.CodeCircuit, "%w", err)
+}
+
+// CircuitSource reads the blobs of registered circuits.
+type CircuitSource interface {
+	// Stored returns a blob from a voter's store, or from another voter, checked against its digest.
+	Stored(ctx context.Context, blob fsm.Digest) ([]byte, error)
+	// Leased downloads a blob from the leader under the lease of a grant. It does not check the digest.
+	Leased(ctx context.Context, g *internalv1.Grant, blob fsm.Digest) ([]byte, error)
+}
+
+// Circuits keeps recently used registered circuits in memory, up to a fixed size. What it returns is
+// shared and must not be modified. It does not know tenants: the caller must first check in the
+// replicated state that the tenant has registered the circuit. It is safe for concurrent use.
+type Circuits struct {
+	source  CircuitSource
+	systems *lru.Cache[fsm.Digest, *system.System]
+	leased  *lru.Cache[fsm.Digest, []byte]
+}
+
+// NewCircuits returns an empty cache.
+func NewCircuits(source CircuitSource) *Circuits {
+	return &Circuits{
+		source:  source,
+		systems: lru.New(lru.Options[fsm.Digest, *system.System]{CapacityBytes: systemsBytes}),
+		leased:  lru.New(lru.Options[fsm.Digest, []byte]{CapacityBytes: leasedBytes}),
+	}
+}
+
+// Body returns the body of a registered circuit's definition. Only voters may call it.
+func (c *Circuits) Body(ctx context.Context, fingerprint fsm.Digest) ([]byte, error) {
+	return c.source.Stored(ctx, fingerprint)
+}
+
+// System returns a registered circuit, without its preprocessed values. Only voters may call it. The
+// voter decodes and checks the body itself, so a leader cannot make it verify under another circuit.
+func (c *Circuits) System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error) {
+	s, release, err := c.systems.Acquire(ctx, fingerprint, func(ctx context.Context) (*system.System, int64, error) {
+		body, err := c.Body(ctx, fingerprint)
+		if err != nil {
+			return nil, 0, err
+		}
+		s, err := openBody(body)
+		return s, systemFactor*int64(len(body)) + systemOverheadBytes, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	release() // the system is in the Go heap, so it stays valid for the caller
+	return s, nil
+}
+
+// Leased returns the body and the preprocessed values of the circuit of a grant's job. values is nil if
+// the circuit has none. A worker never writes them to its disk.
+func (c *Circuits) Leased(ctx context.Context, g *internalv1.Grant) (body, values []byte, err error) {
+	sp, err := spec.Decode(g.Spec)
+	if err != nil {
+		return nil, nil, fault.New(fault.CodeField, "grant: %w", err)
+	}
+	if n := len(g.CircuitValuesDigest); n != 0 && n != len(fsm.Digest{}) {
+		return nil, nil, fault.New(fault.CodeField, "grant: the digest of the circuit's values has %d bytes", n)
+	}
+	if body, err = c.leasedBlob(ctx, g, sp.Fingerprint); err != nil || len(g.CircuitValuesDigest) == 0 {
+		return body, nil, err
+	}
+	values, err = c.leasedBlob(ctx, g, fsm.Digest(g.CircuitValuesDigest))
+	return body, values, err
+}
+
+func (c *Circuits) leasedBlob(ctx context.Context, g *internalv1.Grant, digest fsm.Digest) ([]byte, error) {
+	for {
+		own := false
+		b, release, err := c.leased.Acquire(ctx, digest, func(ctx context.Context) ([]byte, int64, error) {
+			own = true
+			b, err := c.source.Leased(ctx, g, digest)
+			if err == nil && fsm.DigestOf(b) != digest {
+				err = fault.New(fault.CodeCorrupt, "blob %s of a registered circuit: digest mismatch", digest)
+			}
+			return b, int64(cap(b)) + leasedOverheadBytes, err
+		})
+		if err == nil {
+			release()
+			return b, nil
+		}
+		// A download that was shared may have failed only because the lease of another job has ended.
+		if own || ctx.Err() != nil {
+			return nil, err
+		}
+	}
+}
