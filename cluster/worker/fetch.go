@@ -20,7 +20,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	witness, err := w.witness(p, g)
 	if err == nil {
 		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
-		in.task.Key, err = w.key(p)
+		err = w.key(p, g, in.task)
 	}
 	links, unreached, lost := calls()
 	if err = cmp.Or(err, lost); err == nil {
@@ -58,15 +58,22 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 	return b, nil
 }
 
-func (w *Worker) key(p *part) ([]byte, error) {
-	b, err := w.cfg.Keys.Proving(p.ctx, p.Spec.Fingerprint)
-	if err != nil {
-		return nil, fmt.Errorf("key: %w", err)
+// key gives the task of a part its proving key, or its registered circuit.
+func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
+	if p.Spec.IsRegistered() {
+		if t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, g); err != nil {
+			return fmt.Errorf("circuit: %w", err)
+		}
+		copy(t.ValuesDigest[:], g.CircuitValuesDigest)
+		return nil
 	}
-	if len(b) > device.MaxKeyBytes {
-		return nil, fault.New(fault.CodeTooBig, "key: has %d bytes, but the limit is %d", len(b), device.MaxKeyBytes)
+	if t.Key, err = w.cfg.Keys.Proving(p.ctx, p.Spec.Fingerprint); err != nil {
+		return fmt.Errorf("key: %w", err)
 	}
-	return b, nil
+	if len(t.Key) > device.MaxKeyBytes {
+		return fault.New(fault.CodeTooBig, "key: has %d bytes, but the limit is %d", len(t.Key), device.MaxKeyBytes)
+	}
+	return nil
 }
 
 // shorterLimit returns the shorter of two time limits, of which 0 means none.

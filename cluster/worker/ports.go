@@ -52,6 +52,13 @@ type Keys interface {
 	Proving(ctx context.Context, fingerprint [32]byte) ([]byte, error)
 }
 
+// Circuits finds the registered circuits of granted parts.
+type Circuits interface {
+	// Leased returns the body of the definition and the preprocessed values that a grant names,
+	// checked against their digests. The worker only reads them.
+	Leased(ctx context.Context, g *internalv1.Grant) (body, values []byte, err error)
+}
+
 // Witnesses finds the witnesses of granted parts.
 type Witnesses interface {
 	// Fetch returns the witness that a grant names, which is the worker's from then on: it
@@ -95,7 +102,7 @@ var ErrBusy = errors.New("worker: the device is busy")
 // Task is one part to prove.
 type Task struct {
 	Spec      *spec.Spec
-	Key       []byte // encoded proving key
+	Key       []byte // encoded proving key, or the body of a registered circuit's definition
 	Witness   []byte
 	TimeLimit time.Duration // 0 for none
 	// Alone asks for a device in which nothing of other tasks is left.
@@ -103,6 +110,9 @@ type Task struct {
 	// Of a proof that is split: Links lead to the helpers, or to the conductor.
 	Role  device.Role
 	Links []Link
+	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
+	Values       []byte
+	ValuesDigest [32]byte
 }
 
 // Info is what a device is, Result what it makes.

@@ -22,6 +22,7 @@ type Config struct {
 
 	Leader    Leader
 	Keys      Keys
+	Circuits  Circuits
 	Witnesses Witnesses
 	Peers     Peers // nil: it gets whole jobs only
 	// Devices are closed when Run returns.

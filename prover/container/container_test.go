@@ -160,6 +160,7 @@ func TestRefused(t *testing.T) {
 // would never find.
 func FuzzDecode(f *testing.F) {
 	f.Add(sample().Encode())
+	f.Add(registeredSample().Encode())
 	f.Add([]byte(magic))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		try := [][]byte{b}

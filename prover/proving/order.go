@@ -73,7 +73,6 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	}
 	// Some circuits have no proof although every row is right. Proving is deterministic, so such a
 	// job fails again, whereas a passing fault or a helper's false result does not.
-	o.Begin = nil
 	switch _, err := r.verified(r.alone, o); {
 	case errors.Is(err, errSpoiled):
 		return nil, &InvalidWitness{Broken: true, Err: fmt.Errorf("every row satisfies the circuit, but two attempts gave %w", err)}

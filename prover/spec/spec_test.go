@@ -122,6 +122,7 @@ func TestIDBindsEveryField(t *testing.T) {
 
 func FuzzDecode(f *testing.F) {
 	f.Add(sample().Encode())
+	f.Add(registeredSample().Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := Decode(b)
 		if err != nil {

@@ -38,9 +38,13 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
-	cost, err := b.cfg.Cost(sp, d.Threads)
-	if err != nil {
-		return nil, fault.CodeFamily, err.Error()
+	// The cost of a registered job follows from its circuit, which has not been fetched yet. The
+	// device declines such a job if it does not fit.
+	var cost proving.Cost
+	if !sp.IsRegistered() {
+		if cost, err = b.cfg.Cost(sp, d.Threads); err != nil {
+			return nil, fault.CodeFamily, err.Error()
+		}
 	}
 	if c := g.Crew; c != nil {
 		if !b.cfg.Shares || int(c.Seat) >= len(c.Seats) || len(c.Seats) > scheduler.SeatsMax {

@@ -2,7 +2,6 @@ package child
 
 import (
 	"errors"
-	"slices"
 	"sync"
 
 	"rpp-node/cluster/worker"
@@ -14,6 +13,9 @@ import (
 type ahead struct {
 	sending sync.Mutex
 	held    []device.HeldKey // guarded by sending
+	// values has the digest of the preprocessed values behind each held key. Two registrations can
+	// give one fingerprint different values, and the false ones must fail on every device.
+	values map[device.HeldKey][32]byte // guarded by sending
 	gone    *evictions
 	lastID  uint64       // guarded by sending; of the task sent last
 	asked   *worker.Task // guarded by sending; whose answer somebody waits for
@@ -29,9 +31,17 @@ func (p *process) next(t *worker.Task) {
 		return
 	}
 	_ = p.drop()
-	if t != nil && !t.Alone && t.Role == device.Whole && slices.Contains(p.held, keyOf(t)) && p.send(t) == nil {
+	if t != nil && !t.Alone && t.Role == device.Whole && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
 		p.early = t
 	}
+}
+
+// maxWaitingBytes bounds the witness of a registered job that waits in a process beside another
+// proof, whose predicted memory has only a little room for it.
+const maxWaitingBytes = 4 << 20
+
+func tooLargeToWait(t *worker.Task) bool {
+	return t.Spec.IsRegistered() && len(t.Witness) > maxWaitingBytes
 }
 
 // over forgets a task that was asked for.

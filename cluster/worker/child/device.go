@@ -146,6 +146,10 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	var m device.Message
 	err = d.converse(limited, p, func() (err error) {
 		m, err = d.ask(ctx, p, t, begin)
+		// A split proof cannot be asked for again, because its streams have been read from.
+		if err == nil && p.lostKey(t, m) && t.Role == device.Whole {
+			m, err = d.ask(ctx, p, t, begin)
+		}
 		return err
 	})
 	p.over(t)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
@@ -88,10 +89,14 @@ func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 // the key. The caller holds sending.
 func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err error) {
 	key := keyOf(t)
-	if slices.Contains(p.held, key) {
+	if p.holds(t) {
 		return nil, nil
 	}
-	if err := device.Write(p.in, &device.Load{HeldKey: key, Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}); err != nil {
+	var load device.Message = &device.Load{HeldKey: key, Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
+	if t.Spec.IsRegistered() {
+		load = &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values}
+	}
+	if err := device.Write(p.in, load); err != nil {
 		return nil, err
 	}
 	m, err := p.answer(p.lastID + 1)
@@ -103,6 +108,31 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 		return m, nil
 	}
 	p.gone.loaded(key, t.Spec.Family, p.held, h.Keys)
-	p.held = h.Keys
+	values := map[device.HeldKey][32]byte{key: t.ValuesDigest}
+	for _, k := range h.Keys {
+		if k != key {
+			values[k] = p.values[k]
+		}
+	}
+	p.held, p.values = h.Keys, values
 	return nil, nil
+}
+
+// holds reports whether the process has the key of a task, as far as it has said. The caller holds sending.
+func (p *process) holds(t *worker.Task) bool {
+	return slices.Contains(p.held, keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
+}
+
+// lostKey reports whether an answer says that the process has evicted the key of a task, to make room
+// for a registered circuit. The key is then loaded again for the next task that needs it.
+func (p *process) lostKey(t *worker.Task, answer device.Message) bool {
+	if f, ok := answer.(*device.Failed); !ok || f.ID == 0 || f.Code != string(fault.CodeKeyMissing) {
+		return false
+	}
+	p.sending.Lock()
+	defer p.sending.Unlock()
+	left := slices.DeleteFunc(slices.Clone(p.held), func(k device.HeldKey) bool { return k == keyOf(t) })
+	p.gone.loaded(keyOf(t), t.Spec.Family, p.held, left)
+	p.held = left
+	return true
 }

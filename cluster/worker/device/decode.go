@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -21,6 +22,11 @@ func decode(k Kind, b []byte) (Message, error) {
 	case KindLoad, KindSpare:
 		l := &Load{HeldKey: r.heldKey(), Family: r.name(), Variant: r.name(), Spare: k == KindSpare}
 		l.Blob = r.rest(MaxKeyBytes)
+		m = l
+	case KindCircuit:
+		l := &LoadCircuit{Fingerprint: [32]byte(r.take(32))}
+		l.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, len(b))))
+		l.Values = r.rest(registered.MaxValuesBytes)
 		m = l
 	case KindPiece:
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
@@ -54,7 +60,7 @@ func decode(k Kind, b []byte) (Message, error) {
 		m = &Stage{ID: r.u64(), Name: r.name()}
 	case KindProved:
 		p := &Proved{ID: r.u64(), Usage: r.usage()}
-		p.File = r.rest(container.MaxBytes)
+		p.File = r.rest(container.MaxRegisteredBytes)
 		m = p
 	case KindFailed:
 		f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}

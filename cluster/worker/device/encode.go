@@ -6,6 +6,11 @@ func (m *Load) encode() (head, tail []byte) {
 	return appendName(appendName(m.HeldKey.append(nil), m.Family), m.Variant), m.Blob
 }
 
+func (m *LoadCircuit) encode() (head, tail []byte) {
+	head = binary.LittleEndian.AppendUint32(append(head, m.Fingerprint[:]...), uint32(len(m.Body)))
+	return append(head, m.Body...), m.Values
+}
+
 func (m *Task) encode() (head, tail []byte) {
 	head = binary.LittleEndian.AppendUint64(nil, m.ID)
 	if m.Role != Whole {

@@ -39,6 +39,7 @@ func samples() []Message {
 		&Piece{ID: 6, Link: 2, Data: []byte("a step")},
 		&Journal{Message: []byte("a journal")},
 		&GPUWork{ID: 7, Tasks: 30, Busy: time.Second, Failure: "why"},
+		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Values: []byte("values")},
 	}
 }
 

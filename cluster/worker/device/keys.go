@@ -4,9 +4,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -14,12 +18,12 @@ type loadedKey struct {
 	fingerprint key.Digest
 	chainID     uint64
 	bytes       int64 // that it takes in memory, about
-	peak        int64 // of the largest proof with it; 0 if the memory has no bound
-	keys        *proving.Keys
+	peak        int64 // of the largest proof with it; 0 if the memory has no bound, or for a registered circuit
+	keys        prover
 }
 
 // key finds a loaded key and marks it as the most recently used.
-func (s *server) key(sp *spec.Spec) (*proving.Keys, error) {
+func (s *server) key(sp *spec.Spec) (prover, error) {
 	for i, k := range s.keys {
 		if k.fingerprint == sp.Fingerprint && k.chainID == sp.ChainID {
 			s.keys = append(slices.Delete(s.keys, i, i+1), k)
@@ -35,6 +39,52 @@ func (s *server) load(l *Load) error {
 	if err != nil {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
 	}
+	return s.keep(k, l.Spare)
+}
+
+// loadCircuit makes the key of a registered circuit. If the circuit has none, the answer fails the
+// job that waits for it.
+func (s *server) loadCircuit(l *LoadCircuit) error {
+	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
+		return s.write(failure(0, Usage{}, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)))
+	}
+	k, err := registered.LoadIf(l.Body, l.Values, s.cpu, func(need int64) error {
+		err := proving.CheckMemory(need, s.o.MemoryLimit)
+		if err == nil && s.o.MemoryLimit > 0 {
+			s.makeRoom(need, 0)
+			if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
+				memory.Trim()
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return s.write(failure(0, Usage{}, err))
+	}
+	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: k}, false)
+}
+
+// makeRoom evicts keys until work that needs so many bytes fits the memory limit beside those that
+// are left. The last inUse keys are part of the work, and stay. The worker learns of such an
+// eviction only when it asks for a proof with the key.
+func (s *server) makeRoom(need int64, inUse int) {
+	var others int64
+	for _, k := range s.keys[:len(s.keys)-inUse] {
+		others += k.bytes
+	}
+	for len(s.keys) > inUse && need+others > s.o.MemoryLimit {
+		others -= s.keys[0].bytes
+		s.evictOldest()
+	}
+}
+
+func (s *server) evictOldest() {
+	s.keys[0].keys.Release()
+	s.keys = slices.Delete(s.keys, 0, 1)
+}
+
+// keep adds a key, evicts those that no longer fit, and tells the worker which ones are held.
+func (s *server) keep(k loadedKey, spare bool) error {
 	s.keys = slices.DeleteFunc(s.keys, func(old loadedKey) bool {
 		same := old.fingerprint == k.fingerprint && old.chainID == k.chainID
 		if same {
@@ -42,14 +92,13 @@ func (s *server) load(l *Load) error {
 		}
 		return same
 	})
-	if l.Spare { // it goes first when room is needed
+	if spare { // it goes first when room is needed
 		s.keys = slices.Insert(s.keys, 0, k)
 	} else {
 		s.keys = append(s.keys, k)
 	}
 	for !s.fit() {
-		s.keys[0].keys.Release()
-		s.keys = slices.Delete(s.keys, 0, 1)
+		s.evictOldest()
 	}
 	h := &Held{}
 	for _, k := range s.keys {
@@ -99,7 +148,7 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 		pk.Release()
 		return loadedKey{}, fmt.Errorf("got key %s of %s/%s, but requested %x of %.64q/%.64q", fp, vk.Family, vk.Variant, l.Fingerprint, l.Family, l.Variant)
 	}
-	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyFactor*int64(len(l.Blob)), 0, &proving.Keys{VK: vk, PK: pk}}
+	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyFactor*int64(len(l.Blob)), 0, familyKeys{&proving.Keys{VK: vk, PK: pk}}}
 	if s.o.MemoryLimit > 0 {
 		cost, err := s.costs.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())
 		if err != nil {

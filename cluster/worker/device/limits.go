@@ -3,6 +3,7 @@ package device
 import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -35,6 +36,7 @@ const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 var maxPayload = map[Kind]int{
 	KindLoad:      40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindSpare:     40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
+	KindCircuit: 32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,
@@ -44,7 +46,7 @@ var maxPayload = map[Kind]int{
 	KindReady:     4 + 1 + MaxNameBytes,
 	KindHeld:      1 + MaxKeys*40,
 	KindStage:     8 + 1 + MaxNameBytes,
-	KindProved:    8 + usageBytes + container.MaxBytes,
+	KindProved:    8 + usageBytes + container.MaxRegisteredBytes,
 	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes,
 	KindGPUWork:   8 + 4 + 8 + MaxReasonBytes,
 	KindMeasured:  usageBytes,

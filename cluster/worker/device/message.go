@@ -18,6 +18,7 @@ const (
 	KindSpare     Kind = 5
 	KindSeat      Kind = 6
 	KindPiece     Kind = 7 // both ways
+	KindCircuit   Kind = 8
 
 	KindReady    Kind = 129
 	KindHeld     Kind = 130
@@ -43,6 +44,14 @@ type Load struct {
 	Family, Variant string
 	Blob            []byte
 	Spare           bool // tells the kind of the frame
+}
+
+// LoadCircuit hands over a registered circuit: the body of its definition, and its preprocessed
+// values. The device answers with Held or Failed. It holds the key under chain 0, in place of any
+// earlier key with the same fingerprint.
+type LoadCircuit struct {
+	Fingerprint  [32]byte
+	Body, Values []byte
 }
 
 // Task asks for a proof. The device answers with a Stage when one begins, unless it has
@@ -162,6 +171,8 @@ func (*Stage) kind() Kind     { return KindStage }
 func (*Proved) kind() Kind    { return KindProved }
 func (*Failed) kind() Kind    { return KindFailed }
 func (*Measured) kind() Kind  { return KindMeasured }
+
+func (*LoadCircuit) kind() Kind { return KindCircuit }
 
 func (m *Load) kind() Kind {
 	if m.Spare {

@@ -58,20 +58,20 @@ func (l *stream) Close() error {
 }
 
 // share takes a seat in a proof. A helper makes nothing.
-func (s *server) share(t *Task, in []*Queue, k *proving.Keys, sp *spec.Spec, o proving.Options) (made *proving.Made, err error) {
+func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.Options) (made *proving.Made, err error) {
 	s.seatOf = sp.ID()
 	o.Seat, o.Clock, o.HelpersHaveWitness = &s.seat, &proving.Clock{Now: s.o.Now, After: time.After}, true
 	kept := s.seat.Made()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}
-		if err = s.seat.Help(l, k, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
+		if err = k.Help(&s.seat, l, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
 			err = errOrphaned
 		}
 	} else {
 		for i, q := range in {
 			o.Helpers = append(o.Helpers, proving.NewHelper(&stream{s: s, id: t.ID, link: uint8(i), in: q}))
 		}
-		made, err = proving.Make(k, sp, t.Witness, o)
+		made, err = k.Make(sp, t.Witness, o)
 	}
 	// Every field can be written, and a pipe that is broken shows when the answer is.
 	b, _ := proto.Marshal(s.journal(kept, errors.Is(err, proving.ErrFault)))

@@ -115,6 +115,8 @@ func (s *server) handle(m Message, links []*Queue) error {
 	switch m := m.(type) {
 	case *Load:
 		return s.load(m)
+	case *LoadCircuit:
+		return s.loadCircuit(m)
 	case *Task:
 		return s.prove(m, links)
 	case *Calibrate:
@@ -159,13 +161,16 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*pro
 	if err != nil {
 		return nil, err
 	}
+	if s.o.MemoryLimit > 0 {
+		s.makeRoom(k.PeakBytes(t.Witness, s.cpu.Workers()), 1)
+	}
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
 	}
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, s.options(begin))
 	}
-	return proving.Make(k, sp, t.Witness, s.options(begin))
+	return k.Make(sp, t.Witness, s.options(begin))
 }
 
 func (s *server) options(begin func(stark.Stage)) proving.Options {

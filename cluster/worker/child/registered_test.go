@@ -1,0 +1,79 @@
+package child
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"testing"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+)
+
+// circuitTask returns a task of a registered circuit with preprocessed columns, and Plonky3's proof of it.
+func circuitTask(t *testing.T) (*worker.Task, []byte) {
+	t.Helper()
+	read := func(extension string) []byte {
+		b, err := os.ReadFile("../../../prover/definition/testdata/07-batch-koalabear5-poseidon2" + extension)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	s, err := definition.Decode(read(".circuit"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	task := &worker.Task{Key: definition.EncodeBody(s), Values: definition.EncodeValues(s), Witness: registered.EncodeWitness(read(".statement"), read(".traces"))}
+	task.ValuesDigest = blake3.Sum256(task.Values)
+	if task.Spec, _, err = registered.Prepare(s, "acme", task.Witness); err != nil {
+		t.Fatal(err)
+	}
+	return task, read(".proof")
+}
+
+func (r *rig) proveCircuit(t *testing.T, task *worker.Task, want []byte) {
+	t.Helper()
+	result, err := r.Run(t.Context(), task, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f, err := container.Decode(result.ProofFile); err != nil || !bytes.Equal(f.Proof, want) {
+		t.Errorf("the proof differs from Plonky3's (%v)", err)
+	}
+}
+
+// If a held key served a registration with false values, that tenant would get proofs about another
+// tenant's values, and a device that refuses the same job would be accused.
+func TestFalseValuesDoNotUseAHeldKey(t *testing.T) {
+	r := open(t, nil)
+	task, want := circuitTask(t)
+	r.proveCircuit(t, task, want)
+	pid := r.pid.Load()
+
+	forged := *task
+	forged.Values = make([]byte, len(task.Values))
+	forged.ValuesDigest = blake3.Sum256(forged.Values)
+	_, err := r.Run(t.Context(), &forged, nil)
+	if e, ok := errors.AsType[*device.Error](err); !ok || e.Outcome != device.InvalidWitness {
+		t.Errorf("%v, want an invalid witness", err)
+	}
+	r.proveCircuit(t, task, want)
+	if r.pid.Load() != pid {
+		t.Error("the false values ended the device's process")
+	}
+}
+
+func TestEvictedKeyIsLoadedAgain(t *testing.T) {
+	r := open(t, nil)
+	task, want := circuitTask(t)
+	// This is the worker's view after the process has evicted the key without saying so.
+	r.current.held = []device.HeldKey{keyOf(task)}
+	r.current.values = map[device.HeldKey][32]byte{keyOf(task): task.ValuesDigest}
+	r.proveCircuit(t, task, want)
+}
