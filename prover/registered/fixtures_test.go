@@ -55,7 +55,7 @@ func golden(name string) (b blobs, proof []byte) {
 // of its table is a preprocessed column times a periodic one, and column 1 is column 0 reversed,
 // which a bus checks.
 type scene struct {
-	field *field.Field
+	field     *field.Field
 	tables    []air.Table
 	degree    int
 	hash      merkle.Kind

@@ -16,10 +16,10 @@ type ahead struct {
 	// values has the digest of the preprocessed values behind each held key. Two registrations can
 	// give one fingerprint different values, and the false ones must fail on every device.
 	values map[device.HeldKey][32]byte // guarded by sending
-	gone    *evictions
-	lastID  uint64       // guarded by sending; of the task sent last
-	asked   *worker.Task // guarded by sending; whose answer somebody waits for
-	early   *worker.Task // guarded by sending; sent, and not asked for yet
+	gone   *evictions
+	lastID uint64       // guarded by sending; of the task sent last
+	asked  *worker.Task // guarded by sending; whose answer somebody waits for
+	early  *worker.Task // guarded by sending; sent, and not asked for yet
 }
 
 // next sends the task that will be asked for after the one that runs, or takes back what was

@@ -36,7 +36,7 @@ const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 var maxPayload = map[Kind]int{
 	KindLoad:      40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindSpare:     40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
-	KindCircuit: 32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
+	KindCircuit:   32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,

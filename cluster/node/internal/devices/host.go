@@ -64,7 +64,7 @@ func (dh *Host) Open() error {
 	}
 	random := dh.Self.NewRand()
 	w, err := worker.New(worker.Config{
-		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, Leader: sessions{dh}, Keys: provingKeys{dh}, Witnesses: leasedWitnesses{dh}, Peers: helpers{dh},
+		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedWitnesses{dh}, Peers: helpers{dh},
 		Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
 		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
 	})

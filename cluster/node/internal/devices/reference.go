@@ -21,6 +21,7 @@ import (
 // slot, because each such proof needs the memory of a whole device.
 type Reference struct {
 	Self    *self.Self
+	Machine *fsm.Machine
 	Keys    *keys.Cache
 	Slots   *fairqueue.Queue
 	Replica Replica
@@ -37,8 +38,8 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	if err != nil {
 		return nil, err
 	}
-	key, err := ref.Keys.Proving(ctx, j.Fingerprint)
-	if err != nil {
+	task := &worker.Task{Spec: s, Witness: b, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
+	if err := ref.key(ctx, j, task); err != nil {
 		return nil, err
 	}
 	done, err := ref.Slots.Acquire(ctx, "")
@@ -51,12 +52,32 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 		return nil, err
 	}
 	defer d.Close()
-	made, err := d.Run(ctx, &worker.Task{Spec: s, Key: key, Witness: b, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}, func(string) {})
+	made, err := d.Run(ctx, task, func(string) {})
 	var failed *device.Error
 	if errors.As(err, &failed) && failed.Outcome == device.InvalidWitness {
 		return nil, fmt.Errorf("%w: %s", leaderstate.ErrInvalidWitness, failed.Reason)
 	}
 	return made, err
+}
+
+// key gives the task of a job its proving key, or its registered circuit.
+func (ref *Reference) key(ctx context.Context, j *fsm.Job, t *worker.Task) (err error) {
+	if !j.IsRegistered() {
+		t.Key, err = ref.Keys.Proving(ctx, j.Fingerprint)
+		return err
+	}
+	var c fsm.Circuit
+	var found bool
+	ref.Machine.View(func(s *fsm.State) { c, found = s.CircuitOf(j) })
+	if !found {
+		return fsm.NoCircuit(t.Spec.Tenant, j.Fingerprint)
+	}
+	if t.Key, err = ref.Replica.CircuitBlob(ctx, c.Fingerprint); err != nil || c.ValuesBytes == 0 {
+		return err
+	}
+	t.ValuesDigest = c.ValuesDigest
+	t.Values, err = ref.Replica.CircuitBlob(ctx, c.ValuesDigest)
+	return err
 }
 
 // Prove proves a job on a reference device and returns the digest of the proof file.
