@@ -34,7 +34,7 @@ install: ## install the program, manual pages, shell completion and systemd unit
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## prove every family on a local cluster while a worker and the leader are killed; DEMO_STAY=1 keeps the cluster running
+demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed; DEMO_STAY=1 keeps the cluster running
 	@.ci/build
 	@bin/rpp-node demo $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 

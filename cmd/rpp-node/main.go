@@ -56,7 +56,7 @@ type commands struct {
 	Worker    serve.WorkerCmd    `cmd:"" group:"run" help:"Run a worker."`
 	Dev       serve.DevCmd       `cmd:"" group:"run" help:"Run a development cluster in one process on loopback."`
 
-	Validator validator.Cmd  `cmd:"" group:"use" help:"Request and fetch proofs, check health, manage voting keys."`
+	Validator validator.Cmd  `cmd:"" group:"use" help:"Request proofs; manage circuits and voting keys; check health."`
 	Renew     admin.RenewCmd `cmd:"" group:"use" help:"Renew a user's certificate."`
 
 	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Show status; manage members, tokens, upgrades and backups."`
@@ -77,7 +77,7 @@ type commands struct {
 	Witness offline.WitnessCmd `cmd:"" group:"local" help:"Create sample witnesses and check witnesses."`
 	GPU     devices.GPUCmd     `cmd:"" group:"local" name:"gpu" help:"List and test the GPUs of this machine."`
 
-	Circuits offline.CircuitsCmd `cmd:"" group:"develop" help:"List, export and inspect circuits."`
+	Circuits offline.CircuitsCmd `cmd:"" group:"develop" help:"List, export, inspect and sample circuits."`
 	Interop  offline.InteropCmd  `cmd:"" group:"develop" help:"Prove and verify rpp-circuit-1 files."`
 	Pipe     offline.PipeCmd     `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
 	Bench    bench.Cmd           `cmd:"" group:"develop" help:"Benchmark the prover."`

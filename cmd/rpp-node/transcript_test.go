@@ -16,7 +16,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-var updateTranscripts = flag.Bool("update-transcripts", false, "rewrite the output shown in docs/tutorial.md and docs/witnesses.md")
+var updateTranscripts = flag.Bool("update-transcripts", false, "rewrite the output shown in the tutorial and the guides")
 
 // The tutorial's commands print the output that the tutorial shows.
 func TestTutorial(t *testing.T) {
@@ -25,6 +25,15 @@ func TestTutorial(t *testing.T) {
 		t.Skip("starts a cluster")
 	}
 	checkTranscript(t, "tutorial.md", "")
+}
+
+// The guide's commands have a cluster prove a user's circuit.
+func TestClusterCircuitsGuide(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a cluster")
+	}
+	checkTranscript(t, "cluster-circuits.md", "")
 }
 
 // The witness that the guide shows is valid and can be proved. The guide's Python program writes that witness.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Each requirement from 1 to 86 is listed once, with a check that exists. Only the requirement
+// Each requirement from 1 to 89 is listed once, with a check that exists. Only the requirement
 // of identity proofs and recursive proofs may be marked as not met.
 func TestEveryRowIsShown(t *testing.T) {
 	if _, err := page(filepath.Join("..", "..", "..")); err != nil {
@@ -23,7 +23,7 @@ func TestEveryRowIsShown(t *testing.T) {
 			}
 		}
 	}
-	if next != 87 {
+	if next != 90 {
 		t.Errorf("the last row is %d", next-1)
 	}
 }

@@ -117,4 +117,9 @@ var parts = []part{
 		{85, "The planner finds the cheapest set of devices that meets a target", []string{"make gate-capacity", "cmd/rpp-node/internal/capacity.TestPlan"}, ""},
 		{86, "The status shows the actual and the possible throughput of workers", []string{"cmd/rpp-node/testdata/script/capacity.txt", "cluster/internal/usage.TestSharedCores"}, ""},
 	}},
+	{"Users' own circuits", []row{
+		{87, "A cluster proves a user's own circuit from files, and the proof equals that of the user's machine", []string{"cmd/rpp-node.TestClusterCircuitsGuide", "cmd/rpp-node/testdata/script/proofs.txt"}, ""},
+		{88, "An operator decides whether a cluster takes users' circuits, and sets their security floor", []string{"cmd/rpp-node/testdata/script/proofs.txt"}, ""},
+		{89, "A Rust program proves in a cluster when `RPP_AS` is set, and on its own machine if the cluster makes no proof", []string{"make test-rust"}, ""},
+	}},
 }

@@ -26,6 +26,7 @@ type ClusterCmd struct {
 	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
 	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
 	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
+	Circuits   clusterCircuitsCmd   `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
 	Backup     backup.Cmd           `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
 	Restore    backup.RestoreCmd    `cmd:"" help:"Replace the cluster's replicated state with a backup."`

@@ -107,7 +107,15 @@ func (r *demoResult) verify() {
 
 // compare judges a job's proof by the job, and makes the proof again.
 func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys, judge *proving.Verifier, dev *device.CPU) (*demoOutcome, error) {
-	in, err := proving.Prepare(j.family.Name, j.witness)
+	o := &demoOutcome{
+		Job: fmt.Sprintf("%x", j.id), Family: j.family, Seed: j.seed, State: validator.StateName(j.job.State), Device: j.device,
+		ReleasedMS: j.job.FinishedMs - j.job.AcceptedMs, Receipts: len(j.job.Receipts), ProofBytes: len(fetched),
+	}
+	if j.own != nil {
+		o.Bits = j.job.ProvenBits
+		return o, j.own.compare(o, fetched, dev)
+	}
+	in, err := proving.Prepare(j.family, j.witness)
 	if err != nil {
 		return nil, err
 	}
@@ -130,10 +138,7 @@ func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys
 	if err != nil {
 		return nil, err
 	}
-	o := &demoOutcome{
-		Job: fmt.Sprintf("%x", j.id), Family: in.Variant.Family, Variant: in.Variant.Name, Seed: j.seed, State: validator.StateName(j.job.State), Device: j.device,
-		ReleasedMS: j.job.FinishedMs - j.job.AcceptedMs, Receipts: len(j.job.Receipts), ProofBytes: len(fetched),
-	}
+	o.Variant = in.Variant.Name
 	began := time.Now()
 	if err := judge.Judge(k.VK, spec, fetched); err != nil {
 		o.Rejection = err.Error()

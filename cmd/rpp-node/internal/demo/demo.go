@@ -38,7 +38,8 @@ type Cmd struct {
 }
 
 func (c *Cmd) Help() string {
-	return "Starts three voters and two workers on this machine and submits jobs of every family. While the jobs run," +
+	return "Starts three voters and two workers on this machine and submits jobs of every family. It also registers a " +
+		"user's circuit from files, and submits a job of that circuit. While the jobs run," +
 		" the demo kills a worker and then the leader. It then checks that every proof was released exactly once, " +
 		"is valid, and is byte for byte the proof that a single process makes. The exit code is 1 if a check " +
 		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --local"
@@ -83,6 +84,7 @@ type demo struct {
 	as      *caller.Caller
 	notes   *terminal.Notes
 	began   time.Time
+	dir     string // for the cluster and the files of the user's circuit
 
 	mu       sync.Mutex
 	jobs     []*demoJob // fields that watchers write are guarded by mu
@@ -92,9 +94,10 @@ type demo struct {
 
 // demoJob is one job of the demo.
 type demoJob struct {
-	family  *circuit.Family
+	family  string
 	seed    uint64
-	witness []byte
+	witness []byte  // of a built-in family
+	own     *ownJob // of a user's circuit
 	id      []byte
 	job     *rppv1.Job // as it ended
 	device  string     // that it was last seen on
@@ -104,7 +107,7 @@ func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
 	ctx, cancel := context.WithTimeout(open, demoTimeout)
 	defer cancel()
 	defer func() { err = remote.ContextError(ctx, err) }()
-	d := &demo{notes: terminal.NewNotes(e.Err), began: time.Now()}
+	d := &demo{notes: terminal.NewNotes(e.Err), began: time.Now(), dir: dir}
 	defer d.notes.Clear()
 	o, err := serve.LocalOptions(e, dir, "demo", demoVoters, demoWorkers, c.Threads)
 	if err != nil {
@@ -143,6 +146,9 @@ func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
 	if err := d.submit(ctx, c.Seed, c.Jobs); err != nil {
 		return nil, err
 	}
+	if err := d.submitCircuit(ctx, c.Seed); err != nil {
+		return nil, err
+	}
 	if err := d.survive(ctx); err != nil {
 		return nil, err
 	}
@@ -171,7 +177,7 @@ func (d *demo) submit(ctx context.Context, seed uint64, count int) error {
 			if err != nil {
 				return err
 			}
-			j := &demoJob{family: f, seed: seed + n, witness: w.Binary()}
+			j := &demoJob{family: f.Name, seed: seed + n, witness: w.Binary()}
 			resp, err := d.as.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: f.Name, Witness: j.witness, ChainId: d.as.Membership.ChainID}))
 			if err != nil {
 				return err
@@ -255,7 +261,7 @@ func (d *demo) watch(ctx context.Context, j *demoJob, progress chan<- struct{}) 
 	if err := validator.JobError(job); err != nil {
 		return err
 	}
-	d.say(fmt.Sprintf("%s seed %d is released, proved on %s", j.family.Name, j.seed, cmp.Or(j.device, "a worker")))
+	d.say(fmt.Sprintf("%s seed %d is released, proved on %s", j.family, j.seed, cmp.Or(j.device, "a worker")))
 	return nil
 }
 

@@ -6,22 +6,20 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
-// circuitFilePrefix begins a definition, a statement and a traces file.
-const circuitFilePrefix = "RPP"
-
 func readDefinition(name string) (*system.System, error) {
-	s, err := fileio.ReadSized(name, circuitFilePrefix, definition.MaxBytes, definition.Read)
+	s, err := fileio.ReadSized(name, owncircuit.FilePrefix, definition.MaxBytes, definition.Read)
 	return s, explainHiding(err)
 }
 
 func readStatement(name string, s *system.System) (*verifier.Statement, error) {
-	return fileio.ReadSized(name, circuitFilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
+	return fileio.ReadSized(name, owncircuit.FilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
 		st, err := definition.ReadStatement(f, size, s)
 		return st, explainHiding(err)
 	})

@@ -23,6 +23,7 @@ type CircuitsCmd struct {
 	List    circuitsListCmd    `cmd:"" help:"List the circuit families, their variants and the benchmark circuits."`
 	Export  circuitsExportCmd  `cmd:"" help:"Write a built-in circuit to a file in the rpp-circuit-1 format."`
 	Inspect circuitsInspectCmd `cmd:"" help:"Show the tables, lookups, security bits, expected time and memory of your own circuit."`
+	Sample  circuitsSampleCmd  `cmd:"" help:"Write the definition, statement and traces of a small sample circuit."`
 }
 
 type circuitsListCmd struct {

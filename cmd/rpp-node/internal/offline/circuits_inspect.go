@@ -37,19 +37,24 @@ func (c *circuitsInspectCmd) Help() string {
 // defaultLogRows is the height that is assumed without a statement.
 const defaultLogRows = 16
 
+// Outline is what a definition says about a circuit.
+type Outline struct {
+	Format       string           `json:"format"`
+	Kind         string           `json:"kind"`
+	Field        string           `json:"field"`
+	Degree       int              `json:"extension_degree"`
+	Hash         string           `json:"hash"`
+	Challenger   string           `json:"challenger"`
+	OwnConstants bool             `json:"own_round_constants"`
+	FRI          map[string]int   `json:"fri"`
+	PoWBits      map[string]int   `json:"pow_bits"`
+	Hiding       *hidingResult    `json:"hiding,omitempty"`
+	Tables       []inspectedTable `json:"tables"`
+}
+
 // inspection is what the command prints.
 type inspection struct {
-	Format        string           `json:"format"`
-	Kind          string           `json:"kind"`
-	Field         string           `json:"field"`
-	Degree        int              `json:"extension_degree"`
-	Hash          string           `json:"hash"`
-	Challenger    string           `json:"challenger"`
-	OwnConstants  bool             `json:"own_round_constants"`
-	FRI           map[string]int   `json:"fri"`
-	PoWBits       map[string]int   `json:"pow_bits"`
-	Hiding        *hidingResult    `json:"hiding,omitempty"`
-	Tables        []inspectedTable `json:"tables"`
+	Outline
 	Soundness     soundness.Report `json:"soundness"`
 	Device        string           `json:"device"`
 	Threads       int              `json:"threads"`
@@ -62,7 +67,7 @@ type inspection struct {
 
 type inspectedTable struct {
 	Name         string            `json:"name"`
-	LogHeight    int               `json:"log_height"`
+	LogHeight    *int              `json:"log_height,omitempty"` // absent if each statement chooses it
 	Columns      int               `json:"columns"`
 	Preprocessed int               `json:"preprocessed_columns"`
 	Periodic     int               `json:"periodic_columns"`
@@ -139,8 +144,17 @@ func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, e
 }
 
 func inspect(s *system.System, heights []int) *inspection {
+	r := &inspection{Outline: *OutlineOf(s), Warnings: inspectionWarnings(s, heights)}
+	for i := range heights {
+		r.Tables[i].LogHeight = &heights[i]
+	}
+	return r
+}
+
+// OutlineOf describes a user's own circuit.
+func OutlineOf(s *system.System) *Outline {
 	p, f := s.Custom, s.FRI
-	r := &inspection{
+	r := &Outline{
 		Format: p.Format.String(), Kind: p.Kind.String(), Field: s.Ext.Base.Name(), Degree: s.Ext.D,
 		Hash: s.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.Permutations != nil,
 		FRI: map[string]int{
@@ -148,19 +162,22 @@ func inspect(s *system.System, heights []int) *inspection {
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
 		},
 		PoWBits: map[string]int{"lookup": p.LookupPoWBits, "ood": p.OODPoWBits, "batch": p.BatchPoWBits, "commit": f.CommitPoWBits, "query": f.QueryPoWBits},
-		Hiding:  describeHiding(s), Warnings: inspectionWarnings(s, heights),
+		Hiding:  describeHiding(s),
 	}
-	for i, h := range heights {
-		r.Tables = append(r.Tables, inspectTable(s, i, h))
+	for i := range s.Circuit.Tables {
+		r.Tables = append(r.Tables, inspectTable(s, i))
 	}
 	return r
 }
 
-func inspectTable(s *system.System, table, logHeight int) inspectedTable {
+func inspectTable(s *system.System, table int) inspectedTable {
 	t, layout := &s.Circuit.Tables[table], &s.Layout.Tables[table]
 	out := inspectedTable{
-		Name: t.Name, LogHeight: logHeight, Columns: t.Width, Preprocessed: t.PrepWidth, Periodic: t.Periodic, Publics: t.Publics,
+		Name: t.Name, Columns: t.Width, Preprocessed: t.PrepWidth, Periodic: t.Periodic, Publics: t.Publics,
 		Constraints: len(t.Constraints), Degree: t.BaseDegree(t.Degrees(s.Circuit.Field)), Chunks: 1 << layout.LogChunks, Lookups: []inspectedLookup{},
+	}
+	if t.PrepWidth > 0 {
+		out.LogHeight = &t.PrepLogHeight
 	}
 	places := map[[2]string]int{}
 	for k, l := range t.Lookups {

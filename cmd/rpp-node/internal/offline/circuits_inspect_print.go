@@ -2,6 +2,7 @@ package offline
 
 import (
 	"fmt"
+	"io"
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -10,35 +11,42 @@ import (
 	"rpp-node/prover/system"
 )
 
-// print shows an inspection to a person.
-func (r *inspection) print(e *cli.Env, s *system.System) error {
+// Print shows the outline of s to a person.
+func (r *Outline) Print(w io.Writer, s *system.System) error {
 	constants := ""
 	if r.OwnConstants {
 		constants = ", custom round constants"
 	}
 	f, p := s.FRI, s.Custom
-	fmt.Fprintf(e.Out, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)
-	fmt.Fprintf(e.Out, "FRI: blow-up %d, %d queries, arity up to 2^%d, final polynomial of %d coefficients, cap heights %d and %d\n",
+	fmt.Fprintf(w, "%s, %s challenger%s\n", describeProtocol(s), r.Challenger, constants)
+	fmt.Fprintf(w, "FRI: blow-up %d, %d queries, arity up to 2^%d, final polynomial of %d coefficients, cap heights %d and %d\n",
 		1<<f.LogBlowup, f.NumQueries, f.MaxLogArity, 1<<f.LogFinalPolyLen, f.CapHeight, p.FoldCapHeight)
-	fmt.Fprintf(e.Out, "Proof-of-work bits: lookups %d, out-of-domain point %d, batching %d, each fold %d, queries %d\n",
+	fmt.Fprintf(w, "Proof-of-work bits: lookups %d, out-of-domain point %d, batching %d, each fold %d, queries %d\n",
 		p.LookupPoWBits, p.OODPoWBits, p.BatchPoWBits, f.CommitPoWBits, f.QueryPoWBits)
-	fmt.Fprintf(e.Out, "%s\n\n", r.Hiding)
-	tables := output.NewTable(e.Out, "TABLE", "NAME", "ROWS", "COLUMNS", "PREPROCESSED", "PERIODIC", "PUBLIC", "CONSTRAINTS", "DEGREE", "CHUNKS")
-	lookups := output.NewTable(e.Out, "TABLE", "LOOKUP", "BUS", "COLUMNS", "MESSAGES", "DEGREE")
+	fmt.Fprintf(w, "%s\n\n", r.Hiding)
+	tables := output.NewTable(w, "TABLE", "NAME", "ROWS", "COLUMNS", "PREPROCESSED", "PERIODIC", "PUBLIC", "CONSTRAINTS", "DEGREE", "CHUNKS")
+	lookups := output.NewTable(w, "TABLE", "LOOKUP", "BUS", "COLUMNS", "MESSAGES", "DEGREE")
 	for i, t := range r.Tables {
-		tables.Row(i, t.Name, fmt.Sprintf("2^%d", t.LogHeight), t.Columns, t.Preprocessed, t.Periodic, t.Publics, t.Constraints, t.Degree, t.Chunks)
+		rows := "any"
+		if t.LogHeight != nil {
+			rows = fmt.Sprintf("2^%d", *t.LogHeight)
+		}
+		tables.Row(i, t.Name, rows, t.Columns, t.Preprocessed, t.Periodic, t.Publics, t.Constraints, t.Degree, t.Chunks)
 		for _, l := range t.Lookups {
 			lookups.Row(i, l.Kind, l.Bus, l.Columns, l.Messages, l.Degree)
 		}
 	}
-	if err := tables.Flush(); err != nil {
+	if err := tables.Flush(); err != nil || !s.Circuit.HasLookups() {
 		return err
 	}
-	if s.Circuit.HasLookups() {
-		fmt.Fprintln(e.Out)
-		if err := lookups.Flush(); err != nil {
-			return err
-		}
+	fmt.Fprintln(w)
+	return lookups.Flush()
+}
+
+// print shows an inspection to a person.
+func (r *inspection) print(e *cli.Env, s *system.System) error {
+	if err := r.Outline.Print(e.Out, s); err != nil {
+		return err
 	}
 	fmt.Fprintf(e.Out, "\nSecurity: %s\n", r.Soundness.Lines()[0])
 	if r.ExpectedMS > 0 {

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
@@ -157,7 +158,7 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	file, err := fileio.OpenSized(c.Traces, circuitFilePrefix, definition.MaxTracesBytes)
+	file, err := fileio.OpenSized(c.Traces, owncircuit.FilePrefix, definition.MaxTracesBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ type VerifyCmd struct {
 	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N, also inside a bundle. Families that have no later version are not affected. Default: no minimum."`
 	JSON       bool     `help:"Print the result as JSON."`
 
-	Circuit   string `help:"Definition file of your own circuit. Use it to verify a bare Plonky3 proof of that circuit." type:"path"`
+	Circuit   string `help:"Definition file of your own circuit. Use it to verify a proof of that circuit: a bare Plonky3 proof, or the proof file of a cluster." type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
 }
 
@@ -128,11 +128,14 @@ func (c *VerifyCmd) verifyFamily(e *cli.Env) error {
 	if bundle.Is(in.Head) {
 		return c.verifyBundle(e, in.Reader)
 	}
-	b, err := in.ReadAll(container.MaxBytes)
+	b, err := in.ReadAll(container.MaxRegisteredBytes)
 	if err != nil {
 		return err
 	}
 	f, err := container.Decode(b)
+	if err == nil && f.IsRegistered() {
+		return NeedsCircuit(c.Proof, f)
+	}
 	if err == nil {
 		err = bundle.Alone(bundle.Of(f))
 	}

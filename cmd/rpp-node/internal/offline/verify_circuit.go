@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -14,9 +15,11 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
+	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
+	"rpp-node/prover/plaintext"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -40,7 +43,7 @@ type circuitVerifyResult struct {
 	Hiding         *hidingResult    `json:"hiding,omitempty"`
 }
 
-// verifyCircuit verifies a bare proof of a statement about a user's own circuit.
+// verifyCircuit verifies a proof of a statement about a user's own circuit.
 func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	s, err := readDefinition(c.Circuit)
 	if err != nil {
@@ -67,10 +70,22 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
+	var file *container.File
+	if container.CheckHeader(proof) == nil {
+		if file, err = container.Decode(proof); err != nil {
+			return fmt.Errorf("%s: %w", c.Proof, err)
+		}
+		proof = file.Proof
+	}
 	// A malformed file is rejected without the work of a commitment. The verifier adds the error code.
 	if definition.HasValues(s) && decodes(s.Codec(), proof) {
 		if err := commitToValues(s); err != nil {
 			return fmt.Errorf("%s: %w", c.Circuit, err)
+		}
+	}
+	if file != nil {
+		if err := c.checkLabels(file, s, st); err != nil {
+			return err
 		}
 	}
 	start := time.Now()
@@ -102,6 +117,28 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	}
 	fmt.Fprint(e.Out, report)
 	return nil
+}
+
+// checkLabels rejects a cluster's proof file that names another circuit or statement than the user's.
+func (c *VerifyCmd) checkLabels(f *container.File, s *system.System, st *verifier.Statement) error {
+	if !f.IsRegistered() {
+		return fmt.Errorf("%w: %s is a proof of the built-in family %s; verify it without --circuit", exit.ErrRejected, c.Proof, plaintext.Quote(f.Family))
+	}
+	if own := definition.Fingerprint(s); f.Fingerprint != own || f.Hash != s.Hash.String() || f.Field != s.Ext.Base.Name() {
+		return fmt.Errorf("%w: %s is a proof of circuit %x (%s, %s), but %s is circuit %x (%s, %s)",
+			exit.ErrRejected, c.Proof, f.Fingerprint, f.Field, f.Hash, c.Circuit, own, s.Ext.Base.Name(), s.Hash)
+	}
+	stated, err := definition.DecodeStatement(f.Statement, s)
+	if err != nil || !bytes.Equal(definition.EncodeStatement(stated), definition.EncodeStatement(st)) {
+		return fmt.Errorf("%w: %s is a proof of another statement than %s", exit.ErrRejected, c.Proof, c.Statement)
+	}
+	return nil
+}
+
+// NeedsCircuit returns the error for a proof of a user's own circuit that comes without its definition.
+func NeedsCircuit(name string, f *container.File) error {
+	return exit.UsageError(fmt.Errorf("%s is a proof of the registered circuit %x; verify it with 'rpp-node verify %s --circuit FILE --statement FILE', "+
+		"using your own copies of the definition and the statement", name, f.Fingerprint, cli.ShellQuote(name)))
 }
 
 // statementDigests identifies the two parts of a statement that a verdict does not list. Each

@@ -19,13 +19,15 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/container"
 	"rpp-node/prover/plaintext"
 )
 
 // proofsCmd is a validator's business with proofs.
 type proofsCmd struct {
-	Submit  proofsSubmitCmd  `cmd:"" help:"Submit a job that proves a witness."`
+	Submit  proofsSubmitCmd  `cmd:"" help:"Submit a job that proves a witness, or the traces of your own circuit."`
 	Get     proofsGetCmd     `cmd:"" help:"Show the state and details of a job."`
 	Watch   proofsWatchCmd   `cmd:"" help:"Print each change of a job's state until the job ends."`
 	List    proofsListCmd    `cmd:"" help:"List jobs, newest first."`
@@ -131,12 +133,22 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	fmt.Fprintf(w, "%x\n", j.Id)
 	t := output.NewTable(w)
 	t.Row("  state", StateName(j.State))
-	t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
+	if isRegistered(j) {
+		t.Row("  of", fmt.Sprintf("a registered circuit of tenant %s, %s, %s trees", s.Tenant, s.Field, s.Hash))
+		t.Row("  circuit", fmt.Sprintf("%x", s.KeyFingerprint))
+		t.Row("  statement", fmt.Sprintf("%x", s.StatementDigest))
+		t.Row("  log heights", strings.Trim(fmt.Sprint(s.LogHeights), "[]"))
+	} else {
+		t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
+	}
 	if s.GetVersion() != 0 {
 		t.Row("  circuit", fmt.Sprintf("version %d", s.Version))
 	}
 	if s.GetWeakness() != "" {
 		t.Row("  warning", fmt.Sprintf("version %d is superseded: %s", s.Version, s.Weakness))
+	}
+	if bits := security(j); bits != "" {
+		t.Row("  security", bits)
 	}
 	t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
 	t.Row("  accepted", output.Timestamp(j.AcceptedMs))
@@ -198,12 +210,12 @@ type proofsListCmd struct {
 	remote.Flags
 	Tenant string `help:"List only the jobs of this tenant. Default: all jobs that you are allowed to see."`
 	State  string `help:"List only jobs in this state: accepted, running, assembled, released, failed, cancelled or quarantined. Default: all states." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
-	Family string `help:"List only the jobs of this circuit family. Default: all families."`
+	Family string `help:"List only the jobs of this circuit family; the jobs of tenants' own circuits have the family registered. Default: all families."`
 	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
 }
 
 func (c *proofsListCmd) Help() string {
-	return "Example:\n  rpp-node validator proofs list --state running --as me"
+	return "BITS shows the proven and the conjectured bits of security.\n\nExample:\n  rpp-node validator proofs list --state running --as me"
 }
 
 func (c *proofsListCmd) Run(e *cli.Env) error {
@@ -222,13 +234,13 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 			}
 			return output.WriteJSON(e.Out, out)
 		}
-		t := output.NewTable(e.Out, "JOB", "FAMILY", "STATE", "ACCEPTED", "ATTEMPTS", "DEVICE", "PROOF")
+		t := output.NewTable(e.Out, "JOB", "FAMILY", "STATE", "ACCEPTED", "ATTEMPTS", "DEVICE", "PROOF", "BITS")
 		for _, j := range jobs {
 			size := ""
 			if j.ProofBytes > 0 {
 				size = output.Bytes(j.ProofBytes)
 			}
-			t.Row(output.Cell{Long: hex.EncodeToString(j.Id), Short: output.ShortHex(j.Id)}, j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size)
+			t.Row(output.Cell{Long: hex.EncodeToString(j.Id), Short: output.ShortHex(j.Id)}, j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size, shortSecurity(j))
 		}
 		return t.Flush()
 	})
@@ -284,39 +296,61 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 type proofsFetchCmd struct {
 	remote.Flags
 	jobFlags
-	Out string `short:"o" help:"Proof file to write. Required." required:"" type:"output"`
+	Out     string `short:"o" help:"Proof file to write. Required." required:"" type:"output"`
+	Bare    bool   `help:"Write only the proof, in Plonky3's encoding, without the names and the statement that a proof file has."`
+	Circuit string `help:"For a job of your own circuit: the definition file with which to verify the proof. Default: the definition that is registered in the cluster." placeholder:"FILE" type:"path"`
 }
 
 func (c *proofsFetchCmd) Help() string {
-	return "Example:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me"
+	return "The proof is verified before it is written.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me\n" +
+		"  rpp-node validator proofs fetch 9f2c... --circuit mine.circuit --bare -o mine.proof --as me"
 }
 
-func (c *proofsFetchCmd) Run(e *cli.Env) error {
+func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
+	var circuit *caller.Circuit
+	if c.Circuit != "" {
+		if _, circuit, err = owncircuit.ReadCircuit(c.Circuit); err != nil {
+			return err
+		}
+	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		job, err := c.get(ctx, to)
 		if err != nil {
 			return err
 		}
-		if err := fetchProof(ctx, to, job, c.Out); err != nil {
+		size, err := fetchProof(ctx, to, job, circuit, c.Out, c.Bare)
+		if err != nil {
 			return err
 		}
 		offline.WarnSuperseded(e.Err, c.Out, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(job))
 		}
-		_, err = fmt.Fprintf(e.Out, "wrote %s: %d bytes\n", c.Out, job.ProofBytes)
+		_, err = fmt.Fprintf(e.Out, "wrote %s: %d bytes%s\n", c.Out, size, ownSecurity(job))
 		return err
 	})
 }
 
-// fetchProof writes a job's proof to a file, if it is one.
-func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, file string) error {
-	b, err := from.FetchProof(ctx, job)
+// fetchProof verifies a job's proof, writes it to a file and returns its size. circuit may be nil.
+func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, circuit *caller.Circuit, file string, bare bool) (size int, err error) {
+	var b []byte
+	if circuit != nil {
+		b, err = from.FetchCircuitProof(ctx, circuit, job.Id, job)
+	} else {
+		b, err = from.FetchProof(ctx, job)
+	}
 	if err != nil {
-		return err
+		return 0, err
+	}
+	if bare {
+		f, err := container.Decode(b)
+		if err != nil {
+			return 0, err
+		}
+		b = f.Proof
 	}
 	if err := fileio.Write(file, b); err != nil {
-		return fmt.Errorf("the proof is released and can be fetched again: %w", err)
+		return 0, fmt.Errorf("the proof is released and can be fetched again: %w", err)
 	}
-	return nil
+	return len(b), nil
 }

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -26,7 +28,7 @@ import (
 type proofsSubmitCmd struct {
 	remote.Flags
 	Family   string   `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
-	Witness  string   `help:"Witness file (the input of the proof), JSON or binary, or - for standard input. Required unless --bundle is given." placeholder:"FILE" type:"path"`
+	Witness  string   `help:"Witness file (the input of the proof), JSON or binary, or - for standard input. Required unless --bundle or --circuit is given." placeholder:"FILE" type:"path"`
 	Bundle   bool     `help:"Prove a chain of witnesses, given as arguments instead of --witness. Each witness must start where the previous one ends. They are proved in parallel, and the proofs are written to one bundle file. Implies --retry."`
 	Children []string `arg:"" optional:"" help:"With --bundle: the witness files, in chain order."`
 	Profile  string   `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
@@ -37,6 +39,14 @@ type proofsSubmitCmd struct {
 	Retry    bool     `help:"If the cluster is overloaded or has no device for the job, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait     bool     `help:"Wait until the proof is released."`
 	Out      string   `short:"o" help:"Proof file to write. Implies --wait." placeholder:"FILE" type:"output"`
+
+	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The circuit is registered at its first use." placeholder:"FILE" type:"path"`
+	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." placeholder:"FILE" type:"path"`
+	Traces    string `help:"With --circuit: the traces file, of at most 64 MiB. The voters store it, and the workers that prove the job read it." placeholder:"FILE" type:"path"`
+	Name      string `help:"With --circuit: a label for the circuit, if this command registers it. Default: no label."`
+	Bare      bool   `help:"With --circuit and --out: write only the proof, in Plonky3's encoding."`
+
+	circuit *caller.Circuit // read from Circuit
 }
 
 func (c *proofsSubmitCmd) Help() string {
@@ -45,10 +55,17 @@ func (c *proofsSubmitCmd) Help() string {
 		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
-		"segment-*.bin -o block.bundle --as me"
+		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
+		"--traces mine.traces -o mine.proof --as me"
 }
 
-func (c *proofsSubmitCmd) Run(e *cli.Env) error {
+func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
+	if c.Circuit != "" {
+		return c.runCircuit(e, line)
+	}
+	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare"); err != nil {
+		return err
+	}
 	switch {
 	case c.Bundle:
 		return c.runBundle(e)
@@ -64,6 +81,16 @@ func (c *proofsSubmitCmd) Run(e *cli.Env) error {
 		return err
 	}
 	c.Family = family
+	return c.open(e, func(ctx context.Context, to *caller.Caller) (*rppv1.SubmitResponse, error) {
+		return to.Submit(ctx, c.request(to, witness))
+	})
+}
+
+// submission hands one job to a cluster.
+type submission func(context.Context, *caller.Caller) (*rppv1.SubmitResponse, error)
+
+// open connects to the cluster, and follows the submitted job as far as the flags ask.
+func (c *proofsSubmitCmd) open(e *cli.Env, submit submission) error {
 	to, err := c.OpenWith(c.Retry)
 	if err != nil {
 		return err
@@ -71,7 +98,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env) error {
 	defer to.Close()
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	return remote.ContextError(ctx, c.run(ctx, e, to, witness))
+	return remote.ContextError(ctx, c.run(ctx, e, to, submit))
 }
 
 func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.SubmitRequest {
@@ -81,10 +108,10 @@ func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.Subm
 	}
 }
 
-func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller, witness []byte) error {
+func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller, submit submission) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
-	resp, err := to.Submit(submitting, c.request(to, witness))
+	resp, err := submit(submitting, to)
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node validator proofs list" + c.ShellArgs() + "'")
 	}
@@ -142,14 +169,15 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *caller.Cal
 		return err
 	}
 	if c.Out != "" {
-		if err := fetchProof(ctx, to, job, c.Out); err != nil {
+		if _, err := fetchProof(ctx, to, job, c.circuit, c.Out, c.Bare); err != nil {
 			return err
 		}
 	}
 	if c.JSON {
 		return nil
 	}
-	_, err := fmt.Fprintf(e.Out, "job %x is released after %s: %d bytes, %d receipts\n", job.Id, time.Duration(job.FinishedMs-job.AcceptedMs)*time.Millisecond, job.ProofBytes, len(job.Receipts))
+	_, err := fmt.Fprintf(e.Out, "job %x is released after %s: %d bytes, %d receipts%s\n",
+		job.Id, time.Duration(job.FinishedMs-job.AcceptedMs)*time.Millisecond, job.ProofBytes, len(job.Receipts), ownSecurity(job))
 	return err
 }
 

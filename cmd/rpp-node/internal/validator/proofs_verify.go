@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 
 	"connectrpc.com/connect"
 
@@ -14,6 +13,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -62,9 +62,15 @@ func (c *proofsVerifyCmd) Run(e *cli.Env) error {
 			return c.print(e, r)
 		})
 	}
-	b, err := in.ReadAll(api.ProofBytesMax)
+	b, err := in.ReadAll(container.MaxRegisteredBytes)
 	if err != nil {
 		return err
+	}
+	if f, err := container.Decode(b); err == nil && f.IsRegistered() {
+		return offline.NeedsCircuit(c.Proof, f)
+	}
+	if len(b) > api.ProofBytesMax {
+		return exit.UsageError(fmt.Errorf("%s: larger than the limit of %d bytes", c.Proof, api.ProofBytesMax))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		r, err := c.ask(ctx, to, b, false)
@@ -126,7 +132,7 @@ func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
 }
 
 func printVerdict(w io.Writer, lead string, r *rppv1.VerifiedChild) error {
-	s, bits := r.Spec, math.Floor(r.ProvenBits*100)/100 // Bits are never rounded up.
+	s, bits := r.Spec, roundDown(r.ProvenBits)
 	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %.2f bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
 	return offline.PrintStatement(w, offline.StatementOf(s))
 }

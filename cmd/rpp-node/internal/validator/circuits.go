@@ -1,0 +1,195 @@
+package validator
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/plaintext"
+)
+
+// circuitsCmd manages a tenant's registered circuits.
+type circuitsCmd struct {
+	Register circuitsRegisterCmd `cmd:"" help:"Register your own circuit, so that the cluster can prove it."`
+	List     circuitsListCmd     `cmd:"" help:"List the registered circuits, and the cluster's settings for them."`
+	Show     circuitsShowCmd     `cmd:"" help:"Show the tables, parameters and use of a registered circuit."`
+	Remove   circuitsRemoveCmd   `cmd:"" help:"Remove the registration of a circuit."`
+}
+
+type circuitsRegisterCmd struct {
+	remote.Flags
+	Circuit string `arg:"" help:"Definition file of the circuit, such as the file that the Rust crate writes when RPP_DUMP is set." type:"path"`
+	Name    string `help:"A label of your choice, of at most 64 bytes. Default: no label."`
+	Tenant  string `help:"For operators: the tenant for which the circuit is registered." placeholder:"TENANT"`
+}
+
+func (c *circuitsRegisterCmd) Help() string {
+	return "A circuit is identified by its fingerprint, a digest of its definition. Other tenants can neither see nor use it. This command is " +
+		"optional, because 'rpp-node validator proofs submit --circuit' registers a circuit at its first use.\n\nExample:\n" +
+		"  rpp-node validator circuits register mine.circuit --name fibonacci --as me"
+}
+
+func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
+	_, circuit, err := owncircuit.ReadCircuit(c.Circuit)
+	if err != nil {
+		return err
+	}
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		resp, err := to.RegisterCircuit(ctx, circuit, c.Tenant, c.Name)
+		if err != nil {
+			return err
+		}
+		state := "registered"
+		if resp.Existing {
+			state = "already registered"
+		}
+		return c.Show(e, resp, "circuit %x is %s", circuit.Fingerprint(), state)
+	})
+}
+
+type circuitsListCmd struct {
+	remote.Flags
+	Tenant string `help:"List only the circuits of this tenant. Default: all circuits that you are allowed to see."`
+}
+
+func (c *circuitsListCmd) Help() string {
+	return "JOBS counts the unfinished jobs of a circuit, and ENDED counts the jobs that have ended and are still stored. To list the " +
+		"built-in circuits, use 'rpp-node circuits list'.\n\nExample:\n  rpp-node validator circuits list --as me --json"
+}
+
+func (c *circuitsListCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		resp, err := to.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: c.Tenant}))
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+		}
+		t := output.NewTable(e.Out, "CIRCUIT", "TENANT", "SIZE", "JOBS", "ENDED", "LAST USED", "NAME")
+		for _, r := range resp.Msg.Circuits {
+			t.Row(output.Cell{Long: hex.EncodeToString(r.Fingerprint), Short: output.ShortHex(r.Fingerprint)}, r.Tenant,
+				output.Bytes(r.BodyBytes+r.ValuesBytes), r.LiveJobs, r.FinishedJobs, output.Timestamp(r.LastUsedMs), r.Name)
+		}
+		if err := t.Flush(); err != nil {
+			return err
+		}
+		return output.Line(e.Out, 0, "%s", remote.DescribeCircuitSettings(resp.Msg.Settings))
+	})
+}
+
+// circuitFlags name a registered circuit.
+type circuitFlags struct {
+	Circuit string `arg:"" help:"The circuit's name, or its fingerprint: all 64 hexadecimal digits, or at least the first 8."`
+	Tenant  string `help:"For operators and auditors: the tenant that registered the circuit." placeholder:"TENANT"`
+}
+
+// find returns the only registration that the flags name.
+func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) (found *rppv1.Circuit, err error) {
+	if f.Circuit == "" {
+		return nil, exit.UsageError(errors.New("specify a circuit, by its name or its fingerprint"))
+	}
+	resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: f.Tenant}))
+	if err != nil {
+		return nil, err
+	}
+	digits := strings.ToLower(f.Circuit)
+	for _, r := range resp.Msg.Circuits {
+		switch byDigits := len(digits) >= jobDigitsLeast && strings.HasPrefix(hex.EncodeToString(r.Fingerprint), digits); {
+		case !byDigits && r.Name != f.Circuit:
+		case found != nil:
+			return nil, exit.UsageError(fmt.Errorf("%s names several circuits, such as %x of tenant %s and %x of tenant %s; pass a whole fingerprint, or --tenant",
+				plaintext.Quote(f.Circuit), found.Fingerprint, found.Tenant, r.Fingerprint, r.Tenant))
+		default:
+			found = r
+		}
+	}
+	if found == nil {
+		missing := fault.New(fault.CodeNoCircuit, "no registered circuit has the name or fingerprint %s", plaintext.Quote(f.Circuit))
+		missing.Remedy = "list the circuits with 'rpp-node validator circuits list'"
+		return nil, missing
+	}
+	return found, nil
+}
+
+type circuitsShowCmd struct {
+	remote.Flags
+	circuitFlags
+}
+
+func (c *circuitsShowCmd) Help() string {
+	return "The security of a proof depends on the heights of its tables, so 'rpp-node validator proofs get' shows it for each job.\n\n" +
+		"Examples:\n  rpp-node validator circuits show fibonacci --as me\n  rpp-node validator circuits show 9f2c41d7 --as me --json"
+}
+
+func (c *circuitsShowCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		r, err := c.find(ctx, to)
+		if err != nil {
+			return err
+		}
+		resp, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint, WithBody: true}))
+		if err != nil {
+			return err
+		}
+		s, err := definition.DecodeBody(resp.Msg.Body)
+		if err != nil {
+			return fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
+		}
+		outline := offline.OutlineOf(s)
+		if c.JSON {
+			return output.WriteJSON(e.Out, map[string]any{"circuit": output.ProtoJSON(r), "definition": outline})
+		}
+		fmt.Fprintf(e.Out, "%x\n", r.Fingerprint)
+		t := output.NewTable(e.Out)
+		t.Row("  name", r.Name)
+		t.Row("  tenant", r.Tenant)
+		t.Row("  size", fmt.Sprintf("%s, and %s of preprocessed values", output.Bytes(r.BodyBytes), output.Bytes(r.ValuesBytes)))
+		t.Row("  registered", output.Timestamp(r.RegisteredMs))
+		t.Row("  last used", output.Timestamp(r.LastUsedMs))
+		t.Row("  jobs", fmt.Sprintf("%d unfinished, %d ended", r.LiveJobs, r.FinishedJobs))
+		if err := t.Flush(); err != nil {
+			return err
+		}
+		fmt.Fprintln(e.Out)
+		return outline.Print(e.Out, s)
+	})
+}
+
+type circuitsRemoveCmd struct {
+	remote.Flags
+	circuitFlags
+}
+
+func (c *circuitsRemoveCmd) Help() string {
+	return "The command is refused while the circuit has unfinished jobs. Released proofs are kept, and 'rpp-node validator proofs fetch --circuit' " +
+		"still downloads them.\n\nExample:\n  rpp-node validator circuits remove fibonacci --as me"
+}
+
+func (c *circuitsRemoveCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		r, err := c.find(ctx, to)
+		if err != nil {
+			return err
+		}
+		resp, err := to.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "circuit %x is removed", r.Fingerprint)
+	})
+}
