@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"rpp-node/prover/spec"
 )
 
 // Budgets are what a node may use up before it is degraded.
@@ -25,7 +27,8 @@ type Outcomes interface {
 }
 
 // Tracker counts what the prover and the verifier did. All methods may be called from any
-// goroutine and return at once.
+// goroutine and return at once. The work on registered circuits is counted, but uses up nothing of
+// the budgets, because a tenant decides how slow or large its circuit is.
 type Tracker struct {
 	now     func() time.Time
 	budgets Budgets
@@ -59,7 +62,9 @@ func (t *Tracker) Proved(family string, took time.Duration, bytes int) {
 	if t.counts.lastError.After(t.counts.lastSuccess) {
 		t.recover(at, "prover", "a "+family+" proof was made after: "+t.counts.lastMessage)
 	}
-	t.prover.add(outcome{at: at, took: took})
+	if family != spec.Registered {
+		t.prover.add(outcome{at: at, took: took})
+	}
 	t.counts.proofs++
 	t.counts.lastSuccess = at
 	t.mu.Unlock()
@@ -72,9 +77,11 @@ func (t *Tracker) Proved(family string, took time.Duration, bytes int) {
 func (t *Tracker) ProofFailed(family, reason, message string) {
 	at := t.now()
 	t.mu.Lock()
-	t.prover.add(outcome{at: at, failed: true})
 	t.counts.failed++
-	t.counts.lastError, t.counts.lastMessage = at, clip(family+": "+message)
+	if family != spec.Registered { // every tenant can read the message, which may name a circuit's tables
+		t.prover.add(outcome{at: at, failed: true})
+		t.counts.lastError, t.counts.lastMessage = at, clip(family+": "+message)
+	}
 	t.mu.Unlock()
 	t.sink.ProofFailed(at, family, reason)
 }
@@ -88,7 +95,7 @@ func (t *Tracker) WitnessRejected(family string) {
 // Verified says that a proof of the cluster's own making was verified; code is empty if it
 // was accepted.
 func (t *Tracker) Verified(family string, took time.Duration, code string) {
-	t.verified(family, took, code, true)
+	t.verified(family, took, code, family != spec.Registered)
 }
 
 // VerifiedForClient says that a client's file was verified. It is counted, and uses up

@@ -38,6 +38,9 @@ func TestClientOfPrograms(t *testing.T) {
 	if err != nil || job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		t.Errorf("the same request again: %v, %v", job, err)
 	}
+	if job.GetProvenBits() < 100 || job.GetConjecturedBits() < job.GetProvenBits() {
+		t.Errorf("the job reports %g proven and %g conjectured bits", job.GetProvenBits(), job.GetConjecturedBits())
+	}
 	if _, err := c.Submit(ctx, client.Request{Family: "pruning", Witness: []byte("{}")}); !fault.Is(err, fault.CodeWitness) {
 		t.Errorf("a witness that is none: %v", err)
 	}

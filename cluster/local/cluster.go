@@ -118,7 +118,8 @@ func (c *Cluster) name() (members []string, err error) {
 }
 
 func (c *Cluster) start(ctx context.Context, members []string) error {
-	if len(members) == 0 {
+	founding := len(members) == 0
+	if founding {
 		first := c.names[0]
 		c.opt.Progress("founding the cluster with " + first)
 		if err := c.found(first); err != nil {
@@ -137,6 +138,11 @@ func (c *Cluster) start(ctx context.Context, members []string) error {
 		return s.Leader != "" && len(s.Members) > 0
 	}); err != nil {
 		return err
+	}
+	if founding {
+		if err := c.enableCircuits(ctx); err != nil {
+			return err
+		}
 	}
 	for _, name := range slices.Clone(c.names) {
 		if slices.Contains(members, name) {
@@ -195,6 +201,24 @@ func (c *Cluster) found(first string) error {
 		Config: k, Cluster: c.opt.Cluster, Passphrase: passphrase, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader,
 	})
 	return err
+}
+
+// enableCircuits lets tenants register their own circuits, and keeps the default floors.
+func (c *Cluster) enableCircuits(ctx context.Context) error {
+	o, err := c.Operator()
+	if err != nil {
+		return err
+	}
+	defer o.Close()
+	list, err := o.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+	if err == nil {
+		list.Msg.Settings.Enabled = true
+		_, err = o.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: list.Msg.Settings}))
+	}
+	if err != nil {
+		return fmt.Errorf("enabling registered circuits: %w", err)
+	}
+	return nil
 }
 
 // config is a node's configuration: ports that are free, and what Adapt says.

@@ -20,6 +20,11 @@ func TestClusterGate(t *testing.T) {
 		wiped(ctx, t, w)
 		kills = 2*len(w.names) + 3
 	})
+	registeredJobs := max(20, testenv.Scaled(t, 200))
+	t.Run("registered circuits", func(t *testing.T) {
+		ctx, w := start(t, 3, 2)
+		w.circuitsUnderKills(ctx, t, registeredJobs)
+	})
 	var r flips
 	t.Run("flips", func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
@@ -48,8 +53,8 @@ func TestClusterGate(t *testing.T) {
 			t.Errorf("%d MiB of heap in use, at most %d", heap>>20, heapMax>>20)
 		}
 	})
-	fmt.Printf("cluster kills=%d bitflips=%d refused=%d stopped=%d healed=%d calm_p99_ms=%d crowded_p99_ms=%d told_to_wait=%d heap_mib=%d\n",
-		kills, r.count, r.refused, r.stopped, r.healed, calm.Milliseconds(), crowded.Milliseconds(), refused, heap>>20)
+	fmt.Printf("cluster kills=%d bitflips=%d refused=%d stopped=%d healed=%d calm_p99_ms=%d crowded_p99_ms=%d told_to_wait=%d heap_mib=%d registered_jobs=%d\n",
+		kills, r.count, r.refused, r.stopped, r.healed, calm.Milliseconds(), crowded.Milliseconds(), refused, heap>>20, registeredJobs)
 }
 
 // heapMax bounds the memory of five nodes in one process, clients included.

@@ -3,7 +3,7 @@
 //
 // Each node has its own data directory, certificates, ports and stores. The nodes create the
 // cluster, join it and communicate exactly as nodes on separate machines do, so there is no
-// second, insecure code path.
+// second, insecure code path. A new cluster has registered circuits enabled.
 //
 // A Cluster owns its nodes and their goroutines, and Close stops them all. Kill stops one node
 // without notifying the other nodes. Restart starts a node again from its data directory.

@@ -18,6 +18,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/load"
 	"rpp-node/cluster/test/poll"
@@ -102,6 +103,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.endsDualControl(ctx, t)
 			}
 			w.goesOn(ctx, t)
+			w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
 			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
@@ -118,6 +120,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				t.Errorf("finalised from %d to %d", f.Msg.Former, f.Msg.LogVersion)
 			}
 			w.goesOn(ctx, t)
+			w.refusesCircuits(ctx, t, fault.CodeCircuitsOff)
 			for _, node := range w.Names()[:3] { // one by one, from its own disk
 				if err := w.Stop(node); err != nil {
 					t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
 )
 
@@ -54,14 +55,14 @@ var (
 	gpus         = set{"0", "1", "2", "3", "4", "5", "6", "7"}
 )
 
-// familyLabels lists the names of all circuit families. It adds the reserved names, because
-// earlier releases export series for them too.
+// familyLabels lists the names of all circuit families, and the one name that all registered circuits
+// share. It adds the reserved names, because earlier releases export series for them too.
 func familyLabels() set {
 	var s set
 	for _, f := range circuit.Families() {
 		s = append(s, f.Name)
 	}
-	return append(s, ReservedFamilies()...)
+	return append(append(s, spec.Registered), ReservedFamilies()...)
 }
 
 // ReservedFamilies lists the values of the label "proof" that no family has. Their series stay at zero.

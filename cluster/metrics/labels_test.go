@@ -12,6 +12,9 @@ func TestEveryFamilyHasItsOwnLabel(t *testing.T) {
 			t.Errorf("%s is counted as %q", f.Name, got)
 		}
 	}
+	if got := families.of("registered"); got != "registered" {
+		t.Errorf("registered circuits are counted as %q", got)
+	}
 	if got := families.of("no such family"); got != other {
 		t.Errorf("an unknown family is counted as %q", got)
 	}

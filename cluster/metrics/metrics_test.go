@@ -339,7 +339,7 @@ const preface = "# Metrics\n" +
 	"\n" +
 	"Each label has a fixed set of values, and any other value is counted as `other`. Tenants, jobs and nodes are never labels.\n" +
 	"\n" +
-	"- `proof` is a circuit family.\n" +
+	"- `proof` is a circuit family. All registered circuits share the value `registered`.\n" +
 	"- `backend` is always `plonky3`.\n" +
 	"- `reason` is the verifier's error code in the metrics of verification.\n" +
 	"- `code` is `ok` or an [error code](api.md#errors) in the metrics of requests.\n" +

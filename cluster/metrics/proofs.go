@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"rpp-node/prover/spec"
 )
 
 // latencyMillis has edges at the budgets of requirements and alerts: 3200, 5500, 6000.
@@ -112,11 +114,11 @@ func (m *Metrics) Proved(at time.Time, family string, took time.Duration, bytes 
 }
 
 // ProofFailed counts a proof that was not made. A wrong witness is its tenant's failure, not
-// the prover's.
+// the prover's. A tenant's own circuit can fail for reasons of its own too.
 func (m *Metrics) ProofFailed(at time.Time, family, reason string) {
 	r := failures.of(reason)
 	m.proofs.failures.WithLabelValues(backend, families.of(family), r).Inc()
-	if r != invalidWitness {
+	if r != invalidWitness && family != spec.Registered {
 		m.proofs.lastError.Set(float64(at.UnixMilli()))
 	}
 }

@@ -86,7 +86,7 @@ type proofPath struct {
 	reach     *reach.Table
 	verifier  *verify.Verifier
 	signer    *receipts.Signer
-	receipts  *receipts.Collector
+	receipts  *verify.FairReceipts
 	timelines *jobs.Timelines
 }
 
@@ -99,11 +99,12 @@ func (n *Node) openLeader() error {
 	p.verifier = &verify.Verifier{
 		Self: s, Machine: n.machine, Keys: n.keys, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
 		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Proofs: proving.NewVerifier(s.SecurityFloor),
+		RegisteredSlots: fairqueue.New(max(1, runtime.GOMAXPROCS(0)/2)), Circuits: n.circuits,
 	}
 	p.signer = &receipts.Signer{
 		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,
 	}
-	p.receipts = &receipts.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}
+	p.receipts = &verify.FairReceipts{Machine: n.machine, Voters: &receipts.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}}
 	p.timelines = &jobs.Timelines{Self: s, Machine: n.machine, Stores: n.stores}
 	if s.Role != identity.Voter {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/capacity"
+	"rpp-node/cluster/node/internal/circuits"
 	"rpp-node/cluster/node/internal/expiry"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/incidents"
@@ -33,6 +34,7 @@ type services struct {
 	keyring   *keyring.Rotator
 	keys      *keyservice.Service
 	jobs      *jobs.Service
+	circuits  *circuits.Service
 	incidents *incidents.Service
 	backups   *backups.Service
 	load      *capacity.Recorder
@@ -90,7 +92,10 @@ func (n *Node) wireJobs() {
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Stores: n.stores, Telemetry: n.telemetry,
 		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines,
-		Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
+		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
+	}
+	s.circuits = &circuits.Service{
+		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
 	}
 	s.incidents = &incidents.Service{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Stores: n.stores, Telemetry: n.telemetry,

@@ -4,7 +4,7 @@ groups:
     rules:
       - alert: RppProvingSlow
         expr: |
-          histogram_quantile(0.95, sum by (le, proof) (rate(rpp_runtime_proof_generation_latency_ms_bucket[5m]))) > 5500
+          histogram_quantile(0.95, sum by (le, proof) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))) > 5500
         for: 2m
         labels:
           severity: warning

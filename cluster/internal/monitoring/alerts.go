@@ -53,7 +53,7 @@ func proofAlerts(p Pace) []Alert {
 	return []Alert{
 		{
 			Name: "RppProvingSlow", Severity: Warning, For: 2 * time.Minute, Section: "latency-spike",
-			Expr:        quantile("0.95", "rpp_runtime_proof_generation_latency_ms", "", p.window(5*time.Minute), "proof") + " > 5500",
+			Expr:        quantile("0.95", "rpp_runtime_proof_generation_latency_ms", `{proof!="registered"}`, p.window(5*time.Minute), "proof") + " > 5500",
 			Summary:     "{{ $labels.proof }} proofs are slow",
 			Description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms.",
 		},

@@ -56,6 +56,9 @@ func (js *Service) jobStatement(id []byte) (job *fsm.Job, s bundle.Statement, er
 	if js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(id)) }); job == nil {
 		return nil, s, fault.New(fault.CodeNoJob, "job %x not found", id)
 	}
+	if job.IsRegistered() {
+		return nil, s, fault.New(fault.CodeField, "job %x is for a registered circuit, so it cannot be part of a bundle", id)
+	}
 	asked, err := spec.Decode(job.Spec)
 	if err != nil {
 		return nil, s, err

@@ -5,8 +5,14 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/system"
 	"rpp-node/store/artifact"
 )
+
+// Circuits is the part of keys.Circuits that this package uses.
+type Circuits interface {
+	System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error)
+}
 
 // Committer is the part of commit.Log that this package uses.
 type Committer interface {

@@ -32,6 +32,7 @@ type Service struct {
 	Slots      *fairqueue.Queue
 	Stores     *storage.Stores
 	Telemetry  *telemetry.Telemetry
+	Circuits   Circuits
 	Commit     Committer
 	KeyService KeyService
 	Peers      Peers
@@ -42,6 +43,7 @@ type Service struct {
 	View       View
 
 	predictor proving.Predictor
+	security  securityCache
 }
 
 // Tenants returns the tenants that subscribe to a job, and whether the job is known.

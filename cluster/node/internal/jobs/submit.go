@@ -36,13 +36,16 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	if req.Tenant == "" {
 		return nil, fault.New(fault.CodeField, "tenant: required; an operator must name the tenant that the job belongs to")
 	}
-	if req.ChainId != js.Self.ChainID {
+	family, resolve := req.Family, js.resolve
+	if len(req.CircuitFingerprint) > 0 {
+		family, resolve = fsm.RegisteredFamily, js.resolveRegistered
+	} else if req.ChainId != js.Self.ChainID {
 		return nil, fault.New(fault.CodeChain, "chain_id: the request is for chain %d, but this cluster proves for chain %d", req.ChainId, js.Self.ChainID)
 	}
-	if err := js.shed(ctx, req); err != nil {
+	if err := js.shed(ctx, req, family); err != nil {
 		return nil, err
 	}
-	o, err := js.resolve(ctx, req)
+	o, err := resolve(ctx, req)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +72,7 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 // shed rejects a submission early if the queue is full. Determining the job's spec takes a large fraction of the
 // proving time, and many clients may submit at once. A call with a known idempotency key is not rejected, because
 // its job already exists.
-func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest) error {
+func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest, family string) error {
 	if req.IdempotencyKey == "" {
 		return nil // without a key, only the job ID can identify a retry
 	}
@@ -78,7 +81,7 @@ func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest) error {
 	if known {
 		return nil
 	}
-	return js.Leader.Full(ctx, req.Tenant, keys.ClassOf(req.Family))
+	return js.Leader.Full(ctx, req.Tenant, keys.ClassOf(family))
 }
 
 // Submitted returns the job that an identical earlier call created, or nil. A retry therefore gets the same
@@ -103,11 +106,12 @@ func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key stri
 
 // order is a resolved submission.
 type order struct {
-	variant fsm.VariantID
-	spec    *spec.Spec
-	witness []byte // in its binary form
-	cost    proving.Cost
-	class   scheduler.Class
+	variant  fsm.VariantID
+	spec     *spec.Spec
+	witness  []byte // in its binary form
+	cost     proving.Cost
+	class    scheduler.Class
+	security security // recorded only for a registered circuit
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
@@ -191,7 +195,10 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		Statement: fsm.Statement{
 			Spec: o.spec.Encode(), VariantID: o.variant, Fingerprint: o.spec.Fingerprint, WitnessDigest: digest, WitnessBytes: uint64(len(o.witness)),
 		},
-		Demand: fsm.Demand{Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes)},
+		Demand: fsm.Demand{
+			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
+			ProvenBits: o.security.proven, ConjecturedBits: o.security.conjectured,
+		},
 	}
 	return js.Leader.Submit(ctx, leader.Submission{
 		Command: c, More: req.More, Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },

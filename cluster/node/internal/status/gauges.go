@@ -31,7 +31,7 @@ func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
 		}
 	}
 	m.SetClusterHealth(int(h.Level), byCause)
-	for _, family := range Families() {
+	for _, family := range append(Families(), fsm.RegisteredFamily) {
 		m.SetFrozen(family, frozen[family])
 	}
 }

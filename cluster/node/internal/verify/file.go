@@ -34,11 +34,22 @@ func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.V
 		ver.Telemetry.Refused("proof", "", err.Error())
 		return &rppv1.VerifyResponse{Code: string(proving.CodeFile), Reason: err.Error()}, nil
 	}
+	if f.IsRegistered() {
+		return nil, errRegistered()
+	}
 	if err := bundle.Alone(bundle.Of(f)); err != nil && !req.BundleChild {
 		ver.Telemetry.Refused("proof", f.Family, err.Error())
 		return &rppv1.VerifyResponse{Spec: jobspec.OfFile(f), Code: string(proving.CodeStatement), Reason: err.Error()}, nil
 	}
 	return ver.verifyFile(ctx, caller, f, req.MinVersion)
+}
+
+// errRegistered refuses to give a verdict on the proof of a registered circuit. Voters do not recompute a tenant's
+// preprocessed commitment, so only a check against the whole definition shows what such a file proves.
+func errRegistered() error {
+	err := fault.New(fault.CodeField, "proof_file: this is the proof of a registered circuit, which this call does not verify")
+	err.Remedy = "verify it against the circuit's definition with 'rpp-node verify --circuit'"
+	return err
 }
 
 // verifyFile verifies one proof. asked is the caller's minimum circuit version.

@@ -23,14 +23,18 @@ import (
 
 // Verifier verifies proofs, at most one per core at a time.
 type Verifier struct {
-	Self      *self.Self
-	Machine   *fsm.Machine // nil on a worker
-	Keys      *keys.Cache
-	Slots     *fairqueue.Queue
-	Telemetry *telemetry.Telemetry
-	Peers     Peers
-	Recorder  Recorder
-	View      View
+	Self    *self.Self
+	Machine *fsm.Machine // nil on a worker
+	Keys    *keys.Cache
+	Slots   *fairqueue.Queue
+	// RegisteredSlots is for the proofs of registered circuits. They never take one of Slots, so they cannot make a
+	// built-in family wait.
+	RegisteredSlots *fairqueue.Queue
+	Telemetry       *telemetry.Telemetry
+	Circuits        Circuits
+	Peers           Peers
+	Recorder        Recorder
+	View            View
 
 	Proofs *proving.Verifier
 
@@ -49,13 +53,17 @@ func (ver *Verifier) VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Dig
 	return err
 }
 
-// CheckReleased returns an error if a released file is not a valid proof of its job.
+// CheckReleased returns an error if a released file is not a valid proof of its job. A voter cannot verify the proof
+// of a registered circuit that was removed since the release. The tenant's client still can.
 func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte) error {
 	p := verifiedProof{j.ID, j.Release.ProofDigest}
 	if ver.verified.has(p) {
 		return nil
 	}
 	err := ver.verifyJob(ctx, j, file)
+	if fault.Is(err, fault.CodeNoCircuit) {
+		return nil
+	}
 	var rejection *release.Rejection
 	if errors.As(err, &rejection) {
 		ver.Telemetry.Metrics.TamperAccepted()
@@ -76,6 +84,9 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 	if err != nil {
 		return fmt.Errorf("job %s: %w", j.ID, err)
 	}
+	if s.IsRegistered() {
+		return ver.verifyRegistered(ctx, j, s, file)
+	}
 	vk, err := ver.verifyingKey(ctx, j)
 	if err != nil {
 		return err
@@ -85,8 +96,13 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 		return err
 	}
 	defer done()
+	return ver.judge(j, func() error { return ver.Proofs.Judge(vk, s, file) })
+}
+
+// judge runs the verification of a job's proof, records its result, and converts a rejection.
+func (ver *Verifier) judge(j *fsm.Job, verify func() error) error {
 	began := ver.Self.Now()
-	err = ver.Proofs.Judge(vk, s, file)
+	err := verify()
 	took := ver.Self.Now().Sub(began)
 	code := rejectionCode(err)
 	if err != nil && code == "" {

@@ -53,6 +53,9 @@ func (v *viewer) statement(ctx context.Context, req *rppv1.GetRequest) (*console
 		return nil, err
 	}
 	s := resp.Msg.GetJob().GetSpec()
+	if s.GetFamily() == spec.Registered {
+		return &consolev1.Statement{Values: formatRegistered(s), ProvenBits: resp.Msg.Job.ProvenBits}, nil
+	}
 	cost, err := v.costs.Cost(&spec.Spec{Family: s.GetFamily(), Variant: s.GetVariant(), Profile: s.GetProfile(), Hash: s.GetHash()}, 1)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,10 @@
 package webconsole
 
 import (
+	"encoding/hex"
+	"fmt"
+	"strings"
+
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/circuit"
@@ -34,4 +38,19 @@ func formatPublics(s *rppv1.Spec) ([]*consolev1.Value, error) {
 		list = append(list, &consolev1.Value{Name: value.Name, Value: value.Value})
 	}
 	return list, err
+}
+
+// formatRegistered describes the spec of a registered circuit, whose public values are only in its proof file.
+func formatRegistered(s *rppv1.Spec) []*consolev1.Value {
+	heights := make([]string, len(s.LogHeights))
+	for i, h := range s.LogHeights {
+		heights[i] = fmt.Sprintf("2^%d", h)
+	}
+	return []*consolev1.Value{
+		{Name: "Summary", Value: fmt.Sprintf("The traces satisfy a circuit that tenant %s has registered.", s.Tenant)},
+		{Name: "circuit fingerprint", Value: hex.EncodeToString(s.KeyFingerprint)},
+		{Name: "statement digest", Value: hex.EncodeToString(s.StatementDigest)},
+		{Name: "field", Value: s.Field},
+		{Name: "rows of each table", Value: strings.Join(heights, ", ")},
+	}
 }

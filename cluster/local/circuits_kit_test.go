@@ -1,0 +1,120 @@
+package local
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/system"
+)
+
+// golden is a user's circuit with one job, and the proof that Plonky3 made for that job.
+type golden struct {
+	caller.CircuitRequest
+	definition, proof []byte
+}
+
+// goldens reads the golden files of package definition.
+func goldens(t *testing.T) (all []golden) {
+	t.Helper()
+	paths, err := filepath.Glob("../../prover/definition/testdata/*.circuit")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no golden definitions (%v)", err)
+	}
+	for _, path := range paths {
+		base := strings.TrimSuffix(path, ".circuit")
+		read := func(extension string) []byte { return must(os.ReadFile(base + extension))(t) }
+		g := golden{definition: read(".circuit"), proof: read(".proof")}
+		g.Name, g.Statement, g.Traces = filepath.Base(base), read(".statement"), read(".traces")
+		g.Circuit = must(caller.NewCircuit(g.definition))(t)
+		all = append(all, g)
+	}
+	return all
+}
+
+// must returns a function that fails the test if there was an error, and otherwise returns the value.
+func must[T any](v T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+}
+
+func (g golden) system(t *testing.T) *system.System {
+	t.Helper()
+	return must(definition.Decode(g.definition))(t)
+}
+
+func (g golden) fingerprint() []byte {
+	f := g.Circuit.Fingerprint()
+	return f[:]
+}
+
+// job returns another valid job of the same circuit for each number. Its transcript starts with the number.
+func (g golden) job(t *testing.T, number int) caller.CircuitRequest {
+	t.Helper()
+	st := must(definition.DecodeStatement(g.Statement, g.system(t)))(t)
+	st.Start = challenger.State{Input: binary.LittleEndian.AppendUint32(nil, uint32(number))}
+	r := g.CircuitRequest
+	r.Statement = definition.EncodeStatement(st)
+	return r
+}
+
+// check fails the test unless a proof file contains Plonky3's proof.
+func (g golden) check(t *testing.T, file []byte) {
+	t.Helper()
+	if f := must(container.Decode(file))(t); !bytes.Equal(f.Proof, g.proof) || !bytes.Equal(f.Statement, g.Statement) {
+		t.Errorf("%s: the proof differs from Plonky3's", g.Name)
+	}
+}
+
+// configureCircuits replaces the cluster's settings. The golden circuits have test parameters, so they need floors of 0.
+func (w *world) configureCircuits(ctx context.Context, t *testing.T, settings *rppv1.CircuitSettings) {
+	t.Helper()
+	must(w.op.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: settings})))(t)
+}
+
+// circuitProof submits a job of a user's circuit and returns its verified proof file.
+func circuitProof(ctx context.Context, c *caller.Caller, r caller.CircuitRequest) (*rppv1.Job, []byte, error) {
+	resp, err := c.SubmitCircuit(ctx, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	return finishCircuit(ctx, c, r.Circuit, resp.Job.Id)
+}
+
+// finishCircuit waits for a job's release, and fetches and verifies its proof.
+func finishCircuit(ctx context.Context, c *caller.Caller, circuit *caller.Circuit, id []byte) (*rppv1.Job, []byte, error) {
+	job, err := watch(ctx, c, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		return job, nil, fmt.Errorf("job %x is %s: %s %s", id[:6], job.State, job.Code, job.Reason)
+	}
+	file, err := c.FetchCircuitProof(ctx, circuit, id, job)
+	return job, file, err
+}
+
+func circuitsOf(ctx context.Context, t *testing.T, c *caller.Caller) []*rppv1.Circuit {
+	t.Helper()
+	return must(c.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{})))(t).Msg.Circuits
+}
+
+// errorOf drops the result of a call.
+func errorOf[T any](_ T, err error) error { return err }

@@ -1,0 +1,355 @@
+package local
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client"
+	"rpp-node/cluster/config"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/worker"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+)
+
+// circuitWorld is a cluster in which the tenant acme has proved every golden circuit.
+type circuitWorld struct {
+	*world
+	acme *caller.Caller
+	all  []golden
+	jobs []*rppv1.Job // released, in the order of all
+}
+
+// The steps share one cluster, and each step leaves acme's circuits registered.
+func TestRegisteredCircuits(t *testing.T) {
+	t.Parallel()
+	ctx, w := start(t, 3, 2)
+	c := &circuitWorld{world: w, acme: w.validator(ctx, t, "acme"), all: goldens(t)}
+	for _, step := range []struct {
+		name string
+		run  func(context.Context, *testing.T)
+	}{
+		{"refusals", c.refusals},
+		{"the same bytes as Plonky3", c.sameBytes},
+		{"a broken trace", c.brokenTrace},
+		{"a second tenant", c.secondTenant},
+		{"reports", c.reports},
+		{"incident", c.incident},
+		{"removal, backup and restore", c.removeAndRestore},
+		{"a wiped voter", c.wipedVoter},
+	} {
+		if !t.Run(step.name, func(t *testing.T) { step.run(ctx, t) }) {
+			return
+		}
+	}
+}
+
+func (c *circuitWorld) refusals(ctx context.Context, t *testing.T) {
+	g := c.all[0]
+	settings := must(c.acme.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{})))(t).Msg.Settings
+	if !settings.Enabled || settings.FloorConjecturedBits != 80 || settings.FloorProvenBits != 0 {
+		t.Errorf("the settings of a new local cluster: %v", settings)
+	}
+	wantCode(t, "test parameters", errorOf(c.acme.SubmitCircuit(ctx, g.CircuitRequest)), fault.CodeFloor)
+	c.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true, FloorProvenBits: 100})
+	if _, err := c.acme.SubmitCircuit(ctx, g.CircuitRequest); !fault.Is(err, fault.CodeFloor) || !strings.Contains(err.Error(), "proven") {
+		t.Errorf("a floor of proven bits: %v", err)
+	}
+	c.configureCircuits(ctx, t, &rppv1.CircuitSettings{})
+	wantCode(t, "a job while disabled", errorOf(c.acme.SubmitCircuit(ctx, g.CircuitRequest)), fault.CodeCircuitsOff)
+	wantCode(t, "a registration while disabled", errorOf(c.acme.RegisterCircuit(ctx, c.all[1].Circuit, "", "")), fault.CodeCircuitsOff)
+	enable := &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}
+	wantCode(t, "a tenant enables", errorOf(c.acme.Circuits.Configure(ctx, connect.NewRequest(enable))), fault.CodeDenied)
+	c.configureCircuits(ctx, t, enable.Settings)
+
+	body := definition.EncodeBody(g.system(t))
+	wantCode(t, "half a definition", errorOf(c.acme.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: body[:len(body)/2]}))), fault.CodeCircuit)
+	greedy := g.system(t)
+	greedy.FRI.NumQueries = registered.MaxQueries + 1
+	wantCode(t, "too many queries", errorOf(c.acme.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: definition.EncodeBody(greedy)}))), fault.CodeTooBig)
+	wantCode(t, "half of the traces", errorOf(c.acme.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+		CircuitFingerprint: g.fingerprint(), Witness: registered.EncodeWitness(g.Statement, g.Traces[:len(g.Traces)/2]),
+	}))), fault.CodeWitness)
+}
+
+func (c *circuitWorld) sameBytes(ctx context.Context, t *testing.T) {
+	for _, g := range c.all {
+		job, file, err := circuitProof(ctx, c.acme, g.CircuitRequest)
+		if err != nil {
+			t.Fatalf("%s: %v", g.Name, err)
+		}
+		g.check(t, file)
+		c.jobs = append(c.jobs, job)
+		_, want, err := registered.Prepare(must(registered.Open(definition.EncodeBody(g.system(t))))(t), "acme", registered.EncodeWitness(g.Statement, g.Traces))
+		if err != nil || job.ProvenBits != want.Cost.Bits || job.ConjecturedBits != want.ConjecturedBits {
+			t.Errorf("%s: %g proven and %g conjectured bits, want %+v (%v)", g.Name, job.ProvenBits, job.ConjecturedBits, want, err)
+		}
+	}
+	g := c.all[0]
+	if again := must(c.acme.SubmitCircuit(ctx, g.CircuitRequest))(t); !again.Existing {
+		t.Error("the same request made a second job")
+	}
+	if again := must(c.acme.RegisterCircuit(ctx, g.Circuit, "", ""))(t); !again.Existing || again.Circuit.Name != g.Name || again.Circuit.FinishedJobs != 1 {
+		t.Errorf("the same registration again: %v", again)
+	}
+	wantCode(t, "a proof of another circuit", errorOf(c.acme.FetchCircuitProof(ctx, c.all[1].Circuit, c.jobs[0].Id, c.jobs[0])), fault.CodeProofRejected)
+
+	program := must(client.Open(c.validatorDir("acme"), c.Addresses()...))(t)
+	defer program.Close()
+	circuit := must(client.NewCircuit(g.definition))(t)
+	if err := program.RegisterCircuit(ctx, circuit, ""); err != nil || circuit.Fingerprint() != g.Circuit.Fingerprint() {
+		t.Errorf("the Go client's registration: %v", err)
+	}
+	g.check(t, must(program.ProveCircuit(ctx, client.CircuitRequest{Circuit: circuit, Statement: g.Statement, Traces: g.Traces}))(t))
+	g.check(t, must(program.Fetch(ctx, client.ID(c.jobs[0].Id)))(t)) // with the cluster's copy of the definition
+}
+
+func (c *circuitWorld) brokenTrace(ctx context.Context, t *testing.T) {
+	g := c.all[0]
+	// More jobs fail than may crash devices before the tenant's intake is closed.
+	for number := range 4 {
+		r := g.job(t, number)
+		r.Traces = bytes.Clone(r.Traces)
+		for at := len(r.Traces) / 2 &^ 3; at < len(r.Traces); at += 4 {
+			copy(r.Traces[at:], []byte{byte(at), 1, 2, 3})
+		}
+		job, _, err := circuitProof(ctx, c.acme, r)
+		if job.GetState() != rppv1.JobState_JOB_STATE_FAILED || job.Code != string(fault.CodeInvalidWitness) || !strings.Contains(job.Reason, "row ") {
+			t.Fatalf("a broken trace: %v", err)
+		}
+	}
+	if q := must(c.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(q) != 0 {
+		t.Errorf("quarantined: %v", q)
+	}
+	if _, _, err := circuitProof(ctx, c.acme, g.job(t, 0)); err != nil {
+		t.Errorf("the same statement with valid traces: %v", err)
+	}
+}
+
+func (c *circuitWorld) secondTenant(ctx context.Context, t *testing.T) {
+	spy, g, id := c.validator(ctx, t, "spy"), c.all[0], c.jobs[0].Id
+	// Each call is made with acme's digests and with digests that nobody has. The answers differ only in the digest.
+	unknown := bytes.Repeat([]byte{7}, 32)
+	same := func(what string, code fault.Code, digest []byte, call func(digest []byte) error) {
+		t.Helper()
+		known, other := call(digest), call(unknown)
+		wantCode(t, what, known, code)
+		if got := strings.ReplaceAll(fmt.Sprint(known), fmt.Sprintf("%x", digest), fmt.Sprintf("%x", unknown)); got != fmt.Sprint(other) {
+			t.Errorf("%s: %v, but for an unknown digest: %v", what, known, other)
+		}
+	}
+	same("get the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
+		return errorOf(spy.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: d, WithBody: true})))
+	})
+	same("get the circuit in acme's name", fault.CodeDenied, g.fingerprint(), func(d []byte) error {
+		return errorOf(spy.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: "acme", Fingerprint: d})))
+	})
+	same("remove the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
+		return errorOf(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: d})))
+	})
+	same("use the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
+		return errorOf(spy.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{CircuitFingerprint: d, Witness: registered.EncodeWitness(g.Statement, g.Traces)})))
+	})
+	same("get the job", fault.CodeNoJob, id, func(d []byte) error {
+		return errorOf(spy.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: d, Timeline: true})))
+	})
+	same("watch the job", fault.CodeNoJob, id, func(d []byte) error { return errorOf(watch(ctx, spy, d)) })
+	same("fetch the proof", fault.CodeNoJob, id, func(d []byte) error { return errorOf(spy.FetchFile(ctx, d, nil)) })
+	jobs := must(spy.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "registered"})))(t).Msg.Jobs
+	if circuits := circuitsOf(ctx, t, spy); len(circuits)+len(jobs) != 0 {
+		t.Errorf("the second tenant sees %v and %v", circuits, jobs)
+	}
+
+	// A tenant that has the same files gets its own registration and its own job.
+	if must(spy.RegisterCircuit(ctx, g.Circuit, "", ""))(t).Existing {
+		t.Error("the registration reveals that another tenant has the circuit")
+	}
+	job, _, err := circuitProof(ctx, spy, g.CircuitRequest)
+	if err != nil || bytes.Equal(job.Id, id) {
+		t.Fatalf("the second tenant's own job: %v, %v", job, err)
+	}
+	auditor := c.callAt(t, c.person(ctx, t, "auditor"), c.Addresses()...)
+	if n := len(circuitsOf(ctx, t, auditor)); n != len(c.all)+1 {
+		t.Errorf("an auditor sees %d circuits, want %d", n, len(c.all)+1)
+	}
+	must(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	g.check(t, must(auditor.FetchProofOf(ctx, id, c.jobs[0]))(t))
+}
+
+func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
+	job := c.jobs[0]
+	listed := must(c.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "registered", State: rppv1.JobState_JOB_STATE_RELEASED})))(t).Msg.Jobs
+	if len(listed) != len(c.all)+1 || listed[0].Spec.Tenant != "acme" || len(listed[0].Spec.LogHeights) == 0 {
+		t.Errorf("the released jobs: %v", listed)
+	}
+	poll.Until(ctx, t, "the job's timeline", 30*time.Second, func() error {
+		if len(spansOf(ctx, t, c.acme, job.Id, "lease")) == 0 {
+			return errors.New("it has no lease")
+		}
+		return nil
+	})
+	file := must(c.acme.FetchFile(ctx, job.Id, job.ProofDigest))(t)
+	wantCode(t, "the Verify call", errorOf(c.acme.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))), fault.CodeField)
+	wantCode(t, "a bundle", errorOf(c.acme.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: [][]byte{job.Id}}))), fault.CodeField)
+
+	const verified = `rpp_runtime_proof_verification_latency_ms_count{backend="plonky3",proof="registered"} `
+	counted, records := false, map[string]int{}
+	for _, name := range c.names[:3] {
+		page := get(t, "http://"+c.Node(name).HTTPAddress()+"/metrics")
+		counted = counted || strings.Contains(page, verified) && !strings.Contains(page, verified+"0\n")
+		for _, action := range []string{"circuit.configure", "circuit.register", "circuit.remove"} {
+			records[action] += c.audited(t, name, action)
+		}
+	}
+	if !counted || records["circuit.configure"] == 0 || records["circuit.register"] < len(c.all) || records["circuit.remove"] != 1 {
+		t.Errorf("verifications are counted: %v; audit records: %v", counted, records)
+	}
+}
+
+func (c *circuitWorld) incident(ctx context.Context, t *testing.T) {
+	incident := must(c.op.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "registered", Reason: "a test", SinceMs: 1})))(t).Msg.Incident
+	wantCode(t, "a job during an incident", errorOf(c.acme.SubmitCircuit(ctx, c.all[0].job(t, 100))), fault.CodeFrozen)
+	stream := must(c.op.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: incident.Id})))(t)
+	var checked *rppv1.Incident
+	for stream.Receive() {
+		checked = stream.Msg().Incident
+	}
+	// The second tenant has removed the circuit of its one proof.
+	if err := errors.Join(stream.Err(), stream.Close()); err != nil || int(checked.GetProofs()) != len(c.all)+1 || checked.Unchecked != 1 || len(checked.Suspects) != 0 {
+		t.Errorf("the recheck: %v, %v", checked, err)
+	}
+	must(c.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: incident.Id})))(t)
+}
+
+func (c *circuitWorld) removeAndRestore(ctx context.Context, t *testing.T) {
+	backup := &rppv1.RestoreRequest{}
+	stream := must(c.op.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{})))(t)
+	for stream.Receive() {
+		backup.Data, backup.Digest = append(backup.Data, stream.Msg().Data...), stream.Msg().Digest
+	}
+	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
+		t.Fatal(err)
+	}
+	backup.Size = uint64(len(backup.Data))
+
+	for _, g := range c.all[:2] {
+		must(c.acme.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	}
+	g, job := c.all[0], c.jobs[0]
+	g.check(t, must(c.acme.FetchCircuitProof(ctx, g.Circuit, job.Id, job))(t))
+	wantCode(t, "a proof without its definition", errorOf(c.acme.FetchProofOf(ctx, job.Id, job)), fault.CodeNoCircuit)
+	if _, _, err := circuitProof(ctx, c.acme, c.all[1].job(t, 200)); err != nil {
+		t.Errorf("a job of a removed circuit, which the client registers again: %v", err)
+	}
+
+	poll.Until(ctx, t, "the restore", time.Minute, func() error { // an election may come in between
+		restore := c.op.Cluster.Restore(ctx)
+		if err := restore.Send(backup); err != nil && !errors.Is(err, io.EOF) {
+			return err
+		}
+		return errorOf(restore.CloseAndReceive())
+	})
+	if n := len(circuitsOf(ctx, t, c.acme)); n != len(c.all) {
+		t.Fatalf("%d circuits after the restore, want %d", n, len(c.all))
+	}
+	g.check(t, must(c.acme.FetchProofOf(ctx, job.Id, job))(t))
+}
+
+func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
+	victim := "voter-2"
+	if c.leaderName(ctx, t) == victim {
+		victim = "voter-3"
+	}
+	if err := errors.Join(c.Kill(victim), os.RemoveAll(filepath.Join(c.opt.Dir, victim))); err != nil {
+		t.Fatal(err)
+	}
+	c.remove(ctx, t, victim)
+	poll.Until(ctx, t, victim+" joins again", time.Minute, func() error { return c.join(ctx, victim) })
+	if err := errors.Join(c.Restart(ctx, victim), c.AwaitAll(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	var blobs []fsm.Digest
+	for _, g := range c.all {
+		blobs = append(blobs, g.Circuit.Fingerprint())
+		if values := definition.EncodeValues(g.system(t)); len(values) > 0 {
+			blobs = append(blobs, fsm.DigestOf(values))
+		}
+	}
+	// RestoreProof without a file says whether the leader stores a digest, and fetches nothing.
+	poll.Until(ctx, t, victim+" leads and has every circuit", time.Minute, func() error {
+		if !c.Node(victim).Leading() {
+			_, err := c.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: victim}))
+			return errors.Join(errors.New("it does not lead"), err)
+		}
+		for _, blob := range blobs {
+			resp, err := c.op.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: blob[:]}))
+			if err != nil || !resp.Msg.Stored {
+				return fmt.Errorf("blob %s is missing (%v)", blob, err)
+			}
+		}
+		return nil
+	})
+	if _, _, err := circuitProof(ctx, c.acme, c.all[0].job(t, 300)); err != nil {
+		t.Errorf("a job under the new leader: %v", err)
+	}
+}
+
+// crawling is a device that claims to be so slow that even a small proof is worth splitting.
+type crawling struct{ worker.Device }
+
+func (crawling) Calibrate(context.Context, string) (float64, error) { return 1e4, nil }
+
+func TestRegisteredProofIsShared(t *testing.T) {
+	t.Parallel()
+	ctx, w := start(t, 1, 2, func(o *Options) {
+		adapt, open := o.Adapt, o.Device
+		o.Adapt = func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Limits.SplitCells, c.Advanced.Lease = 0, config.Duration(time.Minute)
+		}
+		o.Device = func(ctx context.Context, name string, i int) (worker.Device, error) {
+			d, err := open(ctx, name, i)
+			return crawling{d}, err
+		}
+	})
+	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
+	all := goldens(t)
+	i := slices.IndexFunc(all, func(g golden) bool { return registered.Splittable(g.system(t)) && g.system(t).HasPreprocessed() })
+	if i < 0 {
+		t.Fatal("no golden circuit with preprocessed columns can be split")
+	}
+	acme := w.validator(ctx, t, "acme")
+	job, file, err := circuitProof(ctx, acme, all[i].CircuitRequest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all[i].check(t, file)
+	steps := spansOf(ctx, t, acme, job.Id, "step")
+	if leases := spansOf(ctx, t, acme, job.Id, "lease"); len(leases) < 2 || leases[0].Name != "conduct" ||
+		!slices.ContainsFunc(steps, func(s *rppv1.Span) bool { return s.ReceivedBytes > 0 }) {
+		t.Errorf("not shared: %v, %v", leases, steps)
+	}
+}
+
+// refusesCircuits checks a cluster whose log version is older than registered circuits, or that has not enabled them.
+func (w *world) refusesCircuits(ctx context.Context, t *testing.T, code fault.Code) {
+	t.Helper()
+	acme, g := w.validator(ctx, t, "acme"), goldens(t)[0]
+	wantCode(t, "a registration", errorOf(acme.RegisterCircuit(ctx, g.Circuit, "", "")), code)
+	wantCode(t, "a job of a registered circuit", errorOf(acme.SubmitCircuit(ctx, g.CircuitRequest)), code)
+}

@@ -1,0 +1,89 @@
+package circuits
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/internal/fairqueue"
+)
+
+// Service implements CircuitService. Slots limits how many definitions are decoded concurrently.
+type Service struct {
+	Machine  *fsm.Machine // nil on a worker
+	Slots    *fairqueue.Queue
+	Access   Access
+	Bodies   Bodies
+	Commit   Committer
+	Recorder Recorder
+	Replica  Replica
+}
+
+// Get returns one of a tenant's circuits.
+func (svc *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
+	fingerprint := fsm.Digest(req.Fingerprint)
+	circuit, err := svc.find(ctx, req.Tenant, fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	resp := &rppv1.GetCircuitResponse{Circuit: circuit}
+	if req.WithBody {
+		if resp.Body, err = svc.Bodies.Body(ctx, fingerprint); err != nil {
+			return nil, err
+		}
+	}
+	return resp, nil
+}
+
+// List returns the circuits of a tenant, or of all tenants, and the settings. It also answers while registered
+// circuits are disabled.
+func (svc *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	resp := &rppv1.ListCircuitsResponse{}
+	svc.Machine.View(func(s *fsm.State) {
+		resp.Settings = settingsMessage(s.CircuitPolicy())
+		for _, c := range s.Circuits(req.Tenant) {
+			resp.Circuits = append(resp.Circuits, circuitMessage(s, c))
+		}
+	})
+	return resp, nil
+}
+
+// Remove deletes a tenant's registration of a circuit. The circuit's finished jobs and their proofs stay.
+func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
+	fingerprint := fsm.Digest(req.Fingerprint)
+	circuit, err := svc.find(ctx, req.Tenant, fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := svc.Commit.Propose(ctx, caller, &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}); err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "circuit.remove", fingerprint.String(), "tenant", req.Tenant)
+	return &rppv1.RemoveCircuitResponse{Circuit: circuit}, nil
+}
+
+func (svc *Service) find(ctx context.Context, tenant string, fingerprint fsm.Digest) (found *rppv1.Circuit, err error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	svc.Machine.View(func(s *fsm.State) {
+		if c, ok := s.Circuit(tenant, fingerprint); ok {
+			found = circuitMessage(s, c)
+		} else {
+			err = fsm.NoCircuit(tenant, fingerprint)
+		}
+	})
+	return found, err
+}
+
+func circuitMessage(s *fsm.State, c fsm.Circuit) *rppv1.Circuit {
+	live, finished := s.CircuitJobs(c.Tenant, c.Fingerprint)
+	return &rppv1.Circuit{
+		Tenant: c.Tenant, Fingerprint: c.Fingerprint[:], Name: c.Name, BodyBytes: c.BodyBytes, ValuesBytes: c.ValuesBytes,
+		RegisteredMs: c.RegisteredMS, LastUsedMs: c.LastUsedMS, LiveJobs: uint32(live), FinishedJobs: uint32(finished),
+	}
+}
