@@ -20,13 +20,13 @@ import (
 	"rpp-node/prover/system"
 )
 
-// golden is a user's circuit with one job, and the proof that Plonky3 made for that job.
+// golden is a user's circuit with one job, and the expected proof of that job.
 type golden struct {
 	caller.CircuitRequest
 	definition, proof []byte
 }
 
-// goldens reads the golden files of package definition.
+// goldens reads the golden files of package definition, whose proofs Plonky3 has made.
 func goldens(t *testing.T) (all []golden) {
 	t.Helper()
 	paths, err := filepath.Glob("../../prover/definition/testdata/*.circuit")
@@ -75,11 +75,11 @@ func (g golden) job(t *testing.T, number int) caller.CircuitRequest {
 	return r
 }
 
-// check fails the test unless a proof file contains Plonky3's proof.
+// check fails the test unless a proof file contains the expected statement and proof.
 func (g golden) check(t *testing.T, file []byte) {
 	t.Helper()
 	if f := must(container.Decode(file))(t); !bytes.Equal(f.Proof, g.proof) || !bytes.Equal(f.Statement, g.Statement) {
-		t.Errorf("%s: the proof differs from Plonky3's", g.Name)
+		t.Errorf("%s: the proof differs from the expected proof", g.Name)
 	}
 }
 

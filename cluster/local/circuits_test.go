@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,11 +17,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/worker"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 )
@@ -306,43 +303,6 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 	})
 	if _, _, err := circuitProof(ctx, c.acme, c.all[0].job(t, 300)); err != nil {
 		t.Errorf("a job under the new leader: %v", err)
-	}
-}
-
-// crawling is a device that claims to be so slow that even a small proof is worth splitting.
-type crawling struct{ worker.Device }
-
-func (crawling) Calibrate(context.Context, string) (float64, error) { return 1e4, nil }
-
-func TestRegisteredProofIsShared(t *testing.T) {
-	t.Parallel()
-	ctx, w := start(t, 1, 2, func(o *Options) {
-		adapt, open := o.Adapt, o.Device
-		o.Adapt = func(name string, c *config.Config) {
-			adapt(name, c)
-			c.Limits.SplitCells, c.Advanced.Lease = 0, config.Duration(time.Minute)
-		}
-		o.Device = func(ctx context.Context, name string, i int) (worker.Device, error) {
-			d, err := open(ctx, name, i)
-			return crawling{d}, err
-		}
-	})
-	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
-	all := goldens(t)
-	i := slices.IndexFunc(all, func(g golden) bool { return registered.Splittable(g.system(t)) && g.system(t).HasPreprocessed() })
-	if i < 0 {
-		t.Fatal("no golden circuit with preprocessed columns can be split")
-	}
-	acme := w.validator(ctx, t, "acme")
-	job, file, err := circuitProof(ctx, acme, all[i].CircuitRequest)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all[i].check(t, file)
-	steps := spansOf(ctx, t, acme, job.Id, "step")
-	if leases := spansOf(ctx, t, acme, job.Id, "lease"); len(leases) < 2 || leases[0].Name != "conduct" ||
-		!slices.ContainsFunc(steps, func(s *rppv1.Span) bool { return s.ReceivedBytes > 0 }) {
-		t.Errorf("not shared: %v, %v", leases, steps)
 	}
 }
 

@@ -101,18 +101,21 @@ type alike struct{ worker.Device }
 
 func (alike) Calibrate(context.Context, string) (float64, error) { return 1e6, nil }
 
+// splitting makes a cluster split its first job, however small the job is.
+func splitting(o *Options) {
+	adapt, open := o.Adapt, o.Device
+	o.Adapt = func(name string, c *config.Config) {
+		adapt(name, c)
+		c.Limits.SplitCells, c.Advanced.Lease = 0, config.Duration(time.Minute)
+	}
+	o.Device = func(ctx context.Context, name string, i int) (worker.Device, error) {
+		d, err := open(ctx, name, i)
+		return alike{d}, err
+	}
+}
+
 func TestProofIsShared(t *testing.T) {
-	ctx, w := start(t, 1, 2, func(o *Options) {
-		adapt, open := o.Adapt, o.Device
-		o.Adapt = func(name string, c *config.Config) {
-			adapt(name, c)
-			c.Limits.SplitCells, c.Advanced.Lease = 0, config.Duration(time.Minute)
-		}
-		o.Device = func(ctx context.Context, name string, i int) (worker.Device, error) {
-			d, err := open(ctx, name, i)
-			return alike{d}, err
-		}
-	})
+	ctx, w := start(t, 1, 2, splitting)
 	acme, witness := w.validator(ctx, t, "acme"), w.witness(t)
 	job, file, err := proofOf(ctx, acme, witness)
 	if err != nil || !bytes.Equal(file, aloneProof(t, witness)) {
