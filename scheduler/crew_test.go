@@ -196,3 +196,9 @@ func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
 		t.Errorf("grants %v, want a split once the worker can be reached", grants)
 	}
 }
+
+func TestLargeInputCancelsTheGainOfASplit(t *testing.T) {
+	job := cuttable(1, Transaction, 40e6)
+	job.Job.InputBytes = 64 << 20
+	wantGrants(t, newFleet(2, nil).step(job), 1, "cancel the gain")
+}

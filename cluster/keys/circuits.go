@@ -2,11 +2,11 @@ package keys
 
 import (
 	"context"
-	"errors"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -37,15 +37,10 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) 
 
 func openBody(body []byte) (*system.System, error) {
 	s, err := registered.Open(body)
-	switch {
-	case err == nil:
-		return s, nil
-	case errors.Is(err, registered.ErrHiding):
-		return nil, fault.New(fault.CodeHiding, "%w", err)
-	case errors.Is(err, registered.ErrLimit):
-		return nil, fault.New(fault.CodeTooBig, "%w", err)
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
 	}
-	return nil, fault.New(fault.CodeCircuit, "%w", err)
+	return s, nil
 }
 
 // CircuitSource reads the blobs of registered circuits.

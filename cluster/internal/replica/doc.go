@@ -2,7 +2,7 @@
 // voters, downloads artifacts from other nodes, serves them in chunks, and repairs what is missing
 // or damaged.
 //
-// A voter answers StoreWitness only after its disk has synced. Downloaded bytes are kept only if
+// A voter answers StoreWitness and StoreCircuit only after its disk has synced. Downloaded bytes are kept only if
 // they match their digest. The package uses neither sockets nor files directly, so the virtual-time
 // tests run it unchanged.
 package replica

@@ -69,7 +69,7 @@ func (w *world) checkAll() (lost int) {
 	return lost
 }
 
-// checkProofs says that every released proof can still be read.
+// checkProofs says that every released proof and every registered circuit can still be read.
 func (w *world) checkProofs() {
 	w.voters[0].state.References(func(k fsm.ArtifactKind, d fsm.Digest) {
 		for _, v := range w.voters {
@@ -79,6 +79,8 @@ func (w *world) checkProofs() {
 		}
 		if k == fsm.ProofArtifact {
 			w.violate("released proof %x is on no disk", d[:4])
+		} else if k == fsm.CircuitArtifact {
+			w.violate("blob %x of a registered circuit is on no disk", d[:4])
 		}
 	})
 }

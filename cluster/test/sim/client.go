@@ -80,6 +80,11 @@ func (w *world) heard(r *request, a answer, again func(time.Duration)) {
 		return
 	}
 	f := fault.Of(a.err)
+	if f.Code == fault.CodeNoCircuit {
+		w.register(r.spec.circuit)
+		again(500*time.Millisecond + w.upTo(time.Second))
+		return
+	}
 	switch f.Kind {
 	case fault.Unavailable:
 		if f.Code == fault.CodeNoLeader {

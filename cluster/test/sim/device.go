@@ -34,6 +34,7 @@ type spec struct {
 	demand        fsm.Demand
 	witness       []byte
 	witnessDigest fsm.Digest
+	circuit       *circuit // nil for a built-in family
 }
 
 const family = "pruning"

@@ -94,6 +94,9 @@ func (w *world) operator(core int) {
 func (w *world) probe() {
 	for i := range 3 {
 		s := newSpec(fmt.Sprintf("probe-%d", i), good, byte(100+i), uint8(i), 2e6, 1<<30)
+		if w.seams.Circuits && i > 0 {
+			s = s.forCircuit(newCircuit("probe", i))
+		}
 		w.addSpec(s)
 		q := &request{tenant: "probe", key: key(i), spec: s, patient: true}
 		w.requests = append(w.requests, q)

@@ -74,6 +74,14 @@ const (
 	seenRetired
 	seenRead
 	seenAccusation
+
+	// Only runs with Seams.Circuits meet the following.
+	seenRegistration
+	seenEviction
+	seenCircuitExpired
+	seenCircuitRemoved
+	seenCircuitRefusal
+	seenCircuitReleased
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -103,6 +111,9 @@ var hitNames = [hitsCount]string{
 	seenSplit: "proofs split", seenTakeOver: "conductors replaced", seenUnreached: "helpers not reached", seenBlame: "helpers blamed",
 	seenHungLeader: "leaders that stepped down for their disk", seenRetired: "pool workers retired",
 	seenRead: "rights to a witness checked", seenAccusation: "devices accused by their worker",
+
+	seenRegistration: "circuits registered", seenEviction: "circuits evicted", seenCircuitExpired: "circuits expired",
+	seenCircuitRemoved: "circuits removed", seenCircuitRefusal: "registrations refused at the quota", seenCircuitReleased: "proofs of registered circuits",
 }
 
 func (h hit) String() string { return hitNames[h] }

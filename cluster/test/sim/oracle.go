@@ -28,6 +28,8 @@ type oracle struct {
 	terms   map[*term]*watch
 	lied    map[string]bool // devices, as helpers
 
+	circuits []fsm.Circuit // after the newest entry
+
 	duplicated, unverified, diverged int
 }
 
@@ -115,6 +117,9 @@ func (o *oracle) applied(v *voter, index uint64, e entry, c fsm.Command, r fsm.R
 		if e.Kind == fsm.QuarantineChanged {
 			o.w.hit(seenQuarantine)
 		}
+	}
+	if o.w.seams.Circuits {
+		o.checkCircuits(v, c, r)
 	}
 	o.judge(v, index, e, c, r)
 }
@@ -221,6 +226,9 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	}
 	if !bytes.Equal(g.Witness, o.w.spec(fsm.JobID(g.Job)).witness) {
 		o.w.violate("%s gets a witness that is not the job's", w.name)
+	}
+	if c := o.w.spec(fsm.JobID(g.Job)).circuit; c != nil && !bytes.Equal(g.CircuitValuesDigest, c.blobs.ValuesDigest[:]) {
+		o.w.violate("%s gets a job without the digest of its circuit's values", w.name)
 	}
 	for _, p := range w.books.Parts() {
 		if w.ended[p] != 0 && p.Crew == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {

@@ -29,6 +29,8 @@ type Seams struct {
 
 	// Basic leaves out what drawFleet draws. The corpus has seeds that were found without it.
 	Basic bool
+	// Circuits adds tenants who register circuits and submit jobs for them.
+	Circuits bool
 }
 
 func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {

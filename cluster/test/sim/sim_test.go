@@ -24,9 +24,10 @@ const (
 )
 
 var (
-	seedFlag  = flag.Uint64("sim.seed", 0, "the seed that TestSeed runs; with -v it is traced")
-	fromFlag  = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
-	countFlag = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
+	seedFlag     = flag.Uint64("sim.seed", 0, "the seed that TestSeed runs; with -v it is traced")
+	circuitsFlag = flag.Bool("sim.circuits", false, "TestSeed runs with registered circuits")
+	fromFlag     = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
+	countFlag    = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
 
 // TestSeed repeats one run.
@@ -35,7 +36,7 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{}, trace)
+	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)
@@ -115,14 +116,14 @@ func (s *sum) add(seed uint64, o Outcome) {
 }
 
 // runSeeds runs n seeds on all cores.
-func runSeeds(from, n uint64) *sum {
+func runSeeds(from, n uint64, seams Seams) *sum {
 	s := &sum{failed: map[uint64]Outcome{}}
 	var wg sync.WaitGroup
 	cores := uint64(runtime.GOMAXPROCS(0))
 	for core := range cores {
 		wg.Go(func() {
 			for seed := from + core; seed < from+n; seed += cores {
-				s.add(seed, Run(seed, Seams{}, nil))
+				s.add(seed, Run(seed, seams, nil))
 			}
 		})
 	}
@@ -148,14 +149,14 @@ func gateSeeds(t *testing.T) uint64 {
 // met. `make gate-sim` runs it at full size.
 func TestSeeds(t *testing.T) {
 	n := gateSeeds(t)
-	s := runSeeds(*fromFlag, n)
+	s := runSeeds(*fromFlag, n, Seams{})
 	for _, seed := range sortedKeys(s.failed) {
 		o := s.failed[seed]
 		t.Errorf("seed %d: %s\n%s\nrepeat: go test ./cluster/test/sim -run '^TestSeed$' -v -args -sim.seed=%d",
 			seed, &o, strings.Join(o.Violations, "\n"), seed)
 		keep(t, seed, o.Violations[0])
 	}
-	for h, times := range s.total.Hits {
+	for h, times := range s.total.Hits[:seenRegistration] {
 		if times == 0 && n >= seedsFull/10 { // fewer are too few to meet each
 			t.Errorf("%s: none in %d seeds", hit(h), n)
 		}

@@ -26,6 +26,9 @@ type swarm struct {
 	jobsCount  int
 	unanswered float64 // the share of the leader's proposals whose outcome it does not learn
 	finalised  bool    // the newest version of the log is in force, instead of the first
+
+	age         time.Duration // of the cluster when the run begins
+	oldCircuits []*circuit    // registered when the cluster was founded
 }
 
 // populate draws the cluster.
@@ -78,6 +81,9 @@ func (w *world) populate() {
 	if !w.seams.Basic {
 		w.drawFleet()
 	}
+	if w.seams.Circuits {
+		w.drawCircuits()
+	}
 	log := w.founding()
 	for _, v := range w.voters {
 		v.compact = compact
@@ -109,8 +115,9 @@ func (w *world) configure() {
 
 // founding is how every log begins: the members.
 func (w *world) founding() (log []entry) {
+	now := epoch.Add(-w.swarm.age)
 	add := func(c fsm.Command) {
-		*c.Stamp() = fsm.Header{NowMS: epoch.UnixMilli(), Actor: "founder"}
+		*c.Stamp() = fsm.Header{NowMS: now.UnixMilli(), Actor: "founder"}
 		data, err := fsm.Encode(c)
 		if err != nil {
 			panic(err) // of what is written here
@@ -128,6 +135,15 @@ func (w *world) founding() (log []entry) {
 			add(&fsm.AnnounceVersion{NodeID: v.id, CommandVersion: fsm.CommandVersion})
 		}
 		add(&fsm.Finalise{Version: fsm.CommandVersion})
+		if w.seams.Circuits {
+			add(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
+			for _, c := range w.swarm.oldCircuits {
+				add(c.put())
+			}
+			now = epoch
+			add(&fsm.Expire{}) // the clock leaps with the second command
+			add(&fsm.Expire{})
+		}
 		add(&fsm.CreatePoolToken{ID: poolToken, Pool: "spot", Limit: 1000, ExpiresMS: epoch.AddDate(0, 0, 7).UnixMilli()})
 	}
 	return log

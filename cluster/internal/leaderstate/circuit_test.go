@@ -1,0 +1,50 @@
+package leaderstate
+
+import (
+	"bytes"
+	"testing"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// submitRegistered registers a circuit with that many shards, and submits a job that is worth splitting.
+func (r *rig) submitRegistered(shards uint32) fsm.CircuitBlobs {
+	for _, v := range r.voters {
+		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
+	}
+	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards}
+	c := submission("t", "job")
+	c.VariantID = fsm.VariantID{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: "keccak"}
+	c.Fingerprint, c.Cells = blobs.Fingerprint, 40e6
+	c.Spec = (&spec.Spec{
+		Family: c.Family, Variant: c.Variant, Profile: c.Profile, Hash: c.Hash, Field: "babybear", Fingerprint: c.Fingerprint, Tenant: "t", LogHeights: []int{20},
+	}).Encode()
+	r.commit(&fsm.Finalise{Version: fsm.CircuitsVersion})
+	r.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
+	r.commit(&fsm.PutCircuit{Tenant: "t", CircuitBlobs: blobs})
+	r.commit(c)
+	return blobs
+}
+
+func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
+	for shards, seats := range map[uint32]int{1: 1, 4: 2} {
+		r := newRig(t)
+		a, b := r.join("a"), r.join("b")
+		blobs := r.submitRegistered(shards)
+		if job := one(t, told[scheduler.JobAccepted](r)).Job; job.RateKey != "registered/babybear/keccak" || job.InputBytes != 1 {
+			t.Errorf("the scheduler is told %+v", job)
+		}
+		grants := append(sent(r, a, (*internalv1.LeaderMessage).GetGrant), sent(r, b, (*internalv1.LeaderMessage).GetGrant)...)
+		if len(grants) != seats {
+			t.Errorf("%d shards: %d grants, want %d", shards, len(grants), seats)
+		}
+		for _, g := range grants {
+			if !bytes.Equal(g.CircuitValuesDigest, blobs.ValuesDigest[:]) || g.Epoch != 0 {
+				t.Errorf("grant %v", g)
+			}
+		}
+	}
+}

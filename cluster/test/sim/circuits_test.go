@@ -1,0 +1,42 @@
+package sim
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"rpp-node/cluster/fsm"
+)
+
+// TestCircuitSeeds is TestSeeds with tenants who register circuits.
+func TestCircuitSeeds(t *testing.T) {
+	n := cmp.Or(*countFlag, 40)
+	s := runSeeds(*fromFlag, n, Seams{Circuits: true})
+	for _, seed := range sortedKeys(s.failed) {
+		o := s.failed[seed]
+		t.Errorf("seed %d: %s\n%s\nrepeat: go test ./cluster/test/sim -run '^TestSeed$' -v -args -sim.circuits -sim.seed=%d",
+			seed, &o, strings.Join(o.Violations, "\n"), seed)
+	}
+	for h := seenRegistration; h < hitsCount; h++ {
+		t.Logf("%d %s", s.total.Hits[h], h)
+		if s.total.Hits[h] == 0 {
+			t.Errorf("%s: none in %d seeds", h, n)
+		}
+	}
+}
+
+// The oracle notices a state machine in which a tenant's registration removes another tenant's circuit.
+func TestOracleNoticesAStolenSlot(t *testing.T) {
+	steal := func(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {
+		if put, ok := c.(*fsm.PutCircuit); ok && put.Tenant != "idle" {
+			fsm.Apply(s, index, &fsm.DropCircuit{Header: put.Header, Tenant: "idle", Fingerprint: newCircuit("idle", 0).blobs.Fingerprint})
+		}
+		return fsm.Apply(s, index, c)
+	}
+	for seed := range uint64(20) {
+		if o := Run(seed, Seams{Circuits: true, Apply: steal}, nil); strings.Contains(strings.Join(o.Violations, "\n"), "removes circuit") {
+			return
+		}
+	}
+	t.Error("no run noticed the planted bug")
+}
