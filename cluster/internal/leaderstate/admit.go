@@ -15,7 +15,7 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	}
 	v := t.scheduler.Admit(t.cfg.Now(), scheduler.Ask{
 		Tenant: c.Tenant, Spec: job, RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
-		Cells: work(c.VariantID, c.Cells), MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Level: t.level(c.VariantID), More: more,
 	})
 	if v.OK {
 		t.reserve(job, v.Reservation)

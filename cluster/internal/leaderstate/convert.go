@@ -171,7 +171,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	profile, _ := soundness.ProfileByName(j.Profile) // one that is unknown has one shard
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
-		Class: scheduler.Class(j.Class), Cells: work(j.VariantID, j.Cells), MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
+		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
 		Accepted: time.UnixMilli(j.AcceptedMS), Revived: j.Revived,
 		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
 	}
