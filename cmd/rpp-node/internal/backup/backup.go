@@ -76,9 +76,13 @@ func (c *Cmd) Run(e *cli.Env) error {
 		if err != nil { // the cluster runs a newer version
 			fmt.Fprintf(e.Err, "warning: this program cannot read the state, so the backup contains no registered circuits: %v\n", err)
 		}
-		if s != nil && (c.Proofs || len(s.Circuits("")) > 0) {
-			err = fileio.WriteStream(c.Out, func(w io.Writer) error { return c.withArtifacts(ctx, e, to, w, b, s, &r) })
-		} else {
+		withArtifacts := func(w io.Writer) error { return c.withArtifacts(ctx, e, to, w, b, s, &r) }
+		switch {
+		case s != nil && len(s.Circuits("")) > 0: // a tenant's circuit can be a secret
+			err = fileio.WritePrivate(c.Out, withArtifacts)
+		case c.Proofs:
+			err = fileio.WriteStream(c.Out, withArtifacts)
+		default:
 			err = fileio.Write(c.Out, b)
 		}
 		if err != nil {

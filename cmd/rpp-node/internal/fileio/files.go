@@ -144,14 +144,23 @@ func Write(name string, b []byte) error {
 
 // WriteStream is like Write, for data that may not fit in memory. It may call write more than once.
 func WriteStream(name string, write func(io.Writer) error) error {
-	err := put(name, write)
+	return writeAs(name, 0o644, write)
+}
+
+// WritePrivate is like WriteStream, but only the owner can read a file that it creates.
+func WritePrivate(name string, write func(io.Writer) error) error {
+	return writeAs(name, 0o600, write)
+}
+
+func writeAs(name string, mode fs.FileMode, write func(io.Writer) error) error {
+	err := put(name, mode, write)
 	if err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
 	return nil
 }
 
-func put(name string, write func(io.Writer) error) error {
+func put(name string, mode fs.FileMode, write func(io.Writer) error) error {
 	if fd, ok := Descriptor(name); ok {
 		own, err := syscall.Dup(fd) // whoever has the other goes on with it
 		if err != nil {
@@ -170,7 +179,7 @@ func put(name string, write func(io.Writer) error) error {
 	if name, err = behindLinks(name); err != nil {
 		return err
 	}
-	err = replace(name, write)
+	err = replace(name, mode, write)
 	if there && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EBUSY)) {
 		// The file may be written though its directory may not, or is a mount of its own, as
 		// containers have them: it cannot be replaced.
@@ -180,8 +189,8 @@ func put(name string, write func(io.Writer) error) error {
 }
 
 // replace puts a new file in place of what lies at a path.
-func replace(name string, write func(io.Writer) error) error {
-	f, err := renameio.NewPendingFile(name, renameio.WithTempDir(filepath.Dir(name)), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
+func replace(name string, mode fs.FileMode, write func(io.Writer) error) error {
+	f, err := renameio.NewPendingFile(name, renameio.WithTempDir(filepath.Dir(name)), renameio.WithPermissions(mode), renameio.WithExistingPermissions())
 	if err != nil {
 		return err
 	}
