@@ -14,10 +14,19 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // golden is a user's circuit with one job, and the expected proof of that job.
@@ -42,6 +51,40 @@ func goldens(t *testing.T) (all []golden) {
 		all = append(all, g)
 	}
 	return all
+}
+
+// squares returns a circuit whose first column is the square of a preprocessed column, with the proof that local mode
+// makes. Its definition lacks the preprocessed commitment, which the client has to compute.
+func squares(t *testing.T, logRows, width, queries int) golden {
+	f := field.KoalaBear
+	table := air.Table{
+		Name: "squares", Width: width, PrepWidth: 1, Packed: true, MaxDegree: air.NoDegreeHint,
+		Nodes:       []air.Node{{Op: air.OpMain}, {Op: air.OpPrep}, {Op: air.OpMul, A: 1, B: 1}, {Op: air.OpSub, A: 0, B: 2}},
+		Constraints: []air.NodeID{3},
+	}
+	trace := matrix.Matrix{Width: width, Values: make([]field.Elem, width<<logRows)}
+	for row := range 1 << logRows {
+		x := f.FromUint(uint64(row))
+		table.Prep, trace.Row(row)[0] = append(table.Prep, x), f.Mul(x, x)
+	}
+	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: queries}
+	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Poseidon2, params,
+		system.DefaultProtocol(merkle.Poseidon2, params)))(t)
+	statement := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}
+	var traces bytes.Buffer
+	if err := definition.WriteTraces(&traces, []matrix.Matrix{trace}); err != nil {
+		t.Fatal(err)
+	}
+	g := golden{definition: definition.Encode(s)}
+	g.Name, g.Statement, g.Traces = "squares", definition.EncodeStatement(statement), traces.Bytes()
+	g.Circuit = must(caller.NewCircuit(g.definition))(t)
+
+	cpu := device.NewCPU(1)
+	local := must(proving.NewCustom(s, cpu))(t)
+	defer local.Release()
+	read := must(definition.TraceFile{Data: bytes.NewReader(g.Traces), Size: int64(len(g.Traces))}.Read(s, statement.LogHeights, cpu.For))(t)
+	g.proof = must(local.Prove(statement, read, stark.Options{Device: cpu}))(t)
+	return g
 }
 
 // must returns a function that fails the test if there was an error, and otherwise returns the value.

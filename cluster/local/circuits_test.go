@@ -9,17 +9,21 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/cluster/worker"
+	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 )
@@ -49,6 +53,8 @@ func TestRegisteredCircuits(t *testing.T) {
 		{"incident", c.incident},
 		{"removal, backup and restore", c.removeAndRestore},
 		{"a wiped voter", c.wipedVoter},
+		{"a large proof", c.largeProof},
+		{"a false proof", c.falseProof},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { step.run(ctx, t) }) {
 			return
@@ -303,6 +309,37 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 	})
 	if _, _, err := circuitProof(ctx, c.acme, c.all[0].job(t, 300)); err != nil {
 		t.Errorf("a job under the new leader: %v", err)
+	}
+}
+
+func (c *circuitWorld) largeProof(ctx context.Context, t *testing.T) {
+	g := squares(t, 9, 1600, 900)
+	if len(g.proof) <= api.ProofBytesMax {
+		t.Fatalf("the proof has only %d bytes, which a built-in family may have too", len(g.proof))
+	}
+	job, _, err := circuitProof(ctx, c.acme, g.CircuitRequest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, address := range c.Addresses() {
+		g.check(t, must(c.callAt(t, c.validatorDir("acme"), address).FetchFile(ctx, job.Id, job.ProofDigest))(t))
+	}
+}
+
+// falseProof has a device return one well-formed file with a false proof. The voters reject it, and the job is proved again.
+func (c *circuitWorld) falseProof(ctx context.Context, t *testing.T) {
+	var lied atomic.Bool
+	c.rules.set(func(_ string, _ *worker.Task, made *worker.Result) error {
+		f, err := container.Decode(bytes.Clone(made.ProofFile))
+		if err == nil && !lied.Swap(true) {
+			f.Proof[len(f.Proof)/2] ^= 1
+			made.ProofFile = f.Encode()
+		}
+		return nil
+	})
+	defer c.rules.set(nil)
+	if _, _, err := circuitProof(ctx, c.acme, c.all[0].job(t, 400)); err != nil || !lied.Load() {
+		t.Errorf("a device has lied: %v; the job: %v", lied.Load(), err)
 	}
 }
 

@@ -44,3 +44,15 @@ func TestFormatPublics(t *testing.T) {
 		}
 	}
 }
+
+func TestRegisteredSpecIsDescribed(t *testing.T) {
+	var text string
+	for _, v := range formatRegistered(&rppv1.Spec{Tenant: "acme", KeyFingerprint: []byte{0xab, 0xcd}, LogHeights: []uint32{3, 10}}) {
+		text += v.Name + ": " + v.Value + "\n"
+	}
+	for _, want := range []string{"tenant acme", "circuit fingerprint: abcd", "rows of each table: 2^3, 2^10"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing from:\n%s", want, text)
+		}
+	}
+}
