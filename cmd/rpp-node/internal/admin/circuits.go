@@ -26,7 +26,8 @@ type circuitsEnableCmd struct {
 
 func (c *circuitsEnableCmd) Help() string {
 	return "Every validator can then have the cluster prove circuits that you have not reviewed. The cluster limits their size and their work. " +
-		"Run the command again to change a floor; the floors do not apply to the built-in families. After an upgrade, run 'rpp-node cluster finalise' " +
+		"Run the command again to change a floor; the floors do not apply to the built-in families. " +
+		"Under dual control, enabling the feature or lowering a floor needs approval. After an upgrade, run 'rpp-node cluster finalise' " +
 		"first. 'rpp-node validator circuits list' shows the current settings.\n\nExamples:\n  rpp-node cluster circuits enable --data a\n" +
 		"  rpp-node cluster circuits enable --floor 100 --proven-floor 60 --data a"
 }
