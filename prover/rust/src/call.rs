@@ -34,6 +34,9 @@ pub(crate) trait Verified: Call {
     fn verify(&self, proof: &Self::Proof) -> Result<(), String>;
 }
 
+/// Upstream's verifier, together with the caller's configuration, AIRs and public values.
+pub(crate) type Verifier<'a, P> = dyn Fn(&P) -> Result<(), String> + 'a;
+
 /// Returns the body of the definition and the statement.
 pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, Error> {
     let _span = tracing::info_span!("export").entered();
@@ -84,13 +87,16 @@ pub(crate) fn preprocessed_values(
 }
 
 /// Decodes the engine's proof, and returns it if upstream's verifier accepts it.
-pub(crate) fn accept<C: Verified>(call: &C, bytes: &[u8]) -> Result<C::Proof, Error> {
+pub(crate) fn accept<P: DeserializeOwned>(
+    bytes: &[u8],
+    verify: &Verifier<'_, P>,
+) -> Result<P, Error> {
     let proof = tracing::info_span!("decode")
         .in_scope(|| postcard::from_bytes(bytes))
         .map_err(|error| {
             Error::rejected(format!("the engine's proof cannot be decoded: {error}"))
         })?;
-    let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| call.verify(&proof)));
+    let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| verify(&proof)));
     match verdict {
         Ok(Ok(())) => Ok(proof),
         Ok(Err(complaint)) | Err(complaint) => Err(Error::rejected(format!(

@@ -1,9 +1,12 @@
 //! Decides who makes a proof, and leads a call through the engine.
 
+use std::path::Path;
+
 use serde::Serialize;
 
-use crate::call::{Call, Verified, accept};
+use crate::call::{Call, Verified, Verifier, accept};
 use crate::dump::Dump;
+use crate::pending::{Pending, Source};
 use crate::replay::Replay;
 use crate::settings::{self, FallbackMode};
 use crate::statistics::{Outcome, record};
@@ -24,16 +27,30 @@ impl Fallback {
     }
 }
 
-/// Offers a call to the engine under the policy of `RPP_FALLBACK`.
+/// Offers a call to the cluster of `RPP_AS` and to the engine, under the policy of `RPP_FALLBACK`.
 #[track_caller]
 pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
-    let mode = settings::fallback_mode();
+    let (mode, cluster) = (settings::fallback_mode(), settings::identity());
     let mut dump = Dump::write(call);
-    if mode == FallbackMode::On && is_small(call) {
+    if mode == FallbackMode::On && cluster.is_none() && is_small(call) {
         record(Outcome::Small);
         return Err(Fallback(dump));
     }
-    match prove(call, &mut dump, None) {
+    let mut result = prove(call, &mut dump, cluster.as_deref(), None);
+    if let Err(error) = &result
+        && cluster.is_some()
+        && mode != FallbackMode::Off
+        && engine_may_succeed(error)
+    {
+        // The cause names addresses and times, which change from call to call.
+        let (code, remedy) = (error.code(), error.remedy());
+        warning::once_for(
+            &format!("cluster {code} {remedy}"),
+            &format!("proving on this machine instead of the cluster: {error} [{code}]. {remedy}"),
+        );
+        result = prove(call, &mut dump, None, None);
+    }
+    match result {
         Ok(proof) => Ok(proof),
         Err(error @ Error::Unsatisfied { .. }) if hides(call) => {
             // Upstream would print cells of the trace, or return an invalid proof that does not hide them.
@@ -47,28 +64,69 @@ pub(crate) fn offer<C: Verified>(call: &C) -> Result<C::Proof, Fallback> {
     }
 }
 
-/// Has the engine make the proof, whatever its size.
-pub(crate) fn demand<C: Verified>(call: &C, replay: Option<&Replay>) -> Result<C::Proof, Error> {
-    prove(call, &mut Dump::write(call), replay)
+/// Reports whether this machine's engine might make a proof that a cluster did not make.
+fn engine_may_succeed(error: &Error) -> bool {
+    let fault_of_call = matches!(
+        error,
+        Error::Unsupported { .. } | Error::Invalid { .. } | Error::Unsatisfied { .. }
+    );
+    !fault_of_call && engine::running(None).is_ok()
+}
+
+/// Has the cluster of an identity, or else the engine, make the proof, whatever its size.
+pub(crate) fn demand<C: Verified>(
+    call: &C,
+    cluster: Option<&Path>,
+    replay: Option<&Replay>,
+) -> Result<C::Proof, Error> {
+    prove(call, &mut Dump::write(call), cluster, replay)
+}
+
+/// Hands a call to the cluster of an identity. Without an identity, the engine proves it at once.
+pub(crate) fn submit<'a, P>(
+    call: &dyn Call,
+    cluster: Option<&Path>,
+    verify: Box<Verifier<'a, P>>,
+) -> Result<Pending<'a, P>, Error> {
+    let _span = tracing::info_span!("submit to rpp-node").entered();
+    let dump = Dump::write(call);
+    let (outline, threads) = (call.outline()?, engine_threads(call));
+    let source = match cluster {
+        Some(identity) => Source::Job {
+            id: engine::submit(identity, call, &outline, threads)?,
+            identity: identity.to_owned(),
+        },
+        None => Source::Proof(engine::prove(call, &outline, threads, None)?),
+    };
+    Ok(Pending::new(source, dump, verify))
 }
 
 fn prove<C: Verified>(
     call: &C,
     dump: &mut Option<Dump>,
+    cluster: Option<&Path>,
     replay: Option<&Replay>,
 ) -> Result<C::Proof, Error> {
     let _span = tracing::info_span!("prove with rpp-node").entered();
-    let bytes = engine_proof(call, replay)?;
+    let bytes = unverified_proof(call, cluster, replay)?;
     if let Some(dump) = dump.take() {
         dump.add_proof(&bytes);
     }
-    let proof = accept(call, &bytes)?;
-    record(Outcome::Engine);
+    let proof = accept(&bytes, &|proof| call.verify(proof))?;
+    record(cluster.map_or(Outcome::Engine, |_| Outcome::Cluster));
     Ok(proof)
 }
 
-fn engine_proof(call: &dyn Call, replay: Option<&Replay>) -> Result<Vec<u8>, Error> {
-    engine::prove(call, &call.outline()?, engine_threads(call), replay)
+fn unverified_proof(
+    call: &dyn Call,
+    cluster: Option<&Path>,
+    replay: Option<&Replay>,
+) -> Result<Vec<u8>, Error> {
+    let (outline, threads) = (call.outline()?, engine_threads(call));
+    match cluster {
+        Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads),
+        None => engine::prove(call, &outline, threads, replay),
+    }
 }
 
 fn engine_threads(call: &dyn Call) -> usize {

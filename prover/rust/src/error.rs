@@ -49,11 +49,22 @@ pub enum Error {
         /// What the user can do.
         remedy: String,
     },
-    /// The engine cannot be started, or the binary does not speak this crate's protocol.
+    /// The engine cannot be started or does not speak this crate's protocol, or the cluster is down
+    /// or full.
     #[non_exhaustive]
     Unavailable {
-        /// Why the engine is not running.
+        /// Why the engine or the cluster is not available.
         reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The cluster does not prove this job, for example because of its security floor or a limit.
+    #[non_exhaustive]
+    Refused {
+        /// The cause, with the cluster's error code.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
     },
     /// The engine failed or ended during the call.
     #[non_exhaustive]
@@ -73,7 +84,7 @@ impl Error {
     /// Returns a code for the kind of error, which stays the same in all versions of the crate.
     ///
     /// The codes are `unsupported`, `invalid`, `unsatisfied`, `too-large`, `unavailable`,
-    /// `engine` and `rejected`.
+    /// `refused`, `engine` and `rejected`.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Unsupported { .. } => "unsupported",
@@ -81,6 +92,7 @@ impl Error {
             Self::Unsatisfied { .. } => "unsatisfied",
             Self::TooLarge { .. } => "too-large",
             Self::Unavailable { .. } => "unavailable",
+            Self::Refused { .. } => "refused",
             Self::Engine { .. } => "engine",
             Self::Rejected { .. } => "rejected",
         }
@@ -92,11 +104,9 @@ impl Error {
             Self::Unsupported { remedy, .. }
             | Self::Invalid { remedy, .. }
             | Self::Unsatisfied { remedy, .. }
-            | Self::TooLarge { remedy, .. } => remedy,
-            Self::Unavailable { .. } => {
-                "Install the rpp-node that was released with this crate, \
-                 and put it on PATH or name it in RPP_NODE."
-            }
+            | Self::TooLarge { remedy, .. }
+            | Self::Unavailable { remedy, .. }
+            | Self::Refused { remedy, .. } => remedy,
             Self::Engine { .. } => {
                 "Check that the machine has enough memory. If the failure repeats, report it \
                  with the files that RPP_DUMP=DIR writes, which contain the witness."
@@ -132,8 +142,12 @@ impl Error {
     }
 
     pub(crate) fn unavailable(reason: impl Into<String>) -> Self {
-        let reason = reason.into();
-        Self::Unavailable { reason }
+        Self::Unavailable {
+            reason: reason.into(),
+            remedy: "Install the rpp-node that was released with this crate, \
+                     and put it on PATH or name it in RPP_NODE."
+                .into(),
+        }
     }
 
     pub(crate) fn engine(reason: impl Into<String>) -> Self {
@@ -153,7 +167,8 @@ impl fmt::Display for Error {
         | Self::Invalid { reason, .. }
         | Self::Unsatisfied { reason, .. }
         | Self::TooLarge { reason, .. }
-        | Self::Unavailable { reason }
+        | Self::Unavailable { reason, .. }
+        | Self::Refused { reason, .. }
         | Self::Engine { reason }
         | Self::Rejected { reason }) = self;
         f.write_str(reason)

@@ -89,6 +89,17 @@
 //! | `unsupported` | go to the engine | fall back |
 //! | `off` | go to the engine | panic |
 //!
+//! # Clusters
+//!
+//! If `RPP_AS` names the directory of an identity, which `rpp-node join` creates, the free functions
+//! send every proof to that identity's cluster, however small it is. **The cluster's voters store
+//! the traces, and its workers read them.** A cluster that is down or refuses the job causes one
+//! warning, and this machine's engine makes the proof. With `RPP_FALLBACK=off`, the call panics
+//! instead. The traces of a hiding configuration are never sent.
+//!
+//! `Prover::cluster` selects a cluster in the program. Its `submit` methods return a [`Pending`]
+//! proof, so that one thread can keep many workers busy.
+//!
 //! # Hiding
 //!
 //! The modules `v08` and `v09` support `HidingFriPcs`. Each call draws 32 bytes from the operating
@@ -153,6 +164,7 @@ mod dump;
 mod engine;
 mod error;
 mod format;
+mod pending;
 mod replay;
 mod settings;
 mod statistics;
@@ -169,4 +181,5 @@ pub mod v08;
 pub mod v09;
 
 pub use error::Error;
+pub use pending::Pending;
 pub use statistics::{Statistics, statistics};

@@ -2,11 +2,25 @@
 
 use std::ffi::OsString;
 use std::num::NonZero;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 /// Returns a variable that is set and not empty.
 pub(crate) fn variable(name: &str) -> Option<OsString> {
     std::env::var_os(name).filter(|value| !value.is_empty())
+}
+
+/// Returns the identity that `RPP_AS` names.
+///
+/// `RPP_IDENTITY`, which the command line reads, is ignored on purpose. A shell that is set up to
+/// call a cluster must not send the traces of every program to it.
+pub(crate) fn identity() -> Option<PathBuf> {
+    variable("RPP_AS").map(|name| absolute(name.as_ref()))
+}
+
+/// Returns a path that keeps its meaning when the program changes its directory.
+pub(crate) fn absolute(path: &Path) -> PathBuf {
+    std::path::absolute(path).unwrap_or_else(|_| path.to_owned())
 }
 
 /// The calls that may go to upstream's prover.

@@ -10,15 +10,18 @@ use crate::Error;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Statistics {
-    /// The proofs that the engine made and upstream's verifier accepted.
+    /// The proofs that this machine's engine made and upstream's verifier accepted.
     pub engine: u64,
     /// The calls that went to upstream without a warning, because they were small.
     pub small: u64,
     /// The calls that went to upstream because the engine made no proof.
     pub fallbacks: u64,
+    /// The proofs that a cluster made and upstream's verifier accepted.
+    pub cluster: u64,
 }
 
 static ENGINE: AtomicU64 = AtomicU64::new(0);
+static CLUSTER: AtomicU64 = AtomicU64::new(0);
 static SMALL: AtomicU64 = AtomicU64::new(0);
 static FALLBACKS: AtomicU64 = AtomicU64::new(0);
 
@@ -35,12 +38,14 @@ pub fn statistics() -> Statistics {
         engine: ENGINE.load(Relaxed),
         small: SMALL.load(Relaxed),
         fallbacks: FALLBACKS.load(Relaxed),
+        cluster: CLUSTER.load(Relaxed),
     }
 }
 
 /// How a call ended.
 pub(crate) enum Outcome<'a> {
     Engine,
+    Cluster,
     Small,
     Fallback(&'a Error),
 }
@@ -49,6 +54,7 @@ pub(crate) enum Outcome<'a> {
 pub(crate) fn record(outcome: Outcome<'_>) {
     let counter = match outcome {
         Outcome::Engine => &ENGINE,
+        Outcome::Cluster => &CLUSTER,
         Outcome::Small => &SMALL,
         Outcome::Fallback(_) => &FALLBACKS,
     };
@@ -59,6 +65,7 @@ pub(crate) fn record(outcome: Outcome<'_>) {
     };
     let line = match outcome {
         Outcome::Engine => "engine\n".to_owned(),
+        Outcome::Cluster => "cluster\n".to_owned(),
         Outcome::Small => "small\n".to_owned(),
         Outcome::Fallback(error) => {
             let reason = error.to_string().replace(char::is_control, " ");

@@ -11,11 +11,16 @@ static SEEN: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 /// Writes a warning to standard error and to `tracing`, unless it was written before.
 pub(crate) fn once(message: &str) {
+    once_for(message, message);
+}
+
+/// Writes a warning, unless one with the same key was written before.
+pub(crate) fn once_for(key: &str, message: &str) {
     let mut seen = SEEN.lock().unwrap_or_else(PoisonError::into_inner);
-    if seen.len() > MAX_WARNINGS || seen.contains(message) {
+    if seen.len() > MAX_WARNINGS || seen.contains(key) {
         return;
     }
-    seen.insert(message.to_owned());
+    seen.insert(key.to_owned());
     let message = if seen.len() > MAX_WARNINGS {
         "Further warnings are not shown. Set RPP_REPORT=FILE to record every fallback."
     } else {

@@ -1,26 +1,35 @@
 package offline
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
 
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/pipe"
+	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 )
 
-// PipeCmd is the engine of local mode.
-type PipeCmd struct{}
+// PipeCmd is the engine of the Rust crate.
+type PipeCmd struct {
+	// Unlike other commands, this one ignores RPP_IDENTITY, so that traces leave the machine only on request.
+	As  string   `help:"Directory of the identity whose cluster proves the jobs that the crate submits. The crate passes the value of RPP_AS. Default: no cluster." placeholder:"DIR" type:"path"`
+	API []string `name:"api" help:"With --as: API addresses of the nodes to call. Default: the addresses stored in the identity directory." env:"RPP_API" placeholder:"HOST:PORT,..."`
+}
 
 func (c *PipeCmd) Help() string {
 	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and communicates with it over a Unix socket on standard " +
 		"input. You do not run this command yourself. It exits when that socket is closed. See " +
-		"docs/plonky3.md.\n\nExample:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release"
+		"docs/plonky3.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_AS=me cargo run --release"
 }
 
 func (c *PipeCmd) Run(e *cli.Env) error {
@@ -36,11 +45,26 @@ func (c *PipeCmd) Run(e *cli.Env) error {
 			return code
 		},
 	}
+	if c.As != "" {
+		server.Cluster = &pipe.Cluster{Open: c.openCluster}
+	}
 	err := server.Serve(os.Stdin)
 	if errors.Is(err, pipe.ErrNoSocket) {
 		return exit.UsageError(err)
 	}
 	return err
+}
+
+func (c *PipeCmd) openCluster(ctx context.Context) (*caller.Caller, error) {
+	options, err := (&remote.Flags{As: c.As, API: c.API}).Options()
+	if err != nil {
+		return nil, err
+	}
+	to, err := caller.OpenRenewed(ctx, options)
+	if errors.Is(err, datadir.ErrNotMember) {
+		return nil, fmt.Errorf("%s: %w", c.As, identity.ErrNotJoined)
+	}
+	return to, err
 }
 
 // pipeMemoryLimit returns the limit that RPP_MEMORY_LIMIT sets, or 0. A wrong value is only a

@@ -23,7 +23,7 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// call is one proof or check. It belongs to one goroutine.
+// call is one request. It belongs to one goroutine.
 type call struct {
 	*Server
 	version byte // of the protocol
@@ -38,8 +38,7 @@ type call struct {
 // serve answers the call. Memory is given back after the answer, so that the client need not wait.
 func (c *call) serve() {
 	defer c.close()
-	t := frameProof
-	answer, err := c.run()
+	t, answer, err := c.run()
 	if err != nil {
 		t, answer = frameError, encodeFailure(err, c.Code(err))
 	}
@@ -52,7 +51,8 @@ func (c *call) close() {
 	c.giveBack()
 }
 
-func (c *call) run() (proof []byte, err error) {
+// run returns the frame that ends the call.
+func (c *call) run() (t frameType, answer []byte, err error) {
 	defer func() {
 		// The prover panics if the system refuses it memory, or if no proof of work exists.
 		if cause := recover(); cause != nil {
@@ -61,12 +61,26 @@ func (c *call) run() (proof []byte, err error) {
 	}()
 	q, err := readRequest(c.socket, c.version)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	if q.seed != nil {
 		defer clear(q.seed[:])
 	}
 	c.report(stageSetUp)
+	switch q.action {
+	case actionSubmit:
+		answer, err = c.submit(q)
+		return frameJob, answer, err
+	case actionCollect:
+		answer, err = c.collect([jobBytes]byte(q.job))
+	default:
+		answer, err = c.proveOrCheck(q)
+	}
+	return frameProof, answer, err
+}
+
+// proveOrCheck serves a request on this machine.
+func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
 	key, err := c.keys.acquire(q.body, func() (*proving.Custom, error) { return c.newKey(q.body) })
 	if err != nil {
@@ -114,18 +128,27 @@ func (c *call) report(stage stark.Stage) {
 	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
 }
 
-// newKey decodes a definition, asks the client for the preprocessed values, and commits to them.
+// newKey receives a definition, and commits to its preprocessed values.
 func (c *call) newKey(body []byte) (*proving.Custom, error) {
+	s, err := c.receiveDefinition(body, func(s *system.System) error { return c.fits(proving.KeyBytes(s)) })
+	if err != nil {
+		return nil, err
+	}
+	return proving.NewCustom(s, c.dev)
+}
+
+// receiveDefinition decodes a body. If admit accepts the circuit, it asks the client for the preprocessed values.
+func (c *call) receiveDefinition(body []byte, admit func(*system.System) error) (*system.System, error) {
 	s, err := definition.DecodeBody(body)
+	if err == nil {
+		err = admit(s)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if s.HasPreprocessed() {
 		if s.PrepCap == nil { // the cache could not tell these values from others
 			return nil, fmt.Errorf("%w: the definition lacks its preprocessed commitment", errProtocol)
-		}
-		if err := c.fits(proving.KeyBytes(s)); err != nil {
-			return nil, err
 		}
 		if err := writeFrame(c.socket, frameNeedValues, nil); err != nil {
 			return nil, err
@@ -138,28 +161,36 @@ func (c *call) newKey(body []byte) (*proving.Custom, error) {
 			return nil, err
 		}
 	}
-	return proving.NewCustom(s, c.dev)
+	return s, nil
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.
-func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Matrix, error) {
+func (c *call) readTraces(s *system.System, st *verifier.Statement) (traces []matrix.Matrix, err error) {
+	err = c.withTraces(func(file definition.TraceFile) (err error) {
+		file.Map = func(offset int64, words, capacity int) []uint32 {
+			buffer := memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
+			c.shared = c.shared || buffer != nil
+			return buffer
+		}
+		traces, err = file.Read(s, st.LogHeights, c.dev.For)
+		return err
+	})
+	return traces, err
+}
+
+// withTraces lends the shared memory to use, as a traces file.
+func (c *call) withTraces(use func(definition.TraceFile) error) error {
 	info, err := c.traces.Stat()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	// Some systems can map shared memory, but not read it.
-	fd := int(c.traces.Fd())
-	whole, err := unix.Mmap(fd, 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
+	whole, err := unix.Mmap(int(c.traces.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
 	if err != nil {
-		return nil, fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
+		return fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
 	}
 	defer unix.Munmap(whole)
-	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: info.Size(), Map: func(offset int64, words, capacity int) []uint32 {
-		buffer := memory.GetShared(fd, offset, words, capacity)
-		c.shared = c.shared || buffer != nil
-		return buffer
-	}}
-	return file.Read(s, st.LogHeights, c.dev.For)
+	return use(definition.TraceFile{Data: bytes.NewReader(whole), Size: info.Size()})
 }
 
 // watchClient returns a context that ends when either side closes the call socket. Nothing else

@@ -26,6 +26,8 @@ const (
 	classTooLarge
 	classInvalid
 	classInternal
+	classUnavailable
+	classRefused
 )
 
 // classes gives errors their class and their remedy. The first entry that matches counts.
@@ -34,7 +36,7 @@ var classes = []struct {
 	class  class
 	remedy string
 }{
-	{[]error{air.ErrWitness, stark.ErrContradiction}, classUnsatisfied, "Correct the trace, the public values or the AIR."},
+	{[]error{air.ErrWitness, stark.ErrContradiction}, classUnsatisfied, unsatisfiedRemedy},
 	{[]error{proving.ErrTooFewChunks}, classUnsatisfied, "Raise or remove the AIR's max_constraint_degree."},
 	{[]error{definition.ErrTooLarge}, classTooLarge, "Split the circuit or the trace, so that it stays within the limit, or use a machine with more memory."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
@@ -46,7 +48,8 @@ var classes = []struct {
 }
 
 const (
-	internalRemedy = "Check that the machine has enough memory. If it has, report the failure with the files that RPP_DUMP writes."
+	unsatisfiedRemedy = "Correct the trace, the public values or the AIR."
+	internalRemedy    = "Check that the machine has enough memory. If it has, report the failure with the files that RPP_DUMP writes."
 	// unknown stands for a table, row or constraint that an error does not name.
 	unknown = math.MaxUint32
 	// maxMessageBytes bounds a message, which may repeat the names in a definition.
@@ -62,6 +65,10 @@ func encodeFailure(err error, code string) []byte {
 			break
 		}
 	}
+	message := err.Error()
+	if remote, text, advice := classifyRemote(err); remote != 0 {
+		class, message, remedy = remote, text, advice
+	}
 	place, bus := []int{unknown, unknown, unknown, 0}, ""
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
 		place = []int{e.TableIndex, e.Row, e.Constraint, 0}
@@ -70,7 +77,7 @@ func encodeFailure(err error, code string) []byte {
 		place, bus = []int{e.TableIndex, e.Row, unknown, 1}, e.Bus
 	}
 	b := binary.LittleEndian.AppendUint32(nil, uint32(class))
-	for _, text := range []string{code, plaintext.Screen(err.Error(), maxMessageBytes), remedy} {
+	for _, text := range []string{code, plaintext.Screen(message, maxMessageBytes), remedy} {
 		b = appendString(b, text)
 	}
 	for _, n := range place {

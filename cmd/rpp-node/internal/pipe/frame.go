@@ -21,13 +21,15 @@ const (
 	frameProof
 	frameError
 	frameNotice
+	frameJob
 )
 
 const (
 	headerBytes = 12
 	seedBytes   = 32
-	// maxRequestBytes bounds a request: its five numbers, the seed, the definition's body and the statement.
-	maxRequestBytes = 20 + seedBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
+	jobBytes    = 32
+	// maxRequestBytes bounds a request: its six numbers, the seed, the job's ID, the definition's body and the statement.
+	maxRequestBytes = 24 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -62,6 +64,8 @@ func readHeader(r io.Reader, want frameType, most int64) (int64, error) {
 const (
 	actionProve = iota
 	actionCheck
+	actionSubmit
+	actionCollect
 )
 
 // request is the first frame of a call.
@@ -70,6 +74,7 @@ type request struct {
 	threads         int // 0 for all cores
 	body, statement []byte
 	seed            *[seedBytes]byte // of the masks; nil if the request has none
+	job             []byte           // the ID of the job to collect
 }
 
 func readRequest(r io.Reader, version byte) (*request, error) {
@@ -96,6 +101,10 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	if version >= version2 {
 		parts = append(parts, &seed)
 	}
+	lastAction := uint32(actionCheck)
+	if version >= version3 {
+		parts, lastAction = append(parts, &q.job), actionCollect
+	}
 	for _, part := range parts {
 		if len(b) < 4 || uint64(binary.LittleEndian.Uint32(b)) > uint64(len(b)-4) {
 			return nil, malformed
@@ -103,7 +112,7 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		end := 4 + int(binary.LittleEndian.Uint32(b))
 		*part, b = b[4:end], b[end:]
 	}
-	if len(b) > 0 || q.action > actionCheck || len(seed) != 0 && len(seed) != seedBytes {
+	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
 	}
 	if len(seed) != 0 {

@@ -13,16 +13,15 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// The versions of the protocol. Version 2 adds the seed of a request, and notices.
+// The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
+// the jobs of a cluster.
 const (
 	version1 = 1
 	version2 = 2
+	version3 = 3
 )
 
 const ballastBytes = 48 << 20
-
-// greeting names the protocol, and the lowest and highest version that the engine speaks.
-var greeting = append([]byte("RPPPIPE"), version1, version2)
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
 var ErrNoSocket = errors.New("standard input is not a Unix socket; 'rpp-node pipe' is started by the Rust crate rpp-p3, not by hand")
@@ -37,8 +36,18 @@ type Server struct {
 	LimitBytes int64
 	// Available returns how much more memory the process can use at the moment, or 0 if that is not known.
 	Available func() int64
+	// Cluster proves the jobs that the client submits. If it is nil, nothing leaves this machine.
+	Cluster *Cluster
 
 	keys keyCache
+}
+
+// highestVersion is the highest version of the protocol that the engine speaks.
+func (s *Server) highestVersion() byte {
+	if s.Cluster == nil {
+		return version2
+	}
+	return version3
 }
 
 // Serve accepts calls on the control socket until the client closes it. Serve does not wait for
@@ -55,7 +64,7 @@ func (s *Server) Serve(control *os.File) error {
 	ballast := make([]byte, ballastBytes)
 	defer runtime.KeepAlive(ballast)
 	memory.ReleaseProgram()
-	if _, err := conn.Write(greeting); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, s.highestVersion())); err != nil {
 		return clientGone(err)
 	}
 	for {
@@ -104,10 +113,10 @@ func (s *Server) accept(control *net.UnixConn) (*call, error) {
 	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
 		fds, _ = unix.ParseUnixRights(&messages[0]) // the count below refuses anything else
 	}
-	if spoken[0] < version1 || spoken[0] > version2 || len(fds) != descriptors {
-		return nil, fmt.Errorf("a call of version %d came with %d descriptors, but version %d or %d with %d is required; use matching releases "+
+	if spoken[0] < version1 || spoken[0] > s.highestVersion() || len(fds) != descriptors {
+		return nil, fmt.Errorf("a call of version %d came with %d descriptors, but a version from %d to %d with %d is required; use matching releases "+
 			"of rpp-p3 and rpp-node, and check the limit on open files",
-			spoken[0], len(fds), version1, version2, descriptors)
+			spoken[0], len(fds), version1, s.highestVersion(), descriptors)
 	}
 	file := os.NewFile(uintptr(fds[0]), "call socket")
 	defer file.Close()

@@ -120,7 +120,7 @@ func JobError(j *rppv1.Job) error {
 	case j.State == rppv1.JobState_JOB_STATE_CANCELLED:
 		return fmt.Errorf("%w: job %x was cancelled", exit.ErrRejected, j.Id)
 	}
-	f := &fault.Error{Kind: fault.KindOf(fault.Code(j.Code)), Code: fault.Code(j.Code), Message: fmt.Sprintf("job %x is %s: %s", j.Id, StateName(j.State), j.Reason), Remedy: j.Remedy}
+	f := &fault.Error{Kind: fault.KindOf(fault.Code(j.Code)), Code: fault.Code(j.Code), Message: fmt.Sprintf("job %x is %s: %s", j.Id, StateName(j.State), j.Reason), Remedy: remedyOf(j)}
 	if f.Kind == 0 {
 		f.Kind = fault.Internal
 	}
@@ -165,7 +165,7 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if j.Code != "" {
 		t.Row("  code", j.Code)
 		t.Row("  reason", j.Reason)
-		t.Row("  remedy", j.Remedy)
+		t.Row("  remedy", remedyOf(j))
 	}
 	if len(j.ProofDigest) > 0 {
 		t.Row("  proof", fmt.Sprintf("%x, %d bytes, %d receipts", j.ProofDigest, j.ProofBytes, len(j.Receipts)))

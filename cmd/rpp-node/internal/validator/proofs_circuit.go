@@ -11,6 +11,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
@@ -39,6 +40,14 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 }
 
 func isRegistered(j *rppv1.Job) bool { return j.GetSpec().GetFamily() == spec.Registered }
+
+// remedyOf replaces the advice to run 'witness check', which reads only the witnesses of built-in families.
+func remedyOf(j *rppv1.Job) string {
+	if isRegistered(j) && fault.Code(j.Code) == fault.CodeInvalidWitness {
+		return "correct the traces or the statement; 'rpp-node prove --circuit' checks them on this machine"
+	}
+	return j.Remedy
+}
 
 // security says how many bits of security a job's proof has. It is empty if the node did not say.
 func security(j *rppv1.Job) string {

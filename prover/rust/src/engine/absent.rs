@@ -1,11 +1,18 @@
 //! Stands in for the engine on the platforms that have none.
 
+use std::path::Path;
+
 use crate::Error;
 use crate::call::Call;
 use crate::format::definition::Outline;
+use crate::pending::JobId;
 use crate::replay::Replay;
 
-pub(crate) fn running() -> Result<Vec<u8>, Error> {
+pub(crate) fn running(_: Option<&Path>) -> Result<Vec<u8>, Error> {
+    absent()
+}
+
+fn absent<T>() -> Result<T, Error> {
     Err(Error::Unsupported {
         reason: "the engine runs only on little-endian Linux and macOS".into(),
         remedy: "Prove on such a system, or call Plonky3's prover directly.".into(),
@@ -18,5 +25,22 @@ pub(crate) fn prove(
     _: usize,
     _: Option<&Replay>,
 ) -> Result<Vec<u8>, Error> {
-    running()
+    absent()
+}
+
+pub(crate) fn prove_in_cluster(
+    _: &Path,
+    _: &dyn Call,
+    _: &Outline<'_>,
+    _: usize,
+) -> Result<Vec<u8>, Error> {
+    absent()
+}
+
+pub(crate) fn submit(_: &Path, _: &dyn Call, _: &Outline<'_>, _: usize) -> Result<JobId, Error> {
+    absent()
+}
+
+pub(crate) fn collect(_: &Path, _: &JobId) -> Result<Vec<u8>, Error> {
+    absent()
 }

@@ -8,6 +8,7 @@ use super::process::Engine;
 use super::socket;
 use crate::format::definition::Encoded;
 use crate::format::{Put, as_bytes};
+use crate::pending::JobId;
 use crate::{Error, warning};
 
 const REQUEST: u32 = 1;
@@ -17,6 +18,7 @@ const STAGE: u32 = 4;
 const PROOF: u32 = 5;
 const ERROR: u32 = 6;
 const NOTICE: u32 = 7;
+const JOB: u32 = 8;
 
 const MAX_FRAME_BYTES: u64 = 1 << 30;
 
@@ -24,6 +26,8 @@ const MAX_FRAME_BYTES: u64 = 1 << 30;
 pub(super) enum Action {
     Prove = 0,
     Check = 1,
+    Submit = 2,
+    Collect = 3,
 }
 
 /// The first frame of a call. It has no `Debug` text, so that no message can contain the seed.
@@ -33,6 +37,8 @@ pub(super) struct Request<'a> {
     pub encoded: &'a Encoded,
     /// The seed of the masks, if the circuit hides.
     pub seed: Option<&'a [u8; 32]>,
+    /// The job whose proof is collected.
+    pub job: Option<&'a JobId>,
 }
 
 impl Request<'_> {
@@ -52,6 +58,9 @@ impl Request<'_> {
             }
             (_, seed) => frame.bytes(seed.map_or(&[], |seed| seed)),
         }
+        if version >= 3 {
+            frame.bytes(self.job.map_or(&[], |job| job));
+        }
         Ok(frame)
     }
 }
@@ -62,7 +71,7 @@ pub(super) enum Failure {
     Other(Error),
 }
 
-/// Makes one request and returns the contents of the proof frame.
+/// Makes one request and returns the contents of the proof frame or the job frame.
 pub(super) fn run(
     engine: &Engine,
     request: &Request<'_>,
@@ -104,7 +113,7 @@ pub(super) fn run(
                 stage = Some(tracing::info_span!("engine", stage = %name).entered());
             }
             NOTICE => warning::once(&String::from_utf8_lossy(&contents)),
-            PROOF => return Ok(contents),
+            PROOF | JOB => return Ok(contents),
             ERROR => {
                 return Err(Failure::Other(
                     decode_error(&contents).unwrap_or_else(malformed),
@@ -115,7 +124,7 @@ pub(super) fn run(
     }
 }
 
-fn malformed() -> Error {
+pub(super) fn malformed() -> Error {
     Error::engine("the engine sent a malformed answer")
 }
 
@@ -188,6 +197,8 @@ fn decode_error(frame: &[u8]) -> Option<Error> {
         },
         3 => Error::TooLarge { reason, remedy },
         4 => Error::Invalid { reason, remedy },
+        6 => Error::Unavailable { reason, remedy },
+        7 => Error::Refused { reason, remedy },
         _ => Error::engine(reason),
     })
 }

@@ -1,6 +1,7 @@
 //! Has `rpp-node pipe`, a child process, make proofs. `docs/formats/pipe.md` of rpp-node specifies
 //! the protocol.
 
+mod cluster;
 mod exchange;
 #[cfg_attr(target_os = "linux", path = "memory_linux.rs")]
 #[cfg_attr(target_os = "macos", path = "memory_macos.rs")]
@@ -10,6 +11,7 @@ mod socket;
 mod supervisor;
 mod transfer;
 
+pub(crate) use cluster::{collect, prove_in_cluster, submit};
 use exchange::{Action, Failure, Request};
 pub(crate) use supervisor::running;
 
@@ -26,7 +28,7 @@ pub(crate) fn prove(
     threads: usize,
     replay: Option<&Replay>,
 ) -> Result<Vec<u8>, Error> {
-    let first = running()?;
+    let first = running(None)?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
     let seed = match (replay, outline.parameters.hiding) {
@@ -41,12 +43,13 @@ pub(crate) fn prove(
             threads,
             encoded: &encoded,
             seed: seed.as_ref(),
+            job: None,
         };
         exchange::run(engine, &request, memory, &values)
     };
     // The engine overwrites the shared memory, so every further request needs a new copy.
     let ask_again = |action| {
-        let engine = running()?;
+        let engine = running(None)?;
         let (memory, ()) = transfer::copy_during(&traces, threads, || Ok(()))?;
         ask(&engine, action, memory)
             .map_err(|(Failure::Unheard(error) | Failure::Other(error))| error)

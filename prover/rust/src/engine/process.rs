@@ -15,7 +15,7 @@ use super::socket;
 use crate::Error;
 
 /// The highest version of the protocol that this crate speaks. It speaks all earlier ones too.
-const VERSION: u8 = 2;
+const VERSION: u8 = 3;
 
 const GREETING_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -41,7 +41,12 @@ struct Exit {
 
 impl Engine {
     /// Starts the given binary, or `rpp-node` from the search path.
-    pub(super) fn start(binary: Option<&OsStr>) -> Result<Arc<Self>, Error> {
+    ///
+    /// An engine with an identity is a client of that identity's cluster.
+    pub(super) fn start(
+        binary: Option<&OsStr>,
+        identity: Option<&Path>,
+    ) -> Result<Arc<Self>, Error> {
         let program = Path::new(binary.unwrap_or("rpp-node".as_ref()));
         let name = program.display();
         let cannot_start = |error: io::Error| {
@@ -57,6 +62,7 @@ impl Engine {
         let (control, theirs) = socket::pair().map_err(cannot_start)?;
         let mut child = Command::new(program)
             .arg("pipe")
+            .args(identity.iter().flat_map(|path| [Path::new("--as"), path]))
             .stdin(OwnedFd::from(theirs))
             .stdout(Stdio::null())
             // A wrong binary answers with its usage text, which must not reach the user.
@@ -69,7 +75,10 @@ impl Engine {
         let version = read_greeting(&control).map_err(|mismatch| {
             let _ = child.kill();
             let _ = child.wait();
-            Error::unavailable(format!("{name} is a mismatched binary: {mismatch}"))
+            let purpose = identity.map_or("", |_| " for a cluster");
+            Error::unavailable(format!(
+                "{name} is a mismatched binary{purpose}: {mismatch}"
+            ))
         })?;
 
         let exit = Arc::new(Exit::default());

@@ -1,6 +1,9 @@
-//! Keeps one engine for the whole process, and replaces it when it has ended.
+//! Keeps one local engine for the whole process and one engine for each identity, and replaces an
+//! engine that has ended.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicPtr, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -29,13 +32,16 @@ type Search = [Option<OsString>; 2];
 
 struct Slot {
     owner: u32,
-    state: Mutex<State>,
+    states: Mutex<BTreeMap<Option<PathBuf>, State>>,
 }
 
-/// Returns the running engine, and starts one if there is none.
-pub(crate) fn running() -> Result<Arc<Engine>, Error> {
+/// Returns the running engine of an identity, or the local one, and starts it if there is none.
+pub(crate) fn running(identity: Option<&Path>) -> Result<Arc<Engine>, Error> {
     // Other threads wait here during a start. No rayon work and no user code runs under the lock.
-    let mut state = slot().state.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut states = slot().states.lock().unwrap_or_else(PoisonError::into_inner);
+    let state = states
+        .entry(identity.map(Path::to_owned))
+        .or_insert(State::New);
     if let State::Started(engine) = &*state
         && engine.is_usable()
     {
@@ -55,7 +61,7 @@ pub(crate) fn running() -> Result<Arc<Engine>, Error> {
         return Err(error.clone());
     }
 
-    let started = Engine::start(search[0].as_deref());
+    let started = Engine::start(search[0].as_deref(), identity);
     *state = match &started {
         Ok(engine) => State::Started(Arc::clone(engine)),
         Err(error) => {
@@ -88,7 +94,7 @@ fn slot() -> &'static Slot {
         }
         let new = Box::into_raw(Box::new(Slot {
             owner,
-            state: Mutex::new(State::New),
+            states: Mutex::default(),
         }));
         if SLOT
             .compare_exchange(current, new, Ordering::AcqRel, Ordering::Acquire)

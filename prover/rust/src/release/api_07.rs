@@ -4,6 +4,8 @@
 // A `where` clause cannot be conditional, so the bounds of debug builds stand in the parameters.
 #![allow(clippy::multiple_bound_locations)]
 
+use std::path::{Path, PathBuf};
+
 #[cfg(debug_assertions)]
 use p3::air::DebugConstraintBuilder;
 use p3::air::symbolic::SymbolicExpressionExt;
@@ -23,7 +25,7 @@ use super::batch::Batch;
 use super::p3;
 use super::uni::Uni;
 use crate::call::{Verified, release};
-use crate::{Error, driver, engine};
+use crate::{Error, Pending, driver, engine, settings};
 
 /// Proves one trace, in place of `p3_uni_stark::prove`.
 ///
@@ -142,11 +144,14 @@ where
 
 /// A prover that never falls back.
 ///
-/// The engine makes every proof, however small, and every failure is an [`Error`]. `RPP_FALLBACK`
-/// has no effect. The [crate's documentation](crate#typed-errors) has an example.
+/// The engine or the cluster makes every proof, however small, and every failure is an [`Error`].
+/// `RPP_FALLBACK` and `RPP_AS` have no effect.
+/// The [crate's documentation](crate#typed-errors) has an example.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Prover {}
+pub struct Prover {
+    cluster: Option<PathBuf>,
+}
 
 impl Prover {
     /// Returns a prover that uses this machine's engine, and starts the engine if necessary.
@@ -157,7 +162,21 @@ impl Prover {
     ///
     /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
     pub fn local() -> Result<Self, Error> {
-        engine::running().map(|_| Self {})
+        engine::running(None).map(|_| Self { cluster: None })
+    }
+
+    /// Returns a prover that uses the [cluster](crate#clusters) of an identity.
+    ///
+    /// The identity is a directory that `rpp-node join` has created. The cluster is first called
+    /// for the first proof. **Its voters store the traces, and its workers read them.**
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Unavailable`] if `rpp-node` is missing or does not match this crate.
+    pub fn cluster(identity: impl AsRef<Path>) -> Result<Self, Error> {
+        let cluster = Some(settings::absolute(identity.as_ref()));
+        engine::running(cluster.as_deref())?;
+        Ok(Self { cluster })
     }
 
     /// Proves one trace, as [`prove`] does.
@@ -211,7 +230,7 @@ impl Prover {
             public_values,
             preprocessed,
         };
-        let proof = driver::demand(&call, None)?;
+        let proof = driver::demand(&call, self.cluster.as_deref(), None)?;
         release(trace.values);
         Ok(proof)
     }
@@ -249,7 +268,95 @@ impl Prover {
             instances,
             prover_data,
         };
-        driver::demand(&call, None)
+        driver::demand(&call, self.cluster.as_deref(), None)
+    }
+
+    /// Requests the proof of one trace, and returns as soon as the cluster has stored the job.
+    ///
+    /// A local prover makes the proof before it returns.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+    pub fn submit<'a, SC, A>(
+        &self,
+        config: &'a SC,
+        air: &'a A,
+        trace: RowMajorMatrix<Val<SC>>,
+        public_values: &[Val<SC>],
+    ) -> Result<Pending<'a, Proof<SC>>, Error>
+    where
+        SC: StarkGenericConfig,
+        A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
+    {
+        self.submit_with_preprocessed(config, air, trace, public_values, None)
+    }
+
+    /// Requests the proof of one trace with preprocessed columns, as [`submit`](Self::submit) does.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+    pub fn submit_with_preprocessed<'a, SC, A>(
+        &self,
+        config: &'a SC,
+        air: &'a A,
+        trace: RowMajorMatrix<Val<SC>>,
+        public_values: &[Val<SC>],
+        preprocessed: Option<&PreprocessedProverData<SC>>,
+    ) -> Result<Pending<'a, Proof<SC>>, Error>
+    where
+        SC: StarkGenericConfig,
+        A: QuotientAir<SC> + for<'b> Air<VerifierConstraintFolder<'b, SC>>,
+    {
+        let call = Uni {
+            config,
+            air,
+            trace: &trace,
+            public_values,
+            preprocessed,
+        };
+        let (key, public_values) = (call.verifier_key(), public_values.to_vec());
+        let verify = move |proof: &Proof<SC>| {
+            verify_with_preprocessed(config, air, proof, &public_values, key.as_ref())
+                .map_err(|error| format!("{error:?}"))
+        };
+        let pending = driver::submit(&call, self.cluster.as_deref(), Box::new(verify))?;
+        release(trace.values);
+        Ok(pending)
+    }
+
+    /// Requests the proof of several tables and their lookups, as [`submit`](Self::submit) does.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the cluster does not accept the job, or the engine makes no proof.
+    pub fn submit_batch<'a, SC, A>(
+        &self,
+        config: &'a SC,
+        instances: &[StarkInstance<'_, SC, A>],
+        prover_data: &'a ProverData<SC>,
+    ) -> Result<Pending<'a, BatchProof<SC>>, Error>
+    where
+        SC: StarkGenericConfig,
+        Val<SC>: PrimeField,
+        SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+        A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>
+            + for<'b> Air<VerifierConstraintFolderWithLookups<'b, SC>>
+            + Clone
+            + 'a,
+    {
+        let call = Batch {
+            config,
+            instances,
+            prover_data,
+        };
+        let (airs, public_values) = call.verifier_inputs();
+        let verify = move |proof: &BatchProof<SC>| {
+            verify_batch(config, &airs, proof, &public_values, &prover_data.common)
+                .map_err(|error| format!("{error:?}"))
+        };
+        driver::submit(&call, self.cluster.as_deref(), Box::new(verify))
     }
 }
 

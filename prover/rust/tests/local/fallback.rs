@@ -134,7 +134,7 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
-    assert_mismatch(r"printf 'RPPPIPE\003\004' >&0", "it speaks versions 3 to 4");
+    assert_mismatch(r"printf 'RPPPIPE\004\005' >&0", "it speaks versions 4 to 5");
 }
 
 #[test]

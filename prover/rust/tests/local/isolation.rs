@@ -24,7 +24,14 @@ impl Isolated {
             .args([&test_name(), "--exact", "--nocapture"])
             .env(INSIDE, "1");
         command.env("RUST_BACKTRACE", "0");
-        for name in ["RPP_FALLBACK", "RPP_REPORT", "RPP_DUMP", "RPP_MEMORY_LIMIT"] {
+        for name in [
+            "RPP_AS",
+            "RPP_API",
+            "RPP_FALLBACK",
+            "RPP_REPORT",
+            "RPP_DUMP",
+            "RPP_MEMORY_LIMIT",
+        ] {
             command.env_remove(name);
         }
         Self(command)

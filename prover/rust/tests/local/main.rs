@@ -5,6 +5,7 @@
 // The circuits are compiled once for each release of Plonky3.
 #![allow(clippy::duplicate_mod)]
 
+mod cluster;
 mod dump;
 mod errors;
 mod fallback;

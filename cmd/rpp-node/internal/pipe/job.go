@@ -1,0 +1,193 @@
+package pipe
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// The stages of a cluster's job, besides its states.
+const (
+	stageSubmit stark.Stage = "submit"
+	stageFetch  stark.Stage = "fetch"
+)
+
+const (
+	// transferTimeout bounds the upload of a job and the download of a proof.
+	transferTimeout = 5 * time.Minute
+	// checkPause lies between two checks that the cluster of a running job is still up.
+	checkPause = 5 * time.Second
+	// outagePatience is how long the engine waits for a cluster that has accepted the job.
+	outagePatience = 30 * time.Second
+)
+
+// submit hands the job to the cluster, and returns the job's ID.
+func (c *call) submit(q *request) ([]byte, error) {
+	if err := c.Cluster.knownDown(); err != nil {
+		return nil, err
+	}
+	entry, err := c.Cluster.circuits.get(q.body, func() (*system.System, error) { return c.receiveDefinition(q.body, fitsCluster) })
+	if err != nil {
+		return nil, err
+	}
+	st, err := definition.DecodeStatement(q.statement, entry.sys)
+	if err != nil {
+		return nil, err
+	}
+	if err := owncircuit.CheckSize(entry.sys, st); err != nil {
+		return nil, err
+	}
+	ctx := c.watchClient()
+	to, err := c.Cluster.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.report(stageSubmit)
+	fingerprint := entry.circuit.Fingerprint()
+	err = c.Cluster.probe(ctx, func(ctx context.Context) error {
+		_, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: fingerprint[:]}))
+		return err
+	})
+	if err != nil && !fault.Is(err, fault.CodeNoCircuit) {
+		return nil, err
+	}
+	r := caller.CircuitRequest{Circuit: entry.circuit, Name: label(entry.sys), Statement: definition.EncodeStatement(st)}
+	err = c.withTraces(func(file definition.TraceFile) (err error) {
+		r.Traces, err = owncircuit.PackTraces(entry.sys, st, file)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.large = len(r.Traces) > keptBytes
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	var resp *rppv1.SubmitResponse
+	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
+		resp, err = to.SubmitCircuit(ctx, r)
+		return err
+	})
+	return resp.GetJob().GetId(), err
+}
+
+// fitsCluster refuses a circuit before the client has sent its preprocessed values.
+func fitsCluster(s *system.System) error {
+	if s.Hides() {
+		return fault.New(fault.CodeHiding, "the witness of a hiding proof is never sent to a cluster")
+	}
+	if size := definition.ValuesBytes(s); size > api.CircuitBytesMax {
+		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but a cluster stores at most %d MiB for one circuit", size, api.CircuitBytesMax>>20)
+	}
+	return nil
+}
+
+var plainName = regexp.MustCompile(`^\w{1,64}$`)
+
+// label names a circuit after its first table, if that name is short and plain.
+func label(s *system.System) string {
+	if name := s.Circuit.Tables[0].Name; plainName.MatchString(name) {
+		return name
+	}
+	return ""
+}
+
+// collect waits for a job and returns its bare proof. The client verifies the proof.
+func (c *call) collect(id [32]byte) ([]byte, error) {
+	ctx := c.watchClient()
+	to, err := c.Cluster.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var file []byte
+	err = whileUp(ctx, to, outagePatience, func(ctx context.Context) error {
+		var last rppv1.JobState
+		job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
+			if j.State != last && !api.Final(j.State) {
+				c.report(stark.Stage(output.EnumName(j.State.Descriptor(), j.State.Number())))
+			}
+			last = j.State
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+		defer cancel()
+		if job.State != rppv1.JobState_JOB_STATE_RELEASED {
+			return explainEnd(ctx, to, job)
+		}
+		c.report(stageFetch)
+		file, err = to.FetchFile(ctx, id[:], job.ProofDigest)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	f, err := container.Decode(file)
+	if err != nil {
+		return nil, err
+	}
+	return f.Proof, nil
+}
+
+// whileUp runs work, and ends it once the cluster has not answered for the given time. The client
+// library alone would try again for as long as the work may take.
+func whileUp(ctx context.Context, to *caller.Caller, patience time.Duration, work func(context.Context) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(checkPause):
+			}
+			asking, done := context.WithTimeout(ctx, patience)
+			_, err := to.Jobs.List(asking, connect.NewRequest(&rppv1.ListRequest{Limit: 1}))
+			if done(); isDown(err) {
+				cancel(err)
+			}
+		}
+	}()
+	if err := work(ctx); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	return nil
+}
+
+// explainEnd returns the error of a job that has ended without a proof.
+func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
+	code := fault.Code(job.Code)
+	if job.State == rppv1.JobState_JOB_STATE_CANCELLED {
+		return &fault.Error{Kind: fault.Conflict, Code: fault.CodeFinal, Message: "the job was cancelled", Remedy: "submit the job again"}
+	}
+	err := &fault.Error{Kind: fault.KindOf(code), Code: code, Message: job.Reason, Remedy: job.Remedy}
+	if code != fault.CodeInvalidWitness {
+		return err
+	}
+	var tables []string // without them, the error names no table's position
+	resp, failed := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: job.GetSpec().GetKeyFingerprint(), WithBody: true}))
+	if failed == nil {
+		if s, failed := registered.Open(resp.Msg.Body); failed == nil {
+			for i := range s.Circuit.Tables {
+				tables = append(tables, s.Circuit.Tables[i].Name)
+			}
+		}
+	}
+	return parseUnsatisfied(job.Reason, tables)
+}

@@ -1,0 +1,138 @@
+//! Proofs by a cluster: `rpp-node dev` with one voter and one worker.
+
+use std::fs;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+
+use p3_field_08::PrimeCharacteristicRing;
+use rpp_p3::Error;
+use rpp_p3::v08::{Prover, prove};
+use rustix::process::{Pid, Signal, kill_process};
+use serde::Serialize;
+
+use crate::hiding::prove_hiding;
+use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
+use crate::v08::circuits::{Counter, F, PLAIN, PREPROCESSED, Port, ROWS, config};
+
+fn rpp_node() -> Command {
+    Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()))
+}
+
+/// A running cluster, which stops when this value is dropped.
+struct Dev(Child);
+
+impl Dev {
+    fn start(data: &Path) -> Self {
+        let mut command = rpp_node();
+        command.args(["dev", "--voters", "1", "--workers", "1", "--data"]);
+        let mut dev = Self(command.arg(data).stdout(Stdio::piped()).spawn().unwrap());
+        let mut lines = BufReader::new(dev.0.stdout.as_mut().unwrap()).lines();
+        assert!(lines.any(|line| line.unwrap().contains("the cluster is running")));
+        dev
+    }
+}
+
+impl Drop for Dev {
+    fn drop(&mut self) {
+        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
+        let _ = self.0.wait();
+    }
+}
+
+fn bytes(proof: impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(&proof).unwrap()
+}
+
+fn place(error: Option<Error>) -> [Option<usize>; 3] {
+    match error {
+        Some(Error::Unsatisfied {
+            table,
+            row,
+            constraint,
+            ..
+        }) => [table, row, constraint],
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Every kind of call gives the proof of local mode.
+fn assert_same_proofs(cluster: &Prover) {
+    let (config, local, publics) = (config(), Prover::local().unwrap(), [F::ZERO]);
+    let trace = Counter::trace;
+    assert_eq!(
+        bytes(prove(&config, &PLAIN, trace(), &publics).unwrap()),
+        bytes(local.prove(&config, &PLAIN, trace(), &publics).unwrap())
+    );
+
+    let (air, data) = (&PREPROCESSED, Counter::setup(&config));
+    let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
+    let (instances, batch_data) = Port::batch(&config, &traces);
+    let [remote, here] = [cluster, &local].map(|prover| {
+        let uni = prover.submit_with_preprocessed(&config, air, trace(), &publics, Some(&data));
+        let batch = prover.submit_batch(&config, &instances, &batch_data);
+        (uni.unwrap(), batch.unwrap())
+    });
+    assert_eq!(remote.0.job_id().map(|id| id.len()), Some(64));
+    assert_eq!(here.0.job_id(), None);
+    assert_eq!(
+        bytes(remote.1.wait().unwrap()),
+        bytes(here.1.wait().unwrap())
+    );
+    assert_eq!(
+        bytes(remote.0.wait().unwrap()),
+        bytes(here.0.wait().unwrap())
+    );
+}
+
+/// A broken trace is located as in local mode.
+fn assert_broken_rows_are_named(cluster: &Prover) {
+    let config = config();
+    let mut trace = Counter::trace();
+    trace.row_mut(5)[1] = F::ONE;
+    let pending = cluster.submit(&config, &PLAIN, trace, &[F::ZERO]).unwrap();
+    assert_eq!(place(pending.wait().err()), [Some(0), Some(5), Some(1)]);
+
+    let mut traces = [Port::trace(0..ROWS), Port::trace(0..ROWS)];
+    traces[1].row_mut(9)[2] = F::ONE;
+    let (instances, data) = Port::batch(&config, &traces);
+    let error = cluster.prove_batch(&config, &instances, &data).err();
+    assert_eq!(place(error), [Some(1), Some(9), Some(1)]);
+}
+
+#[test]
+fn a_cluster_proves_and_the_engine_stands_in_for_it() {
+    let data = scratch().join("dev");
+    let (identity, report) = (data.join("validator-dev"), data.with_file_name("report"));
+    let test = Isolated::new()
+        .env("RPP_AS", &identity)
+        .env("RPP_REPORT", &report);
+    let warnings = ["below-floor", "never sent to a cluster", "[unavailable]"];
+    test.warns(&warnings, || {
+        let (dev, cluster) = (Dev::start(&data), Prover::cluster(&identity).unwrap());
+        let failure = || {
+            let result = cluster.prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO]);
+            result.err().map(|error| error.code())
+        };
+
+        // The parameters of the tests are far below the default floor.
+        prove_tiny();
+        assert_eq!(failure(), Some("refused"));
+        let mut lower = rpp_node();
+        lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
+        assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
+
+        assert_same_proofs(&cluster);
+        assert_broken_rows_are_named(&cluster);
+        prove_hiding();
+
+        drop(dev);
+        prove_tiny();
+        prove_tiny();
+        assert_eq!(failure(), Some("unavailable"));
+        assert_outcomes([7, 0, 0]);
+        assert_eq!(rpp_p3::statistics().cluster, 3);
+    });
+    let report = fs::read_to_string(report).unwrap();
+    assert!(report.starts_with("engine\ncluster\nengine\n"), "{report}");
+}
