@@ -201,7 +201,7 @@ var codes = map[Code]struct {
 	CodeIdemKey:    {Conflict, "use a new idempotency key for each different job"},
 	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
-	CodeCircuit:    {Invalid, "check the definition with 'rpp-node inspect', or export it again"},
+	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
 	CodeHiding:     {Invalid, "prove this circuit on your own machine, so that its traces stay secret"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
