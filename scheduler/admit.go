@@ -77,7 +77,7 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	if v := s.counts(a.Tenant, a.Class); !v.OK {
 		return v
 	}
-	if wait := s.backlog(a.Class); fits && wait > s.config.WaitMax {
+	if wait := s.backlogFor(a.Tenant, a.Class); fits && wait > s.config.WaitMax {
 		return Verdict{
 			Code: CodeOverload, Reason: fmt.Sprintf("the job would wait %s, but the limit is %s", brief(wait), s.config.WaitMax),
 			RetryAfter: retryAfter(wait - s.config.WaitMax),

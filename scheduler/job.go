@@ -163,6 +163,7 @@ func (s JobState) unproved() bool { return s == JobQueued || s == JobLeased }
 func (s *Scheduler) setState(j *job, state JobState) {
 	if was, is := j.state.unproved(), state.unproved(); was != is {
 		s.account(j.Class, j.rate, j.Cells, is)
+		s.registered.account(j.RateKey, j.Tenant, workKey{j.Class, j.rate}, j.Cells, is)
 	}
 	j.state = state
 }

@@ -33,8 +33,9 @@ type Scheduler struct {
 	leases   map[Fence]*lease
 	expiries heap[*lease]
 
-	rates rates
-	work  [classCount][]uint64 // cells not yet proved, by class and rate key
+	rates      rates
+	work       [classCount][]uint64 // cells not yet proved, by class and rate key
+	registered registeredWork
 	// queuedCells are those that wait for a device, by rate key.
 	queuedCells []uint64
 

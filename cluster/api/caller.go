@@ -26,6 +26,9 @@ type call struct {
 	caller Caller
 	route  *route
 	ended  string // how, if by an error
+
+	admission *admission
+	large     *ticket // see AdmitLargeAnswer
 }
 
 // CallerOf finds the caller of the request that a handler serves.

@@ -60,6 +60,8 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return err
 	}
 	defer ticket.leave()
+	c.admission = s.admission
+	defer c.leaveLarge()
 
 	ctx, cancel := s.bounded(r.Context(), rt, caller)
 	defer cancel()

@@ -1,6 +1,7 @@
 package caller
 
 import (
+	"bytes"
 	"runtime"
 
 	"github.com/zeebo/blake3"
@@ -66,6 +67,27 @@ func openCircuit(body []byte) (*Circuit, error) {
 		return nil, jobspec.CircuitError(err)
 	}
 	return &Circuit{system: s, body: body, fingerprint: blake3.Sum256(body)}, nil
+}
+
+// checkValues compares the preprocessed values with their commitment. The fingerprint covers only the commitment, so
+// a registration with damaged values would fail every later job of the circuit.
+func (c *Circuit) checkValues() error {
+	if len(c.values) == 0 {
+		return nil
+	}
+	s, err := registered.Open(c.body) // c.system is shared, and must not change
+	if err != nil {
+		return err
+	}
+	if err := definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s); err != nil {
+		return err
+	}
+	custom, err := proving.NewCustom(s, device.NewCPU(runtime.GOMAXPROCS(0)))
+	if err != nil {
+		return err
+	}
+	custom.Release()
+	return nil
 }
 
 // Fingerprint returns the digest that identifies the circuit.

@@ -24,6 +24,9 @@ const (
 
 // RegisterCircuit registers a circuit for a tenant, with an optional label. An empty tenant means the caller's own.
 func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, name string) (*rppv1.RegisterCircuitResponse, error) {
+	if err := circuit.checkValues(); err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
 	resp, err := c.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{
 		Tenant: tenant, Name: name, Body: circuit.body, Values: circuit.values,
 	}))

@@ -145,6 +145,14 @@ func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished i
 	return n.live, n.finished
 }
 
+// LiveCircuitJobs counts the live jobs of all registered circuits.
+func (s *State) LiveCircuitJobs() (live int) {
+	for _, n := range s.ofCircuit {
+		live += n.live
+	}
+	return live
+}
+
 // circuitJobs counts the jobs of one circuit.
 type circuitJobs struct{ live, finished int }
 

@@ -41,7 +41,9 @@ type Options struct {
 	// Device makes a worker's device of that index.
 	Device    func(ctx context.Context, node string, index int) (worker.Device, error)
 	Reference func(ctx context.Context) (worker.Device, error)
-	Progress  func(what string)
+	// MemoryBytes is the memory of the machine, as in node.Config.
+	MemoryBytes int64
+	Progress    func(what string)
 	// Peers are where voters may be that have moved.
 	Peers []string
 	// Dial connects a node to an address; nil is TCP. What the nodes say to each other goes
@@ -324,7 +326,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 	}
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: c.opt.Version, Build: c.opt.Build, Log: c.opt.Log(name), Now: c.opt.Now, Rand: rand.Reader,
-		Disk: identity.OS, Listen: listen, Devices: devices, Peers: c.opt.Peers, Reference: c.opt.Reference,
+		Disk: identity.OS, Listen: listen, Devices: devices, Peers: c.opt.Peers, Reference: c.opt.Reference, MemoryBytes: c.opt.MemoryBytes,
 		Dial:   func(ctx context.Context, address string) (net.Conn, error) { return c.opt.Dial(ctx, name, address) },
 		Device: func(ctx context.Context, i int) (worker.Device, error) { return c.opt.Device(ctx, name, i) },
 	})

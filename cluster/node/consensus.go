@@ -111,7 +111,10 @@ func (n *Node) openLeader() error {
 	}
 	n.leader = leader.New(leader.Config{
 		Name: s.Name, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
-		Reference: &devices.Reference{Self: s, Machine: n.machine, Keys: n.keys, Replica: n.replica, Slots: fairqueue.New(1), NewDevice: n.cfg.Reference},
+		Reference: &devices.Reference{
+			Self: s, Machine: n.machine, Keys: n.keys, Replica: n.replica, Slots: fairqueue.New(1),
+			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
+		},
 		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),
 		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Shelve: p.timelines.Store,
 	})

@@ -96,6 +96,7 @@ func (n *Node) wireJobs() {
 	}
 	s.circuits = &circuits.Service{
 		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
+		Now: n.self.Now,
 	}
 	s.incidents = &incidents.Service{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Stores: n.stores, Telemetry: n.telemetry,

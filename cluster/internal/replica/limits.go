@@ -1,12 +1,18 @@
 package replica
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/prover/container"
+)
 
 const (
 	// witnessBytes is the size of the largest witness.
 	witnessBytes = 64 << 20
 	// owedProofBytes is the disk space that is reserved for the proof of each accepted job.
 	owedProofBytes = 1 << 20
+	// owedRegisteredBytes replaces it for the job of a registered circuit.
+	owedRegisteredBytes = container.MaxRegisteredBytes
 	// replicateTimeout limits a call that stores a witness or a proof on another voter.
 	replicateTimeout = 30 * time.Second
 	// suspectPause is how long a node that has served wrong bytes is asked last.

@@ -68,9 +68,14 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 // Admit returns an error unless there is space for a witness of that size and for the proofs of all accepted jobs.
 // Every accepted job must be able to finish.
 func (rep *Replica) Admit(bytes int64) error {
-	live := 0
-	rep.Machine.View(func(s *fsm.State) { live = s.Counters().Live })
-	return rep.Data.Admit(bytes + int64(live+1)*owedProofBytes)
+	var owed int64
+	rep.Machine.View(func(s *fsm.State) { owed = owedBytes(s.Counters().Live+1, s.LiveCircuitJobs()) })
+	return rep.Data.Admit(bytes + owed)
+}
+
+// owedBytes is the disk space for the proofs of so many jobs, some of which are of registered circuits.
+func owedBytes(jobs, registered int) int64 {
+	return int64(jobs-registered)*owedProofBytes + int64(registered)*owedRegisteredBytes
 }
 
 // DiskError adds the error code for users to an error about a full disk or an exceeded quota.

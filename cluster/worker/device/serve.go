@@ -161,16 +161,28 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*pro
 	if err != nil {
 		return nil, err
 	}
+	o := s.options(begin)
+	if sp.IsRegistered() {
+		o.Device = s.circuitCPU()
+	}
 	if s.o.MemoryLimit > 0 {
-		s.makeRoom(k.PeakBytes(t.Witness, s.cpu.Workers()), 1)
+		s.makeRoom(k.PeakBytes(t.Witness, o.Device.Workers()), 1)
 	}
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
 	}
 	if t.Role != Whole {
-		return s.share(t, links, k, sp, s.options(begin))
+		return s.share(t, links, k, sp, o)
 	}
-	return k.Make(sp, t.Witness, s.options(begin))
+	return k.Make(sp, t.Witness, o)
+}
+
+// circuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
+const circuitThreads = 32
+
+// circuitCPU proves registered circuits. With more threads, a job could need more memory than the leader planned.
+func (s *server) circuitCPU() *device.CPU {
+	return device.NewCPU(min(s.cpu.Workers(), circuitThreads))
 }
 
 func (s *server) options(begin func(stark.Stage)) proving.Options {

@@ -30,6 +30,13 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	if svc.Machine.View(func(s *fsm.State) { refusal = s.AdmitCircuit(put) }); refusal != nil {
 		return nil, refusal
 	}
+	var former fsm.Circuit
+	svc.Machine.View(func(s *fsm.State) { former, _ = s.Circuit(req.Tenant, blobs.Fingerprint) })
+	if former.CircuitBlobs != blobs { // the same blobs take no more space
+		if err := svc.budget.charge(req.Tenant, blobs.Bytes(), svc.Now()); err != nil {
+			return nil, err
+		}
+	}
 	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}

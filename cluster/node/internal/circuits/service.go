@@ -2,6 +2,7 @@ package circuits
 
 import (
 	"context"
+	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -18,6 +19,9 @@ type Service struct {
 	Commit   Committer
 	Recorder Recorder
 	Replica  Replica
+	Now      func() time.Time
+
+	budget budget
 }
 
 // Get returns one of a tenant's circuits.
@@ -29,6 +33,9 @@ func (svc *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetCircuit
 	}
 	resp := &rppv1.GetCircuitResponse{Circuit: circuit}
 	if req.WithBody {
+		if err := api.AdmitLargeAnswer(ctx); err != nil {
+			return nil, err
+		}
 		if resp.Body, err = svc.Bodies.Body(ctx, fingerprint); err != nil {
 			return nil, err
 		}

@@ -25,11 +25,46 @@ type Reference struct {
 	Keys    *keys.Cache
 	Slots   *fairqueue.Queue
 	Replica Replica
+	// MemoryBytes is the memory of the machine, or 0 if it is unknown.
+	MemoryBytes int64
 
 	NewDevice func(ctx context.Context) (worker.Device, error)
 }
 
+// referenceShare is the divisor of the machine's memory that the job of a registered circuit may need.
+const referenceShare = 4
+
+// admit waits for the slot on behalf of a registered job. A tenant can cause such runs at will, so
+// they hold no inputs while they wait, and must be small enough for a voter.
+func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err error) {
+	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {
+		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", leaderstate.ErrTooLarge, j.MemoryBytes>>20, limit>>20)
+	}
+	if done, err = ref.Slots.Acquire(ctx, ""); err != nil {
+		return nil, err
+	}
+	live := false
+	ref.Machine.View(func(s *fsm.State) {
+		current, ok := s.Job(j.ID)
+		live = ok && current.Live()
+	})
+	if !live {
+		done()
+		return nil, errJobEnded
+	}
+	return done, nil
+}
+
+var errJobEnded = errors.New("the job has ended")
+
 func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*worker.Result, error) {
+	if j.IsRegistered() {
+		done, err := ref.admit(ctx, j)
+		if err != nil {
+			return nil, err
+		}
+		defer done()
+	}
 	s, err := spec.Decode(j.Spec)
 	if err != nil {
 		return nil, err
@@ -42,11 +77,13 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	if err := ref.key(ctx, j, task); err != nil {
 		return nil, err
 	}
-	done, err := ref.Slots.Acquire(ctx, "")
-	if err != nil {
-		return nil, err
+	if !j.IsRegistered() { // its dispute can outlive the job and the stored witness
+		done, err := ref.Slots.Acquire(ctx, "")
+		if err != nil {
+			return nil, err
+		}
+		defer done()
 	}
-	defer done()
 	d, err := ref.NewDevice(ctx)
 	if err != nil {
 		return nil, err

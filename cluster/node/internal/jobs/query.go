@@ -185,6 +185,9 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 	return &rppv1.CancelResponse{Job: js.jobMessage(ctx, job)}, nil
 }
 
+// largeProofBytes is the size above which fetching the proof of a registered circuit counts as a large call.
+const largeProofBytes = 1 << 20
+
 // FetchProof returns the proof file of a released job. It fetches the file from another voter if the local copy is
 // missing or corrupt, and returns only a file that this voter has verified.
 func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
@@ -201,6 +204,11 @@ func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.Fetc
 		return nil, fault.New(fault.CodeNoJob, "job %x not found", req.Id)
 	case job.Release == nil:
 		return nil, fault.New(fault.CodeNotReleased, "job %s is %s", job.ID, job.State)
+	}
+	if job.IsRegistered() && job.Release.ProofBytes > largeProofBytes {
+		if err := api.AdmitLargeAnswer(ctx); err != nil {
+			return nil, err
+		}
 	}
 	d := job.Release.ProofDigest
 	b, err := js.Stores.Artifacts.Get(artifact.Digest(d))

@@ -19,6 +19,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/devices"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 )
@@ -184,7 +185,8 @@ func LocalOptions(e *cli.Env, dir, name string, voters, workers, threadsEach int
 		Device: func(ctx context.Context, node string, i int) (worker.Device, error) {
 			return devices.Open(ctx, fmt.Sprintf("%s/%d", node, i), e.Device, s, log(node))
 		},
-		Reference: func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log("reference")) },
-		Progress:  progress.Say,
+		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log("reference")) },
+		MemoryBytes: host.TotalMemory(),
+		Progress:    progress.Say,
 	}, nil
 }

@@ -242,8 +242,9 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 			s.GPURoom = gpu.Room(card)
 			return devices.Open(ctx, name(i), card.Name, s, log)
 		},
-		Reference: func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
-		Devices:   s.Count + len(cards), GPUs: about, Peers: peers,
+		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
+		MemoryBytes: host.TotalMemory(),
+		Devices:     s.Count + len(cards), GPUs: about, Peers: peers,
 	})
 	if err != nil {
 		return nil, exit.StartUpError(err)

@@ -1,0 +1,26 @@
+package devices
+
+import (
+	"errors"
+	"testing"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/node/internal/fairqueue"
+)
+
+// This reference has neither a replica nor a device, so it would panic if it loaded a job.
+func TestReferenceSkipsLargeAndEndedRegisteredJobs(t *testing.T) {
+	ref := &Reference{Machine: fsm.NewMachine("c", func(err error) { t.Error(err) }), Slots: fairqueue.New(1), MemoryBytes: 4 << 30}
+	j := &fsm.Job{}
+	j.Family, j.MemoryBytes = fsm.RegisteredFamily, 1<<30+1
+	if _, err := ref.Prove(t.Context(), j); !errors.Is(err, leaderstate.ErrTooLarge) {
+		t.Errorf("a large job: %v", err)
+	}
+	j.MemoryBytes--
+	for range 2 { // the second run needs the slot of the first
+		if _, err := ref.Prove(t.Context(), j); !errors.Is(err, errJobEnded) {
+			t.Errorf("a job that is not live: %v", err)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package device
+
+import (
+	"testing"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+)
+
+// optionsProbe is a key that only records how it is asked to prove.
+type optionsProbe struct {
+	prover
+	threads int
+}
+
+func (p *optionsProbe) Make(_ *spec.Spec, _ []byte, o proving.Options) (*proving.Made, error) {
+	p.threads = o.Device.Workers()
+	return &proving.Made{}, nil
+}
+
+func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
+	j := goldenJob(t, withValues)
+	load, task, probe := j.load(), j.task(t, Whole, 0), &optionsProbe{}
+	s := &server{cpu: device.NewCPU(256), keys: []loadedKey{{fingerprint: load.Fingerprint, keys: probe}}}
+	if _, err := s.attempt(task, nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	k, err := registered.Load(load.Body, load.Values, device.NewCPU(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer k.Release()
+	_, job, err := registered.Prepare(j.sys, "acme", task.Witness)
+	if need := k.PeakBytes(task.Witness, probe.threads); err != nil || need != job.Cost.PeakBytes {
+		t.Errorf("%d threads need %d bytes, but %d were predicted (%v)", probe.threads, need, job.Cost.PeakBytes, err)
+	}
+}

@@ -1,0 +1,59 @@
+package scheduler
+
+import (
+	"strings"
+	"time"
+)
+
+// registeredFamily is the first name in the rate key of a tenant's own circuit.
+const registeredFamily = "registered"
+
+type workKey struct {
+	class Class
+	rate  int
+}
+
+type tenantWorkKey struct {
+	tenant string
+	workKey
+}
+
+// registeredWork counts the unproved cells of tenants' own circuits. They are a part of Scheduler.work.
+type registeredWork struct {
+	all      map[workKey]uint64
+	byTenant map[tenantWorkKey]uint64
+}
+
+// account adds or takes away unproved work, if it is of a registered circuit.
+func (w *registeredWork) account(rateKey, tenant string, k workKey, cells uint64, add bool) {
+	if family, _, _ := strings.Cut(rateKey, "/"); family != registeredFamily {
+		return
+	}
+	if w.all == nil {
+		w.all, w.byTenant = map[workKey]uint64{}, map[tenantWorkKey]uint64{}
+	}
+	own := tenantWorkKey{tenant, k}
+	if add {
+		w.all[k] += cells
+		w.byTenant[own] += cells
+		return
+	}
+	w.all[k] -= cells
+	if w.byTenant[own] -= cells; w.byTenant[own] == 0 {
+		delete(w.byTenant, own)
+	}
+}
+
+// backlogFor is backlog without the registered circuits of other tenants. A tenant chooses what such
+// a job costs, so one job could otherwise make the cluster refuse everybody else.
+func (s *Scheduler) backlogFor(tenant string, c Class) time.Duration {
+	var total time.Duration
+	for i := range int(c) + 1 {
+		for rate, cells := range s.work[i] {
+			k := workKey{Class(i), rate}
+			others := s.registered.all[k] - s.registered.byTenant[tenantWorkKey{tenant, k}]
+			total = min(total+s.drainTime(cells-others, rate), durationMax)
+		}
+	}
+	return total
+}
