@@ -32,14 +32,24 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 	return CircuitOf(s)
 }
 
+// CheckCircuit refuses a circuit that no cluster accepts, as far as that is known without its preprocessed values.
+func CheckCircuit(s *system.System) error {
+	switch size := definition.ValuesBytes(s); {
+	case s.Hides():
+		return jobspec.CircuitError(registered.ErrHiding)
+	case size > api.CircuitBytesMax:
+		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.CircuitBytesMax)
+	}
+	return nil
+}
+
 // CircuitOf is NewCircuit for a definition that has been decoded. If the system lacks the commitment to its
 // preprocessed values, CircuitOf computes the commitment and stores it in the system.
 func CircuitOf(s *system.System) (*Circuit, error) {
-	switch size := definition.ValuesBytes(s); {
-	case s.Hides():
-		return nil, jobspec.CircuitError(registered.ErrHiding)
-	case size > api.CircuitBytesMax:
-		return nil, fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.CircuitBytesMax)
+	if err := CheckCircuit(s); err != nil {
+		return nil, err
+	}
+	switch {
 	case s.HasPreprocessed() && !definition.HasValues(s):
 		return nil, fault.New(fault.CodeCircuit, "the definition lacks the values of its preprocessed columns, which a prover needs")
 	case s.HasPreprocessed() && len(s.PrepCap) == 0:

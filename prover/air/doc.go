@@ -6,7 +6,7 @@
 // A circuit is made by a Builder (see prover/circuit) or decoded from a file (prover/interop). It
 // is validated once, and all later code trusts it. Four evaluators interpret the graph:
 //
-//   - EvalPoint evaluates it at one point of the extension field, for the verifier.
+//   - EvalPointOf evaluates it at one point of the extension field, for the verifier.
 //   - Program compiles it to register code and runs on blocks of columns, for Check and for trace
 //     generation.
 //   - Package prover/air/packet compiles it for packets of committed rows, for the prover.

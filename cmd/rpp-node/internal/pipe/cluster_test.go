@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/proving"
@@ -34,12 +35,12 @@ func TestReasonOfAFailedJob(t *testing.T) {
 
 func TestClassesOfAClustersErrors(t *testing.T) {
 	for err, want := range map[error]class{
-		fault.New(fault.CodeUnreachable, "x"):                                      classUnavailable,
-		fault.New(fault.CodeQueueFull, "x"):                                        classUnavailable,
-		identityError{errors.New("x")}:                                             classUnavailable,
-		fault.New(fault.CodeCircuitsOff, "x"):                                      classRefused,
-		fault.New(fault.CodeFloor, "x"):                                            classRefused,
-		fitsCluster(newJobWith(8, 2, 0, 2, system.Hiding{RandomCodewords: 4}).sys): classRefused,
+		fault.New(fault.CodeUnreachable, "x"):                                              classUnavailable,
+		fault.New(fault.CodeQueueFull, "x"):                                                classUnavailable,
+		identityError{errors.New("x")}:                                                     classUnavailable,
+		fault.New(fault.CodeCircuitsOff, "x"):                                              classRefused,
+		fault.New(fault.CodeFloor, "x"):                                                    classRefused,
+		caller.CheckCircuit(newJobWith(8, 2, 0, 2, system.Hiding{RandomCodewords: 4}).sys): classRefused,
 		errors.New("x"): 0,
 	} {
 		if got, _, _ := classifyRemote(err); got != want {

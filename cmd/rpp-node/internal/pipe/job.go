@@ -41,7 +41,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err := c.Cluster.knownDown(); err != nil {
 		return nil, err
 	}
-	entry, err := c.Cluster.circuits.get(q.body, func() (*system.System, error) { return c.receiveDefinition(q.body, fitsCluster) })
+	entry, err := c.Cluster.circuits.get(q.body, func() (*system.System, error) { return c.receiveDefinition(q.body, caller.CheckCircuit) })
 	if err != nil {
 		return nil, err
 	}
@@ -83,17 +83,6 @@ func (c *call) submit(q *request) ([]byte, error) {
 		return err
 	})
 	return resp.GetJob().GetId(), err
-}
-
-// fitsCluster refuses a circuit before the client has sent its preprocessed values.
-func fitsCluster(s *system.System) error {
-	if s.Hides() {
-		return fault.New(fault.CodeHiding, "the witness of a hiding proof is never sent to a cluster")
-	}
-	if size := definition.ValuesBytes(s); size > api.CircuitBytesMax {
-		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but a cluster stores at most %d MiB for one circuit", size, api.CircuitBytesMax>>20)
-	}
-	return nil
 }
 
 var plainName = regexp.MustCompile(`^\w{1,64}$`)

@@ -32,7 +32,7 @@ pub(crate) fn prove(
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
     let seed = match (replay, outline.parameters.hiding) {
-        (Some(replay), hiding) => hiding.and(Some(replay.seed_for(&encoded))),
+        (Some(replay), hiding) => hiding.and(Some(replay.0)),
         (None, Some(_)) => Some(fresh_seed()?),
         (None, None) => None,
     };

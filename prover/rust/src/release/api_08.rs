@@ -214,16 +214,8 @@ impl Prover {
     #[doc(hidden)]
     #[must_use]
     pub fn with_seed(self, seed: [u8; 32]) -> Self {
-        let replay = Some(Arc::new(Replay::new(seed)));
+        let replay = Some(Arc::new(Replay(seed)));
         Self { replay, ..self }
-    }
-
-    /// Returns the body of the definition and the statement of the latest call after `with_seed`.
-    ///
-    /// This method may change in any release.
-    #[doc(hidden)]
-    pub fn last_inputs(&self) -> Option<(Vec<u8>, Vec<u8>)> {
-        self.replay.as_ref()?.latest()
     }
 
     /// Proves one trace, as [`prove`] does.
