@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unsafe"
 
 	"rpp-node/prover/field"
 )
@@ -63,7 +62,7 @@ func digestTraces(t *testing.T, v *Variant, w Witness) string {
 	}
 	h := sha256.New()
 	write := func(values []field.Elem) {
-		h.Write(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(values))), len(values)*field.WordBytes))
+		h.Write(field.Bytes(values))
 	}
 	for i, m := range traces {
 		fmt.Fprintf(h, "%d %d %d\n", m.Width, m.Height(), len(publics[i]))

@@ -35,7 +35,7 @@ func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
 	}
 	_, err := dst.Write(w.b)
 	for i := 0; i < len(traces) && err == nil; i++ {
-		_, err = dst.Write(asBytes(traces[i].Values))
+		_, err = dst.Write(field.Bytes(traces[i].Values))
 	}
 	return err
 }
@@ -146,7 +146,7 @@ func (f TraceFile) fill(base *field.Field, trace matrix.Matrix, offset int64, ea
 	each((len(words)+pieceWords-1)/pieceWords, func(from, to int) {
 		for at := from * pieceWords; at < min(to*pieceWords, len(words)); at += pieceWords {
 			piece := words[at:min(at+pieceWords, len(words))]
-			if n, failure := f.Data.ReadAt(asBytes(piece), offset+int64(field.WordBytes*at)); n < field.WordBytes*len(piece) {
+			if n, failure := f.Data.ReadAt(field.Bytes(piece), offset+int64(field.WordBytes*at)); n < field.WordBytes*len(piece) {
 				first.Do(func() { err = failure })
 				return
 			}

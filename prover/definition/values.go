@@ -33,10 +33,10 @@ func EncodeValues(s *system.System) []byte { return appendValues(nil, s) }
 
 func appendValues(b []byte, s *system.System) []byte {
 	for i := range s.Circuit.Tables {
-		b = append(b, asBytes(s.Circuit.Tables[i].Prep)...)
+		b = append(b, field.Bytes(s.Circuit.Tables[i].Prep)...)
 	}
 	for _, salts := range s.PrepSalts {
-		b = append(b, asBytes(salts)...)
+		b = append(b, field.Bytes(salts)...)
 	}
 	return b
 }
@@ -67,7 +67,7 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 		return nil, nil
 	}
 	values := make([]field.Elem, n)
-	if _, err := io.ReadFull(src, asBytes(values)); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	if _, err := io.ReadFull(src, field.Bytes(values)); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil, fmt.Errorf("%w: the preprocessed values end early", ErrFile)
 	} else if err != nil {
 		return nil, err

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"unicode/utf8"
-	"unsafe"
 
 	"rpp-node/prover/field"
 )
@@ -135,7 +134,7 @@ func (r *reader) elems(f *field.Field, what string, most int) []field.Elem {
 		return nil
 	}
 	out := make([]field.Elem, n)
-	copy(asBytes(out), r.take(what, n*field.WordBytes))
+	copy(field.Bytes(out), r.take(what, n*field.WordBytes))
 	if !reduced(f, out) {
 		r.fail(ErrFile, "%s: a word is not below the modulus %d", what, f.Modulus())
 	}
@@ -150,11 +149,6 @@ func (r *reader) end() error {
 	return r.err
 }
 
-// asBytes lends elements as the bytes of their words. Every supported processor is little-endian.
-func asBytes(v []field.Elem) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), field.WordBytes*len(v))
-}
-
 // reduced reports whether every word is below the modulus. Whole traces pass through here.
 func reduced(f *field.Field, v []field.Elem) bool {
 	// The modulus is below 2^31. So a word that is not below it has its highest bit set, either
@@ -162,7 +156,7 @@ func reduced(f *field.Field, v []field.Elem) bool {
 	gap := 1<<31 - uint64(f.Modulus())
 	gap |= gap << 32
 	var seen uint64
-	b := asBytes(v)
+	b := field.Bytes(v)
 	for ; len(b) >= 32; b = b[32:] {
 		w, x := binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
 		y, z := binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])
@@ -192,5 +186,5 @@ func (w *writer) bytes(b []byte) {
 
 func (w *writer) elems(v []field.Elem) {
 	w.words(len(v))
-	w.b = append(w.b, asBytes(v)...)
+	w.b = append(w.b, field.Bytes(v)...)
 }

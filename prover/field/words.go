@@ -5,6 +5,11 @@ import "unsafe"
 // Words lends elements as the Montgomery words that they are.
 func Words(v []Elem) []uint32 { return unsafe.Slice((*uint32)(unsafe.SliceData(v)), len(v)) }
 
+// Bytes returns the memory of v as bytes, without a copy. Every supported processor is little-endian.
+func Bytes(v []Elem) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), WordBytes*len(v))
+}
+
 // Coefficients lends extension elements as theirs, MaxDegree for each.
 func Coefficients(v []E) []Elem {
 	return unsafe.Slice((*Elem)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*MaxDegree)

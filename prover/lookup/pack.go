@@ -91,13 +91,9 @@ func largestDegree(t *air.Table, deg []int, cols []Column, unit int) (largest in
 
 // LeastLogChunks is the log of the fewest quotient chunks that are sure to hold the quotient of a
 // table of 2^logHeight rows with the given periods. A packed table that has fewer, because of a
-// degree hint that is too small, usually has no valid proof.
-func (l *Table) LeastLogChunks(t *air.Table, logHeight int, periods []int) (log int) {
-	return l.LeastMaskedLogChunks(t, logHeight, 0, periods)
-}
-
-// LeastMaskedLogChunks is LeastLogChunks for columns that masking has made 2^logMasking times as long.
-func (l *Table) LeastMaskedLogChunks(t *air.Table, logHeight, logMasking int, periods []int) (log int) {
+// degree hint that is too small, usually has no valid proof. Masking has made the columns 2^logMasking
+// times as long.
+func (l *Table) LeastLogChunks(t *air.Table, logHeight, logMasking int, periods []int) (log int) {
 	rows := 1 << logHeight
 	masked := rows << logMasking
 	quotient := largestDegree(t, t.PolynomialDegrees(masked, periods), l.Columns, masked-1) - rows

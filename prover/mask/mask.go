@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"unsafe"
 
 	"github.com/zeebo/blake3"
 
@@ -61,7 +60,7 @@ type Source struct {
 func New(f *field.Field, seed *[SeedBytes]byte, definition, statement []byte, traces []matrix.Matrix) *Source {
 	witness := blake3.New()
 	for _, t := range traces {
-		_, _ = witness.Write(bytesOf(t.Values)) // a hash never fails
+		_, _ = witness.Write(field.Bytes(t.Values)) // a hash never fails
 	}
 	d, s := blake3.Sum256(definition), blake3.Sum256(statement)
 	key, _ := blake3.NewKeyed(seed[:]) // fails only for a key of another length
@@ -96,7 +95,7 @@ func (g *Source) block(dst []field.Elem, s Stream, number int) {
 	binary.BigEndian.PutUint64(counter[6:], uint64(number)<<16)
 	stream := cipher.NewCTR(g.cipher, counter[:])
 	for len(dst) > 0 {
-		stream.XORKeyStream(bytesOf(dst), zeros[:field.WordBytes*len(dst)])
+		stream.XORKeyStream(field.Bytes(dst), zeros[:field.WordBytes*len(dst)])
 		dst = dst[accept(dst, g.modulus):]
 	}
 }
@@ -113,9 +112,4 @@ func accept(words []field.Elem, modulus uint32) (n int) {
 		n += int((uint32(w) - modulus) >> 31)
 	}
 	return n
-}
-
-// bytesOf lends elements as the bytes of their words. Every supported processor is little-endian.
-func bytesOf(v []field.Elem) []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), field.WordBytes*len(v))
 }

@@ -134,7 +134,7 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 		for _, column := range st.Periodic.Of(i) {
 			periods = append(periods, len(column))
 		}
-		if least := layout.LeastMaskedLogChunks(t, st.LogHeights[i], s.LogMasking(), periods); least > layout.LogChunks {
+		if least := layout.LeastLogChunks(t, st.LogHeights[i], s.LogMasking(), periods); least > layout.LogChunks {
 			return fmt.Errorf("%w: table %q has %d quotient chunks, but its constraints need %d; raise or remove its degree hint",
 				ErrTooFewChunks, t.Name, 1<<layout.LogChunks, 1<<least)
 		}

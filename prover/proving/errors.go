@@ -41,7 +41,7 @@ func (e *InvalidWitness) Unwrap() error { return e.Err }
 type MemoryError struct{ Need, Limit int64 }
 
 func (e *MemoryError) Error() string {
-	return fmt.Sprintf("the proof needs %d MiB, but the limit is %d MiB", mebibytes(e.Need), e.Limit>>20)
+	return fmt.Sprintf("the proof needs %d MiB, but the limit is %d MiB", Mebibytes(e.Need), e.Limit>>20)
 }
 
 // Code is the stable name of a reason for which a proof file is rejected.

@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// mebibytes rounds up, so that the figure is a limit that is enough.
-func mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
+// Mebibytes converts bytes to MiB. It rounds up, so that the result is enough as a limit.
+func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
 
 // What a process has in memory besides its mappings and what the Go runtime counts: the
 // program, or the part of it that a proof runs.
@@ -74,7 +74,7 @@ func (o *Options) admitFootprint(f stark.Footprint) (begin func(stark.Stage), er
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares
 // whole mebibytes, as the error prints them. A limit of 0 means no limit.
 func CheckMemory(need, limit int64) error {
-	if limit != 0 && mebibytes(need) > limit>>20 {
+	if limit != 0 && Mebibytes(need) > limit>>20 {
 		return &MemoryError{need, limit}
 	}
 	return nil

@@ -22,18 +22,18 @@ func stream(purpose mask.Purpose, k system.RoundKind, mat int) mask.Stream {
 	return mask.Stream{Purpose: purpose, Commitment: uint8(k), Index: mat}
 }
 
-// fill sets dst to the elements of a stream from the given position on.
-func (k masker) fill(dst []field.Elem, s mask.Stream, from int) {
+// fill sets dst to the start of a stream.
+func (k masker) fill(dst []field.Elem, s mask.Stream) {
 	const block = mask.BlockElements
 	k.dev.For((len(dst)+block-1)/block, func(a, b int) {
-		k.Masks.Fill(dst[a*block:min(b*block, len(dst))], s, from+a*block)
+		k.Masks.Fill(dst[a*block:min(b*block, len(dst))], s, a*block)
 	})
 }
 
 // random returns a matrix that holds the start of a stream.
 func (k masker) random(height, width int, s mask.Stream) matrix.Matrix {
 	m := matrix.Get(height, width)
-	k.fill(m.Values, s, 0)
+	k.fill(m.Values, s)
 	return m
 }
 
@@ -115,7 +115,7 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	for i, m := range mats {
 		switch {
 		case kind == system.Random:
-			k.fill(out[i].Values, stream(mask.Polynomial, kind, i), 0)
+			k.fill(out[i].Values, stream(mask.Polynomial, kind, i))
 		case kind != system.Quotient:
 			k.trace(out[i], source[i], kind, i)
 		case m.Chunk == 0:

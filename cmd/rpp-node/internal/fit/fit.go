@@ -37,8 +37,5 @@ func Choose(s *system.System, st *verifier.Statement, workers int, limits ...int
 	}
 	return Choice{Frugal: true, Footprint: frugal, Notice: fmt.Sprintf(
 		"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
-		Mebibytes(normal.Peak), room>>20, Mebibytes(frugal.Peak))}
+		proving.Mebibytes(normal.Peak), room>>20, proving.Mebibytes(frugal.Peak))}
 }
-
-// Mebibytes rounds up, so that the result is enough as a limit.
-func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }

@@ -22,7 +22,7 @@ func TestChoose(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	enough := Mebibytes(proving.CustomFootprint(s, &verifier.Statement{LogHeights: []int{16}}, 1, false).Peak) << 20
+	enough := proving.Mebibytes(proving.CustomFootprint(s, &verifier.Statement{LogHeights: []int{16}}, 1, false).Peak) << 20
 	for _, c := range []struct {
 		name    string
 		logRows int

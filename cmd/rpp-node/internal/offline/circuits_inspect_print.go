@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 )
 
@@ -53,8 +53,8 @@ func (r *inspection) print(e *cli.Env, s *system.System) error {
 		took := time.Duration(r.ExpectedMS * float64(time.Millisecond))
 		fmt.Fprintf(e.Out, "Expected time: about %s on %s with %d threads\n", twoDigits(took), r.Device, r.Threads)
 	}
-	fmt.Fprintf(e.Out, "Expected memory: %d MiB", fit.Mebibytes(r.ExpectedBytes))
-	if frugal := fit.Mebibytes(r.FrugalBytes); frugal < fit.Mebibytes(r.ExpectedBytes) {
+	fmt.Fprintf(e.Out, "Expected memory: %d MiB", proving.Mebibytes(r.ExpectedBytes))
+	if frugal := proving.Mebibytes(r.FrugalBytes); frugal < proving.Mebibytes(r.ExpectedBytes) {
 		fmt.Fprintf(e.Out, ", or %d MiB in frugal mode", frugal)
 	}
 	fmt.Fprintf(e.Out, "\nExpected proof size: about %d KiB\n", (r.ProofBytes+1023)>>10)
