@@ -34,10 +34,7 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 
 // CheckCircuit refuses a circuit that no cluster accepts, as far as that is known without its preprocessed values.
 func CheckCircuit(s *system.System) error {
-	switch size := definition.ValuesBytes(s); {
-	case s.Hides():
-		return jobspec.CircuitError(registered.ErrHiding)
-	case size > api.CircuitBytesMax:
+	if size := definition.ValuesBytes(s); size > api.CircuitBytesMax {
 		return fault.New(fault.CodeTooBig, "the preprocessed values have %d bytes, but the limit for a definition is %d", size, api.CircuitBytesMax)
 	}
 	return nil

@@ -58,8 +58,6 @@ const (
 	CodeMinVersion Code = "C209-min-version"
 	// CodeCircuit means that the definition of a circuit is damaged or invalid.
 	CodeCircuit Code = "C210-circuit"
-	// CodeHiding means that the circuit makes zero-knowledge proofs, whose secret traces a cluster does not store.
-	CodeHiding Code = "C211-hiding-circuit"
 )
 
 // Codes C3xx are about admission of jobs.
@@ -202,7 +200,6 @@ var codes = map[Code]struct {
 	CodeLink:       {Rejected, "order the child proofs so that each starts from the state where the previous proof ends"},
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
-	CodeHiding:     {Invalid, "prove this circuit on your own machine, so that its traces stay secret"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},

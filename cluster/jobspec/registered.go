@@ -39,8 +39,10 @@ func Registered(job *rppv1.Job) (*spec.Spec, error) {
 func CircuitError(err error) error {
 	var invalid *proving.InvalidWitness
 	switch {
-	case errors.Is(err, registered.ErrHiding), errors.Is(err, system.ErrHiding):
-		return fault.New(fault.CodeHiding, "%w", err)
+	case errors.Is(err, system.ErrHiding):
+		e := fault.New(fault.CodeCircuit, "%w", err)
+		e.Remedy = "use taller tables or fewer queries, and at least as many random codewords as the degree of the extension"
+		return e
 	case errors.Is(err, registered.ErrLimit), errors.Is(err, definition.ErrTooLarge):
 		return fault.New(fault.CodeTooBig, "%w", err)
 	case errors.Is(err, spec.ErrSpec):

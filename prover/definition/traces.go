@@ -1,6 +1,7 @@
 package definition
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -25,19 +26,49 @@ const (
 
 // WriteTraces writes a traces file without padding.
 func WriteTraces(dst io.Writer, traces []matrix.Matrix) error {
-	w := newWriter(tracesMagic, version)
-	w.words(len(traces))
-	offset := len(w.b) + placeBytes*len(traces)
-	for _, t := range traces {
-		w.words(bits.Len(uint(t.Height()))-1, t.Width)
-		w.b = binary.LittleEndian.AppendUint64(w.b, uint64(offset))
-		offset += field.WordBytes * len(t.Values)
-	}
-	_, err := dst.Write(w.b)
+	_, err := dst.Write(tracesHeader(len(traces), func(i int) (int, int) { return bits.Len(uint(traces[i].Height())) - 1, traces[i].Width }))
 	for i := 0; i < len(traces) && err == nil; i++ {
 		_, err = dst.Write(field.Bytes(traces[i].Values))
 	}
 	return err
+}
+
+// tracesHeader returns the header of a traces file without padding.
+func tracesHeader(tables int, shape func(table int) (logHeight, width int)) []byte {
+	w := newWriter(tracesMagic, version)
+	w.words(tables)
+	offset := tracesHeaderBytes(tables)
+	for i := range tables {
+		logHeight, width := shape(i)
+		w.words(logHeight, width)
+		w.b = binary.LittleEndian.AppendUint64(w.b, uint64(offset))
+		offset += field.WordBytes * width << logHeight
+	}
+	return w.b
+}
+
+func tracesHeaderBytes(tables int) int { return magicBytes + field.WordBytes + placeBytes*tables }
+
+// TracesBytes is the size of a traces file without padding. The heights have been checked.
+func TracesBytes(s *system.System, logHeights []int) int64 {
+	n := int64(tracesHeaderBytes(len(logHeights)))
+	for i, h := range logHeights {
+		n += field.WordBytes * int64(s.Circuit.Tables[i].Width) << h
+	}
+	return n
+}
+
+// SplitTraces returns the parts of a traces file without its padding: a new header, and the tables,
+// which stay where they are in the file. It does not read the tables. The heights have been checked.
+func SplitTraces(file []byte, s *system.System, logHeights []int) (header []byte, tables [][]byte, err error) {
+	offsets, err := TraceFile{Data: bytes.NewReader(file), Size: int64(len(file))}.offsets(s, logHeights)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, h := range logHeights {
+		tables = append(tables, file[offsets[i]:][:field.WordBytes*s.Circuit.Tables[i].Width<<h])
+	}
+	return tracesHeader(len(logHeights), func(i int) (int, int) { return logHeights[i], s.Circuit.Tables[i].Width }), tables, nil
 }
 
 // TraceFile is a traces file to be read.
@@ -93,7 +124,7 @@ func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) 
 	if f.Size > MaxTracesBytes {
 		return nil, fmt.Errorf("%w: the traces have %d bytes, but the limit is %d", ErrTooLarge, f.Size, int64(MaxTracesBytes))
 	}
-	headerBytes := magicBytes + field.WordBytes + placeBytes*len(logHeights)
+	headerBytes := tracesHeaderBytes(len(logHeights))
 	head, err := readHead(f.Data, f.Size, tracesMagic, headerBytes)
 	if err != nil {
 		return nil, err

@@ -76,6 +76,20 @@ func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frug
 	return f
 }
 
+// ChooseMode selects frugal mode if the normal mode exceeds the limit and frugal mode needs less
+// memory. The process needs otherBytes beside CustomFootprint, and the returned footprint includes
+// them. A limit of 0 is no limit.
+func ChooseMode(s *system.System, st *verifier.Statement, workers int, otherBytes, limit int64) (f stark.Footprint, frugal bool) {
+	f = CustomFootprint(s, st, workers, false)
+	if CheckMemory(f.Peak+otherBytes, limit) != nil {
+		if less := CustomFootprint(s, st, workers, true); less.Peak < f.Peak {
+			f, frugal = less, true
+		}
+	}
+	f.Peak += otherBytes
+	return f, frugal
+}
+
 // Prove returns the encoded proof of a statement. It uses the traces up, also when it fails. For
 // traces that break the circuit the error wraps stark.ErrContradiction, and Diagnose can then
 // find the cause in a new copy of the traces. A hiding circuit needs ProveWithSeed.

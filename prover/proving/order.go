@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/internal/crew"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -17,13 +18,14 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Order is a job of a cluster that asks for a proof of a user's own circuit. The circuit does not
-// hide, and the caller has checked the statement and the traces against the spec.
+// Order is a job of a cluster that asks for a proof of a user's own circuit. The caller has
+// checked the statement and the traces against the spec.
 type Order struct {
 	Key       *Custom
 	Spec      *spec.Spec
 	Statement *verifier.Statement
 	Traces    definition.TraceFile
+	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides
 	// OtherBytes is the memory that the process needs for the job beside CustomFootprint.
 	OtherBytes int64
 }
@@ -33,14 +35,14 @@ type Order struct {
 var errSpoiled = errors.New("no valid proof")
 
 // Splittable reports whether helpers can share the proofs of a user's circuit. The messages between
-// participants cannot carry an extension of degree 8, or a quotient with more chunks than the blow-up.
+// participants cannot carry masks, an extension of degree 8, or a quotient with more chunks than the blow-up.
 func Splittable(s *system.System) bool {
 	for i := range s.Circuit.Tables {
 		if s.LogExtension(i) > s.LogCosets() {
 			return false
 		}
 	}
-	return !s.Ext.Wide()
+	return !s.Ext.Wide() && !s.Hides()
 }
 
 // Make returns the proof, which it has verified as a voter will. It proves on the CPU, even if the
@@ -103,14 +105,10 @@ func (r *Order) verified(attempt func(Options) ([]byte, error), o Options) (proo
 	return nil, fmt.Errorf("%w: %v", errSpoiled, err)
 }
 
-func (r *Order) footprint(o *Options) stark.Footprint {
+func (r *Order) seatFootprint(o *Options) stark.Footprint {
 	f := CustomFootprint(r.Key.Sys, r.Statement, o.Device.Workers(), o.Frugal)
 	f.Peak += r.OtherBytes
-	return f
-}
-
-func (r *Order) seatFootprint(o *Options) stark.Footprint {
-	return seated(r.footprint(o), r.Key.Key, r.Statement.LogHeights)
+	return seated(f, r.Key.Key, r.Statement.LogHeights)
 }
 
 // read returns a new copy of the traces.
@@ -135,12 +133,11 @@ func (r *Order) admit(f stark.Footprint, o *Options) (stark.Options, error) {
 
 // alone proves as local mode does.
 func (r *Order) alone(o Options) ([]byte, error) {
-	f := r.footprint(&o)
-	if CheckMemory(f.Peak, o.MemoryLimit) != nil {
-		frugal := o
-		frugal.Frugal = true
-		if less := r.footprint(&frugal); less.Peak < f.Peak {
-			o, f = frugal, less
+	var f stark.Footprint
+	f, o.Frugal = ChooseMode(r.Key.Sys, r.Statement, o.Device.Workers(), r.OtherBytes, o.MemoryLimit)
+	if r.Spec.Attached { // the traces file is a mapping, so the heap must leave room for it
+		for stage := range f.Mapped {
+			f.Mapped[stage] += r.Traces.Size
 		}
 	}
 	how, err := r.admit(f, &o)
@@ -151,7 +148,7 @@ func (r *Order) alone(o Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.Key.Prove(r.Statement, traces, how)
+	return r.Key.ProveWithSeed(r.Statement, traces, r.Seed, how)
 }
 
 // shared conducts the proof from the seat of the options.

@@ -34,6 +34,11 @@ func cells(s *system.System, logHeights []int) uint64 {
 		more := float64(int64(s.Ext.D*len(t.Constraints))+lookupOperations(s, t)/2) / operationsPerCell
 		work += math.Ldexp(more, h+t.LogChunks)
 	}
+	for _, r := range s.Rounds(logHeights) {
+		for _, m := range r.Mats { // a salt is drawn and hashed
+			work += math.Ldexp(float64(s.Hiding().Salt), m.LogHeight+s.FRI.LogBlowup)
+		}
+	}
 	return uint64(min(work/familyWork, 1<<62))
 }
 
@@ -70,7 +75,7 @@ func mostProofBytes(s *system.System, logHeights []int) int64 {
 	n := s.LeastProofBytes(logHeights) + tableBytes*int64(2+len(logHeights))
 	tree := func(logLeaves, capHeight, lists int) {
 		top := merkle.LogCap(capHeight, logLeaves)
-		n += digestBytes<<top + listBytes*(queries+4)*int64(lists)
+		n += digestBytes<<top + listBytes*(queries+4)*int64(lists)<<s.LogMasking() // salts and masks have lists of their own
 		for level := top; level < logLeaves; level++ {
 			n += digestBytes * min(queries, 1<<level)
 		}
@@ -107,16 +112,20 @@ const (
 	slackBytes = 24 << 20
 )
 
-// peakBytes is the memory of a process that proves a job alone, without frugal mode.
-func peakBytes(s *system.System, in *inputs, workers int) int64 {
-	return proving.CustomFootprint(s, in.statement, workers, false).Peak + otherBytes(s, in, workers)
+// peakBytes is the memory of a process that proves a job alone: in the normal mode, and in the mode that needs least.
+func peakBytes(s *system.System, in *outline, workers int) (normal, least int64) {
+	other := otherBytes(s, in, workers)
+	normal = proving.CustomFootprint(s, in.statement, workers, false).Peak + other
+	return normal, min(normal, proving.CustomFootprint(s, in.statement, workers, true).Peak+other)
 }
 
 // otherBytes is the memory that a job needs beside proving.CustomFootprint.
-func otherBytes(s *system.System, in *inputs, workers int) int64 {
-	// The previous job's witness may not have been collected yet. The statement is copied when it is
-	// decoded and into the proof file, and verifying it takes extension elements for its periodic values.
-	const witnessCopies, statementCopies, proofCopies = 2, 16, 4
+func otherBytes(s *system.System, in *outline, workers int) int64 {
+	// The witness of the previous stored job may not have been collected yet.
+	witnesses := in.witnessBytes + min(in.witnessBytes, MaxWitnessBytes)
+	// The statement is copied when it is decoded and into the proof file, and verifying it takes
+	// extension elements for its periodic values.
+	const statementCopies, proofCopies = 16, 4
 	// The values arrive as bytes and are decoded.
 	const valuesCopies = 2
 	vectors := 0
@@ -124,7 +133,7 @@ func otherBytes(s *system.System, in *inputs, workers int) int64 {
 		vectors = max(vectors, liveVectors(s, &s.Circuit.Tables[i]))
 	}
 	heights := in.statement.LogHeights
-	return slackBytes + witnessCopies*int64(len(in.witness)) + statementCopies*int64(len(in.statementFile)) +
+	return slackBytes + witnesses + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
 		operationBytes*operations(s) + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
 }

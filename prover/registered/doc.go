@@ -2,7 +2,9 @@
 // blob, the spec and the cost of a job, the prover's key, and the check of a proof file.
 //
 //   - Open decodes the body of a definition within the limits.
-//   - Prepare derives the spec and the cost of a job. The client and the leader both call it.
+//   - WitnessPieces makes the witness of a job without copying its traces.
+//   - Prepare derives the spec and the cost of a stored job, and PrepareAttached those of a job whose
+//     witness stays with its caller. The client and the leader both call them.
 //   - Load makes the key with which a device proves.
 //   - Verify decides whether a proof file is what a spec asks for.
 //

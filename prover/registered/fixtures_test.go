@@ -63,6 +63,13 @@ type scene struct {
 	protocol  system.Protocol
 	statement verifier.Statement
 	traces    []matrix.Matrix
+	seed      [32]byte
+}
+
+// hide makes the scene's circuit a hiding one. The table needs at least 2^6 rows.
+func (sc *scene) hide() {
+	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	sc.tables[0].LogChunks, sc.fri.LogBlowup = 3, 2
 }
 
 func newScene(logRows int) *scene { return newSceneOver(field.KoalaBear, logRows) }
@@ -105,12 +112,20 @@ func (sc *scene) system() *system.System {
 
 func (sc *scene) blobs() blobs {
 	s := sc.system()
+	if s.Hides() {
+		s.PrepSalts = system.Salts{make([]field.Elem, s.PrepSaltElements(0))}
+	}
 	must(proving.NewCustom(s, device.NewCPU(1))).Release()
 	var traces bytes.Buffer
 	if err := definition.WriteTraces(&traces, sc.traces); err != nil {
 		panic(err)
 	}
-	return blobs{definition.EncodeBody(s), definition.EncodeValues(s), EncodeWitness(definition.EncodeStatement(&sc.statement), traces.Bytes())}
+	witness := append(EncodeWitness(definition.EncodeStatement(&sc.statement), traces.Bytes()), sc.seed[:seedBytes(s)]...)
+	return blobs{definition.EncodeBody(s), definition.EncodeValues(s), witness}
+}
+
+func (b blobs) load() (*Key, error) {
+	return Load(b.body, b.values, device.NewCPU(1), func(int64) error { return nil })
 }
 
 // task is a job that has been accepted and whose key is loaded.
@@ -132,7 +147,7 @@ func (b blobs) accept(tb testing.TB) *task {
 	if t.spec, t.job, err = Prepare(t.sys, "acme", b.witness); err != nil {
 		tb.Fatal(err)
 	}
-	if t.key, err = Load(b.body, b.values, device.NewCPU(1)); err != nil {
+	if t.key, err = b.load(); err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(t.key.Release)

@@ -26,14 +26,10 @@ type Key struct {
 // Load makes the key of a circuit from the body of its definition and its preprocessed values. It
 // recomputes their commitment. A circuit that has no key fails every job, so each error is a
 // *proving.InvalidWitness. The caller calls Release after the last proof.
-func Load(body, values []byte, dev device.Device) (*Key, error) {
-	return LoadIf(body, values, dev, func(int64) error { return nil })
-}
-
-// LoadIf is Load for a process with a memory limit. Before it extends the preprocessed columns, it
-// calls room with the most memory that the process needs for loading. An error from room is returned
-// as it is.
-func LoadIf(body, values []byte, dev device.Device, room func(bytes int64) error) (*Key, error) {
+//
+// Before it extends the preprocessed columns, Load calls room with the most memory that the process
+// needs for loading. An error from room is returned as it is.
+func Load(body, values []byte, dev device.Device, room func(bytes int64) error) (*Key, error) {
 	s, err := Open(body)
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
@@ -82,11 +78,13 @@ func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 	if err != nil {
 		return 0
 	}
-	return peakBytes(s, in, workers)
+	normal, _ := peakBytes(s, &in.outline, workers)
+	return normal
 }
 
 // Make is proving.Make for a registered circuit. See proving.Order.Make for the options and the errors.
-// The result has no soundness report, because the job's bits are known from Prepare.
+// The result has no soundness report, because the job's bits are known from Prepare. The witness may be a
+// read-only mapping: each table goes from there straight into the buffer in which the prover extends it.
 func (k *Key) Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error) {
 	order, in, err := k.order(sp, witness, o.Device.Workers())
 	if err != nil {
@@ -127,5 +125,5 @@ func (k *Key) order(sp *spec.Spec, witness []byte, workers int) (*proving.Order,
 	if blake3.Sum256(in.statementFile) != sp.Statement || !slices.Equal(in.statement.LogHeights, sp.LogHeights) {
 		return nil, nil, &proving.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
 	}
-	return &proving.Order{Key: k.custom, Spec: sp, Statement: in.statement, Traces: in.traces, OtherBytes: otherBytes(s, in, workers)}, in, nil
+	return &proving.Order{Key: k.custom, Spec: sp, Statement: in.statement, Traces: in.traces, Seed: in.seed, OtherBytes: otherBytes(s, &in.outline, workers)}, in, nil
 }

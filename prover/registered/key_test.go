@@ -10,7 +10,6 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
-	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
@@ -60,6 +59,7 @@ func TestSplitGivesTheSameBytes(t *testing.T) {
 	}{
 		"degree 8":                      {func(sc *scene) { sc.degree = 8 }, false},
 		"more chunks than the blow-up":  {func(sc *scene) { sc.tables[0].LogChunks = 2 }, false},
+		"hiding":                        {(*scene).hide, false},
 		"fewer chunks than the blow-up": {func(sc *scene) { sc.fri.LogBlowup = 2 }, true},
 	}
 	for name, c := range cases {
@@ -142,7 +142,7 @@ func TestLoadRefusesFalseValues(t *testing.T) {
 		"but the tables need 64":                   nil,
 		"not below the modulus":                    bytes.Repeat([]byte{0xff}, len(b.values)),
 	} {
-		_, err := Load(b.body, values, device.NewCPU(1))
+		_, err := blobs{body: b.body, values: values}.load()
 		wantTenantFault(t, err, want)
 	}
 }
@@ -201,6 +201,9 @@ func TestMemoryLimit(t *testing.T) {
 	short, ok := errors.AsType[*proving.MemoryError](err)
 	if !ok || short.Need > normal-2<<20 {
 		t.Fatalf("%v, want the need of frugal mode, which is well below %d bytes", err, normal)
+	}
+	if least := task.job.FrugalBytes; least < short.Need || least >= task.job.Cost.PeakBytes {
+		t.Errorf("frugal mode needs %d bytes, but %d were predicted", short.Need, least)
 	}
 	o.MemoryLimit = short.Need + 1<<20
 	if got, err := task.key.Make(task.spec, task.witness, o); err != nil || !bytes.Equal(got.File.Proof, want.File.Proof) {

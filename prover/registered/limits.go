@@ -18,9 +18,10 @@ const (
 	MaxBodyBytes      = 16 << 20
 	MaxValuesBytes    = 256 << 20
 	MaxStatementBytes = container.MaxStatementBytes
-	// MaxWitnessBytes bounds the statement and the traces together.
-	MaxWitnessBytes = circuit.MaxWitnessBytes
-	MaxProofBytes   = container.MaxRegisteredProofBytes
+	// MaxWitnessBytes bounds the witness of a stored job, and MaxAttachedBytes that of an attached job.
+	MaxWitnessBytes  = circuit.MaxWitnessBytes
+	MaxAttachedBytes = 16 << 30
+	MaxProofBytes    = container.MaxRegisteredProofBytes
 )
 
 // The limits of a circuit. Each one counts all tables together.
@@ -56,8 +57,6 @@ const MaxCells = 1 << 31
 var (
 	// ErrLimit is wrapped by the errors for a circuit or a job that exceeds one of the limits.
 	ErrLimit = errors.New("outside the limits of a cluster")
-	// ErrHiding refuses a hiding circuit.
-	ErrHiding = errors.New("a cluster does not prove hiding circuits, because its voters would store the secret traces; prove locally")
 	// ErrDefinition is wrapped by the errors for a definition that is malformed or contradicts itself.
 	ErrDefinition = errors.New("invalid circuit definition")
 )
@@ -80,9 +79,6 @@ func between(what string, n, least, most int) error {
 // Check refuses a system that package definition has read, if a cluster does not accept it. A system
 // with preprocessed columns must have their commitment, which proving.NewCustom computes.
 func Check(s *system.System) error {
-	if s.Hides() {
-		return ErrHiding
-	}
 	if s.HasPreprocessed() && len(s.PrepCap) == 0 {
 		return fmt.Errorf("%w: it lacks the commitment to its preprocessed columns", ErrDefinition)
 	}

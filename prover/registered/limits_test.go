@@ -75,14 +75,11 @@ func TestOpenLimits(t *testing.T) {
 }
 
 func TestOpenRefuses(t *testing.T) {
-	hiding := newScene(2)
-	hiding.protocol.Hiding = system.Hiding{RandomCodewords: 4}
 	good := newScene(2).body()
 	for name, c := range map[string]struct {
 		body []byte
 		want error
 	}{
-		"hiding":        {hiding.body(), ErrHiding},
 		"no commitment": {definition.EncodeBody(newScene(2).system()), ErrDefinition},
 		"truncated":     {good[:len(good)-1], ErrDefinition},
 		"bytes follow":  {append(slices.Clone(good), 0), ErrDefinition},
@@ -109,7 +106,7 @@ func TestPrepareRefuses(t *testing.T) {
 	wantTenantFault(t, prepare(short.blobs()), `table "short": 2^1 rows, need at least 2^3`)
 
 	b := newScene(4).blobs()
-	statement, traces, _ := DecodeWitness(b.witness)
+	statement, traces, _ := decodeWitness(b.witness)
 	for want, witness := range map[string][]byte{
 		"not a witness blob":    traces,
 		"truncated":             EncodeWitness(statement, traces[:len(traces)-4]),
@@ -145,6 +142,7 @@ func TestCellsCountAllWork(t *testing.T) {
 	}
 	plain := count(func(*scene) {})
 	for name, change := range map[string]func(*scene){
+		"hiding":   (*scene).hide,
 		"blow-up":  func(sc *scene) { sc.fri.LogBlowup = 3 },
 		"columns":  func(sc *scene) { sc.tables[0].Width = 200 },
 		"grinding": func(sc *scene) { sc.protocol.OODPoWBits = 24 },

@@ -10,8 +10,8 @@ import (
 )
 
 // Open decodes the body of a definition, whose BLAKE3 digest is then the system's fingerprint. It
-// does not recompute the preprocessed commitment, which Load does. Every error wraps ErrLimit,
-// ErrHiding or ErrDefinition.
+// does not recompute the preprocessed commitment, which Load does. Every error wraps ErrLimit
+// or ErrDefinition.
 func Open(body []byte) (*system.System, error) {
 	if err := atMost("bytes of the definition", len(body), MaxBodyBytes); err != nil {
 		return nil, err
@@ -22,8 +22,6 @@ func Open(body []byte) (*system.System, error) {
 		return nil, err
 	case errors.Is(err, definition.ErrTooLarge):
 		return nil, fmt.Errorf("%w: %w", ErrLimit, err)
-	case errors.Is(err, system.ErrHiding):
-		return nil, ErrHiding
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrDefinition, err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/key"
+	"rpp-node/prover/mask"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
@@ -23,72 +24,112 @@ type Job struct {
 	// of a built-in family. Its Bits are the proven ones.
 	Cost            proving.Cost
 	ConjecturedBits float64
+	// FrugalBytes is the least memory in which a device makes the proof, which takes longer then. It
+	// does not exceed Cost.PeakBytes.
+	FrugalBytes int64
+	// WitnessBytes is the exact size of the witness.
+	WitnessBytes int64
 }
 
-// Prepare returns the spec of a tenant's job, and what the job will cost. It checks the limits and
-// the shapes, but reads no cell of the traces. A witness that is malformed, or does not fit the
-// circuit, is a *proving.InvalidWitness. Other errors wrap ErrLimit, ErrHiding or ErrDefinition, or
+// Prepare returns the spec of a tenant's stored job, and what the job will cost. It checks the limits
+// and the shapes, but reads no cell of the traces. A witness that is malformed, or does not fit the
+// circuit, is a *proving.InvalidWitness. Other errors wrap ErrLimit or ErrDefinition, or
 // spec.ErrSpec if the tenant's name is empty or too long.
 func Prepare(s *system.System, tenant string, witness []byte) (*spec.Spec, Job, error) {
-	if err := Check(s); err != nil {
+	if err := cmp.Or(Check(s), atMost("bytes of the statement and the traces of a stored job", len(witness), MaxWitnessBytes)); err != nil {
 		return nil, Job{}, err
 	}
 	in, err := readWitness(s, witness)
 	if err != nil {
 		return nil, Job{}, err
 	}
+	return prepare(s, &in.outline, &spec.Spec{Tenant: tenant, Witness: blake3.Sum256(witness)})
+}
+
+// PrepareAttached is Prepare for an attached job, of whose witness only the statement and the digest
+// are known. The traces file in that witness must have no padding.
+func PrepareAttached(s *system.System, tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, Job, error) {
+	if err := Check(s); err != nil {
+		return nil, Job{}, err
+	}
+	st, err := readStatement(s, statementFile)
+	if err != nil {
+		return nil, Job{}, blame(err)
+	}
+	in := &outline{statementFile, st, witnessBytes(s, statementFile, st.LogHeights)}
+	return prepare(s, in, &spec.Spec{Tenant: tenant, Witness: witnessDigest, Attached: true})
+}
+
+// prepare completes a spec that has its tenant, its witness digest and its kind.
+func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, error) {
 	st := in.statement
 	report, err := key.Analyse(s, st.LogHeights)
 	if err != nil {
 		return nil, Job{}, fmt.Errorf("%w: its security cannot be bounded: %w", ErrDefinition, err)
 	}
-	sp := &spec.Spec{
-		Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: s.Hash.String(), Field: s.Ext.Base.Name(),
-		Fingerprint: definition.Fingerprint(s), Tenant: tenant, LogHeights: st.LogHeights,
-		Statement: blake3.Sum256(in.statementFile), Witness: blake3.Sum256(witness),
-	}
+	sp.Family, sp.Variant, sp.Profile, sp.Hash, sp.Field = spec.Registered, spec.Registered, spec.Registered, s.Hash.String(), s.Ext.Base.Name()
+	sp.Fingerprint, sp.LogHeights, sp.Statement = definition.Fingerprint(s), st.LogHeights, blake3.Sum256(in.statementFile)
 	if err := sp.Check(); err != nil {
 		return nil, Job{}, err
 	}
-	cost := proving.Cost{Cells: cells(s, st.LogHeights), PeakBytes: peakBytes(s, in, plannedWorkers), Bits: report.Proven().Bits()}
-	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits()}, nil
+	normal, frugal := peakBytes(s, in, plannedWorkers)
+	cost := proving.Cost{Cells: cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
+	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
 }
 
 // Splittable reports whether several workers can share a proof. If such a job is given to several
 // workers all the same, the first one proves it alone.
 func Splittable(s *system.System) bool { return proving.Splittable(s) }
 
-// inputs are the parts of a witness whose shapes have been checked.
-type inputs struct {
-	witness       []byte
+// outline is what the cost of a job depends on.
+type outline struct {
 	statementFile []byte
 	statement     *verifier.Statement
-	traces        definition.TraceFile
+	witnessBytes  int64
+}
+
+// inputs are the parts of a witness whose shapes have been checked. The files and the seed stay in the witness.
+type inputs struct {
+	outline
+	traces definition.TraceFile
+	seed   *[mask.SeedBytes]byte // nil unless the circuit hides
 }
 
 func readWitness(s *system.System, witness []byte) (*inputs, error) {
-	in := &inputs{witness: witness}
-	statementFile, tracesFile, err := DecodeWitness(witness)
-	if err == nil {
-		in.statementFile, in.traces = statementFile, definition.TraceFile{Data: bytes.NewReader(tracesFile), Size: int64(len(tracesFile))}
-		in.statement, err = readStatement(s, statementFile)
+	statementFile, rest, err := decodeWitness(witness)
+	if err != nil {
+		return nil, blame(err)
 	}
-	if err == nil {
-		err = in.traces.CheckHeader(s, in.statement.LogHeights)
+	st, err := readStatement(s, statementFile)
+	if err != nil {
+		return nil, blame(err)
 	}
-	switch {
-	case errors.Is(err, ErrLimit):
-		return nil, err
-	case err != nil:
-		return nil, &proving.InvalidWitness{Err: err}
+	tracesFile := rest[:max(0, len(rest)-seedBytes(s))]
+	in := &inputs{outline: outline{statementFile, st, int64(len(witness))}, traces: definition.TraceFile{Data: bytes.NewReader(tracesFile), Size: int64(len(tracesFile))}}
+	if err := in.traces.CheckHeader(s, st.LogHeights); err != nil {
+		return nil, blame(err)
+	}
+	if s.Hides() {
+		in.seed = (*[mask.SeedBytes]byte)(rest[len(tracesFile):])
 	}
 	return in, nil
+}
+
+// blame makes an error a fault of the witness, unless it is about a limit.
+func blame(err error) error {
+	if errors.Is(err, ErrLimit) {
+		return err
+	}
+	return &proving.InvalidWitness{Err: err}
 }
 
 // readStatement decodes a statement, and refuses heights that exceed the limits or that the verifier
 // rejects. The latter matters because the prover, like Plonky3's, accepts tables that are shorter
 // than the Merkle cap.
 func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
+	if err := atMost("bytes of the statement", len(file), MaxStatementBytes); err != nil {
+		return nil, err
+	}
 	st, err := definition.DecodeStatement(file, s)
 	if errors.Is(err, definition.ErrTooLarge) {
 		return nil, fmt.Errorf("%w: %w", ErrLimit, err)
@@ -99,5 +140,6 @@ func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
 		s.CheckHeights(st.LogHeights),
 		atMost("bytes that the proof can have", mostProofBytes(s, st.LogHeights), MaxProofBytes),
 		atMost("cells of work", int64(cells(s, st.LogHeights)), MaxCells),
+		atMost("bytes of the statement and the traces", witnessBytes(s, file, st.LogHeights), MaxAttachedBytes),
 	)
 }

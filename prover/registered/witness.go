@@ -1,11 +1,18 @@
 package registered
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 
+	"github.com/zeebo/blake3"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
 	"rpp-node/prover/internal/wire"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/system"
 )
 
 const (
@@ -18,20 +25,67 @@ const (
 // ErrWitness is wrapped by the errors for a witness blob that is malformed.
 var ErrWitness = errors.New("invalid witness of a registered circuit")
 
-// EncodeWitness returns the witness of a job: one blob with a statement file and a traces file.
+// EncodeWitness returns the witness of a job: one blob with a statement file and a traces file. The
+// witness of a hiding circuit also needs a seed, which WitnessPieces adds.
 func EncodeWitness(statementFile, tracesFile []byte) []byte {
-	b := append(make([]byte, 0, witnessHeaderBytes+len(statementFile)+len(tracesFile)), witnessMagic...)
+	start := tracesOffset(len(statementFile))
+	b := append(make([]byte, 0, start+len(tracesFile)), witnessMagic...)
 	b = binary.LittleEndian.AppendUint32(b, witnessVersion)
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(statementFile)))
-	return append(append(b, statementFile...), tracesFile...)
+	return append(append(b, statementFile...)[:start], tracesFile...)
 }
 
-// DecodeWitness returns the two files of a witness, which stay where they are in it. It does not read
-// the files. Every error wraps ErrLimit or ErrWitness.
-func DecodeWitness(witness []byte) (statementFile, tracesFile []byte, err error) {
-	if err := atMost("bytes of the statement and the traces", len(witness), MaxWitnessBytes); err != nil {
-		return nil, nil, err
+// tracesOffset is where the traces file begins. It keeps the words of the tables aligned.
+func tracesOffset(statementBytes int) int {
+	return witnessHeaderBytes + (statementBytes+field.WordBytes-1)&^(field.WordBytes-1)
+}
+
+// witnessBytes is the size of a witness whose traces file has no padding.
+func witnessBytes(s *system.System, statementFile []byte, logHeights []int) int64 {
+	return int64(tracesOffset(len(statementFile))+seedBytes(s)) + definition.TracesBytes(s, logHeights)
+}
+
+func seedBytes(s *system.System) int {
+	if s.Hides() {
+		return mask.SeedBytes
 	}
+	return 0
+}
+
+// WitnessPieces returns the witness of a job as consecutive pieces. The tables are neither read nor
+// copied: they stay in the traces file, whose padding is left out. The seed is used only if the
+// circuit hides. The errors are those of Prepare.
+func WitnessPieces(s *system.System, statementFile, tracesFile []byte, seed *[mask.SeedBytes]byte) ([][]byte, error) {
+	st, err := readStatement(s, statementFile)
+	if err != nil {
+		return nil, blame(err)
+	}
+	header, tables, err := definition.SplitTraces(tracesFile, s, st.LogHeights)
+	if err != nil {
+		return nil, blame(err)
+	}
+	pieces := append([][]byte{EncodeWitness(statementFile, header)}, tables...)
+	switch {
+	case !s.Hides():
+		return pieces, nil
+	case seed == nil:
+		return nil, blame(fmt.Errorf("%w: a hiding circuit needs a seed", ErrWitness))
+	}
+	return append(pieces, seed[:]), nil
+}
+
+// Digest returns the digest of a witness that is given as pieces.
+func Digest(pieces [][]byte) [32]byte {
+	h := blake3.New()
+	for _, piece := range pieces {
+		_, _ = h.Write(piece) // a hash never fails
+	}
+	return [32]byte(h.Sum(nil))
+}
+
+// decodeWitness returns the statement file of a witness and all that follows it: the traces file, and
+// the seed if there is one. Both stay where they are. Every error wraps ErrWitness.
+func decodeWitness(witness []byte) (statementFile, rest []byte, err error) {
 	r := wire.NewReader(witness, ErrWitness)
 	if string(r.Take(len(witnessMagic), "magic")) != witnessMagic {
 		r.Fail("magic", "not a witness blob")
@@ -40,11 +94,12 @@ func DecodeWitness(witness []byte) (statementFile, tracesFile []byte, err error)
 		r.Fail("version", fmt.Sprintf("%d, but this software version reads version %d", v, witnessVersion))
 	}
 	statementFile = r.Bytes("statement", MaxWitnessBytes)
+	n := len(statementFile)
+	if padding := r.Take(tracesOffset(n)-witnessHeaderBytes-n, "padding"); len(bytes.TrimLeft(padding, "\x00")) > 0 {
+		r.Fail("padding", "not zero")
+	}
 	if r.Err() != nil {
 		return nil, nil, r.Err()
-	}
-	if err := atMost("bytes of the statement", len(statementFile), MaxStatementBytes); err != nil {
-		return nil, nil, err
 	}
 	return statementFile, witness[len(witness)-r.Left():], nil
 }

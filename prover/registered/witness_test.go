@@ -16,17 +16,22 @@ func TestGoldenWitness(t *testing.T) {
 	if got := EncodeWitness([]byte("a statement"), []byte("traces")); !bytes.Equal(got, want) {
 		t.Errorf("the encoding is %x, want %x", got, want)
 	}
-	statement, traces, err := DecodeWitness(want)
+	statement, traces, err := decodeWitness(want)
 	if err != nil || string(statement) != "a statement" || string(traces) != "traces" {
 		t.Errorf("got %q and %q (%v)", statement, traces, err)
 	}
 	for n := range len(want) - len(traces) {
-		if _, _, err := DecodeWitness(want[:n]); !errors.Is(err, ErrWitness) {
+		if _, _, err := decodeWitness(want[:n]); !errors.Is(err, ErrWitness) {
 			t.Errorf("the first %d bytes: %v", n, err)
 		}
 	}
+	padded := bytes.Clone(want)
+	padded[len(want)-len(traces)-1] = 1
+	if _, _, err := decodeWitness(padded); !errors.Is(err, ErrWitness) {
+		t.Errorf("padding that is not zero: %v", err)
+	}
 	want[len(witnessMagic)]++
-	if _, _, err := DecodeWitness(want); !errors.Is(err, ErrWitness) {
+	if _, _, err := decodeWitness(want); !errors.Is(err, ErrWitness) {
 		t.Errorf("version 2: %v", err)
 	}
 }
@@ -38,12 +43,12 @@ func FuzzPrepare(f *testing.F) {
 		f.Add(b.body, b.witness)
 	}
 	f.Fuzz(func(t *testing.T, body, witness []byte) {
-		if statement, traces, err := DecodeWitness(witness); err == nil && !bytes.Equal(EncodeWitness(statement, traces), witness) {
+		if statement, traces, err := decodeWitness(witness); err == nil && !bytes.Equal(EncodeWitness(statement, traces), witness) {
 			t.Fatal("the witness has two encodings")
 		}
 		s, err := Open(body)
 		if err != nil {
-			if !errors.Is(err, ErrLimit) && !errors.Is(err, ErrHiding) && !errors.Is(err, ErrDefinition) {
+			if !errors.Is(err, ErrLimit) && !errors.Is(err, ErrDefinition) {
 				t.Fatalf("an error of no known kind: %v", err)
 			}
 			return

@@ -47,7 +47,11 @@ func (s *Spec) encodeRegistered() []byte {
 	for _, h := range s.LogHeights {
 		b = append(b, byte(h))
 	}
-	return append(append(b, s.Statement[:]...), s.Witness[:]...)
+	b = append(append(b, s.Statement[:]...), s.Witness[:]...)
+	if s.Attached {
+		return append(b, 1)
+	}
+	return append(b, 0)
 }
 
 // decodeRegistered reads what follows the version.
@@ -62,6 +66,10 @@ func decodeRegistered(r *wire.Reader) (*Spec, error) {
 	}
 	copy(s.Statement[:], r.Take(32, "statement digest"))
 	copy(s.Witness[:], r.Take(32, "witness digest"))
+	attached := r.U8("attached")
+	if s.Attached = attached == 1; attached > 1 {
+		r.Fail("attached", fmt.Sprintf("%d, want 0 or 1", attached))
+	}
 	if err := r.End("spec"); err != nil {
 		return nil, err
 	}

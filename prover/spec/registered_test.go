@@ -12,7 +12,7 @@ import (
 func registeredSample() *Spec {
 	return &Spec{
 		Family: Registered, Variant: Registered, Profile: Registered, Hash: "keccak-bytes", Field: "babybear", Tenant: "acme",
-		Fingerprint: [32]byte{1}, LogHeights: []int{20, 0}, Statement: [32]byte{2}, Witness: [32]byte{3},
+		Fingerprint: [32]byte{1}, LogHeights: []int{20, 0}, Statement: [32]byte{2}, Witness: [32]byte{3}, Attached: true,
 	}
 }
 
@@ -35,6 +35,14 @@ func TestGoldenRegistered(t *testing.T) {
 	}
 	if _, err := Decode(append(b, 0)); !errors.Is(err, ErrSpec) {
 		t.Errorf("a trailing byte: %v", err)
+	}
+	b[len(b)-1] = 0
+	if got, err := Decode(b); err != nil || got.Attached || got.ID() != IDOf(b) {
+		t.Errorf("a stored job: %+v (%v)", got, err)
+	}
+	b[len(b)-1] = 2
+	if _, err := Decode(b); !errors.Is(err, ErrSpec) {
+		t.Errorf("an unknown kind of job: %v", err)
 	}
 }
 

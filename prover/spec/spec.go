@@ -47,6 +47,8 @@ type Spec struct {
 	Tenant     string
 	Statement  [32]byte // BLAKE3-256 of the statement file
 	LogHeights []int
+	// Attached means that the caller keeps the witness and feeds it to the worker, so no voter stores it.
+	Attached bool
 }
 
 // Check refuses what has no encoding.
@@ -62,8 +64,8 @@ func (s *Spec) Check() error {
 	if s.IsRegistered() {
 		return s.checkRegistered()
 	}
-	if s.Tenant != "" || s.Statement != [32]byte{} || len(s.LogHeights) > 0 {
-		return fmt.Errorf("%w: only a registered circuit has a tenant, a statement digest and heights", ErrSpec)
+	if s.Tenant != "" || s.Statement != [32]byte{} || len(s.LogHeights) > 0 || s.Attached {
+		return fmt.Errorf("%w: only a registered circuit has a tenant, a statement digest, heights and attached traces", ErrSpec)
 	}
 	if len(s.Publics) > air.MaxTables {
 		return fmt.Errorf("%w: %d tables, but the limit is %d", ErrSpec, len(s.Publics), air.MaxTables)

@@ -48,7 +48,7 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)))
 	}
-	k, err := registered.LoadIf(l.Body, l.Values, s.circuitCPU(), func(need int64) error {
+	k, err := registered.Load(l.Body, l.Values, s.circuitCPU(), func(need int64) error {
 		err := proving.CheckMemory(need, s.o.MemoryLimit)
 		if err == nil && s.o.MemoryLimit > 0 {
 			s.makeRoom(need, 0)

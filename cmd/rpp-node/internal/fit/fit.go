@@ -26,16 +26,12 @@ func Choose(s *system.System, st *verifier.Statement, workers int, limits ...int
 			room = limit
 		}
 	}
+	chosen, frugal := proving.ChooseMode(s, st, workers, 0, room)
+	if !frugal {
+		return Choice{Footprint: chosen}
+	}
 	normal := proving.CustomFootprint(s, st, workers, false)
-	shortage := proving.CheckMemory(normal.Peak, room)
-	if shortage == nil {
-		return Choice{Footprint: normal}
-	}
-	frugal := proving.CustomFootprint(s, st, workers, true)
-	if frugal.Peak >= normal.Peak {
-		return Choice{Footprint: normal}
-	}
-	return Choice{Frugal: true, Footprint: frugal, Notice: fmt.Sprintf(
+	return Choice{Frugal: true, Footprint: chosen, Notice: fmt.Sprintf(
 		"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
-		proving.Mebibytes(normal.Peak), room>>20, proving.Mebibytes(frugal.Peak))}
+		proving.Mebibytes(normal.Peak), room>>20, proving.Mebibytes(chosen.Peak))}
 }
