@@ -156,12 +156,18 @@ func (s *State) LiveCircuitJobs() (live int) {
 // circuitJobs counts the jobs of one circuit.
 type circuitJobs struct{ live, finished int }
 
-// circuitKey names the registration that a job uses. All subscriptions of such a job have one tenant.
-func (j *Job) circuitKey() (circuitKey, bool) {
+// Owner returns the tenant that has registered the job's circuit, which is the tenant of all of the
+// job's subscriptions. It is empty for a built-in family.
+func (j *Job) Owner() string {
 	if !j.IsRegistered() || len(j.Subscriptions) == 0 {
-		return circuitKey{}, false
+		return ""
 	}
-	return circuitKey{j.Subscriptions[0].Tenant, j.Fingerprint}, true
+	return j.Subscriptions[0].Tenant
+}
+
+// circuitKey names the registration that a job uses.
+func (j *Job) circuitKey() (circuitKey, bool) {
+	return circuitKey{j.Owner(), j.Fingerprint}, j.Owner() != ""
 }
 
 func (s *State) countForCircuit(j *Job, delta int) {

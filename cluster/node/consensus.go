@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/devices"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/jobs"
@@ -84,6 +85,7 @@ func (n *Node) markLogged() {
 // proofPath has the parts that the leader's logic calls between a job's grant and its release.
 type proofPath struct {
 	reach     *reach.Table
+	catalog   *catalog.Catalog
 	verifier  *verify.Verifier
 	signer    *receipts.Signer
 	receipts  *verify.FairReceipts
@@ -96,10 +98,12 @@ func (n *Node) openLeader() error {
 	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
 	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
 	p.reach = &reach.Table{}
+	p.catalog = &catalog.Catalog{
+		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Systems: n.circuits, Replica: n.replica,
+		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), RegisteredSlots: fairqueue.New(max(1, runtime.GOMAXPROCS(0)/2)),
+	}
 	p.verifier = &verify.Verifier{
-		Self: s, Machine: n.machine, Keys: n.keys, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
-		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Proofs: proving.NewVerifier(s.SecurityFloor),
-		RegisteredSlots: fairqueue.New(max(1, runtime.GOMAXPROCS(0)/2)), Circuits: n.circuits,
+		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
 	}
 	p.signer = &receipts.Signer{
 		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,
@@ -112,7 +116,7 @@ func (n *Node) openLeader() error {
 	n.leader = leader.New(leader.Config{
 		Name: s.Name, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
 		Reference: &devices.Reference{
-			Self: s, Machine: n.machine, Keys: n.keys, Replica: n.replica, Slots: fairqueue.New(1),
+			Self: s, Machine: n.machine, Catalog: p.catalog, Replica: n.replica, Slots: fairqueue.New(1),
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
 		},
 		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),

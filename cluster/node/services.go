@@ -91,7 +91,7 @@ func (n *Node) wireJobs() {
 	}
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Stores: n.stores, Telemetry: n.telemetry,
-		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines,
+		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{

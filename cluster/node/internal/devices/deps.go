@@ -25,7 +25,6 @@ type Recorder interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error)
-	CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error)
 	Witness(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }
 

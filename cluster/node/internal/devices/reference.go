@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/worker"
@@ -22,7 +22,7 @@ import (
 type Reference struct {
 	Self    *self.Self
 	Machine *fsm.Machine
-	Keys    *keys.Cache
+	Catalog *catalog.Catalog
 	Slots   *fairqueue.Queue
 	Replica Replica
 	// MemoryBytes is the memory of the machine, or 0 if it is unknown.
@@ -74,7 +74,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 		return nil, err
 	}
 	task := &worker.Task{Spec: s, Witness: b, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
-	if err := ref.key(ctx, j, task); err != nil {
+	if err := ref.Catalog.Of(j).Load(ctx, task); err != nil {
 		return nil, err
 	}
 	if !j.IsRegistered() { // its dispute can outlive the job and the stored witness
@@ -95,26 +95,6 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 		return nil, fmt.Errorf("%w: %s", leaderstate.ErrInvalidWitness, failed.Reason)
 	}
 	return made, err
-}
-
-// key gives the task of a job its proving key, or its registered circuit.
-func (ref *Reference) key(ctx context.Context, j *fsm.Job, t *worker.Task) (err error) {
-	if !j.IsRegistered() {
-		t.Key, err = ref.Keys.Proving(ctx, j.Fingerprint)
-		return err
-	}
-	var c fsm.Circuit
-	var found bool
-	ref.Machine.View(func(s *fsm.State) { c, found = s.CircuitOf(j) })
-	if !found {
-		return fsm.NoCircuit(t.Spec.Tenant, j.Fingerprint)
-	}
-	if t.Key, err = ref.Replica.CircuitBlob(ctx, c.Fingerprint); err != nil || c.ValuesBytes == 0 {
-		return err
-	}
-	t.ValuesDigest = c.ValuesDigest
-	t.Values, err = ref.Replica.CircuitBlob(ctx, c.ValuesDigest)
-	return err
 }
 
 // Prove proves a job on a reference device and returns the digest of the proof file.

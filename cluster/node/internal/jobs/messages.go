@@ -28,8 +28,8 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		_, version := keys.Shown(j.VariantID)
 		jobspec.Describe(m.Spec, version)
 	}
-	bits := js.security.of(j)
-	m.ProvenBits, m.ConjecturedBits = bits.proven, bits.conjectured
+	bits := js.Catalog.Of(j).Security()
+	m.ProvenBits, m.ConjecturedBits = bits.Proven, bits.Conjectured
 	if r := j.Release; r != nil {
 		m.ProofDigest, m.ProofBytes = r.ProofDigest[:], r.ProofBytes
 		js.Machine.View(func(s *fsm.State) {

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
@@ -29,6 +30,7 @@ type Service struct {
 	Machine    *fsm.Machine   // nil on a worker
 	Leader     *leader.Leader // nil on a worker
 	Keys       *keys.Cache
+	Catalog    *catalog.Catalog
 	Slots      *fairqueue.Queue
 	Stores     *storage.Stores
 	Telemetry  *telemetry.Telemetry
@@ -43,7 +45,6 @@ type Service struct {
 	View       View
 
 	predictor proving.Predictor
-	security  securityCache
 }
 
 // Tenants returns the tenants that subscribe to a job, and whether the job is known.

@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/prover/registered"
 )
@@ -40,7 +41,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	o := &order{
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
 		spec:    s, witness: req.Witness, cost: job.Cost, class: keys.ClassOf(s.Family),
-		security: security{proven: job.Cost.Bits, conjectured: job.ConjecturedBits},
+		security: catalog.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
 	}
 	return o, checkRegisteredFloors(o.security, policy)
 }
@@ -56,10 +57,10 @@ func (js *Service) mayUse(tenant string, fingerprint fsm.Digest) (policy fsm.Cir
 	return policy, refusal
 }
 
-func checkRegisteredFloors(s security, policy fsm.CircuitPolicy) error {
-	kind, bits, floor := "conjectured", s.conjectured, policy.ConjecturedBits
+func checkRegisteredFloors(s catalog.Security, policy fsm.CircuitPolicy) error {
+	kind, bits, floor := "conjectured", s.Conjectured, policy.ConjecturedBits
 	if bits >= float64(floor) {
-		kind, bits, floor = "proven", s.proven, policy.ProvenBits
+		kind, bits, floor = "proven", s.Proven, policy.ProvenBits
 	}
 	if bits >= float64(floor) {
 		return nil

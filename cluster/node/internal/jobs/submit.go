@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
@@ -111,7 +112,7 @@ type order struct {
 	witness  []byte // in its binary form
 	cost     proving.Cost
 	class    scheduler.Class
-	security security // recorded only for a registered circuit
+	security catalog.Security // recorded only for a registered circuit
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
@@ -197,7 +198,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Demand: fsm.Demand{
 			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
-			ProvenBits: o.security.proven, ConjecturedBits: o.security.conjectured,
+			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured,
 		},
 	}
 	return js.Leader.Submit(ctx, leader.Submission{

@@ -4,14 +4,7 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/system"
 )
-
-// Circuits is the part of keys.Circuits that this package uses.
-type Circuits interface {
-	System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error)
-}
 
 // Peers is the part of peers.Pool that this package uses.
 type Peers interface {

@@ -55,11 +55,11 @@ func errRegistered() error {
 // verifyFile verifies one proof. asked is the caller's minimum circuit version.
 func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *container.File, asked uint32) (*rppv1.VerifyResponse, error) {
 	resp := &rppv1.VerifyResponse{Spec: jobspec.OfFile(f)}
-	done, err := ver.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // the slot also covers key derivation
+	done, err := ver.Catalog.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // the slot also covers key derivation
 	if err != nil {
 		return nil, err
 	}
-	vk, err := ver.named.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
+	vk, err := ver.Catalog.Derived.Named(f.Family, f.Variant, f.Profile, f.Hash, f.Fingerprint)
 	if err != nil {
 		done()
 		ver.Telemetry.Refused("key", f.Family, err.Error())

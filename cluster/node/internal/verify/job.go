@@ -4,18 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/tracing"
-	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/release"
-	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
@@ -23,22 +19,14 @@ import (
 
 // Verifier verifies proofs, at most one per core at a time.
 type Verifier struct {
-	Self    *self.Self
-	Machine *fsm.Machine // nil on a worker
-	Keys    *keys.Cache
-	Slots   *fairqueue.Queue
-	// RegisteredSlots is for the proofs of registered circuits. They never take one of Slots, so they cannot make a
-	// built-in family wait.
-	RegisteredSlots *fairqueue.Queue
-	Telemetry       *telemetry.Telemetry
-	Circuits        Circuits
-	Peers           Peers
-	Recorder        Recorder
-	View            View
+	Self      *self.Self
+	Machine   *fsm.Machine // nil on a worker
+	Catalog   *catalog.Catalog
+	Telemetry *telemetry.Telemetry
+	Peers     Peers
+	Recorder  Recorder
+	View      View
 
-	Proofs *proving.Verifier
-
-	named    derive.Keeper // keys for submitted files and for jobs of earlier epochs
 	verified verifiedSet
 }
 
@@ -84,25 +72,13 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 	if err != nil {
 		return fmt.Errorf("job %s: %w", j.ID, err)
 	}
-	if s.IsRegistered() {
-		return ver.verifyRegistered(ctx, j, s, file)
-	}
-	vk, err := ver.verifyingKey(ctx, j)
-	if err != nil {
-		return err
-	}
-	done, err := ver.Slots.Acquire(ctx, "")
+	verify, done, err := ver.Catalog.Of(j).Verifier(ctx, s)
 	if err != nil {
 		return err
 	}
 	defer done()
-	return ver.judge(j, func() error { return ver.Proofs.Judge(vk, s, file) })
-}
-
-// judge runs the verification of a job's proof, records its result, and converts a rejection.
-func (ver *Verifier) judge(j *fsm.Job, verify func() error) error {
 	began := ver.Self.Now()
-	err := verify()
+	err = verify(file)
 	took := ver.Self.Now().Sub(began)
 	code := rejectionCode(err)
 	if err != nil && code == "" {
@@ -129,20 +105,4 @@ func rejectionCode(err error) string {
 		return string(v.Code)
 	}
 	return string(r.Code)
-}
-
-// keyTimeout limits the wait for a verifying key from other nodes, which may all be down.
-const keyTimeout = 5 * time.Second
-
-// verifyingKey returns the key that verifies a job's proof. It derives the key again if the key belongs to an
-// earlier epoch and is no longer kept, or if the other nodes do not deliver it in time.
-func (ver *Verifier) verifyingKey(ctx context.Context, j *fsm.Job) (*key.Verifying, error) {
-	pull, cancel := context.WithTimeout(ctx, keyTimeout)
-	defer cancel()
-	vk, err := ver.Keys.Verifying(pull, j.Fingerprint)
-	late := err != nil && pull.Err() != nil && ctx.Err() == nil
-	if !late && !fault.Is(err, fault.CodeKeyMissing) {
-		return vk, err
-	}
-	return ver.named.Named(j.Family, j.Variant, j.Profile, j.Hash, key.Digest(j.Fingerprint))
 }

@@ -40,8 +40,8 @@ type FairReceipts struct {
 func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
 	tenant := ""
 	f.Machine.View(func(s *fsm.State) {
-		if j, ok := s.Job(ask.Job); ok && j.IsRegistered() && len(j.Subscriptions) > 0 {
-			tenant = j.Subscriptions[0].Tenant
+		if j, ok := s.Job(ask.Job); ok {
+			tenant = j.Owner()
 		}
 	})
 	return f.inTurn(ctx, tenant, voter, ask)
