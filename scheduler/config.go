@@ -69,6 +69,9 @@ type Config struct {
 	// DeviceWait, unless it is zero, has jobs accepted while there is no device at all. A queued job
 	// fails when no device could hold it for that long.
 	DeviceWait time.Duration
+	// CallerWait is how long the caller of an attached job may be absent before the job fails. Zero means
+	// one minute. After a quarter of this time, the job gets no new lease.
+	CallerWait time.Duration
 
 	// RateDefault is cells a second and thread of a device without any calibration.
 	RateDefault float64
@@ -161,6 +164,7 @@ func (c Config) Validate() error {
 		{"ReservationTTL", c.ReservationTTL, time.Second, time.Hour},
 		{"JoinGrace", c.JoinGrace, 0, time.Hour},
 		{"DeviceWait", c.DeviceWait, 0, durationMax},
+		{"CallerWait", c.callerWait(), 100 * time.Millisecond, time.Hour},
 		{"HedgeSlack", c.HedgeSlack, 0, time.Hour},
 		{"TimeLimitMin", c.TimeLimitMin, time.Second, durationMax},
 		{"TimeLimitMax", c.TimeLimitMax, c.TimeLimitMin, durationMax},

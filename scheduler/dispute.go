@@ -44,6 +44,10 @@ func (s *Scheduler) odd(a, b result) result {
 }
 
 func (s *Scheduler) ask(j *job, disputed ...result) bool {
+	if j.attached() {
+		s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
+		return false
+	}
 	d := s.disputes[j.ID]
 	if d == nil {
 		if len(s.disputes) >= disputesMax {
@@ -133,6 +137,13 @@ func (s *Scheduler) proofRejected(e ProofRejected) {
 		s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		return
 	}
+	if j.attached() { // it is fed to one worker at a time; the release of another proof says whom to blame
+		if d := s.byID[j.assembled.device]; d != nil {
+			j.avoid(d)
+		}
+		s.anew(j, 1, reason)
+		return
+	}
 	s.anew(j, 2, reason)
 }
 
@@ -183,6 +194,16 @@ func (s *Scheduler) conclude(j *job, r result) {
 		s.fail(j, CodeProofRejected, fmt.Sprintf("%s made the same proof that the voters rejected", r.device))
 		return
 	}
+	s.blameRejected(j, r)
+	reason := "repeated after a rejection"
+	if len(j.rejected) == 0 {
+		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.round), "device"))
+	}
+	s.assemble(j, r, reason)
+}
+
+// blameRejected blames the devices whose proofs the voters rejected, given the different proof r.
+func (s *Scheduler) blameRejected(j *job, r result) {
 	for _, old := range j.results {
 		switch {
 		case !slices.Contains(j.rejected, old.digest):
@@ -192,9 +213,4 @@ func (s *Scheduler) conclude(j *job, r result) {
 			s.drainDevice(old, "the device runs a different build, and the voters rejected its proof")
 		}
 	}
-	reason := "repeated after a rejection"
-	if len(j.rejected) == 0 {
-		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.round), "device"))
-	}
-	s.assemble(j, r, reason)
 }

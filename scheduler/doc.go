@@ -15,6 +15,8 @@
 //   - A Lease is the right to run a Part until a deadline.
 //   - A Fence identifies a lease. It is a pair (term, sequence) that increases with every grant.
 //   - An Attempt is the lease of a whole proof or of a coordinator, from its grant to its report.
+//   - The witness of an attached job is not in the cluster. The job's caller feeds it to the worker
+//     that holds the lease, and the lease is unfed until the worker has checked it.
 //
 // # Requirements for the caller
 //
@@ -44,6 +46,8 @@
 //   - A report is accepted only with the fence of its lease and from the device of its lease.
 //   - A part that a worker announces is adopted only if the job was leased to that device in this
 //     term, or if the term has just begun and the worker was already a member.
+//   - An attached job is granted only while its caller is present. It is never split, hedged, stolen or
+//     given to the reference.
 //   - A device holds at most Config.QueueDepth leases.
 //   - A step costs O(devices + log jobs). Only View iterates over all jobs, and, if
 //     Config.DeviceWait is set, a scan every few seconds.

@@ -21,6 +21,9 @@ type Job struct {
 	SeatBytes uint64
 	// InputBytes is what each helper of a split must download before it begins, if that is much.
 	InputBytes uint64
+	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
+	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
+	AttachedBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
 	Level    uint32
 	Accepted time.Time
@@ -58,6 +61,8 @@ type Resident struct {
 	Finished bool
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
 	Helps, Conducts bool
+	// Fed says that the part is attached, and that the worker has its witness.
+	Fed bool
 }
 
 // DeviceState is a device's line in a heartbeat.
@@ -66,6 +71,8 @@ type DeviceState struct {
 	Running    Fence
 	Waiting    []Fence
 	RunningFor time.Duration
+	// Fed lists the attached parts whose witness the worker has.
+	Fed []Fence
 }
 
 // Event is what happened: one of the types below.
@@ -77,6 +84,9 @@ type JobAccepted struct {
 	Job         Job
 	Reservation uint64
 }
+
+// CallerSeen says that the caller of an attached job is present, and can send the witness.
+type CallerSeen struct{ Job JobID }
 
 // JobCancelled: the last subscription is gone.
 type JobCancelled struct{ ID JobID }
@@ -229,6 +239,7 @@ type Drain struct {
 type Tick struct{}
 
 func (JobAccepted) event()       {}
+func (CallerSeen) event()        {}
 func (JobCancelled) event()      {}
 func (JobFinished) event()       {}
 func (WorkerJoined) event()      {}

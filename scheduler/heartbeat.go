@@ -40,6 +40,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 			s.lose(l, "the worker no longer lists the lease")
 		}
 	}
+	s.followFeeds(d, state)
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over {
 		s.started(l, state.RunningFor)
 		s.keep(l, "the job had already started")

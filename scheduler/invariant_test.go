@@ -37,7 +37,9 @@ func checkAll(s *Scheduler) {
 			must(j.flow.jobs.items[j.flowAt] == j && s.classes[j.Class].jobs.items[j.classAt] == j, "job %s is not where it says", id)
 			must(j.flow.alone == j.alone, "job %s lies in the wrong flow", id)
 		}
-		must(j.queued == (j.need() > 0), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
+		must(!j.attached() || len(j.leases) <= 1 && len(j.helpers) == 0 && s.disputes[id] == nil, "attached job %s is repeated", id)
+		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
+		must(j.queued == (j.need() > 0 && !j.caller.absent), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
 		must(j.wanted == 1 || j.wanted == 2, "job %s wants %d", id, j.wanted)
 		must(len(j.leases) <= 2 && len(j.rejected) <= 2 && len(j.results) <= resultsMax && len(j.avoided) <= avoidedMax, "job %s has grown", id)
@@ -118,7 +120,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 			}
 			live++
 			must(s.jobs[l.job.ID] == l.job && slices.Contains(l.job.leases, l), "lease %s of no job", l.fence)
-			must(!first || l.begun || d.queue[0].over, "device %s: the first part has not begun", d.id)
+			must(!first || l.begun || l.unfed() || d.queue[0].over, "device %s: the first part has not begun", d.id)
 			must(!l.alone || d.held() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false
 		}

@@ -69,6 +69,8 @@ type job struct {
 	moves       int       // how often one has asked it back
 	waitCounted bool
 	decision    string
+
+	caller caller // of an attached job
 }
 
 // result is a proof that a device made.
@@ -184,7 +186,11 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		Job: spec, wanted: 1, more: asked != nil && asked.more,
 		key:    spec.Accepted.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rate:   s.rates.index(spec.RateKey),
-		flowAt: -1, classAt: -1,
+		flowAt: -1, classAt: -1, caller: caller{heapAt: -1},
+	}
+	if j.attached() {
+		j.Shards = 1 // every participant of a split would need the whole witness
+		s.awaitCaller(j)
 	}
 	s.jobs[spec.ID], s.arrived = j, s.now
 	key := specKey{spec.Tenant, spec.Spec}
@@ -209,6 +215,9 @@ func (s *Scheduler) finished(e JobFinished) {
 			d.verified = true
 		}
 		s.contradicted(j)
+		if j.attached() && j.state == JobAssembled && !slices.Contains(j.rejected, j.assembled.digest) {
+			s.blameRejected(j, j.assembled)
+		}
 	}
 	s.removed(e.ID, "the job has ended")
 }

@@ -128,7 +128,10 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	s.extend(l)
 	l.listed, l.finished = true, r.Finished
-	if r.Started || r.Finished {
+	if r.Fed || r.Finished {
+		s.fed(l)
+	}
+	if (r.Started || r.Finished) && !l.unfed() {
 		s.started(l, 0)
 	}
 	s.do(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})

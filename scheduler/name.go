@@ -70,14 +70,17 @@ const (
 	TimeLimit
 	Declined
 	Unavailable
-	Helped   // a helper was dismissed
-	Orphaned // a helper has lost its conductor
+	Helped      // a helper was dismissed
+	Orphaned    // a helper has lost its conductor
+	BadFeed     // the witness that the caller sent has the wrong size or digest
+	FeedStalled // the witness that the caller was to send came too slowly, or not at all
 )
 
 var outcomeNames = [...]string{
 	Proved: "proved", InvalidWitness: "invalid witness", Crashed: "crashed",
 	OutOfMemory: "out of memory", TimeLimit: "time limit", Declined: "declined",
 	Unavailable: "unavailable", Helped: "helped", Orphaned: "orphaned",
+	BadFeed: "bad feed", FeedStalled: "feed stalled",
 }
 
 func (o Outcome) String() string {
@@ -115,6 +118,9 @@ const (
 	CodeAttempts       = "attempts"
 	CodeProofRejected  = "proof-rejected"
 	CodeQuarantined    = "quarantined"
+	CodeCallerAbsent   = "caller-absent"
+	CodeBadFeed        = "bad-feed"
+	CodeFeedStalled    = "feed-stalled"
 
 	CodeQueueFull    = "queue-full"
 	CodeTenantQuota  = "tenant-quota"

@@ -47,7 +47,7 @@ func (s *Scheduler) disbelieveAt(l *lease) time.Time { return s.lateAt(l).Add(s.
 // replaceable tells whether the part is with a device that is not trusted, and nowhere else, and
 // one that is trusted could have it.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 || l.job.wanted != 1 || l.helps {
+	if s.trusted(l.device) || len(l.job.leases) != 1 || l.job.wanted != 1 || l.helps || l.job.attached() {
 		return false
 	}
 	for _, d := range s.devices {

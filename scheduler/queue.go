@@ -43,14 +43,15 @@ type lane struct {
 }
 
 // flow holds a lane's queued jobs of one power of two of memory, one level and one rate,
-// those to be run alone apart.
+// those to be run alone and attached ones apart.
 type flow struct {
-	alone   bool
-	memory  int
-	level   uint32
-	rate    int
-	jobs    heap[*job]
-	blocked uint64 // the pass that found that its first job cannot be placed
+	alone    bool
+	attached bool
+	memory   int
+	level    uint32
+	rate     int
+	jobs     heap[*job]
+	blocked  uint64 // the pass that found that its first job cannot be placed
 }
 
 func (j *job) before(k *job) bool {
@@ -90,13 +91,18 @@ func (s *Scheduler) releaseTenant(t *tenant) {
 	}
 }
 
-// enqueue lets the job wait for a device; it keeps its place by age.
+// enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
+// absent stays out of the queue until the caller is seen.
 func (s *Scheduler) enqueue(j *job, reason string) {
 	j.decision = reason
 	if len(j.leases) == 0 {
 		s.setState(j, JobQueued)
 	}
 	if j.queued {
+		return
+	}
+	if j.caller.absent {
+		j.decision = waitingForCaller
 		return
 	}
 	c := s.classes[j.Class]
@@ -151,11 +157,17 @@ func (l *lane) flow(j *job) *flow {
 			}
 			return -1
 		}
+		if f.attached != j.attached() {
+			if f.attached {
+				return 1
+			}
+			return -1
+		}
 		return cmp.Or(cmp.Compare(f.memory, memory), cmp.Compare(f.level, j.Level), cmp.Compare(f.rate, j.rate))
 	})
 	if !found {
 		l.flows = slices.Insert(l.flows, at, &flow{
-			alone: j.alone, memory: memory, level: j.Level, rate: j.rate,
+			alone: j.alone, attached: j.attached(), memory: memory, level: j.Level, rate: j.rate,
 			jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.flowAt }},
 		})
 	}

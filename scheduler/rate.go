@@ -105,6 +105,9 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 // and the parts before it may have taken.
 func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
 	least := s.now.Sub(l.start)/2 - wallSlack
+	if l.job.attached() && !l.begun { // the end of the feed is not known
+		least = 0
+	}
 	return min(max(wall, least), max(s.now.Sub(l.granted), time.Microsecond))
 }
 

@@ -53,6 +53,8 @@ func (s *Scheduler) report(r Report) {
 		s.short(j, d, r.Reason)
 	case Crashed, TimeLimit:
 		s.suspect(j, d, r.Outcome, r.Reason)
+	case BadFeed, FeedStalled:
+		s.feedFailed(l, r)
 	default:
 		s.unavailable(j, d, r)
 	}
@@ -156,6 +158,8 @@ func (s *Scheduler) invalid(j *job, d *device, r Report) {
 		// Another worker is at it already.
 	case s.another(j):
 		s.again(j, reason+"; another worker will check the witness")
+	case j.attached():
+		s.fail(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
 	default:
 		s.askWitness(j, d, reason)
 	}

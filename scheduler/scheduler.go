@@ -32,6 +32,8 @@ type Scheduler struct {
 
 	leases   map[Fence]*lease
 	expiries heap[*lease]
+	// callers holds the attached jobs that have not ended, by when their callers are next checked.
+	callers heap[*job]
 
 	rates      rates
 	work       [classCount][]uint64 // cells not yet proved, by class and rate key
@@ -79,6 +81,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		reservations: newReservations(),
 	}
 	s.expiries = heap[*lease]{less: (*lease).expiresBefore, at: func(l *lease) *int { return &l.heapAt }}
+	s.callers = heap[*job]{less: (*job).checkedBefore, at: func(j *job) *int { return &j.caller.heapAt }}
 	for i := range s.classes {
 		s.classes[i] = newClass()
 	}
@@ -90,6 +93,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advance(now)
 	s.expire()
 	s.handle(e)
+	s.checkCallers()
 	s.findStranded()
 	s.allot()
 	s.assign()
@@ -113,6 +117,8 @@ func (s *Scheduler) handle(e Event) {
 	switch e := e.(type) {
 	case JobAccepted:
 		s.accepted(e)
+	case CallerSeen:
+		s.callerSeen(e.Job)
 	case JobCancelled:
 		s.removed(e.ID, "the job was cancelled")
 	case JobFinished:
@@ -176,6 +182,7 @@ func (s *Scheduler) end(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelAll(j, reason)
 	s.disband(j, reason)
+	s.callers.remove(j)
 	s.setState(j, JobEnded)
 	j.decision = reason
 }

@@ -16,6 +16,9 @@ type View struct {
 	// count the jobs.
 	Queued, Leased, Assembled, Disputed, Ended int
 	Reserved                                   int // admitted, not yet accepted
+	// CallerAbsent counts the queued attached jobs whose caller is absent, and Unfed the leases that wait
+	// for a witness.
+	CallerAbsent, Unfed int
 	// OldestUnproven is the age of the oldest job without a proof.
 	OldestUnproven time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
@@ -72,6 +75,10 @@ type JobView struct {
 	Attempts int        // leases granted
 	Alone    bool
 	Decision string // the latest about it
+	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
+	// zero if no lease waits.
+	Unfed   Fence
+	UnfedOn WorkerID
 }
 
 // Job looks one job up.
@@ -83,6 +90,9 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	v := JobView{State: j.state, Tenant: j.Tenant, Attempts: j.grants, Alone: j.alone, Decision: j.decision}
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
+		if l.unfed() {
+			v.Unfed, v.UnfedOn = l.fence, l.device.worker.id
+		}
 	}
 	for _, l := range j.helpers {
 		if !l.over {
@@ -104,6 +114,9 @@ func (s *Scheduler) View() View {
 		switch j.state {
 		case JobQueued:
 			v.Queued++
+			if j.caller.absent {
+				v.CallerAbsent++
+			}
 		case JobLeased:
 			v.Leased++
 		case JobAssembled:
@@ -127,6 +140,9 @@ func (s *Scheduler) View() View {
 	}
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))
+		if d.unfed() != nil {
+			v.Unfed++
+		}
 	}
 	return v
 }

@@ -14,7 +14,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued {
+		if j.state == JobQueued && !j.caller.absent {
 			total = min(total+s.nominal(j), durationMax)
 		}
 	}

@@ -17,6 +17,9 @@ func (s *Scheduler) wake() {
 	if s.expiries.len() > 0 {
 		sooner(s.expiries.first().expires, "a lease expires")
 	}
+	if s.callers.len() > 0 {
+		sooner(s.callers.first().caller.due, "a caller may be absent")
+	}
 	if waiting {
 		sooner(s.holdUntil, "grants begin")
 	}

@@ -25,6 +25,8 @@ type Jobs interface {
 	// Watch sends until the job is final or the context ends. send blocks on a slow reader,
 	// and fails when that lasts too long.
 	Watch(ctx context.Context, caller Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error
+	// Attend records that the caller of an attached job is present.
+	Attend(context.Context, Caller, *rppv1.AttendRequest) (*rppv1.AttendResponse, error)
 	// List returns only the tenant's jobs, if the request has one.
 	List(context.Context, Caller, *rppv1.ListRequest) (*rppv1.ListResponse, error)
 	Cancel(context.Context, Caller, *rppv1.CancelRequest) (*rppv1.CancelResponse, error)

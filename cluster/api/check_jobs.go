@@ -13,12 +13,25 @@ var (
 func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 	return first(
 		s.checkSubject(r),
-		checkBytes("witness", r.Witness, WitnessBytesMax),
+		checkWitness(r),
 		checkOneOf("profile", r.Profile, profiles...),
 		checkOneOf("hash", r.Hash, hashes...),
 		checkText("idempotency_key", r.IdempotencyKey, idempotencyBytesMax),
 		checkTenant("tenant", r.Tenant),
 	)
+}
+
+// checkWitness requires either a witness, or the digest and the statement of an attached job.
+func checkWitness(r *rppv1.SubmitRequest) error {
+	switch {
+	case len(r.WitnessDigest) == 0 && len(r.Statement) == 0:
+		return checkBytes("witness", r.Witness, WitnessBytesMax)
+	case len(r.CircuitFingerprint) == 0:
+		return badField("circuit_fingerprint", "is empty, but only a job of a registered circuit can be attached")
+	case len(r.Witness) != 0:
+		return badField("witness", "must be empty, because the caller of an attached job keeps the witness")
+	}
+	return first(checkDigest("witness_digest", r.WitnessDigest), checkBytes("statement", r.Statement, StatementBytesMax))
 }
 
 // checkSubject requires either a family or a registered circuit.
@@ -64,6 +77,11 @@ func (s *Server) checkList(r *rppv1.ListRequest) error {
 	}
 	if r.Family != "" {
 		if err := s.checkFamilyOfJobs("family", r.Family); err != nil {
+			return err
+		}
+	}
+	if len(r.CircuitFingerprint) != 0 {
+		if err := checkDigest("circuit_fingerprint", r.CircuitFingerprint); err != nil {
 			return err
 		}
 	}

@@ -138,6 +138,12 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"idempotency_key", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = long[:idempotencyBytesMax+1] })},
 		{"idempotency_key", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = "a\nb" })},
 		{"tenant", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Tenant = "One" })},
+		{"circuit_fingerprint", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Witness, r.WitnessDigest = nil, digest(1) })},
+		{"witness", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), WitnessDigest: digest(1), Statement: []byte{1}, Witness: []byte{1}}},
+		{"witness_digest", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Statement: []byte{1}}},
+		{"statement", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), WitnessDigest: digest(1)}},
+		{"statement", fault.CodeTooBig, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), WitnessDigest: digest(1), Statement: make([]byte, StatementBytesMax+1)}},
+		{"circuit_fingerprint", fault.CodeField, &rppv1.ListRequest{CircuitFingerprint: digest(1)[1:]}},
 
 		{"id", fault.CodeField, &rppv1.GetRequest{}},
 		{"id", fault.CodeField, &rppv1.GetRequest{Id: digest(1), IdempotencyKey: "k"}},

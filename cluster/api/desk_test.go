@@ -111,6 +111,10 @@ func (d *desk) List(ctx context.Context, c Caller, r *rppv1.ListRequest) (*rppv1
 	return note(ctx, d, c, r, &rppv1.ListResponse{})
 }
 
+func (d *desk) Attend(ctx context.Context, c Caller, r *rppv1.AttendRequest) (*rppv1.AttendResponse, error) {
+	return note(ctx, d, c, r, &rppv1.AttendResponse{Job: &rppv1.Job{Id: r.Id}})
+}
+
 func (d *desk) Cancel(ctx context.Context, c Caller, r *rppv1.CancelRequest) (*rppv1.CancelResponse, error) {
 	return note(ctx, d, c, r, &rppv1.CancelResponse{Job: &rppv1.Job{Id: r.Id, State: rppv1.JobState_JOB_STATE_CANCELLED}})
 }

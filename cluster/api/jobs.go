@@ -56,6 +56,10 @@ func (j jobs) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest
 	return j.s.ended(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, out.Send))
 }
 
+func (j jobs) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
+	return answer(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.named(ctx, "id", r.Id) }, j.s.Jobs.Attend)
+}
+
 func (j jobs) List(ctx context.Context, req *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
 	return answer(ctx, j.s, req, func(r *rppv1.ListRequest) error {
 		if r.Limit == 0 {

@@ -8,12 +8,13 @@ import (
 
 // What a request may hold.
 const (
-	WitnessBytesMax = 64 << 20
-	ProofBytesMax   = 5 << 20
-	CircuitBytesMax = 64 << 20 // the body of a definition together with its preprocessed values
-	ListCountMax    = 1000
-	BundleCountMax  = 256
-	KeyGraceMax     = 7 * 24 * time.Hour
+	WitnessBytesMax   = 64 << 20
+	ProofBytesMax     = 5 << 20
+	CircuitBytesMax   = 64 << 20 // the body of a definition together with its preprocessed values
+	StatementBytesMax = 4 << 20  // of an attached job
+	ListCountMax      = 1000
+	BundleCountMax    = 256
+	KeyGraceMax       = 7 * 24 * time.Hour
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	releasedBytesMax = container.MaxRegisteredBytes

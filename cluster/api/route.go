@@ -80,6 +80,7 @@ var routes = actions(map[identity.Action]route{
 	identity.JobSubmit:     heavy(leader, large, witnessBodyMax),
 	identity.JobGet:        short(leader, repeatable),
 	identity.JobWatch:      streaming(leader, smallBodyMax),
+	identity.JobAttend:     short(leader, repeatable),
 	identity.JobList:       short(leader, repeatable),
 	identity.JobCancel:     short(leader, repeatable),
 	identity.JobFetchProof: short(voter, repeatable),

@@ -70,6 +70,10 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 			_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
 			return err
 		},
+		"attend": func(c *Client, id []byte) error {
+			_, err := c.Jobs.Attend(ctx, connect.NewRequest(&rppv1.AttendRequest{Id: id}))
+			return err
+		},
 		"cancel": func(c *Client, id []byte) error {
 			_, err := c.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
 			return err

@@ -107,6 +107,12 @@ const (
 	CodeNoCircuit Code = "C412-no-such-circuit"
 	// CodeCircuitInUse means that a registered circuit cannot be removed or changed, because jobs still need it.
 	CodeCircuitInUse Code = "C413-circuit-in-use"
+	// CodeCallerAbsent means that the caller of an attached job stopped waiting before a worker had the traces.
+	CodeCallerAbsent Code = "C414-caller-absent"
+	// CodeBadFeed means that the traces that a caller sent for an attached job have the wrong size or digest.
+	CodeBadFeed Code = "C415-bad-feed"
+	// CodeFeedStalled means that the traces of an attached job reached the worker too slowly, or not at all.
+	CodeFeedStalled Code = "C416-feed-stalled"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -222,6 +228,9 @@ var codes = map[Code]struct {
 	CodeWrongResult:    {Corrupt, "run 'rpp-node gpu check' on that machine, and repair the GPU or its driver before you lift the quarantine"},
 	CodeNoCircuit:      {NotFound, "register the circuit with 'rpp-node validator circuits register'"},
 	CodeCircuitInUse:   {Conflict, "wait until the circuit's jobs have ended, or cancel them"},
+	CodeCallerAbsent:   {Conflict, "submit the job again, and keep the program running until the proof is released"},
+	CodeBadFeed:        {Rejected, "submit the job again, and do not change the traces until the proof is released"},
+	CodeFeedStalled:    {Conflict, "check the network between the caller and the cluster, then submit the job again"},
 
 	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
 	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},

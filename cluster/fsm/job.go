@@ -63,6 +63,10 @@ type Statement struct {
 	Fingerprint   Digest // of the verifying key
 	WitnessDigest Digest
 	WitnessBytes  uint64
+	// Attached says that no voter stores the witness, because the caller sends it to the worker. Only
+	// the job of a registered circuit can be attached. Nobody has checked the digest against a witness,
+	// so such a job must never give access to a stored witness, or keep one.
+	Attached bool
 }
 
 func (p *Statement) walk(w *wire.Coder) {

@@ -48,10 +48,13 @@ type Filter struct {
 	Family string
 	// Search, in lower case, is the beginning of an identifier or a part of a key: of the tenant, if one is named.
 	Search string
+	// Circuit is the fingerprint of a registered circuit.
+	Circuit Digest
 }
 
 func (f *Filter) matches(j *Job) bool {
 	return (f.State == 0 || j.State == f.State) && (f.Family == "" || j.Family == f.Family) &&
+		(f.Circuit == Digest{} || j.IsRegistered() && j.Fingerprint == f.Circuit) &&
 		(f.Tenant == "" || j.Known(f.Tenant)) && (f.Search == "" || f.finds(j))
 }
 

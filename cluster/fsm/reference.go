@@ -19,15 +19,15 @@ const (
 	CircuitArtifact // the body or the preprocessed values of a registered circuit
 )
 
-// References names every artifact that must be kept: witnesses of live jobs, released
+// References names every artifact that must be kept: stored witnesses of live jobs, released
 // proofs, keys that are current, within grace or needed by a live job, and registered circuits.
 // The order is always the same; an artifact may be named more than once. visit must be brief.
 func (s *State) References(visit func(ArtifactKind, Digest)) {
 	for j := range s.all.jobs() {
-		switch j.State {
-		case Accepted:
+		switch {
+		case j.Live() && !j.Attached:
 			visit(WitnessArtifact, j.WitnessDigest)
-		case Released:
+		case j.State == Released:
 			visit(ProofArtifact, j.Release.ProofDigest)
 		}
 	}
@@ -46,11 +46,13 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 	}
 }
 
-// JobArtifacts calls visit for the witness of every job and for every released proof. endedMS is
+// JobArtifacts calls visit for the stored witness of every job and for every released proof. endedMS is
 // when the job ended, or 0 if it is live. An artifact may be visited more than once.
 func (s *State) JobArtifacts(visit func(d Digest, endedMS int64)) {
 	for j := range s.all.jobs() {
-		visit(j.WitnessDigest, j.FinishedMS)
+		if !j.Attached {
+			visit(j.WitnessDigest, j.FinishedMS)
+		}
 		if j.State == Released {
 			visit(j.Release.ProofDigest, j.FinishedMS)
 		}

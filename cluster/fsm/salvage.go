@@ -81,7 +81,7 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 	}
 	for _, j := range s.liveRecords() {
 		gone := "witness"
-		if stored(WitnessArtifact, j.WitnessDigest) {
+		if j.Attached || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
 			if _, known := s.CircuitOf(j); known || !j.IsRegistered() {
 				continue
 			}

@@ -94,7 +94,7 @@ func circuitSamples() []Command {
 		&SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: true, ConjecturedBits: 90, ProvenBits: 50}},
 		putCircuit("zeta", 1), putCircuit("zeta", 2), putCircuit("omega", 1),
 		&PutCircuit{Tenant: "zeta", Name: "größe", CircuitBlobs: CircuitBlobs{Fingerprint: d(3), BodyBytes: 300}},
-		submitCircuit(20, "zeta", 1),
+		submitCircuit(20, "zeta", 1), submitAttached(21, "zeta", 1),
 		&DropCircuit{Tenant: "zeta", Fingerprint: circuitID(2)},
 	)
 }

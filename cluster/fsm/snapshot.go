@@ -201,6 +201,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 		}
 		if f.version >= CircuitsVersion && j.IsRegistered() {
 			j.walkSecurity(c)
+			c.Bool(&j.Attached, "attached")
 		}
 	})
 	if f.version >= 2 {

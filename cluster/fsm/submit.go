@@ -9,8 +9,8 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// SubmitJob asks for a proof. Its witness is stored on a quorum of voters before it is
-// proposed. Equal specs are one job, to which every submit subscribes.
+// SubmitJob asks for a proof. Unless the job is attached, its witness is stored on a quorum of voters
+// before it is proposed. Equal specs are one job, to which every submit subscribes.
 type SubmitJob struct {
 	Header
 	Tenant         string
@@ -21,9 +21,9 @@ type SubmitJob struct {
 	readSecurity bool // set only while a command of the kind kindSubmitRegistered is decoded
 }
 
-// kind tells the two encodings apart. The first has no room for the security of a job.
+// kind tells the two encodings apart. The first has no room for the security of a job, or for Attached.
 func (c *SubmitJob) kind() kind {
-	if c.readSecurity || c.IsRegistered() && c.hasSecurity() {
+	if c.readSecurity || c.Attached || c.IsRegistered() && c.hasSecurity() {
 		return kindSubmitRegistered
 	}
 	return kindSubmitJob
@@ -38,10 +38,12 @@ func (c *SubmitJob) walk(w *wire.Coder) {
 		return
 	}
 	c.walkSecurity(w)
+	w.Bool(&c.Attached, "attached")
 	if w.Reading() {
-		if c.readSecurity = false; c.kind() != kindSubmitRegistered {
-			w.Fail("security", "missing, or not of a registered circuit")
-		}
+		c.readSecurity = false
+	}
+	if c.kind() != kindSubmitRegistered || !c.IsRegistered() {
+		w.Fail("security", "missing, or not of a registered circuit")
 	}
 }
 
@@ -168,7 +170,7 @@ func (c *SubmitJob) checkCircuit(t *change, old *Job) *fault.Error {
 // equal compares all that follows from the spec.
 func (p *Statement) equal(q *Statement) bool {
 	return bytes.Equal(p.Spec, q.Spec) && p.VariantID == q.VariantID &&
-		p.Fingerprint == q.Fingerprint && p.WitnessDigest == q.WitnessDigest
+		p.Fingerprint == q.Fingerprint && p.WitnessDigest == q.WitnessDigest && p.Attached == q.Attached
 }
 
 // accept makes a job live.

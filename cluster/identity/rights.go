@@ -10,6 +10,7 @@ const (
 	JobSubmit     Action = "/rpp.v1.JobService/Submit"
 	JobGet        Action = "/rpp.v1.JobService/Get"
 	JobWatch      Action = "/rpp.v1.JobService/Watch"
+	JobAttend     Action = "/rpp.v1.JobService/Attend"
 	JobList       Action = "/rpp.v1.JobService/List"
 	JobCancel     Action = "/rpp.v1.JobService/Cancel"
 	JobFetchProof Action = "/rpp.v1.JobService/FetchProof"
@@ -139,6 +140,7 @@ var rights = map[Action]map[Role]Scope{
 	JobSubmit:     {Validator: OwnTenant, Operator: All},
 	JobGet:        {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobWatch:      {Validator: OwnTenant, Operator: All, Auditor: All},
+	JobAttend:     {Validator: OwnTenant, Operator: All},
 	JobList:       {Validator: OwnTenant, Operator: All, Auditor: All},
 	JobCancel:     {Validator: OwnTenant, Operator: All},
 	JobFetchProof: {Validator: OwnTenant, Operator: All, Auditor: All},

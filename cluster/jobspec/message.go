@@ -21,7 +21,7 @@ func Message(s *spec.Spec) *rppv1.Spec {
 		KeyFingerprint: s.Fingerprint[:], WitnessDigest: s.Witness[:], Publics: values(s.Field, s.Publics),
 	}
 	if s.IsRegistered() {
-		m.Tenant, m.Field, m.StatementDigest = s.Tenant, s.Field, s.Statement[:]
+		m.Tenant, m.Field, m.StatementDigest, m.Attached = s.Tenant, s.Field, s.Statement[:], s.Attached
 		for _, h := range s.LogHeights {
 			m.LogHeights = append(m.LogHeights, uint32(h))
 		}

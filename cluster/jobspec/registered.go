@@ -20,7 +20,7 @@ func Registered(job *rppv1.Job) (*spec.Spec, error) {
 		return nil, fault.New(fault.CodeField, "job %x does not have the spec of a registered circuit", job.GetId())
 	}
 	s := &spec.Spec{
-		Family: m.Family, Variant: m.Variant, Profile: m.Profile, Hash: m.Hash, Field: m.Field, Tenant: m.Tenant,
+		Family: m.Family, Variant: m.Variant, Profile: m.Profile, Hash: m.Hash, Field: m.Field, Tenant: m.Tenant, Attached: m.Attached,
 		Fingerprint: [32]byte(m.KeyFingerprint), Statement: [32]byte(m.StatementDigest), Witness: [32]byte(m.WitnessDigest),
 	}
 	for _, h := range m.LogHeights {

@@ -2,6 +2,7 @@ package leader
 
 import (
 	"context"
+	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -44,6 +45,17 @@ func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) (line *rppv1.Timeli
 // Full is leaderstate.Term's.
 func (l *Leader) Full(ctx context.Context, tenant string, c scheduler.Class) error {
 	return l.try(ctx, func(t *term) error { return t.Full(tenant, c) })
+}
+
+// Attend is leaderstate.Term's. It returns how soon the caller should call again.
+func (l *Leader) Attend(ctx context.Context, id fsm.JobID, caller fsm.NodeID) (again time.Duration, err error) {
+	return l.cfg.Scheduler.CallerInterval(), l.do(ctx, func(t *term) { t.Attend(id, caller) })
+}
+
+// Feed is leaderstate.Term's; nil without a term.
+func (l *Leader) Feed(ctx context.Context, id fsm.JobID) (f *rppv1.Feed) {
+	_ = l.do(ctx, func(t *term) { f = t.Feed(id) })
+	return f
 }
 
 // MayRead is leaderstate.Term's.

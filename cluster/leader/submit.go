@@ -12,7 +12,7 @@ type Submission struct {
 	Command *fsm.SubmitJob
 	More    bool // jobs of its bundle are about to come
 	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
-	// a quorum has answered.
+	// a quorum has answered. It is not called for an attached job.
 	Store func(voter fsm.NodeID, done func(error))
 	// Propose commits the command. Its error is the log's, or the state machine's.
 	Propose func() (*fsm.Result, error)
@@ -25,6 +25,9 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 	defer done()
 	voters := l.cfg.Raft.Voters()
 	s, stored := release.NewSubmit(len(voters)), make(chan error, len(voters))
+	if job.Command.Attached {
+		s = release.NewAttachedSubmit()
+	}
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:

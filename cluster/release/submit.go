@@ -32,14 +32,21 @@ func NewSubmit(voters int) *Submit {
 	return &Submit{lacking: quorum(voters), spare: voters - quorum(voters)}
 }
 
+// NewAttachedSubmit begins the submission of an attached job, whose witness no voter stores.
+func NewAttachedSubmit() *Submit { return &Submit{} }
+
 func quorum(voters int) int { return voters/2 + 1 }
 
 // Admitted takes the scheduler's word.
 func (s *Submit) Admitted(err error) Next {
-	if s.err, s.storing = err, err == nil; s.storing {
-		return Store
+	switch s.err = err; {
+	case err != nil:
+		return Answer
+	case s.lacking == 0:
+		return Propose
 	}
-	return Answer
+	s.storing = true
+	return Store
 }
 
 // Stored takes a voter's answer. Those that come after a decision change nothing.

@@ -78,6 +78,9 @@ var failureCodes = map[string]fault.Code{
 	scheduler.CodeProofRejected:  fault.CodeProofRejected,
 	scheduler.CodeQuarantined:    fault.CodeQuarantined,
 	scheduler.CodeNoDevice:       fault.CodeNoDevice,
+	scheduler.CodeCallerAbsent:   fault.CodeCallerAbsent,
+	scheduler.CodeBadFeed:        fault.CodeBadFeed,
+	scheduler.CodeFeedStalled:    fault.CodeFeedStalled,
 }
 
 func failureCode(code string) fault.Code {

@@ -56,6 +56,12 @@ var outcomes = map[internalv1.Outcome]scheduler.Outcome{
 	internalv1.Outcome_OUTCOME_ORPHANED:        scheduler.Orphaned,
 }
 
+// feedOutcomes are the codes with which a worker reports that an attached witness is unavailable.
+var feedOutcomes = map[fault.Code]scheduler.Outcome{
+	fault.CodeBadFeed:     scheduler.BadFeed,
+	fault.CodeFeedStalled: scheduler.FeedStalled,
+}
+
 var orders = map[scheduler.Order]internalv1.Order{
 	scheduler.Idle:          internalv1.Order_ORDER_IDLE,
 	scheduler.KeepComputing: internalv1.Order_ORDER_KEEP_COMPUTING,
@@ -100,7 +106,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil,
+			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && r.Crew != nil, Fed: r.Fed,
 		})
 	}
 	return e, nil
@@ -132,14 +138,17 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 		e.ReclaimAt = time.UnixMilli(h.ReclaimMs)
 	}
 	for _, d := range h.Devices {
-		if len(d.Waiting) > maxResident {
-			return e, fault.New(fault.CodeTooBig, "heartbeat: %d waiting parts, but the limit is %d", len(d.Waiting), maxResident)
+		if parts := max(len(d.Waiting), len(d.Fed)); parts > maxResident {
+			return e, fault.New(fault.CodeTooBig, "heartbeat: %d waiting parts, but the limit is %d", parts, maxResident)
 		}
 		s := scheduler.DeviceState{
 			Device: scheduler.DeviceID(d.Name), Running: fenceOf(d.Running), RunningFor: time.Duration(d.RunningMs) * time.Millisecond,
 		}
 		for _, f := range d.Waiting {
 			s.Waiting = append(s.Waiting, fenceOf(f))
+		}
+		for _, f := range d.Fed {
+			s.Fed = append(s.Fed, fenceOf(f))
 		}
 		e.Devices = append(e.Devices, s)
 	}
@@ -162,6 +171,9 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	case len(r.Code) > maxNameBytes || len(r.Reason) > maxReasonBytes:
 		return e, fault.New(fault.CodeTooBig, "report: the code has %d bytes and the reason has %d, but the limits are %d and %d", len(r.Code), len(r.Reason), maxNameBytes, maxReasonBytes)
 	}
+	if o, ok := feedOutcomes[fault.Code(r.Code)]; ok && e.Outcome == scheduler.Unavailable {
+		e.Outcome = o
+	}
 	e.Job = job
 	return e, nil
 }
@@ -177,6 +189,9 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	}
 	if c := t.circuitOf(j); c.Tenant != "" {
 		job.Shards, job.InputBytes = int(c.Shards), j.WitnessBytes
+	}
+	if j.Attached {
+		job.AttachedBytes = max(j.WitnessBytes, 1)
 	}
 	return job
 }

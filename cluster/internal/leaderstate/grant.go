@@ -58,7 +58,16 @@ func (t *Term) grant(a scheduler.Grant) {
 	if c := t.circuitOf(j); c.ValuesBytes != 0 {
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 	}
-	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.WitnessBytes <= inlineWitnessBytes})
+	if j.IsRegistered() {
+		g.PeakBytes = j.MemoryBytes
+	}
+	if j.Attached {
+		g.Attached, g.WitnessBytes = true, j.WitnessBytes
+		for _, id := range t.callers[j.ID] {
+			g.Feeders = append(g.Feeders, id[:])
+		}
+	}
+	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, !j.Attached && j.WitnessBytes <= inlineWitnessBytes})
 }
 
 // crewOf tells a seat's worker where the others are.

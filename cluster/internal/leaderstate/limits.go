@@ -15,6 +15,8 @@ const (
 	// maxNameBytes and maxReasonBytes bound a worker's words.
 	maxNameBytes   = 64
 	maxReasonBytes = 4 << 10
+	// feedersMax identities may feed one lease of an attached job.
+	feedersMax = 16
 	// auditsMax spoiled proofs may wait for the reference.
 	auditsMax = 4
 	// arrivalsCount proofs of one job are kept at most while it is disputed.

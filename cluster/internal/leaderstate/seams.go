@@ -59,8 +59,8 @@ func (t *Term) Check() error {
 			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.known[id] != 0)
 		}
 	}
-	if n := max(len(t.assemblies), len(t.timelines), len(t.audits)); n > len(t.known) {
-		return fmt.Errorf("%d proofs, timelines or audits are kept for %d jobs", n, len(t.known))
+	if n := max(len(t.assemblies), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.known) {
+		return fmt.Errorf("%d proofs, timelines, audits or callers are kept for %d jobs", n, len(t.known))
 	}
 	if len(t.tracked) > 0 && len(t.known) == 0 {
 		return fmt.Errorf("%d parts are tracked, but there are no jobs", len(t.tracked))

@@ -158,6 +158,7 @@ func (t *Term) over(id fsm.JobID, j *fsm.Job) {
 		t.span(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
 	}
 	t.shelve(id, j)
+	delete(t.callers, id)
 	delete(t.audits, id)
 	delete(t.assemblies, id)
 	delete(t.arrivals, id)

@@ -49,7 +49,8 @@ type Term struct {
 	arrivals   map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
 	timelines  map[fsm.JobID]*timeline.Recorder // of those that have had a lease
 	audits     map[fsm.JobID]*audit
-	auditing   int // of which the reference has not answered
+	callers    map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
+	auditing   int                        // of which the reference has not answered
 
 	reservations map[fsm.JobID]uint64
 	members      map[scheduler.WorkerID]fsm.NodeID
@@ -71,6 +72,7 @@ func New(cfg Config, number uint64) *Term {
 		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
 		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
+		callers: map[fsm.JobID][]fsm.NodeID{},
 	}
 	t.begin()
 	t.veterans = t.members

@@ -76,7 +76,7 @@ func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
 	switch {
 	case j == nil:
 		return true
-	case j.Live():
+	case j.Live() && !j.Attached:
 		return rep.repair(ctx, artifact.Witness, j.WitnessDigest)
 	case j.Release != nil:
 		return rep.repair(ctx, artifact.Proof, j.Release.ProofDigest)

@@ -92,7 +92,8 @@ func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *inter
 			name = m.Name
 		}
 		if j, ok := s.Job(fsm.JobID(req.Job)); ok {
-			matches = string(j.WitnessDigest[:]) == string(req.Digest)
+			// An attached job can name the digest of another tenant's stored witness.
+			matches = !j.Attached && string(j.WitnessDigest[:]) == string(req.Digest)
 			if c, ok := s.CircuitOf(j); ok {
 				for d := range c.Blobs() {
 					matches = matches || string(d[:]) == string(req.Digest)

@@ -13,14 +13,14 @@ type lease struct {
 	job     *job
 	device  *device
 	granted time.Time
-	first   bool // its device was idle
+	first   bool // its device was idle, and it did not wait for a feed
 }
 
 func (r *Recorder) decided(now time.Time, a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Grant:
 		if j, d := r.jobs[a.Job], r.devices[a.Device]; j != nil && d != nil {
-			l := &lease{job: j, device: d, granted: now, first: len(d.queue) == 0}
+			l := &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && !j.attached}
 			r.leases[a.Fence], d.queue, j.fences = l, append(d.queue, l), append(j.fences, a.Fence)
 		}
 	case scheduler.Directive:

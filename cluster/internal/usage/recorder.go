@@ -42,6 +42,7 @@ type job struct {
 	load.Job
 	accepted, assembled time.Time
 	fences              []scheduler.Fence
+	attached            bool
 }
 
 // NewRecorder begins with a term.
@@ -123,7 +124,7 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 }
 
 func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
-	j := &job{accepted: a.Accepted, Job: demand(a.Accepted, scheduler.Ask{
+	j := &job{accepted: a.Accepted, attached: a.AttachedBytes > 0, Job: demand(a.Accepted, scheduler.Ask{
 		Tenant: a.Tenant, RateKey: a.RateKey, Class: a.Class, Cells: a.Cells, MemoryBytes: a.MemoryBytes,
 	})}
 	if k := r.asks[a.Spec]; k != nil { // others come from an earlier term, or were held

@@ -51,6 +51,9 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
 			running(m, v)
 		}
+		if j.Attached {
+			m.Feed = js.Leader.Feed(ctx, j.ID)
+		}
 		var why *fault.Error
 		if js.Machine.View(func(s *fsm.State) { why = s.Held(j) }); why != nil {
 			m.Decision = "held: " + why.Message

@@ -130,9 +130,11 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	if limit == 0 {
 		limit = 100
 	}
+	filter := fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search)}
+	copy(filter.Circuit[:], req.CircuitFingerprint)
 	var list []*fsm.Job
 	js.Machine.View(func(s *fsm.State) {
-		list, page = s.Jobs(fsm.Filter{Tenant: req.Tenant, State: stored(req.State), Family: req.Family, Search: strings.ToLower(req.Search)}, page, limit)
+		list, page = s.Jobs(filter, page, limit)
 	})
 	resp := &rppv1.ListResponse{}
 	for _, job := range list {
@@ -246,11 +248,12 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 		state             rppv1.JobState
 		device, decision  string
 		attempts, revived uint32
+		feed              uint64 // the sequence of its fence; a stream ends with its term
 	}
 	var last progress
 	for sequence := uint64(1); ; {
 		m := js.jobMessage(ctx, job)
-		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived}); sequence == 1 || now != last {
+		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived, m.Feed.GetSequence()}); sequence == 1 || now != last {
 			last = now
 			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {
 				return err

@@ -11,6 +11,8 @@ import (
 	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/system"
 )
 
 // resolveRegistered is resolve for a job of a registered circuit.
@@ -34,16 +36,23 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	if err != nil {
 		return nil, err
 	}
-	s, job, err := registered.Prepare(sys, req.Tenant, req.Witness)
+	s, job, err := prepareRegistered(sys, req)
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
 	o := &order{
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
-		spec:    s, witness: req.Witness, cost: job.Cost, class: keys.ClassOf(s.Family),
+		spec:    s, witness: req.Witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
 		security: catalog.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
 	}
 	return o, checkRegisteredFloors(o.security, policy)
+}
+
+func prepareRegistered(sys *system.System, req *rppv1.SubmitRequest) (*spec.Spec, registered.Job, error) {
+	if len(req.WitnessDigest) > 0 {
+		return registered.PrepareAttached(sys, req.Tenant, req.Statement, [32]byte(req.WitnessDigest))
+	}
+	return registered.Prepare(sys, req.Tenant, req.Witness)
 }
 
 // mayUse returns the settings, and an error unless the tenant may submit jobs for the circuit.

@@ -57,7 +57,7 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	if job, err := js.Submitted(ctx, id, req.Tenant, cmp.Or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err
 	} else if job != nil {
-		return &rppv1.SubmitResponse{Job: js.jobMessage(ctx, job), Existing: true}, nil
+		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job), Existing: true}, nil
 	}
 	result, err := js.accept(ctx, caller, req, id, o)
 	if err != nil {
@@ -67,7 +67,7 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		js.Telemetry.Traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: js.Self.Now(), Attributes: []string{"tenant", req.Tenant}})
 		js.Recorder.RecordLater(commit.Actor(caller), "job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	}
-	return &rppv1.SubmitResponse{Job: js.jobMessage(ctx, result.Job), Existing: result.Existing}, nil
+	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job), Existing: result.Existing}, nil
 }
 
 // shed rejects a submission early if the queue is full. Determining the job's spec takes a large fraction of the
@@ -107,12 +107,14 @@ func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key stri
 
 // order is a resolved submission.
 type order struct {
-	variant  fsm.VariantID
-	spec     *spec.Spec
-	witness  []byte // in its binary form
-	cost     proving.Cost
-	class    scheduler.Class
-	security catalog.Security // recorded only for a registered circuit
+	variant      fsm.VariantID
+	spec         *spec.Spec
+	witness      []byte // in its binary form; nil for an attached job
+	witnessBytes uint64 // set for a registered circuit
+	frugalBytes  int64  // for a registered circuit, the least memory that can prove the job
+	cost         proving.Cost
+	class        scheduler.Class
+	security     catalog.Security // recorded only for a registered circuit
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
@@ -184,7 +186,7 @@ func (js *Service) checkFloor(p *proving.Prepared, vk *key.Verifying, c proving.
 	return fault.New(fault.CodeFloor, "profile %s: %s; the cluster's security floor is %g bits", vk.Profile.Name, why, js.Self.SecurityFloor)
 }
 
-// accept stores the witness durably and commits the job.
+// accept stores the witness durably, unless the job is attached, and commits the job.
 func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest, id fsm.JobID, o *order) (*fsm.Result, error) {
 	digest := fsm.Digest(o.spec.Witness)
 	// A majority could store the witness without this node, but the leader must not run out of disk space.
@@ -194,19 +196,26 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	c := &fsm.SubmitJob{
 		Tenant: req.Tenant, IdempotencyKey: cmp.Or(req.IdempotencyKey, id.String()),
 		Statement: fsm.Statement{
-			Spec: o.spec.Encode(), VariantID: o.variant, Fingerprint: o.spec.Fingerprint, WitnessDigest: digest, WitnessBytes: uint64(len(o.witness)),
+			Spec: o.spec.Encode(), VariantID: o.variant, Fingerprint: o.spec.Fingerprint, WitnessDigest: digest,
+			WitnessBytes: cmp.Or(uint64(len(o.witness)), o.witnessBytes), Attached: o.spec.Attached,
 		},
 		Demand: fsm.Demand{
 			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
 			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured,
 		},
 	}
-	return js.Leader.Submit(ctx, leader.Submission{
+	submission := leader.Submission{
 		Command: c, More: req.More, Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			if !js.Tasks.Go(func(ctx context.Context) { done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness)) }) {
 				done(fault.New(fault.CodeStarting, "the node is shutting down"))
 			}
 		},
-	})
+	}
+	result, err := js.Leader.Submit(ctx, submission)
+	if err != nil && fault.Of(err).Code == fault.CodeNoDevice && o.frugalBytes > 0 && o.frugalBytes < o.cost.PeakBytes {
+		c.MemoryBytes = uint64(o.frugalBytes) // a device proves in frugal mode if it lacks the memory for normal mode
+		return js.Leader.Submit(ctx, submission)
+	}
+	return result, err
 }

@@ -2556,7 +2556,9 @@ type Resident struct {
 	// The key epoch of the part's grant; 0 from an older worker.
 	Epoch uint64 `protobuf:"varint,6,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// The proving group of the part's grant.
-	Crew          *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
+	Crew *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
+	// The part is attached, and its traces have arrived and match their digest.
+	Fed           bool `protobuf:"varint,8,opt,name=fed,proto3" json:"fed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2640,6 +2642,13 @@ func (x *Resident) GetCrew() *Crew {
 	return nil
 }
 
+func (x *Resident) GetFed() bool {
+	if x != nil {
+		return x.Fed
+	}
+	return false
+}
+
 type Heartbeat struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Sequence uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
@@ -2718,6 +2727,8 @@ type DeviceState struct {
 	Stage         string `protobuf:"bytes,4,opt,name=stage,proto3" json:"stage,omitempty"`
 	RunningMs     int64  `protobuf:"varint,5,opt,name=running_ms,json=runningMs,proto3" json:"running_ms,omitempty"`
 	ResidentBytes uint64 `protobuf:"varint,6,opt,name=resident_bytes,json=residentBytes,proto3" json:"resident_bytes,omitempty"`
+	// The attached parts, running or waiting, whose traces have arrived and match their digest.
+	Fed           []*Fence `protobuf:"bytes,7,rep,name=fed,proto3" json:"fed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2792,6 +2803,13 @@ func (x *DeviceState) GetResidentBytes() uint64 {
 		return x.ResidentBytes
 	}
 	return 0
+}
+
+func (x *DeviceState) GetFed() []*Fence {
+	if x != nil {
+		return x.Fed
+	}
+	return nil
 }
 
 type PartReport struct {
@@ -3563,8 +3581,16 @@ type Grant struct {
 	Crew *Crew `protobuf:"bytes,13,opt,name=crew,proto3" json:"crew,omitempty"`
 	// For a job of a registered circuit that has preprocessed values: their digest.
 	CircuitValuesDigest []byte `protobuf:"bytes,14,opt,name=circuit_values_digest,json=circuitValuesDigest,proto3" json:"circuit_values_digest,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// The cluster does not have the witness. One of the feeders sends it to the worker.
+	Attached bool `protobuf:"varint,15,opt,name=attached,proto3" json:"attached,omitempty"`
+	// For an attached job: the exact size of the witness.
+	WitnessBytes uint64 `protobuf:"varint,16,opt,name=witness_bytes,json=witnessBytes,proto3" json:"witness_bytes,omitempty"`
+	// For an attached job: the IDs of the identities that may send the witness; at most 16.
+	Feeders [][]byte `protobuf:"bytes,17,rep,name=feeders,proto3" json:"feeders,omitempty"`
+	// For a job of a registered circuit: the predicted peak memory, including the witness.
+	PeakBytes     uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Grant) Reset() {
@@ -3693,6 +3719,34 @@ func (x *Grant) GetCircuitValuesDigest() []byte {
 		return x.CircuitValuesDigest
 	}
 	return nil
+}
+
+func (x *Grant) GetAttached() bool {
+	if x != nil {
+		return x.Attached
+	}
+	return false
+}
+
+func (x *Grant) GetWitnessBytes() uint64 {
+	if x != nil {
+		return x.WitnessBytes
+	}
+	return 0
+}
+
+func (x *Grant) GetFeeders() [][]byte {
+	if x != nil {
+		return x.Feeders
+	}
+	return nil
+}
+
+func (x *Grant) GetPeakBytes() uint64 {
+	if x != nil {
+		return x.PeakBytes
+	}
+	return 0
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -4191,7 +4245,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1a?\n" +
 	"\x11VariantRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd9\x01\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xeb\x01\n" +
 	"\bResident\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4199,13 +4253,14 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\astarted\x18\x04 \x01(\bR\astarted\x12\x1a\n" +
 	"\bfinished\x18\x05 \x01(\bR\bfinished\x12\x14\n" +
 	"\x05epoch\x18\x06 \x01(\x04R\x05epoch\x12)\n" +
-	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\"\x9a\x01\n" +
+	"\x04crew\x18\a \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x12\x10\n" +
+	"\x03fed\x18\b \x01(\bR\x03fed\"\x9a\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
-	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\xe1\x01\n" +
+	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\"\x8b\x02\n" +
 	"\vDeviceState\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\arunning\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\arunning\x120\n" +
@@ -4213,7 +4268,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05stage\x18\x04 \x01(\tR\x05stage\x12\x1d\n" +
 	"\n" +
 	"running_ms\x18\x05 \x01(\x03R\trunningMs\x12%\n" +
-	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\"\xd8\x04\n" +
+	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\x12(\n" +
+	"\x03fed\x18\a \x03(\v2\x16.rpp.internal.v1.FenceR\x03fed\"\xd8\x04\n" +
 	"\n" +
 	"PartReport\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
@@ -4284,7 +4340,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xb5\x03\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xaf\x04\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4300,7 +4356,12 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aholders\x18\v \x03(\tR\aholders\x12\x14\n" +
 	"\x05epoch\x18\f \x01(\x04R\x05epoch\x12)\n" +
 	"\x04crew\x18\r \x01(\v2\x15.rpp.internal.v1.CrewR\x04crew\x122\n" +
-	"\x15circuit_values_digest\x18\x0e \x01(\fR\x13circuitValuesDigest\"a\n" +
+	"\x15circuit_values_digest\x18\x0e \x01(\fR\x13circuitValuesDigest\x12\x1a\n" +
+	"\battached\x18\x0f \x01(\bR\battached\x12#\n" +
+	"\rwitness_bytes\x18\x10 \x01(\x04R\fwitnessBytes\x12\x18\n" +
+	"\afeeders\x18\x11 \x03(\fR\afeeders\x12\x1d\n" +
+	"\n" +
+	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\"a\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
@@ -4451,61 +4512,62 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	37, // 21: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
 	29, // 22: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
 	29, // 23: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	29, // 24: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	0,  // 25: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	53, // 26: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	39, // 27: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	40, // 28: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	29, // 29: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	43, // 30: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	45, // 31: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	48, // 32: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	49, // 33: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	50, // 34: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	31, // 35: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	32, // 36: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	44, // 37: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	29, // 38: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 39: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	29, // 40: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	29, // 41: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	46, // 42: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	47, // 43: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	29, // 44: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	29, // 45: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	29, // 46: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	29, // 47: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 48: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 49: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 50: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 51: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 52: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 53: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	17, // 54: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	19, // 55: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	21, // 56: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	23, // 57: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 58: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	30, // 59: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 60: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 61: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 62: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 63: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 64: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 65: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 66: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	18, // 67: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	20, // 68: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	22, // 69: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	24, // 70: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 71: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	42, // 72: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 73: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	61, // [61:74] is the sub-list for method output_type
-	48, // [48:61] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	29, // 24: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	29, // 25: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	0,  // 26: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	53, // 27: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	39, // 28: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	40, // 29: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	29, // 30: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	43, // 31: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	45, // 32: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	48, // 33: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	49, // 34: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	50, // 35: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	31, // 36: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	32, // 37: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	44, // 38: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	29, // 39: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 40: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	29, // 41: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	29, // 42: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	46, // 43: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	47, // 44: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	29, // 45: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	29, // 46: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	29, // 47: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	29, // 48: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 49: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 50: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 51: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 52: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 53: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 54: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	17, // 55: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	19, // 56: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	21, // 57: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	23, // 58: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 59: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	30, // 60: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 61: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 62: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 63: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 64: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 65: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 66: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 67: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	18, // 68: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	20, // 69: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	22, // 70: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	24, // 71: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 72: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	42, // 73: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 74: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	62, // [62:75] is the sub-list for method output_type
+	49, // [49:62] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }

@@ -111,8 +111,10 @@ type Spec struct {
 	// The BLAKE3-256 digest of the statement file.
 	StatementDigest []byte `protobuf:"bytes,13,opt,name=statement_digest,json=statementDigest,proto3" json:"statement_digest,omitempty"`
 	// The base-2 logarithm of each table's height.
-	LogHeights    []uint32 `protobuf:"varint,14,rep,packed,name=log_heights,json=logHeights,proto3" json:"log_heights,omitempty"`
-	Field         string   `protobuf:"bytes,15,opt,name=field,proto3" json:"field,omitempty"`
+	LogHeights []uint32 `protobuf:"varint,14,rep,packed,name=log_heights,json=logHeights,proto3" json:"log_heights,omitempty"`
+	Field      string   `protobuf:"bytes,15,opt,name=field,proto3" json:"field,omitempty"`
+	// The cluster does not store the witness: the caller sends it to the worker.
+	Attached      bool `protobuf:"varint,16,opt,name=attached,proto3" json:"attached,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -252,6 +254,13 @@ func (x *Spec) GetField() string {
 	return ""
 }
 
+func (x *Spec) GetAttached() bool {
+	if x != nil {
+		return x.Attached
+	}
+	return false
+}
+
 // NamedValue is a public value as text: a digest in hexadecimal, a number in decimal.
 type NamedValue struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -374,8 +383,13 @@ type SubmitRequest struct {
 	// The fingerprint of a circuit that the tenant has registered. The witness then holds the statement and the
 	// traces, and family, profile, hash and follows must be empty.
 	CircuitFingerprint []byte `protobuf:"bytes,10,opt,name=circuit_fingerprint,json=circuitFingerprint,proto3" json:"circuit_fingerprint,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// For an attached job of a registered circuit: the BLAKE3-256 digest of the witness, which the caller keeps. The
+	// field witness must then be empty.
+	WitnessDigest []byte `protobuf:"bytes,11,opt,name=witness_digest,json=witnessDigest,proto3" json:"witness_digest,omitempty"`
+	// For an attached job: the statement file, at most 4 MiB.
+	Statement     []byte `protobuf:"bytes,12,opt,name=statement,proto3" json:"statement,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SubmitRequest) Reset() {
@@ -478,6 +492,20 @@ func (x *SubmitRequest) GetCircuitFingerprint() []byte {
 	return nil
 }
 
+func (x *SubmitRequest) GetWitnessDigest() []byte {
+	if x != nil {
+		return x.WitnessDigest
+	}
+	return nil
+}
+
+func (x *SubmitRequest) GetStatement() []byte {
+	if x != nil {
+		return x.Statement
+	}
+	return nil
+}
+
 type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -562,8 +590,10 @@ type Job struct {
 	// the node cannot determine them.
 	ProvenBits      float64 `protobuf:"fixed64,19,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
 	ConjecturedBits float64 `protobuf:"fixed64,20,opt,name=conjectured_bits,json=conjecturedBits,proto3" json:"conjectured_bits,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Set while a lease of an attached job waits for its traces.
+	Feed          *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
@@ -736,6 +766,190 @@ func (x *Job) GetConjecturedBits() float64 {
 	return 0
 }
 
+func (x *Job) GetFeed() *Feed {
+	if x != nil {
+		return x.Feed
+	}
+	return nil
+}
+
+// Feed says where the caller of an attached job must send the traces.
+type Feed struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name and the node ID of the worker that holds the lease.
+	Worker string `protobuf:"bytes,1,opt,name=worker,proto3" json:"worker,omitempty"`
+	Node   []byte `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
+	// The worker's API address. Empty if the worker accepts no connections, so that a voter must relay the traces.
+	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	// The fence of the lease. It changes when the worker reconnects to a leader.
+	Term          uint64 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
+	Sequence      uint64 `protobuf:"varint,5,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Feed) Reset() {
+	*x = Feed{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Feed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Feed) ProtoMessage() {}
+
+func (x *Feed) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Feed.ProtoReflect.Descriptor instead.
+func (*Feed) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Feed) GetWorker() string {
+	if x != nil {
+		return x.Worker
+	}
+	return ""
+}
+
+func (x *Feed) GetNode() []byte {
+	if x != nil {
+		return x.Node
+	}
+	return nil
+}
+
+func (x *Feed) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *Feed) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Feed) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+type AttendRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttendRequest) Reset() {
+	*x = AttendRequest{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttendRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttendRequest) ProtoMessage() {}
+
+func (x *AttendRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttendRequest.ProtoReflect.Descriptor instead.
+func (*AttendRequest) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *AttendRequest) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+type AttendResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// How long the caller should wait before it repeats the call.
+	AgainMs       int64 `protobuf:"varint,2,opt,name=again_ms,json=againMs,proto3" json:"again_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttendResponse) Reset() {
+	*x = AttendResponse{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttendResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttendResponse) ProtoMessage() {}
+
+func (x *AttendResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttendResponse.ProtoReflect.Descriptor instead.
+func (*AttendResponse) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *AttendResponse) GetJob() *Job {
+	if x != nil {
+		return x.Job
+	}
+	return nil
+}
+
+func (x *AttendResponse) GetAgainMs() int64 {
+	if x != nil {
+		return x.AgainMs
+	}
+	return 0
+}
+
 type Subscription struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Tenant         string                 `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
@@ -746,7 +960,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -758,7 +972,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -771,7 +985,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Subscription) GetTenant() string {
@@ -801,7 +1015,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -813,7 +1027,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -826,7 +1040,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Receipt) GetVoter() []byte {
@@ -864,7 +1078,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +1090,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +1103,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *GetRequest) GetId() []byte {
@@ -931,7 +1145,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -943,7 +1157,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -956,7 +1170,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GetResponse) GetJob() *Job {
@@ -986,7 +1200,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -998,7 +1212,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1011,7 +1225,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Timeline) GetSpans() []*Span {
@@ -1061,7 +1275,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1287,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1300,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Span) GetKind() string {
@@ -1210,7 +1424,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1222,7 +1436,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1235,7 +1449,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1256,7 +1470,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1268,7 +1482,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1281,7 +1495,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1309,14 +1523,16 @@ type ListRequest struct {
 	// The page token from the previous response.
 	Page string `protobuf:"bytes,5,opt,name=page,proto3" json:"page,omitempty"`
 	// A part of an idempotency key, or the beginning of a job ID in hexadecimal. The search ignores case.
-	Search        string `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Search string `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
+	// Only the jobs of the registered circuit with this fingerprint. Empty means all jobs.
+	CircuitFingerprint []byte `protobuf:"bytes,7,opt,name=circuit_fingerprint,json=circuitFingerprint,proto3" json:"circuit_fingerprint,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1544,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1557,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1386,6 +1602,13 @@ func (x *ListRequest) GetSearch() string {
 	return ""
 }
 
+func (x *ListRequest) GetCircuitFingerprint() []byte {
+	if x != nil {
+		return x.CircuitFingerprint
+	}
+	return nil
+}
+
 type ListResponse struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Jobs     []*Job                 `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
@@ -1398,7 +1621,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1410,7 +1633,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1423,7 +1646,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -1458,7 +1681,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1470,7 +1693,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1483,7 +1706,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -1516,7 +1739,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1528,7 +1751,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1541,7 +1764,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -1560,7 +1783,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1572,7 +1795,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1585,7 +1808,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -1605,7 +1828,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1617,7 +1840,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1630,7 +1853,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -1657,7 +1880,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1669,7 +1892,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1682,7 +1905,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -1707,7 +1930,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1719,7 +1942,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1732,7 +1955,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -1777,7 +2000,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1789,7 +2012,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1802,7 +2025,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -1847,7 +2070,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1859,7 +2082,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1872,7 +2095,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -1949,7 +2172,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1961,7 +2184,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1974,7 +2197,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -2013,7 +2236,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2025,7 +2248,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2038,7 +2261,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -2073,7 +2296,7 @@ var File_rpp_v1_jobs_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\n" +
-	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xdd\x03\n" +
+	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xf9\x03\n" +
 	"\x04Spec\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -2091,13 +2314,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x10statement_digest\x18\r \x01(\fR\x0fstatementDigest\x12\x1f\n" +
 	"\vlog_heights\x18\x0e \x03(\rR\n" +
 	"logHeights\x12\x14\n" +
-	"\x05field\x18\x0f \x01(\tR\x05field\"6\n" +
+	"\x05field\x18\x0f \x01(\tR\x05field\x12\x1a\n" +
+	"\battached\x18\x10 \x01(\bR\battached\"6\n" +
 	"\n" +
 	"NamedValue\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xaf\x02\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xf4\x02\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -2109,10 +2333,12 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\afollows\x18\b \x01(\fR\afollows\x12\x12\n" +
 	"\x04more\x18\t \x01(\bR\x04more\x12/\n" +
 	"\x13circuit_fingerprint\x18\n" +
-	" \x01(\fR\x12circuitFingerprint\"K\n" +
+	" \x01(\fR\x12circuitFingerprint\x12%\n" +
+	"\x0ewitness_digest\x18\v \x01(\fR\rwitnessDigest\x12\x1c\n" +
+	"\tstatement\x18\f \x01(\fR\tstatement\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\x8a\x05\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xac\x05\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2138,7 +2364,19 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\rsubscriptions\x18\x12 \x03(\v2\x14.rpp.v1.SubscriptionR\rsubscriptions\x12\x1f\n" +
 	"\vproven_bits\x18\x13 \x01(\x01R\n" +
 	"provenBits\x12)\n" +
-	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\"O\n" +
+	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\x12 \n" +
+	"\x04feed\x18\x15 \x01(\v2\f.rpp.v1.FeedR\x04feed\"|\n" +
+	"\x04Feed\x12\x16\n" +
+	"\x06worker\x18\x01 \x01(\tR\x06worker\x12\x12\n" +
+	"\x04node\x18\x02 \x01(\fR\x04node\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x12\n" +
+	"\x04term\x18\x04 \x01(\x04R\x04term\x12\x1a\n" +
+	"\bsequence\x18\x05 \x01(\x04R\bsequence\"\x1f\n" +
+	"\rAttendRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\"J\n" +
+	"\x0eAttendResponse\x12\x1d\n" +
+	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x19\n" +
+	"\bagain_ms\x18\x02 \x01(\x03R\aagainMs\"O\n" +
 	"\fSubscription\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\"S\n" +
@@ -2184,14 +2422,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\fR\x02id\"J\n" +
 	"\rWatchResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xa7\x01\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xd8\x01\n" +
 	"\vListRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12&\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12\x16\n" +
 	"\x06family\x18\x03 \x01(\tR\x06family\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
 	"\x04page\x18\x05 \x01(\tR\x04page\x12\x16\n" +
-	"\x06search\x18\x06 \x01(\tR\x06search\"`\n" +
+	"\x06search\x18\x06 \x01(\tR\x06search\x12/\n" +
+	"\x13circuit_fingerprint\x18\a \x01(\fR\x12circuitFingerprint\"`\n" +
 	"\fListResponse\x12\x1f\n" +
 	"\x04jobs\x18\x01 \x03(\v2\v.rpp.v1.JobR\x04jobs\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12\x12\n" +
@@ -2250,12 +2489,13 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x12JOB_STATE_RELEASED\x10\x04\x12\x14\n" +
 	"\x10JOB_STATE_FAILED\x10\x05\x12\x17\n" +
 	"\x13JOB_STATE_CANCELLED\x10\x06\x12\x19\n" +
-	"\x15JOB_STATE_QUARANTINED\x10\a2\xed\x03\n" +
+	"\x15JOB_STATE_QUARANTINED\x10\a2\xa6\x04\n" +
 	"\n" +
 	"JobService\x127\n" +
 	"\x06Submit\x12\x15.rpp.v1.SubmitRequest\x1a\x16.rpp.v1.SubmitResponse\x123\n" +
 	"\x03Get\x12\x12.rpp.v1.GetRequest\x1a\x13.rpp.v1.GetResponse\"\x03\x90\x02\x01\x126\n" +
-	"\x05Watch\x12\x14.rpp.v1.WatchRequest\x1a\x15.rpp.v1.WatchResponse0\x01\x126\n" +
+	"\x05Watch\x12\x14.rpp.v1.WatchRequest\x1a\x15.rpp.v1.WatchResponse0\x01\x127\n" +
+	"\x06Attend\x12\x15.rpp.v1.AttendRequest\x1a\x16.rpp.v1.AttendResponse\x126\n" +
 	"\x04List\x12\x13.rpp.v1.ListRequest\x1a\x14.rpp.v1.ListResponse\"\x03\x90\x02\x01\x127\n" +
 	"\x06Cancel\x12\x15.rpp.v1.CancelRequest\x1a\x16.rpp.v1.CancelResponse\x12H\n" +
 	"\n" +
@@ -2276,7 +2516,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
@@ -2285,26 +2525,29 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*SubmitRequest)(nil),      // 4: rpp.v1.SubmitRequest
 	(*SubmitResponse)(nil),     // 5: rpp.v1.SubmitResponse
 	(*Job)(nil),                // 6: rpp.v1.Job
-	(*Subscription)(nil),       // 7: rpp.v1.Subscription
-	(*Receipt)(nil),            // 8: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 9: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 10: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 11: rpp.v1.Timeline
-	(*Span)(nil),               // 12: rpp.v1.Span
-	(*WatchRequest)(nil),       // 13: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 14: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 15: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 16: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 17: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 18: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 19: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 20: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 21: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 22: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 23: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 24: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),      // 25: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),        // 26: rpp.v1.ErrorDetail
+	(*Feed)(nil),               // 7: rpp.v1.Feed
+	(*AttendRequest)(nil),      // 8: rpp.v1.AttendRequest
+	(*AttendResponse)(nil),     // 9: rpp.v1.AttendResponse
+	(*Subscription)(nil),       // 10: rpp.v1.Subscription
+	(*Receipt)(nil),            // 11: rpp.v1.Receipt
+	(*GetRequest)(nil),         // 12: rpp.v1.GetRequest
+	(*GetResponse)(nil),        // 13: rpp.v1.GetResponse
+	(*Timeline)(nil),           // 14: rpp.v1.Timeline
+	(*Span)(nil),               // 15: rpp.v1.Span
+	(*WatchRequest)(nil),       // 16: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 17: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 18: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 19: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 20: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 21: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 22: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 23: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 24: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 25: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 26: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 27: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),      // 28: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),        // 29: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -2312,41 +2555,45 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	6,  // 2: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
 	1,  // 3: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
 	0,  // 4: rpp.v1.Job.state:type_name -> rpp.v1.JobState
-	8,  // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
-	7,  // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
-	6,  // 7: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	11, // 8: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	12, // 9: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	6,  // 10: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 11: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 12: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 13: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 14: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 15: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 16: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	25, // 17: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 18: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 19: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	9,  // 20: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	13, // 21: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	15, // 22: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	17, // 23: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	19, // 24: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	23, // 25: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	21, // 26: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 27: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	10, // 28: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	14, // 29: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	16, // 30: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	18, // 31: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	20, // 32: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	24, // 33: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	22, // 34: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	27, // [27:35] is the sub-list for method output_type
-	19, // [19:27] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	11, // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
+	10, // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
+	7,  // 7: rpp.v1.Job.feed:type_name -> rpp.v1.Feed
+	6,  // 8: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
+	6,  // 9: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
+	14, // 10: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	15, // 11: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	6,  // 12: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 13: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 14: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 15: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 16: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 17: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 18: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	28, // 19: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 20: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 21: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	12, // 22: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	16, // 23: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	8,  // 24: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	18, // 25: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	20, // 26: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	22, // 27: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	26, // 28: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	24, // 29: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 30: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	13, // 31: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	17, // 32: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	9,  // 33: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	19, // 34: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	21, // 35: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	23, // 36: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	27, // 37: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	25, // 38: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	30, // [30:39] is the sub-list for method output_type
+	21, // [21:30] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -2360,7 +2607,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   26,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

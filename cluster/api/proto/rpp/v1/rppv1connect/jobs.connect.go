@@ -39,6 +39,8 @@ const (
 	JobServiceGetProcedure = "/rpp.v1.JobService/Get"
 	// JobServiceWatchProcedure is the fully-qualified name of the JobService's Watch RPC.
 	JobServiceWatchProcedure = "/rpp.v1.JobService/Watch"
+	// JobServiceAttendProcedure is the fully-qualified name of the JobService's Attend RPC.
+	JobServiceAttendProcedure = "/rpp.v1.JobService/Attend"
 	// JobServiceListProcedure is the fully-qualified name of the JobService's List RPC.
 	JobServiceListProcedure = "/rpp.v1.JobService/List"
 	// JobServiceCancelProcedure is the fully-qualified name of the JobService's Cancel RPC.
@@ -59,6 +61,9 @@ type JobServiceClient interface {
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	Watch(context.Context, *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error)
+	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
+	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
+	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
@@ -99,6 +104,12 @@ func NewJobServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...
 			httpClient,
 			baseURL+JobServiceWatchProcedure,
 			connect.WithSchema(jobServiceMethods.ByName("Watch")),
+			connect.WithClientOptions(opts...),
+		),
+		attend: connect.NewClient[v1.AttendRequest, v1.AttendResponse](
+			httpClient,
+			baseURL+JobServiceAttendProcedure,
+			connect.WithSchema(jobServiceMethods.ByName("Attend")),
 			connect.WithClientOptions(opts...),
 		),
 		list: connect.NewClient[v1.ListRequest, v1.ListResponse](
@@ -142,6 +153,7 @@ type jobServiceClient struct {
 	submit     *connect.Client[v1.SubmitRequest, v1.SubmitResponse]
 	get        *connect.Client[v1.GetRequest, v1.GetResponse]
 	watch      *connect.Client[v1.WatchRequest, v1.WatchResponse]
+	attend     *connect.Client[v1.AttendRequest, v1.AttendResponse]
 	list       *connect.Client[v1.ListRequest, v1.ListResponse]
 	cancel     *connect.Client[v1.CancelRequest, v1.CancelResponse]
 	fetchProof *connect.Client[v1.FetchProofRequest, v1.FetchProofResponse]
@@ -162,6 +174,11 @@ func (c *jobServiceClient) Get(ctx context.Context, req *connect.Request[v1.GetR
 // Watch calls rpp.v1.JobService.Watch.
 func (c *jobServiceClient) Watch(ctx context.Context, req *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error) {
 	return c.watch.CallServerStream(ctx, req)
+}
+
+// Attend calls rpp.v1.JobService.Attend.
+func (c *jobServiceClient) Attend(ctx context.Context, req *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error) {
+	return c.attend.CallUnary(ctx, req)
 }
 
 // List calls rpp.v1.JobService.List.
@@ -197,6 +214,9 @@ type JobServiceHandler interface {
 	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error
+	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
+	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
+	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
@@ -233,6 +253,12 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 		JobServiceWatchProcedure,
 		svc.Watch,
 		connect.WithSchema(jobServiceMethods.ByName("Watch")),
+		connect.WithHandlerOptions(opts...),
+	)
+	jobServiceAttendHandler := connect.NewUnaryHandler(
+		JobServiceAttendProcedure,
+		svc.Attend,
+		connect.WithSchema(jobServiceMethods.ByName("Attend")),
 		connect.WithHandlerOptions(opts...),
 	)
 	jobServiceListHandler := connect.NewUnaryHandler(
@@ -276,6 +302,8 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 			jobServiceGetHandler.ServeHTTP(w, r)
 		case JobServiceWatchProcedure:
 			jobServiceWatchHandler.ServeHTTP(w, r)
+		case JobServiceAttendProcedure:
+			jobServiceAttendHandler.ServeHTTP(w, r)
 		case JobServiceListProcedure:
 			jobServiceListHandler.ServeHTTP(w, r)
 		case JobServiceCancelProcedure:
@@ -305,6 +333,10 @@ func (UnimplementedJobServiceHandler) Get(context.Context, *connect.Request[v1.G
 
 func (UnimplementedJobServiceHandler) Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Watch is not implemented"))
+}
+
+func (UnimplementedJobServiceHandler) Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Attend is not implemented"))
 }
 
 func (UnimplementedJobServiceHandler) List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error) {

@@ -1,0 +1,34 @@
+package jobs
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+// Attend records that the caller of an attached job is present, and returns the job.
+func (js *Service) Attend(ctx context.Context, caller api.Caller, req *rppv1.AttendRequest) (*rppv1.AttendResponse, error) {
+	job, err := js.find(ctx, req.Id, "", "")
+	if err != nil {
+		return nil, err
+	}
+	if !job.Attached {
+		return nil, fault.New(fault.CodeField, "id: job %s is not attached, so it does not need its caller", job.ID)
+	}
+	again, err := js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID))
+	if err != nil {
+		return nil, err
+	}
+	return &rppv1.AttendResponse{Job: js.jobMessage(ctx, job), AgainMs: again.Milliseconds()}, nil
+}
+
+// submittedMessage is jobMessage for the response to Submit, which also counts as a call of Attend.
+func (js *Service) submittedMessage(ctx context.Context, caller api.Caller, job *fsm.Job) *rppv1.Job {
+	if job.Attached {
+		_, _ = js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID)) // the job is accepted, and the caller attends it at the next leader
+	}
+	return js.jobMessage(ctx, job)
+}

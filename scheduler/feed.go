@@ -1,0 +1,141 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// An unfed lease waits for its witness at the end of its device's queue. It has not begun, so the feed is
+// never taken for the device's slowness. Other parts overtake it, as far as they fit beside the witness.
+
+// feedRateMin is the slowest feed, in bytes a second, that may go on while other tenants' jobs wait.
+const feedRateMin = 4 << 20
+
+func (l *lease) unfed() bool { return l.job.attached() && !l.fed && !l.over }
+
+// unfed is the device's lease that waits for its witness, or nil.
+func (d *device) unfed() *lease {
+	if at := slices.IndexFunc(d.queue, (*lease).unfed); at >= 0 {
+		return d.queue[at]
+	}
+	return nil
+}
+
+// push adds a lease to the queue, before any that is unfed.
+func (d *device) push(l *lease) {
+	at := slices.IndexFunc(d.queue, (*lease).unfed)
+	if at < 0 {
+		at = len(d.queue)
+	}
+	d.queue = slices.Insert(d.queue, at, l)
+}
+
+// fitsBeside tells whether the job, and each part that the device holds, has its memory while the
+// witnesses of all other attached parts wait in the device.
+func (d *device) fitsBeside(j *job) bool {
+	witnesses, rest := j.AttachedBytes, j.workingBytes()
+	for _, leases := range [...][]*lease{d.queue, d.incoming} {
+		for _, l := range leases {
+			witnesses, rest = witnesses+l.job.AttachedBytes, max(rest, l.job.workingBytes())
+		}
+	}
+	return witnesses == 0 || witnesses <= d.memory && rest <= d.memory-witnesses
+}
+
+// workingBytes is the memory that the job needs only while it runs.
+func (j *job) workingBytes() uint64 { return j.MemoryBytes - min(j.AttachedBytes, j.MemoryBytes) }
+
+// roomFor tells whether feeds allow the job on a device that is not empty. A device takes one feed at a
+// time. If an earlier job did not fit, the device must get empty, or later jobs could keep that job
+// waiting for ever; but it does not stay idle during a feed.
+func (s *Scheduler) roomFor(d *device, j *job) bool {
+	if d.unfed() != nil {
+		return !j.attached() && d.fitsBeside(j)
+	}
+	return d.fitsBeside(j) && d.crowded != s.pass
+}
+
+// fed records that the worker has the witness of an attached part.
+func (s *Scheduler) fed(l *lease) {
+	if !l.unfed() {
+		return
+	}
+	d := l.device
+	l.fed = true
+	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
+	d.push(l)
+	s.begin(d)
+}
+
+// followFeeds reads a heartbeat for the attached parts of a device. Such a part has no second attempt beside
+// it, so it is ended here if it takes far too long, whatever the worker says.
+func (s *Scheduler) followFeeds(d *device, state DeviceState) {
+	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.attached() }) {
+		return
+	}
+	for _, l := range slices.Clone(d.queue) {
+		if l.fence == state.Running || slices.Contains(state.Fed, l.fence) {
+			s.fed(l)
+		}
+		switch held := s.now.Sub(l.granted); {
+		case l.unfed() && held > s.feedLimit(l.job):
+			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, brief(held))
+			s.cancel(l, reason)
+			s.stalled(l, reason)
+		case l.fed && l == d.head() && s.now.Sub(l.start) > l.timeLimit+2*s.config.Lease:
+			s.overran(l)
+		}
+	}
+}
+
+// feedLimit is how long a lease of the job may stay unfed.
+func (s *Scheduler) feedLimit(j *job) time.Duration {
+	limit := s.config.callerWait() + scale(float64(j.AttachedBytes)/feedRateMin*1e9)
+	for _, c := range s.classes {
+		if c.lanes.len() > 1 || c.lanes.len() == 1 && c.lanes.first().tenant != j.Tenant {
+			return limit
+		}
+	}
+	return limit + s.config.TimeLimitMax
+}
+
+// feedFailed takes the report that a witness did not arrive intact.
+func (s *Scheduler) feedFailed(l *lease, r Report) {
+	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, clip(r.Reason))
+	switch {
+	case !l.job.attached():
+		s.unavailable(l.job, l.device, r)
+	case r.Outcome == BadFeed:
+		s.delayTenant(l)
+		s.fail(l.job, CodeBadFeed, reason)
+	default:
+		s.stalled(l, reason)
+	}
+}
+
+// stalled queues a job again whose lease has ended unfed. The job prefers another worker, in case the network
+// is at fault, but the device is neither blamed nor rested.
+func (s *Scheduler) stalled(l *lease, reason string) {
+	j := l.job
+	s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	s.delayTenant(l)
+	j.avoid(l.device)
+	if j.attempts++; j.attempts >= s.config.AttemptsMax {
+		s.fail(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.attempts, s.config.AttemptsMax))
+		return
+	}
+	s.again(j, reason)
+}
+
+// delayTenant moves a tenant behind the others by the time for which its failed feed has held a lease.
+func (s *Scheduler) delayTenant(l *lease) {
+	j := l.job
+	lane := s.tenants[j.Tenant].lanes[j.Class]
+	if lane == nil { // the lease was adopted
+		return
+	}
+	if lane.start += s.now.Sub(l.granted); lane.count > 0 {
+		s.classes[j.Class].lanes.moved(lane)
+	}
+}
