@@ -70,6 +70,7 @@ func (s *Scheduler) checkCallers() {
 				j.decision = waitingForCaller
 			}
 		case j.needsCaller():
+			s.counters.AbsentCallers++
 			s.fail(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
 		default: // it needs its caller again if its worker or its proof is lost
 			s.checkCallerAt(j, s.now.Add(s.config.CallerInterval()))

@@ -60,4 +60,6 @@ type Counters struct {
 	SpecsQuarantined, IntakesClosed uint64
 	Admitted, Refused               uint64
 	Splits, Recalls                 uint64
+	// Of attached jobs: the feeds that arrived, the feeds that did not, and the jobs that failed without a caller.
+	Feeds, FailedFeeds, AbsentCallers uint64
 }

@@ -63,6 +63,7 @@ func (s *Scheduler) fed(l *lease) {
 	}
 	d := l.device
 	l.fed = true
+	s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.push(l)
 	s.begin(d)
@@ -107,7 +108,7 @@ func (s *Scheduler) feedFailed(l *lease, r Report) {
 	case !l.job.attached():
 		s.unavailable(l.job, l.device, r)
 	case r.Outcome == BadFeed:
-		s.delayTenant(l)
+		s.chargeFeed(l)
 		s.fail(l.job, CodeBadFeed, reason)
 	default:
 		s.stalled(l, reason)
@@ -119,7 +120,7 @@ func (s *Scheduler) feedFailed(l *lease, r Report) {
 func (s *Scheduler) stalled(l *lease, reason string) {
 	j := l.job
 	s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	s.delayTenant(l)
+	s.chargeFeed(l)
 	j.avoid(l.device)
 	if j.attempts++; j.attempts >= s.config.AttemptsMax {
 		s.fail(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.attempts, s.config.AttemptsMax))
@@ -128,8 +129,9 @@ func (s *Scheduler) stalled(l *lease, reason string) {
 	s.again(j, reason)
 }
 
-// delayTenant moves a tenant behind the others by the time for which its failed feed has held a lease.
-func (s *Scheduler) delayTenant(l *lease) {
+// chargeFeed counts a failed feed, and moves its tenant behind the others by the time that it held a lease.
+func (s *Scheduler) chargeFeed(l *lease) {
+	s.counters.FailedFeeds++
 	j := l.job
 	lane := s.tenants[j.Tenant].lanes[j.Class]
 	if lane == nil { // the lease was adopted

@@ -94,6 +94,7 @@ func (b *bytesOf) event(now time.Time) Event {
 		return JobAccepted{Reservation: b.number(), Job: Job{
 			ID: b.id(), Tenant: b.tenant(), Spec: b.id(), RateKey: string(rune('j' + b.next()%3)), Class: Class(b.next() % 6),
 			Cells: b.number(), MemoryBytes: b.number(), Accepted: now.Add(-b.duration()), Revived: uint32(b.next() % 3),
+			AttachedBytes: uint64(b.next()%2) * b.number(),
 		}}
 	case 3:
 		return JobCancelled{b.id()}
@@ -108,7 +109,7 @@ func (b *bytesOf) event(now time.Time) Event {
 			})
 		}
 		for range b.next() % 4 {
-			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false})
+			e.Resident = append(e.Resident, Resident{b.id(), b.fence(), b.device(), b.flag(), b.flag(), false, false, b.flag()})
 		}
 		return e
 	case 7:
@@ -119,14 +120,14 @@ func (b *bytesOf) event(now time.Time) Event {
 			e.ReclaimAt = now.Add(b.duration())
 		}
 		for range b.next() % 4 {
-			e.Devices = append(e.Devices, DeviceState{b.device(), b.fence(), []Fence{b.fence(), b.fence()}, b.duration()})
+			e.Devices = append(e.Devices, DeviceState{b.device(), b.fence(), []Fence{b.fence(), b.fence()}, b.duration(), []Fence{b.fence()}})
 		}
 		return e
 	case 10:
 		return Dropped{b.worker(), b.fence(), b.flag()}
 	case 11, 12, 13:
 		return Report{
-			Worker: b.worker(), Device: b.device(), Job: b.id(), Fence: b.fence(), Outcome: Outcome(b.next() % 9),
+			Worker: b.worker(), Device: b.device(), Job: b.id(), Fence: b.fence(), Outcome: Outcome(b.next() % 12),
 			ProofDigest: [32]byte{b.next() % 3}, Wall: b.duration(),
 		}
 	case 14:
@@ -141,6 +142,8 @@ func (b *bytesOf) event(now time.Time) Event {
 		return Drain{b.worker(), b.flag()}
 	case 19:
 		return ProofLost{Job: b.id(), ProofDigest: [32]byte{b.next() % 3}}
+	case 20:
+		return CallerSeen{b.id()}
 	}
 	return Tick{}
 }

@@ -151,6 +151,8 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the fence is from a later term"
 	case !j.wasWith(d) && !s.fromEarlierTerm(w, r):
 		return "the job was not granted to this device"
+	case j.attached() && (r.Helps || r.Conducts):
+		return "an attached job is never split"
 	case r.Helps && (!j.state.unproved() || len(j.helpers) >= SeatsMax-1 || r.Fence.Term == s.term || !s.now.Before(s.joinUntil)):
 		return "the job does not need this helper"
 	case !r.Helps && j.need() <= 0:

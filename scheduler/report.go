@@ -45,6 +45,9 @@ func (s *Scheduler) report(r Report) {
 	case Proved:
 		d.failures = 0
 		d.proved++
+		if l.unfed() { // the proof came before the next heartbeat
+			s.counters.Feeds++
+		}
 		s.learn(d, j, l.whole(s.believable(l, r.Wall)))
 		s.proved(j, resultOf(l, r))
 	case InvalidWitness:

@@ -97,6 +97,7 @@ func (p *player) line(fields []string) (err error) {
 		p.config.WaitMax = o.duration("wait", p.config.WaitMax)
 		p.config.DeviceWait = o.duration("device-wait", 0)
 		p.config.HedgeSlack = o.duration("slack", p.config.HedgeSlack)
+		p.config.Lease = o.duration("lease", p.config.Lease)
 		p.config.TrustClaims = !o.flag("wary")
 		p.config.AheadTime = o.duration("ahead", p.config.AheadTime)
 		return p.config.Validate()
@@ -257,8 +258,10 @@ func parseEvent(verb string, o operands, now time.Time) (Event, error) {
 		return JobAccepted{Reservation: uint64(o.number("reservation", 0)), Job: Job{
 			ID: named(name), Tenant: o.text("tenant", "t"), Spec: named(o.text("spec", name)), RateKey: "k", Class: o.class(),
 			Cells: uint64(o.number("cells", 1000)), MemoryBytes: uint64(o.number("mem", 1)), Level: uint32(o.number("level", 0)),
-			Accepted: now.Add(-o.duration("age", 0)), Revived: uint32(o.number("revived", 0)),
+			Accepted: now.Add(-o.duration("age", 0)), Revived: uint32(o.number("revived", 0)), AttachedBytes: uint64(o.number("attached", 0)),
 		}}, nil
+	case "caller":
+		return CallerSeen{named(o.word(0))}, nil
 	case "cancel":
 		return JobCancelled{named(o.word(0))}, nil
 	case "finish":
@@ -301,7 +304,7 @@ func parseEvent(verb string, o operands, now time.Time) (Event, error) {
 	return nil, fmt.Errorf("no event %q", verb)
 }
 
-// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting".
+// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting|fed".
 // The number is cells a second.
 func parseJoin(o operands) Event {
 	words := o.words()
@@ -326,14 +329,15 @@ func parseJoin(o operands) Event {
 			p := strings.Split(v, ",")
 			e.Resident = append(e.Resident, Resident{
 				Job: named(p[0]), Fence: parseFence(p[1]), Device: DeviceID(p[2]),
-				Started: p[3] != "waiting", Finished: p[3] == "finished",
+				Started: p[3] != "waiting" && p[3] != "fed", Finished: p[3] == "finished", Fed: p[3] == "fed",
 			})
 		}
 	}
 	return e
 }
 
-// parseBeat reads "w w/0=running@2s,waiting,waiting" where parts are fences or "-".
+// parseBeat reads "w w/0=running@2s,waiting,waiting" where parts are fences or "-". A waiting part
+// that ends in "@fed" has its attached witness.
 func parseBeat(o operands, now time.Time) Event {
 	e := Heartbeat{Worker: WorkerID(o.word(0)), Draining: o.flag("draining")}
 	if d := o.duration("reclaim", 0); d != 0 {
@@ -349,6 +353,9 @@ func parseBeat(o operands, now time.Time) Event {
 			fence, since, _ := strings.Cut(part, "@")
 			if i > 0 {
 				d.Waiting = append(d.Waiting, parseFence(fence))
+				if since == "fed" {
+					d.Fed = append(d.Fed, parseFence(fence))
+				}
 				continue
 			}
 			d.Running = parseFence(fence)

@@ -26,7 +26,7 @@ func TestAttachedJobHasNoStoredWitness(t *testing.T) {
 		t.Error("a restore fails the job because its witness is not stored")
 	}
 	l.sound(t)
-	if r := l.do(submitCircuit(1, "a", 1)); r.Err == nil || r.Err.Code != fault.CodeField {
+	if r := l.do(submitCircuit(1, "a", 1)); !fault.Is(r.Err, fault.CodeField) {
 		t.Errorf("the same spec as a stored job: %v", r.Err)
 	}
 	l.accept(t, &FailJob{Job: JobIDOf(job.Spec), Code: fault.CodeCallerAbsent}, submitAttached(1, "a", 1))

@@ -38,6 +38,7 @@ type queue struct {
 	jobs, events    *prometheus.CounterVec
 	receipts        *prometheus.CounterVec
 	sessions        prometheus.Gauge
+	absent, unfed prometheus.Gauge
 }
 
 // waitSeconds has edges at the goals: 1, 10 and 30 seconds.
@@ -55,6 +56,8 @@ func (m *Metrics) newQueue() queue {
 		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
 		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
 		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
+		absent: m.gauge("rpp_cluster_caller_absent_jobs", "Number of attached jobs that get no lease because their caller is absent."),
+		unfed: m.gauge("rpp_cluster_unfed_leases", "Number of leases of attached jobs whose traces have not reached the worker yet."),
 	}
 	for _, c := range classes {
 		q.waiting.WithLabelValues(c)
@@ -82,6 +85,12 @@ func (m *Metrics) SetRunning(jobs, leases int, oldest time.Duration) {
 // SetWaitingWork says how long one average worker would need for the jobs that wait.
 func (m *Metrics) SetWaitingWork(work time.Duration) { m.queue.work.Set(work.Seconds()) }
 
+// SetAttached says how many attached jobs wait for their caller, and how many leases wait for their traces.
+func (m *Metrics) SetAttached(absent, unfed int) {
+	m.queue.absent.Set(float64(absent))
+	m.queue.unfed.Set(float64(unfed))
+}
+
 // SetSessions says how many workers have an open stream.
 func (m *Metrics) SetSessions(count int) { m.queue.sessions.Set(float64(count)) }
 
@@ -100,8 +109,8 @@ func (m *Metrics) Jobs(state string, total uint64) {
 }
 
 // LeaseEvents says how often the scheduler has decided so since it began: grant, adoption,
-// steal, steal-abandoned, hedge, expiry, suspicion, dispute, device-quarantined or
-// spec-quarantined. A new leader's scheduler begins at zero; the metric goes on.
+// steal, steal-abandoned, hedge, expiry, suspicion, dispute, device-quarantined, spec-quarantined,
+// feed, feed-failed or caller-absent. A new leader's scheduler begins at zero; the metric goes on.
 func (m *Metrics) LeaseEvents(event string, total uint64) {
 	e := leaseEvents.of(event)
 	m.queue.events.WithLabelValues(e).Add(m.totals.grown("lease", e, float64(total)))
@@ -152,6 +161,7 @@ func (m *Metrics) LeadsNot() {
 	m.members.coverage.Reset()
 	m.SetRunning(0, 0, 0)
 	m.SetWaitingWork(0)
+	m.SetAttached(0, 0)
 	m.SetSessions(0)
 	for _, c := range classes {
 		m.SetWaiting(c, 0)

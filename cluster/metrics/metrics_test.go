@@ -63,6 +63,7 @@ func touch(m *Metrics) {
 	m.SetRunning(5, 6, 7*time.Second)
 	m.SetWaitingWork(42 * time.Second)
 	m.SetSessions(8)
+	m.SetAttached(2, 3)
 	m.Granted("consensus", time.Second)
 	m.JobBecame("released")
 	m.LeaseEvents("steal", 3)
@@ -177,6 +178,8 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_running_jobs{}`:                                   5,
 		`rpp_cluster_leases{}`:                                         6,
 		`rpp_cluster_oldest_unproven_seconds{}`:                        7,
+		`rpp_cluster_caller_absent_jobs{}`: 2,
+		`rpp_cluster_unfed_leases{}`: 3,
 		`rpp_cluster_waiting_work_seconds{}`:                           42,
 		`rpp_cluster_worker_sessions{}`:                                8,
 		`rpp_cluster_queue_wait_seconds{class="consensus"}`:            1,

@@ -51,3 +51,9 @@ func TestOnlyALiveJobKeepsItsPlace(t *testing.T) {
 		t.Error("a place is kept without a live job, or given back with one")
 	}
 }
+
+func TestAttachedSubmitStoresNothing(t *testing.T) {
+	if NewAttachedSubmit().Admitted(nil) != Propose || NewAttachedSubmit().Admitted(io.EOF) != Answer {
+		t.Error("an attached job is proposed exactly if it is admitted")
+	}
+}

@@ -11,16 +11,17 @@ import (
 )
 
 // submitRegistered registers a circuit with that many shards, and submits a job that is worth splitting.
-func (r *rig) submitRegistered(shards uint32) fsm.CircuitBlobs {
+func (r *rig) submitRegistered(shards uint32, attached bool) fsm.CircuitBlobs {
 	for _, v := range r.voters {
 		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
 	}
 	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards}
 	c := submission("t", "job")
 	c.VariantID = fsm.VariantID{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: "keccak"}
-	c.Fingerprint, c.Cells = blobs.Fingerprint, 40e6
+	c.Fingerprint, c.Cells, c.Attached = blobs.Fingerprint, 40e6, attached
 	c.Spec = (&spec.Spec{
 		Family: c.Family, Variant: c.Variant, Profile: c.Profile, Hash: c.Hash, Field: "babybear", Fingerprint: c.Fingerprint, Tenant: "t", LogHeights: []int{20},
+		Attached: attached,
 	}).Encode()
 	r.commit(&fsm.Finalise{Version: fsm.CircuitsVersion})
 	r.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
@@ -33,7 +34,7 @@ func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
 	for shards, seats := range map[uint32]int{1: 1, 4: 2} {
 		r := newRig(t)
 		a, b := r.join("a"), r.join("b")
-		blobs := r.submitRegistered(shards)
+		blobs := r.submitRegistered(shards, false)
 		if job := one(t, told[scheduler.JobAccepted](r)).Job; job.RateKey != "registered/babybear/keccak" || job.InputBytes != 1 {
 			t.Errorf("the scheduler is told %+v", job)
 		}
@@ -46,5 +47,12 @@ func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
 				t.Errorf("grant %v", g)
 			}
 		}
+	}
+}
+
+// The state machine does not import the prover, so it has its own constant.
+func TestStateAndSpecAgreeOnTheRegisteredFamily(t *testing.T) {
+	if fsm.RegisteredFamily != spec.Registered {
+		t.Errorf("the state machine has %q, but specs have %q", fsm.RegisteredFamily, spec.Registered)
 	}
 }
