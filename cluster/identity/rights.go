@@ -104,6 +104,8 @@ const (
 // What has no procedure of ours.
 const (
 	RaftStream        Action = "raft/stream"
+	FeedSend          Action = "feed/send"
+	FeedOffer         Action = "feed/offer"
 	HealthCheck       Action = "/grpc.health.v1.Health/Check"
 	HealthWatch       Action = "/grpc.health.v1.Health/Watch"
 	HealthList        Action = "/grpc.health.v1.Health/List"
@@ -213,6 +215,8 @@ var rights = map[Action]map[Role]Scope{
 	ShardConduct:      {Voter: OwnLease, Worker: OwnLease},
 
 	RaftStream:        {Voter: All},
+	FeedSend:          {Validator: OwnLease, Operator: OwnLease}, // the lease must name the caller as a feeder
+	FeedOffer:         {Voter: All, Worker: All},
 	HealthCheck:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthWatch:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthList:        {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},

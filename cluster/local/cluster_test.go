@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 	memory.UseClock(time.Now) // as the program does
 	if os.Getenv(deviceEnv) != "" {
 		in, out := device.Standard()
-		if err := device.Serve(in, out, device.Options{Threads: 1, Now: time.Now}); err != nil {
+		if err := device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, File: device.StandardFile}); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

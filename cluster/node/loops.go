@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/feed"
 )
 
 // openLoops starts the node's background work. The API is already open, so the nodes that this
@@ -16,11 +17,13 @@ func (n *Node) openLoops() error {
 
 	loops := []func(context.Context){
 		n.peers.CloseExpired, n.stores.Disks.Run, n.discovery.JoinGossip, s.health.Announce, s.reporter.Run, n.keys.Follow,
+		n.accepting(n.peers.Listener.Feeds(), n.devices.Feed),
 	}
 	if n.self.Role == identity.Voter {
 		loops = append(loops,
 			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
 			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop,
+			n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
 		)
 	}
 	for _, loop := range append(loops, n.devices.Run) {

@@ -15,6 +15,7 @@ import (
 type conn struct {
 	net.Conn
 	host     string
+	only     string // the only protocol that it may negotiate; empty for any
 	now      func() time.Time
 	identity identity.Identity // written by the handshake's goroutine before anybody else has it
 	brief    bool              // as identity: without a certificate that counts, for one call

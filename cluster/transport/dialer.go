@@ -100,7 +100,7 @@ func (d *Dialer) dialOver(ctx context.Context, connect func(context.Context, str
 	}
 	tracked := &outgoing{Conn: base, of: &d.open}
 	base = tracked
-	if protocol == ProtocolHTTP2 {
+	if protocol == ProtocolHTTP2 || protocol == ProtocolFeed || protocol == ProtocolFeedRelay {
 		base = &wire{Conn: base}
 	}
 	t := tls.Client(base, d.config(protocol, want))

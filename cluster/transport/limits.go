@@ -8,6 +8,11 @@ const (
 	ProtocolRelay = "rpp-relay/1"
 	ProtocolHTTP2 = "h2"
 	ProtocolHTTP1 = "http/1.1"
+
+	// ProtocolFeed carries attached traces to a worker, and ProtocolFeedRelay carries such a
+	// connection through a voter (docs/formats/feed.md).
+	ProtocolFeed      = "rpp-feed/1"
+	ProtocolFeedRelay = "rpp-feed-relay/1"
 )
 
 // Limits bound what strangers and peers can make a node hold. A field that is not

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"sync"
@@ -38,12 +39,14 @@ type Config struct {
 	Relay *Relay
 }
 
-// Listener shares one port between Raft and HTTP. Safe for concurrent use.
+// Listener shares one port between Raft, HTTP and feeds. Safe for concurrent use.
 type Listener struct {
 	base       net.Listener
 	cfg        Config
 	tls        *tls.Config
 	raft, http *queue
+	feeds      *queue
+	feedRelays *queue
 	handshakes *handshakes
 	peers      *peers
 	counts     counts
@@ -62,13 +65,15 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		cfg:        cfg,
 		raft:       newQueue(base.Addr()),
 		http:       newQueue(base.Addr()),
+		feeds:      newQueue(base.Addr()),
+		feedRelays: newQueue(base.Addr()),
 		handshakes: newHandshakes(cfg.Limits.Handshakes, cfg.Limits.HandshakesPerHost),
 		peers:      newPeers(cfg.Limits),
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.tls = &tls.Config{
 		MinVersion: tls.VersionTLS13,
-		NextProtos: []string{ProtocolRaft, ProtocolHTTP2, ProtocolHTTP1},
+		NextProtos: []string{ProtocolRaft, ProtocolHTTP2, ProtocolHTTP1, ProtocolFeed},
 		// Asked for, not required: VerifyConnection knows what for.
 		ClientAuth: tls.RequestClientCert,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -77,7 +82,7 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		SessionTicketsDisabled: true, // see doc.go
 	}
 	if cfg.Relay != nil {
-		l.tls.NextProtos = append(l.tls.NextProtos, ProtocolRelay)
+		l.tls.NextProtos = append(l.tls.NextProtos, ProtocolRelay, ProtocolFeedRelay)
 	}
 	l.done.Go(l.accept)
 	return l
@@ -123,6 +128,8 @@ func (l *Listener) Close() error {
 	}
 	l.raft.Close()
 	l.http.Close()
+	l.feeds.Close()
+	l.feedRelays.Close()
 	l.done.Wait()
 	return err
 }
@@ -146,16 +153,18 @@ func (l *Listener) accept() {
 			continue
 		}
 		pause = acceptPauseMin
-		if !l.take(base) {
+		if !l.take(base, "") {
 			return
 		}
 	}
 }
 
-// take begins the handshake of a new connection. It reports false if the listener is closed.
-func (l *Listener) take(base net.Conn) bool {
+// take begins the handshake of a new connection, which may negotiate any protocol if only is empty.
+// It reports false if the listener is closed.
+func (l *Listener) take(base net.Conn, only string) bool {
 	l.counts.accepted.Add(1)
 	c := newConn(base, l.cfg.Now)
+	c.only = only
 	shed, ok := l.handshakes.add(c)
 	if !ok {
 		c.Close()
@@ -190,8 +199,13 @@ func (l *Listener) serve(c *conn) {
 		err = l.relay(ctx, t)
 	} else if err == nil {
 		q := l.http
-		if protocol == ProtocolRaft {
+		switch protocol {
+		case ProtocolRaft:
 			q = l.raft
+		case ProtocolFeed:
+			q = l.feeds
+		case ProtocolFeedRelay:
+			q = l.feedRelays
 		}
 		err = q.put(ctx, t)
 	}
@@ -204,6 +218,9 @@ func (l *Listener) serve(c *conn) {
 func (l *Listener) configFor(c *conn) *tls.Config {
 	cfg := l.tls.Clone()
 	cfg.VerifyConnection = func(s tls.ConnectionState) (err error) {
+		if c.only != "" && s.NegotiatedProtocol != c.only {
+			return fmt.Errorf("this connection may only use the protocol %s", c.only)
+		}
 		c.identity, err = l.verify(s)
 		c.brief = c.identity.Role == identity.Anonymous || c.identity.Ended(l.cfg.Now())
 		return err
@@ -214,7 +231,7 @@ func (l *Listener) configFor(c *conn) *tls.Config {
 func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err error) {
 	if len(s.PeerCertificates) > 0 {
 		verify := l.cfg.Verifier.Returning // HTTP's handlers ask PeerOf, for whom it is nobody
-		if s.NegotiatedProtocol == ProtocolRaft || s.NegotiatedProtocol == ProtocolRelay {
+		if p := s.NegotiatedProtocol; p != "" && p != ProtocolHTTP1 && p != ProtocolHTTP2 {
 			verify = l.cfg.Verifier.Client
 		}
 		if id, err = verify(s.PeerCertificates); err != nil {
@@ -228,6 +245,16 @@ func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err erro
 	}
 	if s.NegotiatedProtocol == ProtocolRelay && !id.Role.Node() {
 		return identity.Identity{}, errors.New("only nodes may use the relay")
+	}
+	if s.NegotiatedProtocol == ProtocolFeed || s.NegotiatedProtocol == ProtocolFeedRelay {
+		action := identity.FeedSend
+		if s.NegotiatedProtocol == ProtocolFeedRelay && id.Role.Node() {
+			action = identity.FeedOffer
+		}
+		// The handler checks the lease, which the handshake does not name.
+		if err := identity.AllowHolder(id, action, true); err != nil {
+			return identity.Identity{}, err
+		}
 	}
 	return id, nil
 }

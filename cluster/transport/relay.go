@@ -69,9 +69,9 @@ func (l *Listener) relay(setup context.Context, caller *tls.Conn) error {
 		return fmt.Errorf("relay: %w", setup.Err())
 	}
 	if self {
-		l.take(tunnel{caller})
+		l.take(tunnel{caller}, "")
 	} else {
-		splice(l.ctx, tunnel{caller}, target)
+		Splice(l.ctx, tunnel{caller}, target)
 	}
 	return nil
 }
@@ -92,8 +92,8 @@ type tunnel struct{ *tls.Conn }
 
 func (t tunnel) Close() error { return t.NetConn().Close() }
 
-// splice copies in both directions until either connection or ctx ends, and closes both.
-func splice(ctx context.Context, a, b net.Conn) {
+// Splice copies in both directions until either connection or ctx ends, and closes both.
+func Splice(ctx context.Context, a, b net.Conn) {
 	end := func() { a.Close(); b.Close() }
 	defer context.AfterFunc(ctx, end)()
 	done := make(chan struct{})

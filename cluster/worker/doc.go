@@ -10,13 +10,17 @@
 // a new session, and the leader says which parts continue and with which fences. A witness is overwritten
 // as soon as its part ends, regardless of the outcome.
 //
+// The witness of an attached job comes from its caller instead (Worker.Feed). It is written to a memory file,
+// which is closed as soon as its part ends.
+//
 // Run owns all goroutines, and they have all exited when it returns:
 //
 //	session    one that opens sessions and receives; while a session is open, one that
 //	           sends messages and one that sends heartbeats
 //	leases     one that abandons parts whose lease has expired
 //	devices    one for each running task, and one for each that announces the next task to its device
-//	fetches    one for each part that is waiting for its witness or key
+//	fetches    one for each part that is waiting for its witness or key, and one more while an
+//	           attached part is offered to the relays
 //
 // The state machine in cluster/internal/workerstate makes the decisions. One mutex guards it. The mutex is
 // held only briefly, and never during a blocking call. The heartbeat goroutine does not use the mutex: it

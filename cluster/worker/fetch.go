@@ -17,10 +17,16 @@ import (
 func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
 	calls := w.call(p)
-	witness, err := w.witness(p, g)
+	in.task = &Task{Spec: p.Spec, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
+	var err error
+	if p.Attached == nil {
+		in.task.Witness, err = w.witness(p, g)
+	}
 	if err == nil {
-		in.task = &Task{Spec: p.Spec, Witness: witness, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
 		err = w.key(p, g, in.task)
+	}
+	if err == nil && p.Attached != nil {
+		in.task.WitnessFile, err = w.awaitWitness(p)
 	}
 	links, unreached, lost := calls()
 	if err = cmp.Or(err, lost); err == nil {

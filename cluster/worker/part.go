@@ -15,6 +15,8 @@ type part struct {
 	begun  bool    // guarded by Worker.mu; its device works on it
 	inputs *inputs // guarded by Worker.mu; nil until they are here
 
+	arrival arrival // of an attached part
+
 	// Of a helper: its link, once.
 	conductor chan Link
 	called    bool // guarded by Worker.mu
@@ -32,7 +34,7 @@ type inputs struct {
 
 // wipe overwrites the witness, as soon as nobody reads it.
 func (in *inputs) wipe() {
-	if in == nil || in.task == nil {
+	if in == nil {
 		return
 	}
 	in.mu.Lock()

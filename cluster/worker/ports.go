@@ -3,9 +3,11 @@ package worker
 import (
 	"context"
 	"errors"
+	"os"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
@@ -44,6 +46,12 @@ type Pieces interface {
 type Link interface {
 	Pieces
 	Close()
+}
+
+// Relays are the voters through which a caller can feed attached traces.
+type Relays interface {
+	// Offer lets the feeders reach Worker.Feed through the relays, and returns when ctx has ended.
+	Offer(ctx context.Context, t feed.Terms)
 }
 
 // Keys finds proving keys.
@@ -113,6 +121,8 @@ type Task struct {
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte
+	// WitnessFile is the sealed memory file that replaces Witness in an attached job. The worker closes it.
+	WitnessFile *os.File
 }
 
 // Info is what a device is, Result what it makes.

@@ -2,9 +2,9 @@ package worker
 
 import "rpp-node/cluster/internal/workerstate"
 
-// feed tells a device that runs a part of the one after it, so that the device need not wait
+// announce tells a device that runs a part of the one after it, so that the device need not wait
 // in between.
-func (w *Worker) feed(d *workerstate.Device) {
+func (w *Worker) announce(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
 	var told *inputs
 	for w.ctx.Err() == nil {

@@ -24,7 +24,8 @@ type Config struct {
 	Keys      Keys
 	Circuits  Circuits
 	Witnesses Witnesses
-	Peers     Peers // nil: it gets whole jobs only
+	Peers     Peers  // nil: it gets whole jobs only
+	Relays    Relays // nil: attached traces reach it only directly
 	// Devices are closed when Run returns.
 	Devices []Device
 	// TimeLimit bounds each part, whatever the leader allows. 0 leaves it to the leader.
@@ -96,7 +97,7 @@ func (w *Worker) Run(ctx context.Context) error {
 	w.calibrate()
 	w.update(func() { w.calibrated = true })
 	for _, d := range w.books.Devices {
-		w.tasks.Go(func() { w.feed(d) })
+		w.tasks.Go(func() { w.announce(d) })
 	}
 	w.tasks.Go(w.watchLeases)
 	w.tasks.Go(w.sessions)
@@ -148,5 +149,8 @@ func (w *Worker) perform(e workerstate.Effect) {
 func (w *Worker) forget(p *part) {
 	p.cancel()
 	p.inputs.wipe()
+	if file := p.arrival.file; file != nil {
+		w.tasks.Go(func() { file.Close() }) // Freeing gigabytes takes too long for the lock.
+	}
 	delete(w.parts, p.Part)
 }

@@ -56,7 +56,18 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
 		return nil, fault.CodeNoDevice, err.Error()
 	}
+	var attached *Attachment
+	if g.Attached {
+		if attached = attachmentOf(g); attached == nil {
+			return nil, fault.CodeField, "the grant describes its attached traces wrongly"
+		}
+		if d.MemoryBytes > 0 && attached.Bytes > d.MemoryBytes {
+			err := proving.MemoryError{Need: attached.Bytes, Limit: d.MemoryBytes}
+			return nil, fault.CodeNoDevice, err.Error()
+		}
+	}
 	return &Part{
+		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)),
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
 	}, "", ""

@@ -19,6 +19,7 @@ type deviceSnapshot struct {
 	running *Fence
 	began   time.Time
 	waiting []Fence
+	fed     []Fence
 }
 
 func (b *Books) snapshot() *snapshot {
@@ -28,9 +29,15 @@ func (b *Books) snapshot() *snapshot {
 		if p := dev.busy; p != nil && !p.given {
 			f := p.fence
 			d.running, d.began = &f, p.began
+			if p.feed == fed {
+				d.fed = append(d.fed, f)
+			}
 		}
 		for _, p := range dev.queue {
 			d.waiting = append(d.waiting, p.fence)
+			if p.feed == fed {
+				d.fed = append(d.fed, p.fence)
+			}
 		}
 		s.devices = append(s.devices, d)
 	}
@@ -65,6 +72,9 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		}
 		for _, f := range d.waiting {
 			m.Waiting = append(m.Waiting, f.Message())
+		}
+		for _, f := range d.fed {
+			m.Fed = append(m.Fed, f.Message())
 		}
 		h.Devices = append(h.Devices, m)
 	}

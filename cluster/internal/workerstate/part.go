@@ -26,8 +26,11 @@ type Part struct {
 	TimeLimit time.Duration
 	Alone     bool
 	Crew      *internalv1.Crew // nil for a whole proof
+	Attached  *Attachment      // nil unless a caller feeds the witness
 
 	cells     uint64
+	peakBytes int64 // predicted
+	feed      feedState
 	epoch     uint64 // of the job's keys; 0 if the leader does not say
 	fence     Fence
 	state     state

@@ -31,7 +31,7 @@ func (p *process) next(t *worker.Task) {
 		return
 	}
 	_ = p.drop()
-	if t != nil && !t.Alone && t.Role == device.Whole && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
+	if t != nil && !t.Alone && t.Role == device.Whole && t.WitnessFile == nil && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
 		p.early = t
 	}
 }
@@ -85,7 +85,13 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 // send writes a task. The caller holds sending.
 func (p *process) send(t *worker.Task) error {
 	p.lastID++
-	return device.Write(p.in, &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links))})
+	m := &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Attached: t.WitnessFile != nil}
+	if m.Attached {
+		if err := device.SendFile(p.files, t.WitnessFile); err != nil {
+			return err
+		}
+	}
+	return device.Write(p.in, m)
 }
 
 // errStale says that the process proves a task that was taken back too late.

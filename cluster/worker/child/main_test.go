@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
-	if err := device.Serve(in, out, device.Options{Threads: threads, KeyBytes: keyBytes, Now: time.Now, Started: plant}); err != nil {
+	if err := device.Serve(in, out, device.Options{Threads: threads, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}); err != nil {
 		fmt.Fprintln(os.Stderr, "device:", err)
 	}
 }

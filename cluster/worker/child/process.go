@@ -21,6 +21,7 @@ type process struct {
 	cmd   *exec.Cmd
 	in    io.WriteCloser
 	out   *os.File
+	files *os.File // the socket on which it receives memory files
 	words *words
 	ready device.Ready
 	ahead
@@ -57,15 +58,20 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 	if err != nil {
 		return nil, errors.Join(err, itsIn.Close(), in.Close())
 	}
+	files, itsFiles, err := socketPair()
+	if err != nil {
+		return nil, errors.Join(err, itsIn.Close(), in.Close(), out.Close(), itsOut.Close())
+	}
 	widen(in)
 	widen(out)
-	p.in, p.out = in, out
-	p.cmd.Stdin, p.cmd.Stdout = itsIn, itsOut
+	p.in, p.out, p.files = in, out, files
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = itsIn, itsOut, []*os.File{itsFiles}
 	err = p.cmd.Start()
 	itsIn.Close()
 	itsOut.Close()
+	itsFiles.Close()
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", d.o.Command[0], err), p.in.Close(), p.out.Close())
+		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", d.o.Command[0], err), p.in.Close(), p.out.Close(), p.files.Close())
 	}
 	go func() {
 		p.cmd.Wait() // the state tells more than its error
@@ -84,6 +90,19 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 		return nil, fmt.Errorf("child: %s did not become ready: %w: %s", d.o.Command[0], err, words)
 	}
 	return p, nil
+}
+
+// socketPair returns two connected Unix sockets that no other child inherits.
+func socketPair() (a, b *os.File, err error) {
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("socketpair", err)
+	}
+	syscall.CloseOnExec(fds[0])
+	syscall.CloseOnExec(fds[1])
+	return os.NewFile(uintptr(fds[0]), "files"), os.NewFile(uintptr(fds[1]), "files"), nil
 }
 
 // settle bounds the process before it does any work, and greets it.
@@ -141,6 +160,7 @@ func (p *process) reap() {
 	}
 	p.in.Close()
 	p.out.Close()
+	p.files.Close()
 	p.group.remove()
 }
 

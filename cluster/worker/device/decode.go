@@ -32,15 +32,17 @@ func decode(k Kind, b []byte) (Message, error) {
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
-	case KindTask, KindSeat:
-		t := &Task{ID: r.u64()}
+	case KindTask, KindSeat, KindAttached:
+		t := &Task{ID: r.u64(), Attached: k == KindAttached}
 		if k == KindSeat {
 			t.Role, t.Links = Role(r.u8()), r.u8()
 			role := t.Role &^ Resumes
 			r.require(role == Conducts || role == Helps && t.Links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
-		t.Witness = r.rest(circuit.MaxWitnessBytes)
+		if !t.Attached {
+			t.Witness = r.rest(circuit.MaxWitnessBytes)
+		}
 		m = t
 	case KindGPUWork:
 		m = &GPUWork{ID: r.u64(), Tasks: r.u32(), Busy: r.duration(), Failure: string(r.rest(MaxReasonBytes))}

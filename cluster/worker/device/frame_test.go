@@ -40,6 +40,7 @@ func samples() []Message {
 		&Journal{Message: []byte("a journal")},
 		&GPUWork{ID: 7, Tasks: 30, Busy: time.Second, Failure: "why"},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Values: []byte("values")},
+		&Task{ID: 8, Spec: []byte("a spec"), Attached: true},
 	}
 }
 

@@ -39,6 +39,7 @@ var maxPayload = map[Kind]int{
 	KindCircuit:   32 + 4 + registered.MaxBodyBytes + registered.MaxValuesBytes,
 	KindTask:      8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
 	KindSeat:      8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindAttached:  8 + 4 + spec.MaxBytes,
 	KindPiece:     8 + 1 + MaxPieceBytes,
 	KindJournal:   maxJournalBytes,
 	KindCalibrate: 1 + MaxNameBytes,

@@ -19,6 +19,7 @@ const (
 	KindSeat      Kind = 6
 	KindPiece     Kind = 7 // both ways
 	KindCircuit   Kind = 8
+	KindAttached  Kind = 9
 
 	KindReady    Kind = 129
 	KindHeld     Kind = 130
@@ -64,6 +65,9 @@ type Task struct {
 	// Of a proof that is split; they tell the kind of the frame. A Journal goes before the answer.
 	Role  Role
 	Links uint8
+	// Attached means that the witness is in the memory file that SendFile has passed. It also tells the
+	// kind of the frame. Such a task is neither split nor dropped.
+	Attached bool
 }
 
 // Role is a device's in a proof. Only a conductor's answer has a proof file.
@@ -182,6 +186,9 @@ func (m *Load) kind() Kind {
 }
 
 func (m *Task) kind() Kind {
+	if m.Attached {
+		return KindAttached
+	}
 	if m.Role != Whole {
 		return KindSeat
 	}

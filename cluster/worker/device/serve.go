@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -27,6 +28,8 @@ type Options struct {
 	// Started, if set, is told of each task before it is proved. Tests make a device fail
 	// there.
 	Started func(witness []byte)
+	// File receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
+	File func() (*os.File, error)
 }
 
 // idleAfter is how long a device waits for another task before it gives its buffers back:
@@ -126,6 +129,10 @@ func (s *server) handle(m Message, links []*Queue) error {
 }
 
 func (s *server) prove(t *Task, links []*Queue) error {
+	release, err := s.witness(t)
+	if err != nil {
+		return err
+	}
 	meter := newMeter(s.o.Now)
 	var told time.Time
 	made, err := s.attempt(t, links, func(stage stark.Stage) {
@@ -137,7 +144,7 @@ func (s *server) prove(t *Task, links []*Queue) error {
 		// A pipe that is broken shows when the answer is written.
 		_ = s.write(&Stage{t.ID, string(stage)})
 	})
-	clear(t.Witness)
+	release()
 	usage := meter.end()
 	if s.gpu != nil {
 		_ = s.write(s.gpu.work(t.ID)) // as above

@@ -43,6 +43,7 @@ func Serve(name string, o device.Options) error {
 		}
 	}
 	in, out := device.Standard()
+	o.File = device.StandardFile
 	return device.Serve(in, out, o)
 }
 

@@ -32,4 +32,5 @@ type Replica interface {
 type View interface {
 	Keys() (list []fsm.Key)
 	PreloadRequests() <-chan struct{}
+	VoterAddresses() []string
 }

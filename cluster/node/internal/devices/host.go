@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
 )
@@ -27,6 +28,8 @@ type Host struct {
 	Keys      *keys.Cache
 	Circuits  *keys.Circuits
 	Telemetry *telemetry.Telemetry
+	Dialer    *transport.Dialer
+	Listener  *transport.Listener
 	Peers     Peers
 	Recorder  Recorder
 	Replica   Replica
@@ -65,7 +68,7 @@ func (dh *Host) Open() error {
 	random := dh.Self.NewRand()
 	w, err := worker.New(worker.Config{
 		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedWitnesses{dh}, Peers: helpers{dh},
-		Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
+		Relays: dh.offers(), Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
 		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
 	})
 	if err != nil {

@@ -1,0 +1,145 @@
+package feed
+
+import (
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/fault"
+)
+
+// Pace is the lowest speed at which a feed may arrive.
+type Pace struct {
+	// Silence is the longest time that one chunk may take.
+	Silence time.Duration
+	// The first n chunks together may take Grace plus n times PerChunk.
+	Grace, PerChunk time.Duration
+}
+
+// DefaultPace requires 1 MiB a second on average, after the first 30 seconds.
+var DefaultPace = Pace{Silence: 20 * time.Second, Grace: 30 * time.Second, PerChunk: time.Second}
+
+// Witness is what a lease says about the blob that must arrive.
+type Witness struct {
+	Size   int64
+	Digest [32]byte
+}
+
+// ReadRequest reads the first message of a feed.
+func ReadRequest(c net.Conn) (r Request, err error) {
+	err = read(c, &r)
+	return r, err
+}
+
+// Receive accepts a request, and copies the blob to w. The caller then passes the result to Answer.
+//
+// The error wraps ErrRejected or ErrStalled if the sender is at fault. It has the code
+// fault.CodeUnreachable if the connection broke, and is otherwise w's.
+func Receive(c net.Conn, r Request, want Witness, w io.Writer, pace Pace) error {
+	if r.Size != want.Size {
+		return rejected("the caller announced %d bytes, but the job has %d", r.Size, want.Size)
+	}
+	if err := write(c, answerYes); err != nil {
+		return errorOf(0, err)
+	}
+	in := receiver{conn: c, raw: make([]byte, min(want.Size, chunkBytes))}
+	defer in.close()
+	hash := blake3.New()
+	due := time.Now().Add(pace.Grace)
+	for left := want.Size; ; {
+		due = due.Add(pace.PerChunk)
+		_ = c.SetReadDeadline(time.Now().Add(min(pace.Silence, time.Until(due)))) // the read reports a closed connection
+		chunk, err := in.chunk(int(min(left, chunkBytes)))
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received", ErrStalled, want.Size-left, want.Size)
+		} else if err != nil {
+			return err
+		}
+		if left == 0 {
+			break
+		}
+		_, _ = hash.Write(chunk) // a hash never fails
+		if _, err := w.Write(chunk); err != nil {
+			return err
+		}
+		left -= int64(len(chunk))
+	}
+	if [32]byte(hash.Sum(nil)) != want.Digest {
+		return rejected("their digest is not the job's")
+	}
+	return nil
+}
+
+// Answer tells the sender how its feed has ended: with nil, ErrNotWaiting, or an error of Receive.
+// A sender that gets no answer tries again if the job still waits, so a failure is not reported.
+func Answer(c net.Conn, result error) {
+	for answer, err := range map[byte]error{answerYes: nil, answerNotWaiting: ErrNotWaiting, answerRejected: ErrRejected, answerStalled: ErrStalled} {
+		if errors.Is(result, err) {
+			_ = write(c, answer)
+		}
+	}
+}
+
+func rejected(format string, args ...any) error {
+	return fault.New(fault.CodeBadFeed, "%w: "+format, append([]any{ErrRejected}, args...)...)
+}
+
+// receiver reads the chunks of one feed.
+type receiver struct {
+	conn        net.Conn
+	raw, packed []byte
+	decoder     *zstd.Decoder // nil until a chunk is compressed
+}
+
+// chunk reads a chunk that must have the given uncompressed size. Size 0 is the end mark.
+func (r *receiver) chunk(size int) ([]byte, error) {
+	var head [headBytes]byte
+	if _, err := io.ReadFull(r.conn, head[:]); err != nil {
+		return nil, errorOf(0, err)
+	}
+	word := binary.LittleEndian.Uint32(head[:])
+	length, compressed := int(word&^compressedBit), word&compressedBit != 0
+	switch {
+	case size == 0 && word != 0:
+		return nil, rejected("they are longer than the job's")
+	case !compressed && length != size, compressed && length >= size:
+		return nil, rejected("a chunk has a length of %d bytes where %d are due", length, size)
+	case compressed:
+		return r.decompress(length, size)
+	}
+	_, err := io.ReadFull(r.conn, r.raw[:size])
+	return r.raw[:size], errorOf(answerYes, err)
+}
+
+func (r *receiver) decompress(length, size int) (_ []byte, err error) {
+	if r.decoder == nil {
+		r.packed = make([]byte, len(r.raw))
+		r.decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(chunkBytes), zstd.WithDecodeAllCapLimit(true))
+		if err != nil {
+			return nil, err
+		}
+	}
+	if _, err := io.ReadFull(r.conn, r.packed[:length]); err != nil {
+		return nil, errorOf(0, err)
+	}
+	chunk, err := r.decoder.DecodeAll(r.packed[:length], r.raw[:0:size])
+	if err != nil || len(chunk) != size {
+		return nil, rejected("a chunk does not decompress to %d bytes", size)
+	}
+	return chunk, nil
+}
+
+// close overwrites the copies of the traces.
+func (r *receiver) close() {
+	clear(r.raw)
+	clear(r.packed)
+	if r.decoder != nil {
+		r.decoder.Close()
+	}
+}

@@ -1,0 +1,76 @@
+package workerstate
+
+import (
+	"slices"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/registered"
+)
+
+// Attachment is what a grant says about the witness of an attached job, which a caller feeds to the
+// worker.
+type Attachment struct {
+	Bytes   int64
+	Feeders [][32]byte // the identities that may feed
+}
+
+// attachmentOf reads the attachment of a grant. It returns nil if a field is out of range.
+func attachmentOf(g *internalv1.Grant) *Attachment {
+	if g.WitnessBytes == 0 || g.WitnessBytes > registered.MaxAttachedBytes || g.Crew != nil {
+		return nil
+	}
+	a := &Attachment{Bytes: int64(g.WitnessBytes)}
+	for _, id := range g.Feeders {
+		if len(id) != len([32]byte{}) {
+			return nil
+		}
+		a.Feeders = append(a.Feeders, [32]byte(id))
+	}
+	return a
+}
+
+// feedState is how far the witness of an attached part has come.
+type feedState uint8
+
+const (
+	unfed feedState = iota
+	feeding
+	fed    // complete, with the right digest
+	failed // it will not come under this lease
+)
+
+// AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
+// of its running part, and only if the device's memory has room for both.
+func (b *Books) AwaitsFeed(p *Part) bool {
+	d := p.Device
+	switch {
+	case p.Attached == nil || p.given || p.fetched || p.feed != unfed:
+		return false
+	case slices.ContainsFunc(d.queue, func(q *Part) bool { return q.feed == feeding || q.feed == fed }):
+		return false
+	case p.Alone: // It would hold the only place for a witness, and wait for parts that need that place.
+		return len(d.queue) == 1 && d.busy == nil
+	}
+	return d.busy == nil || d.MemoryBytes == 0 || d.busy.peakBytes <= d.MemoryBytes-p.Attached.Bytes
+}
+
+// Feedable returns the part that a caller may feed now, or nil.
+func (b *Books) Feedable(caller, job [32]byte, f Fence) *Part {
+	if p := b.parts[f]; p != nil && p.Job == job && b.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
+		return p
+	}
+	return nil
+}
+
+// FeedBegan says that a feed of a part from Feedable has begun. Fed, FeedBroke or FeedFailed must
+// follow, unless the part ends.
+func (b *Books) FeedBegan(p *Part) { p.feed = feeding }
+
+// FeedBroke says that a feed has ended without the witness, and that another may begin.
+func (b *Books) FeedBroke(p *Part) { p.feed = unfed }
+
+// FeedFailed says that a part takes no further feed.
+func (b *Books) FeedFailed(p *Part) { p.feed = failed }
+
+// Fed says that a part's witness is complete and has the right digest.
+func (b *Books) Fed(p *Part) { p.feed = fed }

@@ -1,0 +1,24 @@
+package devices
+
+import (
+	"context"
+	"net"
+
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/feed"
+	"rpp-node/cluster/transport"
+)
+
+// Feed serves a connection on which a caller sends attached traces. A node without devices closes it.
+func (dh *Host) Feed(ctx context.Context, c net.Conn, caller identity.Identity) {
+	if c = transport.Tunnel(c); dh.worker == nil {
+		c.Close()
+		return
+	}
+	dh.worker.Feed(ctx, caller.ID, c)
+}
+
+// offers lets callers reach this node's worker through the voters.
+func (dh *Host) offers() *feed.Offers {
+	return feed.NewOffers(dh.Dialer, dh.View.VoterAddresses, dh.Listener.AcceptFeed)
+}

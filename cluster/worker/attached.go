@@ -1,0 +1,179 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/feed"
+	"rpp-node/cluster/internal/workerstate"
+)
+
+const (
+	// feedWait is how long a part waits for a feed to begin, once its device has room for the feed.
+	feedWait = time.Minute
+	// maxBrokenFeeds is the number of broken connections after which a lease ends.
+	maxBrokenFeeds = 3
+)
+
+// arrival is the result of an attached part's feeds. Worker.mu guards it.
+type arrival struct {
+	file   *os.File // the checked witness; nil until it is here
+	err    error    // why it will not come
+	broken int
+}
+
+// Feed serves a connection on which a caller with a verified identity sends the witness of an attached
+// job. It returns when the feed has ended, and the connection is then closed. Closing c must not block.
+func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
+	defer c.Close()
+	defer context.AfterFunc(ctx, func() { c.Close() })()
+	r, err := feed.ReadRequest(c)
+	if err != nil {
+		return
+	}
+	p := w.beginFeed(ctx, caller, r)
+	if p == nil {
+		feed.Answer(c, feed.ErrNotWaiting)
+		return
+	}
+	stop := context.AfterFunc(p.ctx, func() { c.Close() })
+	began := w.cfg.Now()
+	file, err := receiveWitness(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness})
+	stop()
+	args := []any{"job", p.Spec.ID(), "caller", caller.Short(), "bytes", p.Attached.Bytes, "ms", w.cfg.Now().Sub(began).Milliseconds()}
+	if err == nil {
+		w.cfg.Log.Info("traces received", args...)
+	} else {
+		w.cfg.Log.Warn("traces not received", append(args, "error", err)...)
+	}
+	w.update(func() { w.endFeed(p, file, err) })
+	feed.Answer(c, err)
+}
+
+// beginFeed returns the part that a request is for, or nil if the caller may not feed it. It waits a
+// moment, because the caller may have heard of the lease before this worker.
+func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
+	ctx, cancel := context.WithTimeout(ctx, grantWait)
+	defer cancel()
+	find := func() *part { return w.parts[w.books.Feedable(caller, r.Job, workerstate.Fence(r.Fence))] }
+	for {
+		w.mu.Lock()
+		found, changed := find() != nil, w.changed
+		w.mu.Unlock()
+		if found {
+			w.update(func() {
+				if p = find(); p != nil {
+					w.books.FeedBegan(p.Part)
+				}
+			})
+		}
+		if p != nil {
+			return p
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// receiveWitness receives a feed into a new memory file, which nobody can change afterwards.
+func receiveWitness(c net.Conn, r feed.Request, want feed.Witness) (*os.File, error) {
+	file, err := newMemoryFile(want.Size)
+	if err != nil {
+		return nil, fmt.Errorf("memory file: %w", err)
+	}
+	if err = feed.Receive(c, r, want, file, feed.DefaultPace); err == nil {
+		err = seal(file)
+	}
+	if err != nil {
+		file.Close()
+		return nil, err
+	}
+	return file, nil
+}
+
+// endFeed records the result of a feed. The books are locked.
+func (w *Worker) endFeed(p *part, file *os.File, err error) {
+	switch {
+	case p.ctx.Err() != nil:
+		file.Close() // it may be nil
+	case err == nil:
+		p.arrival.file = file
+		w.books.Fed(p.Part)
+	case !fault.Is(err, fault.CodeUnreachable):
+		w.failFeed(p, err)
+	case p.arrival.broken+1 == maxBrokenFeeds:
+		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))
+	default:
+		p.arrival.broken++
+		w.books.FeedBroke(p.Part)
+	}
+}
+
+// failFeed ends the wait for a part's witness. The books are locked.
+func (w *Worker) failFeed(p *part, err error) {
+	p.arrival.err = err
+	w.books.FeedFailed(p.Part)
+}
+
+// awaitWitness returns the witness of an attached part once it has been fed. The file remains the part's.
+func (w *Worker) awaitWitness(p *part) (*os.File, error) {
+	for {
+		w.mu.Lock()
+		a, awaits, fence, changed := p.arrival, w.books.AwaitsFeed(p.Part), p.Fence(), w.changed
+		w.mu.Unlock()
+		switch {
+		case a.file != nil || a.err != nil:
+			return a.file, a.err
+		case p.ctx.Err() != nil:
+			return nil, p.ctx.Err()
+		case awaits:
+			w.offer(p, fence)
+			continue
+		}
+		select {
+		case <-changed:
+		case <-p.ctx.Done():
+		}
+	}
+}
+
+// offer tells the relays that a part may be fed under a fence, for as long as that is true. The part
+// fails if no feed begins within feedWait.
+func (w *Worker) offer(p *part, fence workerstate.Fence) {
+	ctx, cancel := context.WithTimeout(p.ctx, feedWait)
+	defer cancel()
+	terms := feed.Terms{Job: p.Job, Fence: feed.Fence(fence)}
+	for _, id := range p.Attached.Feeders {
+		terms.Feeders = append(terms.Feeders, id)
+	}
+	if w.cfg.Relays != nil {
+		w.tasks.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
+	}
+	stands := func() bool { return w.books.AwaitsFeed(p.Part) && p.Fence() == fence }
+	for ctx.Err() == nil {
+		w.mu.Lock()
+		ok, changed := stands(), w.changed
+		w.mu.Unlock()
+		if !ok {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+	w.update(func() {
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) && stands() {
+			w.failFeed(p, fault.New(fault.CodeFeedStalled, "the caller sent no traces within %s", feedWait))
+		}
+	})
+}
