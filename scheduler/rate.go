@@ -85,7 +85,9 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 	least := 1e9
 	for _, key := range keys {
 		ns := 1e9 / offer.Rates[key]
-		least = min(least, ns)
+		if key != registeredFamily || len(keys) == 1 { // its cells are not those of a trace
+			least = min(least, ns)
+		}
 		i := s.rates.index(key)
 		if i >= len(d.cellTimes) || d.cellTimes[i] == 0 {
 			d.setCellTime(i, ns)

@@ -48,3 +48,15 @@ func TestInvalidWitnessThatIsTooLargeForAVoter(t *testing.T) {
 		}
 	}
 }
+
+func TestRateOfRegisteredCircuitsIsNotThatOfAFamily(t *testing.T) {
+	s := New(DefaultConfig(), 1, start)
+	join := joinOf("w", 1)
+	join.Devices[0].Rates = map[string]float64{"pruning": 1e6, registeredFamily: 1e7}
+	s.Step(start, join)
+	for key, want := range map[string]float64{"registered/f/h": 100, "state/v/p/h": 1000} {
+		if got := s.devices[0].cellTime(s.rates.index(key)); got != want {
+			t.Errorf("%s: %v ns a cell, want %v", key, got, want)
+		}
+	}
+}

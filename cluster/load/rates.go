@@ -4,10 +4,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"rpp-node/prover/spec"
 )
 
 // Nearest names the rate that a scheduler would go by for a key: its own, its variant's, its
-// family's, or else the fastest. Without any it is empty.
+// family's, or else the fastest of a built-in family. Without any it is empty.
 func Nearest(rates map[string]float64, key string) (name string) {
 	for ; key != ""; key = key[:max(strings.LastIndexByte(key, '/'), 0)] {
 		if rates[key] > 0 {
@@ -15,7 +17,7 @@ func Nearest(rates map[string]float64, key string) (name string) {
 		}
 	}
 	for _, other := range slices.Sorted(maps.Keys(rates)) {
-		if rates[other] > rates[name] {
+		if rates[other] > rates[name] && (other != spec.Registered || len(rates) == 1) {
 			name = other
 		}
 	}

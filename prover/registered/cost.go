@@ -1,8 +1,6 @@
 package registered
 
 import (
-	"math"
-
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
@@ -10,37 +8,6 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 )
-
-// Work is counted in committed cells, as by proving.CustomCells.
-const (
-	// familyWork is about the work that one trace cell of a built-in family causes in the default profile.
-	familyWork = 8
-	// tryWork is the work of trying one witness for a proof of work.
-	tryWork = 4
-	// operationsPerCell operations on a row take about as long as committing to one cell.
-	operationsPerCell = 16
-	// compileWork is the work of compiling one operation, which the first job on a device pays.
-	compileWork = 32
-	// leastWork is what a job costs however small it is.
-	leastWork = 1 << 19
-)
-
-// cells counts the work of a proof in trace cells of the built-in families.
-func cells(s *system.System, logHeights []int) uint64 {
-	work := leastWork + proving.CustomCells(s, logHeights) + tryWork*proving.GrindingTries(s, logHeights) + compileWork*float64(operations(s))
-	for i, h := range logHeights {
-		// CustomCells counts the nodes, but not the folding of the constraints or the lookups.
-		t := &s.Circuit.Tables[i]
-		more := float64(int64(s.Ext.D*len(t.Constraints))+lookupOperations(s, t)/2) / operationsPerCell
-		work += math.Ldexp(more, h+t.LogChunks)
-	}
-	for _, r := range s.Rounds(logHeights) {
-		for _, m := range r.Mats { // a salt is drawn and hashed
-			work += math.Ldexp(float64(s.Hiding().Salt), m.LogHeight+s.FRI.LogBlowup)
-		}
-	}
-	return uint64(min(work/familyWork, 1<<62))
-}
 
 // operations bounds the length of a system's compiled programs.
 func operations(s *system.System) (n int64) {

@@ -138,7 +138,7 @@ func TestCellsCountAllWork(t *testing.T) {
 	count := func(change func(*scene)) uint64 {
 		sc := newScene(2)
 		change(sc)
-		return cells(sc.system(), []int{16})
+		return Cells(sc.system(), []int{16})
 	}
 	plain := count(func(*scene) {})
 	for name, change := range map[string]func(*scene){
@@ -146,8 +146,8 @@ func TestCellsCountAllWork(t *testing.T) {
 		"blow-up":  func(sc *scene) { sc.fri.LogBlowup = 3 },
 		"columns":  func(sc *scene) { sc.tables[0].Width = 200 },
 		"grinding": func(sc *scene) { sc.protocol.OODPoWBits = 24 },
-		"nodes":    func(sc *scene) { sc.tables[0].Nodes = append(sc.tables[0].Nodes, make([]air.Node, 4000)...) },
-		"messages": func(sc *scene) { l := &sc.tables[0].Lookups[0]; l.Tuples = slices.Repeat(l.Tuples, 16) },
+		"nodes":    func(sc *scene) { sc.tables[0].Nodes = append(sc.tables[0].Nodes, make([]air.Node, 16000)...) },
+		"messages": func(sc *scene) { l := &sc.tables[0].Lookups[0]; l.Tuples = slices.Repeat(l.Tuples, 64) },
 	} {
 		if got := count(change); got < 2*plain {
 			t.Errorf("%s: %d cells, want at least twice %d", name, got, plain)

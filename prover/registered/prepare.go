@@ -73,7 +73,7 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 		return nil, Job{}, err
 	}
 	normal, frugal := peakBytes(s, in, plannedWorkers)
-	cost := proving.Cost{Cells: cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
+	cost := proving.Cost{Cells: Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
 	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
 }
 
@@ -139,7 +139,7 @@ func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
 	return st, cmp.Or(
 		s.CheckHeights(st.LogHeights),
 		atMost("bytes that the proof can have", mostProofBytes(s, st.LogHeights), MaxProofBytes),
-		atMost("cells of work", int64(cells(s, st.LogHeights)), MaxCells),
+		atMost("cells of work", int64(Cells(s, st.LogHeights)), MaxCells),
 		atMost("bytes of the statement and the traces", witnessBytes(s, file, st.LogHeights), MaxAttachedBytes),
 	)
 }

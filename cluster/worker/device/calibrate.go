@@ -12,8 +12,10 @@ import (
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
@@ -40,7 +42,21 @@ func (s *server) calibrate(c *Calibrate) error {
 	return s.write(&Measured{usage})
 }
 
+// measureRegistered gives the speed for users' circuits. It needs no proof of its own, because the work of the samples
+// that this process has proved can be counted in the same way as that of a user's circuit.
+func (s *server) measureRegistered() (Usage, error) {
+	if s.sampled.Cells == 0 {
+		if usage, err := s.measure(circuit.Families()[0].Name); err != nil {
+			return usage, err
+		}
+	}
+	return s.sampled, nil
+}
+
 func (s *server) measure(sample string) (Usage, error) {
+	if sample == spec.Registered {
+		return s.measureRegistered()
+	}
 	family, variant, _ := strings.Cut(sample, "/")
 	f, err := circuit.ByName(family)
 	if err != nil {
@@ -74,6 +90,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	defer k.Release()
 	k.PK.Programs.Compile()
 	var usage Usage
+	var logHeights []int
 	for counts := false; !counts; s.warm = true {
 		counts = s.warm
 		m := newMeter(s.o.Now)
@@ -82,10 +99,14 @@ func (s *server) measure(sample string) (Usage, error) {
 		if err != nil {
 			return usage, err
 		}
-		usage.Cells = made.Cells
+		usage.Cells, logHeights = made.Cells, made.File.LogHeights
 	}
 	grind, err := s.meanGrind(k.PK.Sys, bits)
 	usage.Wall += grind
+	withGrinding := *k.PK.Sys
+	withGrinding.FRI.QueryPoWBits = bits
+	s.sampled.Cells += registered.Cells(&withGrinding, logHeights)
+	s.sampled.Wall += usage.Wall
 	return usage, err
 }
 

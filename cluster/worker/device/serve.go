@@ -98,6 +98,8 @@ type server struct {
 	costs proving.Predictor
 	warm  bool  // it has proved a sample
 	wrong error // with a sample: every task is answered with it, for the leader to hear
+	// sampled sums the time of all samples, and their work as registered.Cells counts it.
+	sampled Usage
 
 	seat    proving.Seat
 	seatOf  spec.ID    // zero while it is empty

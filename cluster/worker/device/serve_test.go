@@ -288,8 +288,13 @@ func TestServeCalibrates(t *testing.T) {
 		t.Skip("derives a key and proves twice")
 	}
 	p := serve(t, Options{})
-	if m, ok := p.ask(t, &Calibrate{Family: pruning.Family}).(*Measured); !ok || m.Usage.Cells == 0 || m.Usage.Wall <= 0 {
-		t.Errorf("%+v, want a measurement", m)
+	m, ok := p.ask(t, &Calibrate{Family: pruning.Family}).(*Measured)
+	if !ok || m.Usage.Cells == 0 || m.Usage.Wall <= 0 {
+		t.Fatalf("%+v, want a measurement", m)
+	}
+	// The rate for users' circuits comes from the same proof, whose work is more than the cells of its trace.
+	if own, ok := p.ask(t, &Calibrate{Family: spec.Registered}).(*Measured); !ok || own.Usage.Wall != m.Usage.Wall || own.Usage.Cells <= m.Usage.Cells {
+		t.Errorf("%+v, want the time of %+v with more cells", own, m)
 	}
 	if f, ok := p.ask(t, &Calibrate{Family: "identity"}).(*Failed); !ok || f.Outcome != Unavailable {
 		t.Errorf("%+v, want that there is no such family", f)

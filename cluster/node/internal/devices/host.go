@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/spec"
 )
 
 // Host owns the devices of a node. A node without devices has a Host with a Count of 0.
@@ -117,7 +118,7 @@ func (dh *Host) stuckDevices() []string {
 const calibrationCells = 1 << 20
 
 // quickFamilies returns the families that are used for calibration. The scheduler learns a device's speed for the
-// other families from its first proofs.
+// other families from its first proofs. Users' circuits come last, because their speed is derived from the samples before.
 func quickFamilies() []string {
 	var list []string
 	for _, f := range circuit.Families() {
@@ -125,7 +126,7 @@ func quickFamilies() []string {
 			list = append(list, f.Name)
 		}
 	}
-	return list
+	return append(list, spec.Registered)
 }
 
 func (dh *Host) closeDevices() {

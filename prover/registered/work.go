@@ -1,0 +1,141 @@
+package registered
+
+import (
+	"math"
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/poseidon2"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/system"
+)
+
+// The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
+// calibrated. They are a least-squares fit to the CPU times of 60 random circuits from cluster/test/prediction, which took
+// 0.8 to 1.4 times as long as the fit says.
+const (
+	// cellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
+	cellCost = 100
+	// leastCost is what a job costs however small it is.
+	leastCost = cellCost << 16
+
+	traceCellCost  = 14  // reading, checking and interpolating a cell of a trace
+	maskedCellCost = 4.4 // drawing the mask for a cell of a hiding proof
+	extendCost     = 4.6 // extending and opening one committed cell
+	matrixRowCost  = 107 // one committed row of a matrix, however narrow the matrix is
+	proofByteCost  = 86  // opening, encoding and verifying one byte of the proof
+
+	// For each row of the quotient:
+	quotientRowCost = 77   // times the degree of the extension
+	nodeCost        = 0.25 // for each node and each constraint
+	messageCost     = 1.3  // for each message of a lookup, times the square of the extension's degree
+	fieldCost       = 0.25 // for each field of a message, times the degree of the extension
+
+	// compileCost is for each operation. The first job of a circuit on a device pays it.
+	compileCost = 400
+
+	keccakCost = 113 // one permutation
+	// keccakTryCost is for one witness of a proof of work. With Poseidon2, a try costs one permutation.
+	keccakTryCost = 190
+	// poseidon2Cost is for each element of the state of a permutation over KoalaBear with the default rounds.
+	poseidon2Cost = 7.1
+	// babyBearFactor accounts for the higher degree of BabyBear's S-box.
+	babyBearFactor = 1.4
+)
+
+// Cells counts the work of a proof. It also accepts the system of a built-in family, so that the time of a family's proof
+// can calibrate a device for users' circuits.
+func Cells(s *system.System, logHeights []int) uint64 {
+	h := hashCostsOf(s)
+	cost := leastCost + commitmentsCost(s, logHeights, h) + foldsCost(s, logHeights, h) + h.try*proving.GrindingTries(s, logHeights) +
+		proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(operations(s))
+	for i, logHeight := range logHeights {
+		cost += tableCost(s, i, logHeight)
+	}
+	return uint64(min(cost/cellCost, 1<<62))
+}
+
+// tableCost is the cost of reading a table's trace, and of evaluating its constraints and lookups.
+func tableCost(s *system.System, table, logHeight int) float64 {
+	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
+	row := quotientRowCost*d + nodeCost*float64(len(t.Nodes)+len(t.Constraints)) + extendCost*float64(t.Periodic)
+	for _, l := range t.Lookups {
+		for _, message := range l.Tuples {
+			row += messageCost*d*d + fieldCost*d*float64(len(message.Fields))
+		}
+	}
+	return math.Ldexp(traceCellCost*float64(t.Width), logHeight) + math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
+}
+
+// commitmentsCost is the cost of extending and hashing all matrices. It includes the preprocessed columns, which the
+// first job of a circuit on a device commits to.
+func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
+	for _, r := range s.Rounds(logHeights) {
+		var leafWidths [64]int // by log height; the matrices of one height share their leaves
+		for _, m := range r.Mats {
+			logRows := m.LogHeight + s.FRI.LogBlowup
+			logExtended := logRows
+			if r.Kind != system.Quotient {
+				logExtended = logHeights[m.Table] + s.LogExtension(m.Table)
+			}
+			cost += math.Ldexp(extendCost*float64(m.Width), logExtended) + math.Ldexp(matrixRowCost, logRows)
+			if s.Hides() {
+				cost += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
+			}
+			leafWidths[logRows] += m.Width + s.Hiding().Salt
+		}
+		for logRows, width := range leafWidths {
+			if width > 0 {
+				cost += h.tree(logRows, width)
+			}
+		}
+	}
+	return cost
+}
+
+// foldsCost is the cost of FRI's own trees.
+func foldsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
+	logRows := slices.Max(logHeights) + s.LogCosets()
+	for _, arity := range s.Arities(logHeights) {
+		logRows -= arity
+		cost += h.tree(logRows, s.Ext.D<<arity+s.Hiding().FoldSalt)
+	}
+	return cost
+}
+
+// hashCosts are the costs of a system's hash functions.
+type hashCosts struct {
+	leaf, node, try float64
+	rate            int // the elements that one permutation of a leaf absorbs
+}
+
+func hashCostsOf(s *system.System) hashCosts {
+	const keccakRate, poseidon2Capacity = 34, 8
+	if !s.Hash.Algebraic() {
+		return hashCosts{keccakCost, keccakCost, keccakTryCost, keccakRate}
+	}
+	p, element := s.Protocol(), poseidon2Cost
+	if s.Ext.Base == field.BabyBear {
+		element *= babyBearFactor
+	}
+	if p.Permutations != nil {
+		var slowest float64
+		for _, own := range p.Permutations.All() {
+			slowest = max(slowest, rounds(own)/rounds(poseidon2.New(own.Field(), own.Width())))
+		}
+		element *= slowest
+	}
+	leaf := s.Hash.LeafWidth()
+	return hashCosts{element * float64(leaf), element * merkle.NodeWidth, element * float64(p.Challenger.Width()), leaf - poseidon2Capacity}
+}
+
+// rounds counts a permutation's rounds. A partial round takes about a third of the time of a full round.
+func rounds(p *poseidon2.Perm) float64 {
+	return float64(2*p.FullRoundsHalf()) + float64(p.PartialRounds())/3
+}
+
+// tree is the cost of hashing rows of the given width, with one node for each row.
+func (h hashCosts) tree(logRows, width int) float64 {
+	return math.Ldexp(h.leaf*float64((width+h.rate-1)/h.rate)+h.node, logRows)
+}
