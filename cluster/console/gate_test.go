@@ -54,6 +54,7 @@ func TestConsoleGate(t *testing.T) {
 	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
 	t.Cleanup(simulated.Close)
 	dir, said := t.TempDir(), []byte(nil)
+	writeHostileCircuit(t, dir+"/hostile")
 	for _, words := range [][]string{{"go", "build", "-o", dir, "rpp-node/cmd/rpp-node"}, {"npm", "run", "--silent", "--prefix", "web", "gate"}} {
 		c := exec.Command(words[0], words[1:]...)
 		c.Env = append(os.Environ(), "PROGRAM="+dir+"/rpp-node", "FOLDER="+dir, "SIMULATED="+simulated.URL, "CHROMIUM="+chromium, "SHOTS=../../../artifacts/console")
@@ -71,8 +72,8 @@ func TestConsoleGate(t *testing.T) {
 	size := compressedKB(t)
 	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f first_paint_ratio=%.2f update_ratio=%.2f idle_ratio=%.2f\n",
 		views, faults, leader, size, paint.measured, update.measured, idle.measured, paint.ratio(), update.ratio(), idle.ratio())
-	if views != 6 || faults > 0 || size >= sizeLimitKB {
-		t.Errorf("want 6 views, no fault, and less than %d KB", sizeLimitKB)
+	if views != 8 || faults > 0 || size >= sizeLimitKB {
+		t.Errorf("want 8 views, no fault, and less than %d KB", sizeLimitKB)
 	}
 	inTime := leader <= leaderLimitMS && paint.ratio() <= paintLimit && update.ratio() <= updateLimit && idle.ratio() <= idleLimit
 	if testenv.FullSize(t) && !inTime {

@@ -24,6 +24,7 @@ var own = map[string][2]proto.Message{
 	"Forecast":  {&consolev1.Nothing{}, &consolev1.Forecast{}},
 	"Audit":     {&consolev1.AuditQuery{}, &consolev1.AuditLog{}},
 	"Statement": {&rppv1.GetRequest{}, &consolev1.Statement{}},
+	"Outline":   {&rppv1.GetCircuitRequest{}, &consolev1.Outline{}},
 	"Proof":     {&rppv1.GetRequest{}, &consolev1.Download{}},
 	"Trace":     {&rppv1.GetRequest{}, &consolev1.Download{}},
 	"Contain":   {&rppv1.ContainRequest{}, &rppv1.Incident{}},

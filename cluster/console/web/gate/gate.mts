@@ -94,6 +94,45 @@ assert.equal(await op.locator("tbody tr").count(), 1);
 await go(op, "Capacity");
 await op.locator("canvas").first().waitFor();
 await inspect(op, "capacity", ".figures");
+
+// A tenant sees its own circuits with their jobs. Names stay text, and another tenant's circuit is not found.
+operator("cluster", "circuits", "enable");
+run("circuits", "sample", "sample");
+const register = (...args: string[]) => /\w{64}/.exec(run("validator", "circuits", "register", ...args))![0];
+const theirs = register("sample.circuit", "--name", "their-secret", "--as", "rival");
+const mine = register("hostile.circuit", "--name", markup, "--as", "acme");
+for (const delivery of ["--store", "--attach"]) {
+  run("validator", "proofs", "submit", ...["circuit", "statement", "traces"].map((kind) => `--${kind}=hostile.${kind}`), delivery, "--retry", "-o", "hostile.proof", "--as", "acme");
+}
+await go(acme, "Circuits");
+await sees(acme, /^\d+ proven, \d+ conjectured$/);
+await sees(acme, "0 unfinished, 2 ended");
+assert.doesNotMatch(await acme.content(), new RegExp(`their-secret|${theirs}`));
+await inspect(acme, "circuits", "tbody tr");
+await go(acme, markup);
+await sees(acme, "<img src=x onerror=alert(1)>\\u{202e}table");
+await sees(acme, "</td><script>alert(2)</script>\\u{1b}[2Jbus");
+await sees(acme, "blow-up 4, 50 queries");
+await acme.locator("td", { hasText: /, stored$/ }).waitFor();
+assert.equal(await acme.locator("main :is(img, script)").count(), 0);
+await inspect(acme, "circuit", ".figures");
+await go(acme, "All jobs of this circuit");
+await acme.locator("table.jobs").waitFor();
+assert.equal(await acme.locator("tbody tr").count(), 2);
+assert.equal(await acme.getByLabel(/^Circuit(?!s)/).inputValue(), mine);
+await acme.getByRole("row", { name: /attached/ }).getByRole("link").first().click();
+await sees(acme, /attached: the caller sends them/);
+await go(acme, mine.slice(0, 12));
+await sees(acme, mine);
+await acme.evaluate((id) => (location.hash = `circuit/acme/${id}`), theirs);
+await sees(acme, "C412");
+await go(op, "Circuits");
+await sees(op, "their-secret");
+await op.getByLabel("Name, fingerprint or tenant").fill("acme");
+await op.getByText("their-secret").waitFor({ state: "detached" });
+await sees(op, markup);
+
+// An operator drains a worker, and finds that in the audit log.
 await go(op, "Cluster");
 await cardOf(op, "worker-1").getByText(/iB free$/).waitFor();
 assert.match(await cardOf(op, "worker-1").innerText(), /Address\s+127\.74\.\S+:7400\s+Version\s+(?!unknown)\S+[^]*Last contact\s+just now/);

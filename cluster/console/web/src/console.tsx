@@ -6,16 +6,21 @@ import { led, type Live, may, useLive } from "./live";
 import { Mark, Trouble } from "./parts";
 import { Audit } from "./views/audit";
 import { Capacity } from "./views/capacity";
+import { Circuit } from "./views/circuit";
+import { Circuits } from "./views/circuits";
 import { Cluster } from "./views/cluster";
 import { Job } from "./views/job";
 import { Jobs } from "./views/jobs";
 import { Now } from "./views/now";
 
-const views: { path: string; title: string; needs: keyof Calls; View: ComponentType<{ live: Live; id: string }> }[] = [
+// A detail view shows one item. Links lead to it, and the navigation does not.
+const views: { path: string; title: string; needs: keyof Calls; detail?: boolean; View: ComponentType<{ live: Live; id: string }> }[] = [
   { path: "now", title: "Now", needs: "Console/Viewer", View: Now },
   { path: "cluster", title: "Cluster", needs: "Console/Viewer", View: Cluster },
   { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs },
-  { path: "job", title: "Job", needs: "Job/Get", View: Job },
+  { path: "job", title: "Job", needs: "Job/Get", detail: true, View: Job },
+  { path: "circuits", title: "Circuits", needs: "Circuit/List", View: Circuits },
+  { path: "circuit", title: "Circuit", needs: "Circuit/Get", detail: true, View: Circuit },
   { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },
   { path: "audit", title: "Audit and incidents", needs: "Console/Audit", View: Audit },
 ];
@@ -28,7 +33,7 @@ const leaderless = {
 function Console() {
   const { live, problem } = useLive();
   const [hash, setHash] = useState(location.hash);
-  const [path, id = ""] = hash.slice(1).split("/");
+  const [path, id = ""] = hash.slice(1).split(/\/(.*)/);
   const open = views.filter((v) => live && may(live, v.needs));
   const view = open.find((v) => v.path === path) ?? views[0]!;
   const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "partly frozen" : (live?.status.health ?? "connecting");
@@ -48,13 +53,13 @@ function Console() {
         <nav>
           {open.map((v) => {
             const [word, rest] = v.title.split(/( .*)/);
-            return v.path !== "job" && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
+            return !v.detail && <a href={`#${v.path}`} aria-label={v.title} aria-current={v === view && "page"}>{word}<span class="roomy">{rest}</span></a>;
           })}
         </nav>
         <span class="quiet viewer">{live && (live.viewer.name || `read-only view from ${live.status.node}`)}</span>
       </header>
       <main class={problem ? "stale" : ""}>
-        <h1 tabIndex={-1} class={problem || view.path === "job" ? "wide" : "wide roomy"}>{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
+        <h1 tabIndex={-1} class={problem || view.detail ? "wide" : "wide roomy"}>{view.title}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
         <Trouble problem={problem ?? (live && !led(live.status) && view.path !== "now" ? leaderless : undefined)} />
         {live && <view.View key={id} live={live} id={id} />}
       </main>

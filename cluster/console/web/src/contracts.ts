@@ -27,6 +27,7 @@ export interface Calls {
   "Console/Contain": [ContainRequest, Incident];
   "Console/Forecast": [Nothing, Forecast];
   "Console/History": [HistoryQuery, History];
+  "Console/Outline": [GetCircuitRequest, Outline];
   "Console/Proof": [GetRequest, Download];
   "Console/Statement": [GetRequest, Statement];
   "Console/Trace": [GetRequest, Download];
@@ -132,6 +133,9 @@ export type MembersResponse = { members: Member[]; };
 export type NamedValue = { name: string; value: string; };
 export type NodeUpdate = { name: string; role: string; liveness: string; state: string; draining: boolean; certificateEndMs: string; keys: string[]; devices: DeviceUpdate[]; busyPercent: number; proofsPerHour: number; anotherPerHour: number; address: string; version: string; diskFreeBytes: number; seenMs: string; measured: boolean; };
 export type Nothing = { };
+export type Outline = { parameters: Value[]; tables: OutlineTable[]; };
+export type OutlineLookup = { kind: string; bus: string; columns: number; messages: number; };
+export type OutlineTable = { name: string; logHeight?: number | null; columns: number; preprocessedColumns: number; periodicColumns: number; publicValues: number; constraints: number; degree: number; lookups: OutlineLookup[]; };
 export type Point = { count: number; p95Ms: number; refused: number; busy: number; assumed: boolean; };
 export type PreloadRequest = { families: string[]; wait: boolean; };
 export type PreloadResponse = { keys: KeyCoverage[]; derived: number; present: number; };

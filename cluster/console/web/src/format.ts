@@ -53,3 +53,12 @@ export const person = (text: string) =>
 
 /** The time from a job's acceptance to its end, or until now. */
 export const lasted = (job: Job, nowMs: string) => duration(Math.max((+job.finishedMs || +nowMs) - +job.acceptedMs, 0));
+
+/** The median time from acceptance to release. It is empty if no job was released. */
+export function typicalDuration(jobs: Job[]): string {
+  const times = jobs.filter((j) => j.state === "JOB_STATE_RELEASED").map((j) => +j.finishedMs - +j.acceptedMs).sort((a, b) => a - b);
+  return times.length ? duration(times[times.length >> 1]!) : "";
+}
+
+/** Bits of security are never rounded up. */
+export const bits = (job: Job) => `${Math.floor(job.provenBits)} proven, ${Math.floor(job.conjecturedBits)} conjectured`;

@@ -52,8 +52,19 @@ export const Trouble = ({ problem }: { problem?: Problem }) =>
     </div>
   ) : null;
 
-/** Breaks after the family, if it must break. */
-export const Circuit = ({ of }: { of?: Spec | null }) => <><span class="whole">{of?.family}/</span><wbr /><span class="whole">{of?.variant}</span></>;
+/** Shows the name of a registered circuit, or else the start of its fingerprint. */
+export function CircuitLink({ tenant, fingerprint, name }: { tenant: string; fingerprint: string; name?: string }) {
+  const text = hex(fingerprint);
+  return <a class={name ? "" : "id"} href={`#circuit/${tenant}/${text}`}>{name ? visible(name) : text.slice(0, 12)}</a>;
+}
+
+/** The circuit of a job. A built-in circuit breaks after the family, if it must break. */
+export const Circuit = ({ of }: { of?: Spec | null }) =>
+  of?.family === "registered" ? (
+    <><CircuitLink tenant={of.tenant} fingerprint={of.keyFingerprint} />{of.attached && <span class="quiet"> attached</span>}</>
+  ) : (
+    <><span class="whole">{of?.family}/</span><wbr /><span class="whole">{of?.variant}</span></>
+  );
 
 export function JobLink({ id }: { id: string }) {
   const text = hex(id);
@@ -65,17 +76,19 @@ interface FieldProps {
   value: string;
   set: (value: string) => void;
   options?: string[];
+  /** The labels of the options that do not show their value. */
+  labels?: Record<string, string>;
   /** The label of the empty option. */
   empty?: string;
 }
 
-export const Field = ({ label, value, set, options, empty }: FieldProps) => (
+export const Field = ({ label, value, set, options, labels, empty }: FieldProps) => (
   <label>
     {label}
     {options ? (
       <select value={value} onChange={(e) => set(e.currentTarget.value)}>
         {empty && <option value="">{empty}</option>}
-        {options.map((option) => <option value={option}>{option}</option>)}
+        {options.map((option) => <option value={option}>{labels?.[option] ?? option}</option>)}
       </select>
     ) : (
       <input value={value} maxLength={128} autocapitalize="off" onInput={(e) => set(e.currentTarget.value)} />

@@ -59,6 +59,8 @@ func (v *viewer) handler() console.Door {
 		"Job/Get":                console.Pass(prompt(v.Jobs.Get)),
 		"Job/List":               console.Pass(prompt(v.Jobs.List)),
 		"Job/Cancel":             console.Pass(v.Jobs.Cancel),
+		"Circuit/List":           console.Pass(prompt(v.Circuits.List)),
+		"Circuit/Get":            console.Pass(prompt(v.Circuits.Get)),
 		"Cluster/Drain":          console.Pass(v.Cluster.Drain),
 		"Cluster/Remove":         console.Pass(v.Cluster.Remove),
 		"Cluster/ListQuarantine": console.Pass(prompt(v.Cluster.ListQuarantine)),
@@ -73,6 +75,7 @@ func (v *viewer) handler() console.Door {
 		add(name, name, c)
 	}
 	add("Console/Statement", "Job/Get", console.Answer(prompt(v.statement)))
+	add("Console/Outline", "Circuit/Get", console.Answer(v.outline))
 	add("Console/Trace", "Job/Get", console.Answer(v.trace))
 	add("Console/Proof", "Job/FetchProof", console.Answer(v.proof))
 	add("Console/Contain", "Incident/Contain", console.Answer(v.contain))

@@ -751,6 +751,238 @@ func (x *Value) GetValue() string {
 	return ""
 }
 
+// Outline describes the definition of a registered circuit.
+type Outline struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The field, the hash suite and the other parameters of its proofs.
+	Parameters    []*Value        `protobuf:"bytes,1,rep,name=parameters,proto3" json:"parameters,omitempty"`
+	Tables        []*OutlineTable `protobuf:"bytes,2,rep,name=tables,proto3" json:"tables,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Outline) Reset() {
+	*x = Outline{}
+	mi := &file_rpp_consolev1_console_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Outline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Outline) ProtoMessage() {}
+
+func (x *Outline) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_consolev1_console_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Outline.ProtoReflect.Descriptor instead.
+func (*Outline) Descriptor() ([]byte, []int) {
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Outline) GetParameters() []*Value {
+	if x != nil {
+		return x.Parameters
+	}
+	return nil
+}
+
+func (x *Outline) GetTables() []*OutlineTable {
+	if x != nil {
+		return x.Tables
+	}
+	return nil
+}
+
+type OutlineTable struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The base-2 logarithm of the height. It is absent if each statement chooses the height.
+	LogHeight           *uint32          `protobuf:"varint,2,opt,name=log_height,json=logHeight,proto3,oneof" json:"log_height,omitempty"`
+	Columns             uint32           `protobuf:"varint,3,opt,name=columns,proto3" json:"columns,omitempty"`
+	PreprocessedColumns uint32           `protobuf:"varint,4,opt,name=preprocessed_columns,json=preprocessedColumns,proto3" json:"preprocessed_columns,omitempty"`
+	PeriodicColumns     uint32           `protobuf:"varint,5,opt,name=periodic_columns,json=periodicColumns,proto3" json:"periodic_columns,omitempty"`
+	PublicValues        uint32           `protobuf:"varint,6,opt,name=public_values,json=publicValues,proto3" json:"public_values,omitempty"`
+	Constraints         uint32           `protobuf:"varint,7,opt,name=constraints,proto3" json:"constraints,omitempty"`
+	Degree              uint32           `protobuf:"varint,8,opt,name=degree,proto3" json:"degree,omitempty"`
+	Lookups             []*OutlineLookup `protobuf:"bytes,9,rep,name=lookups,proto3" json:"lookups,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *OutlineTable) Reset() {
+	*x = OutlineTable{}
+	mi := &file_rpp_consolev1_console_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutlineTable) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutlineTable) ProtoMessage() {}
+
+func (x *OutlineTable) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_consolev1_console_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutlineTable.ProtoReflect.Descriptor instead.
+func (*OutlineTable) Descriptor() ([]byte, []int) {
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *OutlineTable) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *OutlineTable) GetLogHeight() uint32 {
+	if x != nil && x.LogHeight != nil {
+		return *x.LogHeight
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetColumns() uint32 {
+	if x != nil {
+		return x.Columns
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetPreprocessedColumns() uint32 {
+	if x != nil {
+		return x.PreprocessedColumns
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetPeriodicColumns() uint32 {
+	if x != nil {
+		return x.PeriodicColumns
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetPublicValues() uint32 {
+	if x != nil {
+		return x.PublicValues
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetConstraints() uint32 {
+	if x != nil {
+		return x.Constraints
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetDegree() uint32 {
+	if x != nil {
+		return x.Degree
+	}
+	return 0
+}
+
+func (x *OutlineTable) GetLookups() []*OutlineLookup {
+	if x != nil {
+		return x.Lookups
+	}
+	return nil
+}
+
+// OutlineLookup sums up a table's lookup columns of one kind on one bus.
+type OutlineLookup struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Bus           string                 `protobuf:"bytes,2,opt,name=bus,proto3" json:"bus,omitempty"`
+	Columns       uint32                 `protobuf:"varint,3,opt,name=columns,proto3" json:"columns,omitempty"`
+	Messages      uint32                 `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OutlineLookup) Reset() {
+	*x = OutlineLookup{}
+	mi := &file_rpp_consolev1_console_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutlineLookup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutlineLookup) ProtoMessage() {}
+
+func (x *OutlineLookup) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_consolev1_console_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutlineLookup.ProtoReflect.Descriptor instead.
+func (*OutlineLookup) Descriptor() ([]byte, []int) {
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *OutlineLookup) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *OutlineLookup) GetBus() string {
+	if x != nil {
+		return x.Bus
+	}
+	return ""
+}
+
+func (x *OutlineLookup) GetColumns() uint32 {
+	if x != nil {
+		return x.Columns
+	}
+	return 0
+}
+
+func (x *OutlineLookup) GetMessages() uint32 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
 type Forecast struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Curves        []*Curve               `protobuf:"bytes,1,rep,name=curves,proto3" json:"curves,omitempty"`
@@ -761,7 +993,7 @@ type Forecast struct {
 
 func (x *Forecast) Reset() {
 	*x = Forecast{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[10]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -773,7 +1005,7 @@ func (x *Forecast) String() string {
 func (*Forecast) ProtoMessage() {}
 
 func (x *Forecast) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[10]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -786,7 +1018,7 @@ func (x *Forecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forecast.ProtoReflect.Descriptor instead.
 func (*Forecast) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{10}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Forecast) GetCurves() []*Curve {
@@ -815,7 +1047,7 @@ type Curve struct {
 
 func (x *Curve) Reset() {
 	*x = Curve{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[11]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -827,7 +1059,7 @@ func (x *Curve) String() string {
 func (*Curve) ProtoMessage() {}
 
 func (x *Curve) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[11]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -840,7 +1072,7 @@ func (x *Curve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Curve.ProtoReflect.Descriptor instead.
 func (*Curve) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{11}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Curve) GetKind() string {
@@ -877,7 +1109,7 @@ type Point struct {
 
 func (x *Point) Reset() {
 	*x = Point{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[12]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -889,7 +1121,7 @@ func (x *Point) String() string {
 func (*Point) ProtoMessage() {}
 
 func (x *Point) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[12]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -902,7 +1134,7 @@ func (x *Point) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Point.ProtoReflect.Descriptor instead.
 func (*Point) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{12}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Point) GetCount() uint32 {
@@ -951,7 +1183,7 @@ type AuditQuery struct {
 
 func (x *AuditQuery) Reset() {
 	*x = AuditQuery{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[13]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -963,7 +1195,7 @@ func (x *AuditQuery) String() string {
 func (*AuditQuery) ProtoMessage() {}
 
 func (x *AuditQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[13]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -976,7 +1208,7 @@ func (x *AuditQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditQuery.ProtoReflect.Descriptor instead.
 func (*AuditQuery) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{13}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AuditQuery) GetSearch() string {
@@ -1004,7 +1236,7 @@ type AuditLog struct {
 
 func (x *AuditLog) Reset() {
 	*x = AuditLog{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[14]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1016,7 +1248,7 @@ func (x *AuditLog) String() string {
 func (*AuditLog) ProtoMessage() {}
 
 func (x *AuditLog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[14]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1029,7 +1261,7 @@ func (x *AuditLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditLog.ProtoReflect.Descriptor instead.
 func (*AuditLog) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{14}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AuditLog) GetRecords() []*AuditRecord {
@@ -1061,7 +1293,7 @@ type AuditRecord struct {
 
 func (x *AuditRecord) Reset() {
 	*x = AuditRecord{}
-	mi := &file_rpp_consolev1_console_proto_msgTypes[15]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1305,7 @@ func (x *AuditRecord) String() string {
 func (*AuditRecord) ProtoMessage() {}
 
 func (x *AuditRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_consolev1_console_proto_msgTypes[15]
+	mi := &file_rpp_consolev1_console_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1318,7 @@ func (x *AuditRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRecord.ProtoReflect.Descriptor instead.
 func (*AuditRecord) Descriptor() ([]byte, []int) {
-	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{15}
+	return file_rpp_consolev1_console_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *AuditRecord) GetNode() string {
@@ -1199,7 +1431,29 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"provenBits\"1\n" +
 	"\x05Value\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"O\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"v\n" +
+	"\aOutline\x125\n" +
+	"\n" +
+	"parameters\x18\x01 \x03(\v2\x15.rpp.console.v1.ValueR\n" +
+	"parameters\x124\n" +
+	"\x06tables\x18\x02 \x03(\v2\x1c.rpp.console.v1.OutlineTableR\x06tables\"\xe5\x02\n" +
+	"\fOutlineTable\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
+	"\n" +
+	"log_height\x18\x02 \x01(\rH\x00R\tlogHeight\x88\x01\x01\x12\x18\n" +
+	"\acolumns\x18\x03 \x01(\rR\acolumns\x121\n" +
+	"\x14preprocessed_columns\x18\x04 \x01(\rR\x13preprocessedColumns\x12)\n" +
+	"\x10periodic_columns\x18\x05 \x01(\rR\x0fperiodicColumns\x12#\n" +
+	"\rpublic_values\x18\x06 \x01(\rR\fpublicValues\x12 \n" +
+	"\vconstraints\x18\a \x01(\rR\vconstraints\x12\x16\n" +
+	"\x06degree\x18\b \x01(\rR\x06degree\x127\n" +
+	"\alookups\x18\t \x03(\v2\x1d.rpp.console.v1.OutlineLookupR\alookupsB\r\n" +
+	"\v_log_height\"k\n" +
+	"\rOutlineLookup\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x10\n" +
+	"\x03bus\x18\x02 \x01(\tR\x03bus\x12\x18\n" +
+	"\acolumns\x18\x03 \x01(\rR\acolumns\x12\x1a\n" +
+	"\bmessages\x18\x04 \x01(\rR\bmessages\"O\n" +
 	"\bForecast\x12-\n" +
 	"\x06curves\x18\x01 \x03(\v2\x15.rpp.console.v1.CurveR\x06curves\x12\x14\n" +
 	"\x05notes\x18\x02 \x03(\tR\x05notes\"^\n" +
@@ -1241,7 +1495,7 @@ func file_rpp_consolev1_console_proto_rawDescGZIP() []byte {
 	return file_rpp_consolev1_console_proto_rawDescData
 }
 
-var file_rpp_consolev1_console_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_rpp_consolev1_console_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_rpp_consolev1_console_proto_goTypes = []any{
 	(*Nothing)(nil),           // 0: rpp.console.v1.Nothing
 	(*Problem)(nil),           // 1: rpp.console.v1.Problem
@@ -1253,29 +1507,35 @@ var file_rpp_consolev1_console_proto_goTypes = []any{
 	(*Download)(nil),          // 7: rpp.console.v1.Download
 	(*Statement)(nil),         // 8: rpp.console.v1.Statement
 	(*Value)(nil),             // 9: rpp.console.v1.Value
-	(*Forecast)(nil),          // 10: rpp.console.v1.Forecast
-	(*Curve)(nil),             // 11: rpp.console.v1.Curve
-	(*Point)(nil),             // 12: rpp.console.v1.Point
-	(*AuditQuery)(nil),        // 13: rpp.console.v1.AuditQuery
-	(*AuditLog)(nil),          // 14: rpp.console.v1.AuditLog
-	(*AuditRecord)(nil),       // 15: rpp.console.v1.AuditRecord
-	(*v1.StatusResponse)(nil), // 16: rpp.v1.StatusResponse
+	(*Outline)(nil),           // 10: rpp.console.v1.Outline
+	(*OutlineTable)(nil),      // 11: rpp.console.v1.OutlineTable
+	(*OutlineLookup)(nil),     // 12: rpp.console.v1.OutlineLookup
+	(*Forecast)(nil),          // 13: rpp.console.v1.Forecast
+	(*Curve)(nil),             // 14: rpp.console.v1.Curve
+	(*Point)(nil),             // 15: rpp.console.v1.Point
+	(*AuditQuery)(nil),        // 16: rpp.console.v1.AuditQuery
+	(*AuditLog)(nil),          // 17: rpp.console.v1.AuditLog
+	(*AuditRecord)(nil),       // 18: rpp.console.v1.AuditRecord
+	(*v1.StatusResponse)(nil), // 19: rpp.v1.StatusResponse
 }
 var file_rpp_consolev1_console_proto_depIdxs = []int32{
-	16, // 0: rpp.console.v1.Update.status:type_name -> rpp.v1.StatusResponse
+	19, // 0: rpp.console.v1.Update.status:type_name -> rpp.v1.StatusResponse
 	1,  // 1: rpp.console.v1.Update.problem:type_name -> rpp.console.v1.Problem
 	4,  // 2: rpp.console.v1.Update.findings:type_name -> rpp.console.v1.Finding
 	5,  // 3: rpp.console.v1.Update.changed:type_name -> rpp.console.v1.NodeUpdate
 	6,  // 4: rpp.console.v1.NodeUpdate.devices:type_name -> rpp.console.v1.DeviceUpdate
 	9,  // 5: rpp.console.v1.Statement.values:type_name -> rpp.console.v1.Value
-	11, // 6: rpp.console.v1.Forecast.curves:type_name -> rpp.console.v1.Curve
-	12, // 7: rpp.console.v1.Curve.points:type_name -> rpp.console.v1.Point
-	15, // 8: rpp.console.v1.AuditLog.records:type_name -> rpp.console.v1.AuditRecord
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	9,  // 6: rpp.console.v1.Outline.parameters:type_name -> rpp.console.v1.Value
+	11, // 7: rpp.console.v1.Outline.tables:type_name -> rpp.console.v1.OutlineTable
+	12, // 8: rpp.console.v1.OutlineTable.lookups:type_name -> rpp.console.v1.OutlineLookup
+	14, // 9: rpp.console.v1.Forecast.curves:type_name -> rpp.console.v1.Curve
+	15, // 10: rpp.console.v1.Curve.points:type_name -> rpp.console.v1.Point
+	18, // 11: rpp.console.v1.AuditLog.records:type_name -> rpp.console.v1.AuditRecord
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_rpp_consolev1_console_proto_init() }
@@ -1283,13 +1543,14 @@ func file_rpp_consolev1_console_proto_init() {
 	if File_rpp_consolev1_console_proto != nil {
 		return
 	}
+	file_rpp_consolev1_console_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_consolev1_console_proto_rawDesc), len(file_rpp_consolev1_console_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

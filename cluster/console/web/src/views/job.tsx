@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { Act } from "../act";
 import { call, problemOf, useCall } from "../client";
 import type { Problem } from "../contracts";
-import { bytesOf, fromHex, lasted, moment, stateName, unfinished } from "../format";
+import { bits, bytesOf, fromHex, lasted, moment, size, stateName, unfinished } from "../format";
 import { jobStamp, type Live } from "../live";
 import { Card, Circuit, Facts, Mark, Trouble } from "../parts";
 import { Gantt } from "./gantt";
@@ -21,6 +21,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       setFailed(undefined);
     }, (error) => setFailed(problemOf(error)));
   if (!job) return <Trouble problem={problem} />;
+  const registered = job.spec?.family === "registered";
   return (
     <>
       <Facts large of={[
@@ -48,11 +49,13 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
           ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Scheduler", job.decision], ["Device", job.device],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
+          ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],
+          ["Bits", registered ? bits(job) : ""],
         ]} />
         {statement.answer && (
           <p>
             The proof has at least <b>{Math.floor(statement.answer.provenBits)} bits</b> of proven security: an attempt to prove a false statement succeeds with a probability of at most 1 in
-            2<sup>{Math.floor(statement.answer.provenBits)}</sup>. The proof does not hide its witness.
+            2<sup>{Math.floor(statement.answer.provenBits)}</sup>. {registered ? "The page of the circuit says whether the proof hides its witness." : "The proof does not hide its witness."}
           </p>
         )}
       </Card>

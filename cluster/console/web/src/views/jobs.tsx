@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
 import type { JobState } from "../contracts";
-import { brief, lasted, moment, stateName, unfinished } from "../format";
+import { brief, fromHex, hex, lasted, moment, stateName, unfinished, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
 import { Card, Circuit, Field, JobLink, Mark, Table, Trouble } from "../parts";
 import { Submit } from "./submit";
@@ -11,8 +11,9 @@ const limit = 20;
 // If this many rows arrive at once, the list moves too fast to read. It then stops adding rows, and only the job states are updated.
 const rushing = 5;
 
-export function Jobs({ live }: { live: Live }) {
-  const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "" });
+/** The ID, if there is one, is the fingerprint of the circuit whose jobs are listed at first. */
+export function Jobs({ live, id }: { live: Live; id: string }) {
+  const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "", circuit: id });
   const [pages, setPages] = useState<string[]>([]);
   const bind = (name: keyof typeof filter) => ({
     value: filter[name],
@@ -23,7 +24,7 @@ export function Jobs({ live }: { live: Live }) {
   });
   const { answer, problem } = useCall("Job/List", {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
-    state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
+    circuitFingerprint: fromHex(filter.circuit), state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
   }, jobStamp(live));
   const before = useRef(answer);
   useEffect(() => {
@@ -32,14 +33,21 @@ export function Jobs({ live }: { live: Live }) {
     before.current = answer;
   }, [answer]);
   const submit = useMemo(() => may(live, "Job/Submit") && <Submit live={live} />, [live.viewer]);
+  const circuits = useCall("Circuit/List", may(live, "Circuit/List") && {}).answer?.circuits;
+  const labels = useMemo(() => {
+    const all: Record<string, string> = id ? { [id]: id.slice(0, 12) } : {};
+    for (const c of circuits ?? []) all[hex(c.fingerprint)] = `${hex(c.fingerprint).slice(0, 12)} ${visible(c.name)}`;
+    return all;
+  }, [circuits]);
   const filters = useMemo(() => (
     <search class="row filters">
       <Field label="Job or idempotency key" {...bind("search")} />
       <Field label="State" options={states} empty="any" {...bind("state")} />
       <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
+      {Object.keys(labels).length > 0 && <Field label="Circuit" options={Object.keys(labels)} labels={labels} empty="any" {...bind("circuit")} />}
       {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
     </search>
-  ), [filter, live.viewer]);
+  ), [filter, labels, live.viewer]);
   const table = useMemo(() => (
     <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Tenant", "Key", "Accepted"]} none={answer?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."}
       rows={answer?.jobs.map((j) => [

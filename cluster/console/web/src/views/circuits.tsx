@@ -1,0 +1,50 @@
+import { useState } from "preact/hooks";
+import { useCall } from "../client";
+import type { CircuitSettings } from "../contracts";
+import { bits, hex, moment, typicalDuration } from "../format";
+import { jobStamp, type Live } from "../live";
+import { Card, CircuitLink, Field, Table, Trouble } from "../parts";
+
+const pageRows = 20;
+// The tables, bits and durations come from this many of the newest jobs.
+const recentJobs = 100;
+
+function policy({ enabled, floorConjecturedBits, floorProvenBits }: CircuitSettings): string {
+  if (!enabled) return "This cluster does not accept users' circuits.";
+  return `A job needs at least ${floorConjecturedBits} conjectured and ${floorProvenBits} proven bits of security.`;
+}
+
+export function Circuits({ live }: { live: Live }) {
+  const [search, setSearch] = useState("");
+  const [first, setFirst] = useState(0);
+  const { answer, problem } = useCall("Circuit/List", {}, live.status.commitIndex);
+  const jobs = useCall("Job/List", { family: "registered", limit: recentJobs }, jobStamp(live)).answer?.jobs ?? [];
+  const words = search.trim().toLowerCase();
+  const found = answer?.circuits
+    .filter((c) => hex(c.fingerprint).startsWith(words) || c.name.toLowerCase().includes(words) || c.tenant === words)
+    .sort((a, b) => +b.lastUsedMs - +a.lastUsedMs);
+  return (
+    <Card title="Registered circuits, last used first" wide>
+      <search class="row">
+        <Field label={live.viewer.tenant ? "Name or fingerprint" : "Name, fingerprint or tenant"} value={search} set={(text) => {
+          setSearch(text);
+          setFirst(0);
+        }} />
+      </search>
+      <Trouble problem={problem} />
+      <Table heads={["Circuit", "Tenant", "Tables", "Bits", "Jobs", "Median duration", "Last used"]} none={words ? "No circuit matches." : "No circuit is registered."}
+        rows={found?.slice(first, first + pageRows).map((c) => {
+          const own = jobs.filter((j) => j.spec?.keyFingerprint === c.fingerprint && j.spec.tenant === c.tenant);
+          return [
+            <CircuitLink tenant={c.tenant} fingerprint={c.fingerprint} name={c.name} />, c.tenant, own[0]?.spec?.logHeights.length, own[0] && bits(own[0]),
+            `${c.liveJobs} unfinished, ${c.finishedJobs} ended`, typicalDuration(own), moment(c.lastUsedMs),
+          ];
+        })} />
+      <div class="row">
+        <button disabled={!first} onClick={() => setFirst(first - pageRows)}>Previous</button>
+        <button disabled={first + pageRows >= (found?.length ?? 0)} onClick={() => setFirst(first + pageRows)}>Next</button>
+      </div>
+      <p class="quiet">Tables, bits and durations come from the {recentJobs} newest jobs of all listed circuits. {answer?.settings && policy(answer.settings)}</p>
+    </Card>
+  );
+}
