@@ -41,7 +41,7 @@ func (r *run) hire(s stint) {
 	r.at(s.from, func() {
 		offer := scheduler.Device{ID: d.id, Threads: 1, MemoryBytes: d.memory, Rates: map[string]float64{}}
 		for i, s := range r.shapes {
-			offer.Rates[s.key] = float64(s.cells) / d.times[i].mean
+			offer.Rates[s.key] = float64(s.cells) / d.times[i].total()
 		}
 		r.step(scheduler.WorkerJoined{Worker: d.worker, Shares: d.splits, Devices: []scheduler.Device{offer}})
 	})
@@ -95,7 +95,7 @@ func (d *device) begin() {
 		return // until its conductor is done
 	}
 	t := &d.times[p.job.shape]
-	took := t.mean
+	took := t.total()
 	if r.luck.service {
 		took = t.draw(p.job.luck, r.off)
 	}

@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/load"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/plaintext"
+	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 
@@ -107,7 +108,7 @@ func (k *Kind) check(at string) error {
 	times := map[string]Typed{}
 	for _, name := range slices.Sorted(maps.Keys(k.Time)) {
 		t, family := k.Time[name], folded(name)
-		if _, err := circuit.ByName(family); err != nil {
+		if _, err := circuit.ByName(family); err != nil && family != spec.Registered {
 			return &config.Error{Key: at + "time", Why: plaintext.Cut(err.Error())}
 		}
 		if _, twice := times[family]; twice || t == (Typed{}) {

@@ -18,6 +18,7 @@ type Simulation struct {
 	Times   []Time    `json:"times"`
 	Model   *Backtest `json:"model"` // nil without a past
 	Notes   []string  `json:"notes"`
+	Circuit *Circuit  `json:"circuit,omitempty"`
 }
 
 // Time is what one kind takes for one proof.
@@ -32,7 +33,7 @@ type Time struct {
 }
 
 func (t timing) shown(kind string, s shape) Time {
-	return Time{kind, s.key, s.cells, 1000 * t.mean, 1000 * t.draw(0.95, 0), t.assumed, t.source}
+	return Time{kind, s.key, s.cells, 1000 * t.total(), 1000 * t.draw(0.95, 0), t.assumed, t.source}
 }
 
 // Simulate says what the fleet makes of the load.
@@ -50,7 +51,7 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 
 // simulation has the curves of a class.
 func (s *study) simulation(counts []int, class int) *Simulation {
-	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load)}
+	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load), Circuit: s.Circuit}
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
 	for i, k := range s.Fleet.Kinds {
 		out.Curves = append(out.Curves, s.curve(counts, i, class))
@@ -74,6 +75,9 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 	}
 	if len(s.measured.delays) == 0 {
 		note("The delay that voters and the network add to a proof was not recorded, and is assumed to be zero.")
+	}
+	if s.Circuit != nil {
+		out.Notes = append(out.Notes, s.Circuit.note())
 	}
 	out.Model = backtest(s.ctx, s.Rates, s.measured, s.Chance)
 	return out

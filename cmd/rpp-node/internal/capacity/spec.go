@@ -22,10 +22,11 @@ import (
 // Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
 // at random moments.
 func Generate(text string, span time.Duration, seed uint64) (*load.Recording, error) {
-	if span < time.Second || span > load.MaxSpan {
-		return nil, refuse("the load lasts %v, but it must last from one second to one year", span)
+	r, err := emptyLoad(span)
+	if err != nil {
+		return nil, err
 	}
-	r, random := &load.Recording{FromMS: 1, ToMS: 1 + span.Milliseconds()}, rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(seed, 0))
 	var costs proving.Predictor
 	for stream := range strings.FieldsFuncSeq(strings.Join(strings.Fields(folded(text)), ""), func(c rune) bool { return c == ',' || c == ';' }) {
 		key, rate, _ := strings.Cut(stream, "=")
@@ -34,16 +35,32 @@ func Generate(text string, span time.Duration, seed uint64) (*load.Recording, er
 		if err := cmp.Or(wrong, unknown); err != nil {
 			return nil, refuse("%s: %s", plaintext.Quote(stream), plaintext.Cut(err.Error()))
 		}
-		count := math.Round(perSecond * span.Seconds())
-		if count < 1 || count > float64(load.MaxLines-len(r.Jobs)) {
-			return nil, refuse("%s generates %.6g jobs in %v, but the total must be from 1 to %d: change --for", plaintext.Quote(stream), count, span, load.MaxLines)
-		}
-		for range int(count) {
-			job.AtMS = r.FromMS + random.Int64N(span.Milliseconds())
-			r.Jobs = append(r.Jobs, job)
+		if err := scatter(r, job, stream, perSecond, random); err != nil {
+			return nil, err
 		}
 	}
 	return r, r.Settle()
+}
+
+func emptyLoad(span time.Duration) (*load.Recording, error) {
+	if span < time.Second || span > load.MaxSpan {
+		return nil, refuse("the load lasts %v, but it must last from one second to one year", span)
+	}
+	return &load.Recording{FromMS: 1, ToMS: 1 + span.Milliseconds()}, nil
+}
+
+// scatter adds copies of a job to a load, at random moments. An error quotes the stream, which is the user's text for them.
+func scatter(r *load.Recording, job load.Job, stream string, perSecond float64, random *rand.Rand) error {
+	span := r.Span()
+	count := math.Round(perSecond * span.Seconds())
+	if count < 1 || count > float64(load.MaxLines-len(r.Jobs)) {
+		return refuse("%s generates %.6g jobs in %v, but the total must be from 1 to %d: change --for", plaintext.Quote(stream), count, span, load.MaxLines)
+	}
+	for range int(count) {
+		job.AtMS = r.FromMS + random.Int64N(max(span.Milliseconds(), 1))
+		r.Jobs = append(r.Jobs, job)
+	}
+	return nil
 }
 
 func rateOf(text string) (perSecond float64, err error) {

@@ -52,6 +52,8 @@ type Question struct {
 	Load  *load.Recording
 	Rates *load.Recording // where times were measured, and the model is tested; it may be Load
 	Fleet *Fleet          // nil for the last one of Rates
+	// Circuit is nil unless the load has the jobs of a user's circuit from Circuit.AddTo.
+	Circuit *Circuit
 	Chance
 	Trying func(fleet string) // is told of each
 }
@@ -85,6 +87,9 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	}
 	for _, k := range s.Fleet.Kinds {
 		m, err := s.measured.model(&k, s.demand.shapes)
+		if err == nil && s.Circuit != nil {
+			err = s.Circuit.slow(m, s.demand.shapes)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -19,7 +19,11 @@ type timing struct {
 	doubt   float64   // standard error of the mean, as a share of it
 	assumed bool
 	source  string
+	feed    float64 // seconds for which the device waits for attached traces before each proof
 }
+
+// total is the mean time for which a job occupies the device.
+func (t *timing) total() float64 { return t.feed + t.mean }
 
 // timed is the timing of proofs.
 func timed(took []float64) timing {
@@ -35,9 +39,9 @@ func timed(took []float64) timing {
 // draw is a proof's time by its luck, from 0 to 1, if the mean is off by so many standard errors.
 func (t *timing) draw(luck, off float64) float64 {
 	if len(t.scatter) == 0 {
-		return t.mean
+		return t.total()
 	}
-	return t.mean * t.scatter[int(luck*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
+	return t.feed + t.mean*t.scatter[int(luck*float64(len(t.scatter)))]*math.Exp(off*t.doubt)
 }
 
 // timing is the best that is known: proofs of the shape, of other sizes of its family, calibration.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/output"
 )
 
 // OfSimulation says what a fleet makes of a load.
@@ -57,10 +58,34 @@ func misses(list []capacity.Miss) string {
 }
 
 func (p *Page) details(s *capacity.Simulation, target float64) *Page {
+	if s.Circuit != nil {
+		p.add(ownCircuit(s.Circuit))
+	}
 	for _, c := range s.Curves {
 		p.add(curve(c, s.Fleet.Devices[c.Kind], target))
 	}
 	return p.add(figures(s), model(s.Model), times(s.Times))
+}
+
+func ownCircuit(c *capacity.Circuit) Section {
+	var heights []string
+	for _, h := range c.LogHeights {
+		heights = append(heights, fmt.Sprintf("2^%d", h))
+	}
+	traces := "stored"
+	if c.Attached {
+		traces = "attached"
+	}
+	s := Section{Title: "One job of your circuit", Heads: []string{"figure", "value"}}
+	s.row("rows", strings.Join(heights, ", "))
+	s.row("work", fmt.Sprintf("%d cells", c.Cells))
+	s.row("memory", output.Bytes(c.MemoryBytes))
+	s.row("traces", output.Bytes(uint64(c.TraceBytes))+", "+traces)
+	if c.Feed > 0 {
+		s.row("feed", millis(c.Feed))
+	}
+	s.row("security", fmt.Sprintf("%d bits proven, %d conjectured", int(c.ProvenBits), int(c.ConjecturedBits)))
+	return s
 }
 
 func figures(sim *capacity.Simulation) Section {

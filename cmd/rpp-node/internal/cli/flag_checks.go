@@ -28,12 +28,23 @@ func RequireFlags(ctx *kong.Context, names ...string) error {
 	return nil
 }
 
-// RefuseFlags refuses flags on the command line that belong to the other form of a command.
-func RefuseFlags(ctx *kong.Context, why string, names ...string) error {
+// HasFlag reports whether a flag is on the command line.
+func HasFlag(ctx *kong.Context, name string) bool { return firstFlag(ctx, name) != "" }
+
+// firstFlag returns the first of the named flags that is on the command line, or an empty string.
+func firstFlag(ctx *kong.Context, names ...string) string {
 	for _, step := range ctx.Path {
 		if step.Flag != nil && !step.Resolved && slices.Contains(names, step.Flag.Name) {
-			return exit.UsageError(fmt.Errorf("--%s: %s", step.Flag.Name, why))
+			return step.Flag.Name
 		}
+	}
+	return ""
+}
+
+// RefuseFlags refuses flags on the command line that belong to the other form of a command.
+func RefuseFlags(ctx *kong.Context, why string, names ...string) error {
+	if name := firstFlag(ctx, names...); name != "" {
+		return exit.UsageError(fmt.Errorf("--%s: %s", name, why))
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/internal/terminal"
@@ -60,17 +62,26 @@ type questionFlags struct {
 	Load  string        `help:"Load to simulate: a file from 'capacity record', 'live' for the running cluster's recording, or job rates such as state=40/m,consensus=1/6s. Default: live." default:"live" placeholder:"FILE|live|SPEC" type:"path"`
 	For   time.Duration `help:"Duration of the simulated load when --load gives job rates. Default: 1h." default:"1h"`
 	Rates string        `help:"Source of the devices' proving times: a file from 'capacity record' or 'capacity measure', or 'live'. Default: the recording in --load." placeholder:"FILE|live" type:"path"`
+	circuitFlags
 	answerFlags
 }
 
 // ask reads what the flags name and has it answered.
-func ask[T any](e *cli.Env, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
+func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
 	q := capacity.Question{Chance: f.chance(), Trying: func(string) {}}
 	if q.Fleet, err = readFleet(fleet); err != nil {
 		return nil, err
 	}
-	if q.Load, q.Rates, err = f.recordings(); err != nil {
+	if q.Circuit, err = f.readCircuit(line); err != nil {
 		return nil, err
+	}
+	if q.Load, q.Rates, err = f.recordings(q.Circuit == nil || cli.HasFlag(line, "load")); err != nil {
+		return nil, err
+	}
+	if q.Circuit != nil {
+		if q.Load, err = q.Circuit.AddTo(q.Load, f.Rate, f.For, f.Seed); err != nil {
+			return nil, err
+		}
 	}
 	if notes := terminal.NewNotes(e.Err); notes.Rewritten() {
 		q.Trying = func(fleet string) { notes.Say("simulating " + fleet) }
@@ -119,8 +130,8 @@ func (c *capacitySimulateCmd) Help() string {
 		"  rpp-node capacity measure state -o rates.jsonl && rpp-node capacity simulate --load state=40/m --rates rates.jsonl"
 }
 
-func (c *capacitySimulateCmd) Run(e *cli.Env) error {
-	s, err := ask(e, &c.questionFlags, c.Fleet, capacity.Simulate)
+func (c *capacitySimulateCmd) Run(e *cli.Env, line *kong.Context) error {
+	s, err := ask(e, line, &c.questionFlags, c.Fleet, capacity.Simulate)
 	if err != nil {
 		return err
 	}
@@ -137,14 +148,16 @@ type capacityPlanCmd struct {
 
 func (c *capacityPlanCmd) Help() string {
 	return "The exit code is 1 if no fleet meets the target. " + fleetHelp + "Examples:\n  rpp-node capacity plan --data a --prices prices.toml --p95 5s\n" +
-		"  rpp-node capacity plan --load week.jsonl --prices prices.toml --p95 2s --class consensus --refused 0% --json"
+		"  rpp-node capacity plan --load week.jsonl --prices prices.toml --p95 2s --class consensus --refused 0% --json\n" +
+		"  rpp-node capacity plan --circuit mine.circuit --statement mine.statement --rate 40/m --rates live --data a --prices prices.toml --p95 30s\n" +
+		"  rpp-node capacity plan --circuit mine.circuit --log-rows 22 --rate 2/m --link 1Gbit/s --rates rates.jsonl --prices prices.toml --p95 2m"
 }
 
-func (c *capacityPlanCmd) Run(e *cli.Env) error {
+func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 	if c.P95 < time.Millisecond {
 		return exit.UsageError(fmt.Errorf("--p95: %v, but it must be 1ms or more", c.P95))
 	}
-	p, err := ask(e, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
+	p, err := ask(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
 		return capacity.Choose(ctx, q, capacity.Target{Class: c.Class, P95: float64(load.Millis(c.P95)), Refused: c.Refused.share})
 	})
 	if err != nil {

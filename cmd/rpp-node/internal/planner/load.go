@@ -91,16 +91,19 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 }
 
 // recordings reads --load and --rates. --since and --until are of the first that is a recording.
-func (f *questionFlags) recordings() (jobs, rates *load.Recording, err error) {
-	var ofRates auditcmd.Range
-	if _, absent := os.Stat(f.Load); absent != nil && strings.Contains(f.Load, "=") {
+// Unless withLoad is set, --load is ignored and jobs is nil.
+func (f *questionFlags) recordings(withLoad bool) (jobs, rates *load.Recording, err error) {
+	ofRates := f.Range
+	switch _, absent := os.Stat(f.Load); {
+	case !withLoad:
+	case absent != nil && strings.Contains(f.Load, "="):
 		jobs, err = capacity.Generate(f.Load, f.For, f.Seed)
-		ofRates = f.Range
-	} else {
+	default:
 		jobs, err = f.read(f.Load, f.Range)
+		ofRates = auditcmd.Range{}
 	}
 	if err != nil || f.Rates == "" {
-		return jobs, jobs, err
+		return jobs, cmp.Or(jobs, &load.Recording{}), err
 	}
 	rates, err = f.read(f.Rates, ofRates)
 	return jobs, rates, err

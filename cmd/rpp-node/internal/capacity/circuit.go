@@ -1,0 +1,87 @@
+package capacity
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/load"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/spec"
+)
+
+// feedShare is the part of a link's speed that a feed is assumed to reach.
+const feedShare = 0.8
+
+// Circuit is a stream of jobs of a user's own circuit.
+type Circuit struct {
+	Key             string  `json:"key"` // registered/field/hash
+	LogHeights      []int   `json:"log_heights"`
+	Cells           uint64  `json:"cells"`
+	MemoryBytes     uint64  `json:"memory_bytes"`
+	TraceBytes      int64   `json:"trace_bytes"`
+	ProvenBits      float64 `json:"proven_bits"`
+	ConjecturedBits float64 `json:"conjectured_bits"`
+	JobsPerSecond   float64 `json:"jobs_per_second"`
+	Attached        bool    `json:"attached"`
+	// Link is the speed of the connection from a caller to a worker, or 0 if it is not known.
+	Link float64 `json:"link_bits_per_second"`
+	// Feed is the time for which a device waits for the traces of one job.
+	Feed float64 `json:"feed_ms"`
+}
+
+// AddTo adds jobs to a load at random moments, at a rate such as "40/m". Without a load, it returns a new load that
+// lasts for the span.
+func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed uint64) (_ *load.Recording, err error) {
+	if c.JobsPerSecond, err = rateOf(folded(rate)); err != nil {
+		return nil, refuse("--rate: %s: expected a rate such as 40/m or 0.5/s, with a decimal point for fractions", plaintext.Quote(rate))
+	}
+	if c.Attached && c.Link > 0 {
+		c.Feed = 1000 * c.traceBits() / (feedShare * c.Link)
+	}
+	if r == nil {
+		if r, err = emptyLoad(span); err != nil {
+			return nil, err
+		}
+	}
+	sum := *r // r may also be the source of the proving times, which must not get these jobs
+	sum.Jobs = append([]load.Job(nil), r.Jobs...)
+	job := load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes}
+	if err := scatter(&sum, job, rate, c.JobsPerSecond, rand.New(rand.NewPCG(seed, 1))); err != nil {
+		return nil, err
+	}
+	return &sum, sum.Settle()
+}
+
+func (c *Circuit) traceBits() float64 { return 8 * float64(c.TraceBytes) }
+
+// slow adds the feed to a device's time for the circuit's jobs.
+func (c *Circuit) slow(m *model, shapes []shape) error {
+	for i, s := range shapes {
+		if t := &m.times[i]; s == (shape{c.Key, c.Cells}) && c.Feed > 0 {
+			t.feed = c.Feed / 1000
+			t.source += fmt.Sprintf("; includes a feed of %.3g s", t.feed)
+			if t.total() > proofMax.Seconds() {
+				return refuse("the feed and the proof of one job would take more than a day: state a faster --link")
+			}
+		}
+	}
+	return nil
+}
+
+// note says what the simulation assumes about the traces.
+func (c *Circuit) note() string {
+	traffic := c.traceBits() * c.JobsPerSecond
+	text := fmt.Sprintf("The callers together send %.3g Mbit/s of traces on average.", traffic/1e6)
+	switch {
+	case !c.Attached:
+		text += " The voters store them before a job is accepted, so the latency excludes the upload."
+	case c.Link == 0:
+		text += " The traces are attached, and the time of their feed is assumed to be zero: state a speed with --link."
+	}
+	if c.Link > 0 && traffic > feedShare*c.Link {
+		text += " One link cannot carry that much, so the result holds only if the jobs come from several machines."
+	}
+	return text
+}

@@ -1,0 +1,108 @@
+package planner
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/plaintext"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// circuitFlags describe the jobs of a user's own circuit.
+type circuitFlags struct {
+	Circuit   string    `help:"Definition file of your own circuit. Its jobs are the whole load, or are added to the load that --load names." placeholder:"FILE" type:"path"`
+	Rate      string    `help:"With --circuit: how many jobs arrive, such as 40/m or 0.5/s. Required with --circuit." placeholder:"RATE"`
+	Statement string    `help:"With --circuit: a statement file, which gives the heights of the tables." placeholder:"FILE" type:"path" xor:"heights"`
+	LogRows   []int     `name:"log-rows" help:"With --circuit, instead of --statement: base-2 logarithm of the number of rows, either for each table, or one number for all tables without preprocessed columns." placeholder:"N" xor:"heights"`
+	Link      linkSpeed `help:"With --circuit: speed of the connection from a caller to a worker, such as 1Gbit/s. Default: attached traces take no time to send." placeholder:"SPEED"`
+	Attach    bool      `help:"With --circuit: treat the traces as attached. Default: only traces above 64 MiB and those of hiding circuits are attached."`
+}
+
+// readCircuit returns nil without --circuit.
+func (f *circuitFlags) readCircuit(line *kong.Context) (*capacity.Circuit, error) {
+	if f.Circuit == "" {
+		return nil, cli.RefuseFlags(line, "this flag needs --circuit", "rate", "statement", "log-rows", "link", "attach")
+	}
+	if err := cli.RequireFlags(line, "rate"); err != nil {
+		return nil, err
+	}
+	s, _, err := owncircuit.ReadCircuit(f.Circuit)
+	if err != nil {
+		return nil, err
+	}
+	st, err := f.statement(s)
+	if err != nil {
+		return nil, err
+	}
+	// The cost depends neither on the tenant nor on the contents of the traces.
+	sp, job, err := registered.PrepareAttached(s, "planner", definition.EncodeStatement(st), [32]byte{})
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	return &capacity.Circuit{
+		Key: strings.Join([]string{sp.Family, sp.Field, sp.Hash}, "/"), LogHeights: sp.LogHeights,
+		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
+		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits,
+		Attached: f.Attach || s.Hides() || job.WitnessBytes > registered.MaxWitnessBytes, Link: f.Link.bitsPerSecond,
+	}, nil
+}
+
+// statement reads the statement file, or makes a statement with the given heights whose values are all zero.
+func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) {
+	tables := s.Circuit.Tables
+	switch n := len(f.LogRows); {
+	case f.Statement != "":
+		return fileio.ReadSized(f.Statement, owncircuit.FilePrefix, definition.MaxStatementBytes, func(file io.ReaderAt, size int64) (*verifier.Statement, error) {
+			return definition.ReadStatement(file, size, s)
+		})
+	case n == 0:
+		return nil, exit.UsageError(errors.New("--circuit: pass --statement or --log-rows, because the cost of a job depends on the heights of its tables"))
+	case n != 1 && n != len(tables):
+		return nil, exit.UsageError(fmt.Errorf("--log-rows: %d numbers, but the number of tables is %d", n, len(tables)))
+	}
+	st := &verifier.Statement{}
+	for i := range tables {
+		t, height := &tables[i], f.LogRows[i%len(f.LogRows)]
+		if t.PrepWidth > 0 && len(f.LogRows) < len(tables) {
+			height = t.PrepLogHeight
+		}
+		st.LogHeights, st.Publics = append(st.LogHeights, height), append(st.Publics, make([]field.Elem, t.Publics))
+		st.Periodic = append(st.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))
+	}
+	if err := definition.CheckHeights(s, st.LogHeights); err != nil {
+		return nil, fmt.Errorf("--log-rows: %w", err)
+	}
+	return st, nil
+}
+
+// linkSpeed needs its unit, so that bits are not taken for bytes.
+type linkSpeed struct{ bitsPerSecond float64 }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (l *linkSpeed) UnmarshalText(b []byte) error {
+	text := strings.TrimSuffix(strings.ToLower(strings.TrimSpace(string(b))), "/s")
+	for unit, bits := range map[string]float64{"kbit": 1e3, "mbit": 1e6, "gbit": 1e9} {
+		digits, found := strings.CutSuffix(text, unit)
+		if n, err := strconv.ParseFloat(strings.TrimSpace(digits), 64); found && err == nil && n*bits >= 1e3 && n*bits <= 1e15 {
+			l.bitsPerSecond = n * bits
+			return nil
+		}
+	}
+	return fmt.Errorf("%s: must be a speed of at least 1kbit/s in kbit/s, Mbit/s or Gbit/s, such as 2.5Gbit/s", plaintext.Quote(string(b)))
+}
