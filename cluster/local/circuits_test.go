@@ -53,6 +53,7 @@ func TestRegisteredCircuits(t *testing.T) {
 		{"incident", c.incident},
 		{"removal, backup and restore", c.removeAndRestore},
 		{"a wiped voter", c.wipedVoter},
+		{"an attached job without traces", c.unfedJob},
 		{"a large proof", c.largeProof},
 		{"a false proof", c.falseProof},
 	} {

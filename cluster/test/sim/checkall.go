@@ -66,6 +66,7 @@ func (w *world) checkAll() (lost int) {
 		}
 	}
 	w.checkProofs()
+	w.checkNotStored()
 	return lost
 }
 

@@ -10,14 +10,18 @@ import (
 
 // TestCircuitSeeds is TestSeeds with tenants who register circuits.
 func TestCircuitSeeds(t *testing.T) {
-	n := cmp.Or(*countFlag, 40)
-	s := runSeeds(*fromFlag, n, Seams{Circuits: true})
+	runMode(t, cmp.Or(*countFlag, 40), Seams{Circuits: true}, "-sim.circuits", seenRegistration, seenAttachedReleased)
+}
+
+// runMode runs n seeds with the seams that a flag of TestSeed selects. They must meet the hits from first up to end.
+func runMode(t *testing.T, n uint64, seams Seams, flag string, first, end hit) {
+	s := runSeeds(*fromFlag, n, seams)
 	for _, seed := range sortedKeys(s.failed) {
 		o := s.failed[seed]
-		t.Errorf("seed %d: %s\n%s\nrepeat: go test ./cluster/test/sim -run '^TestSeed$' -v -args -sim.circuits -sim.seed=%d",
-			seed, &o, strings.Join(o.Violations, "\n"), seed)
+		t.Errorf("seed %d: %s\n%s\nrepeat: go test ./cluster/test/sim -run '^TestSeed$' -v -args %s -sim.seed=%d",
+			seed, &o, strings.Join(o.Violations, "\n"), flag, seed)
 	}
-	for h := seenRegistration; h < hitsCount; h++ {
+	for h := first; h < end; h++ {
 		t.Logf("%d %s", s.total.Hits[h], h)
 		if s.total.Hits[h] == 0 {
 			t.Errorf("%s: none in %d seeds", h, n)

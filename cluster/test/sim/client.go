@@ -18,6 +18,7 @@ type request struct {
 	tries       int
 	answered    bool
 	accepted    bool
+	caller      *caller // of an attached job
 }
 
 const (
@@ -77,6 +78,10 @@ func (w *world) heard(r *request, a answer, again func(time.Duration)) {
 	if a.err == nil {
 		r.answered, r.accepted = true, true
 		w.oracle.acknowledged(r, a.job)
+		if c := r.caller; c != nil && !c.attending {
+			c.attending = true
+			w.attend(r)
+		}
 		return
 	}
 	f := fault.Of(a.err)
@@ -114,6 +119,9 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	}
 	c := &fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand}
 	s := release.NewSubmit(len(v.w.voters))
+	if c.Attached {
+		s = release.NewAttachedSubmit()
+	}
 	var do func(release.Next)
 	do = func(next release.Next) {
 		switch next {

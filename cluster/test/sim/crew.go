@@ -54,6 +54,10 @@ func journal(right, conducted bool, seat uint32) *internalv1.Journal {
 
 // run has a device begin a part.
 func (w *worker) run(p *workerstate.Part) {
+	if a := w.arrivals[p]; a != nil && a.err != nil {
+		w.plan(p, ending{err: a.err})
+		return
+	}
 	if p.Crew == nil {
 		w.plan(p, w.compute(p))
 		return
@@ -114,7 +118,8 @@ func (o *oracle) seated(t *term, g scheduler.Grant, step []scheduler.Action) {
 			devices[h.Device] = true
 		}
 	}
-	if waiting := o.terms[t].View().Queued; len(devices) != len(g.Crew) || waiting > 0 {
+	v := o.terms[t].View()
+	if waiting := v.Queued - v.CallerAbsent; len(devices) != len(g.Crew) || waiting > 0 {
 		o.w.violate("%s: %d of %d seats of job %x are granted, and %d jobs wait", t.v.name, len(devices), len(g.Crew), g.Job[:4], waiting)
 	}
 }

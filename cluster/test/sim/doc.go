@@ -12,7 +12,8 @@
 //   - clocks that disagree and jump;
 //   - processes that pause or die, and workers that are replaced;
 //   - devices that are slow, return wrong results or crash;
-//   - clients that retry, and that register circuits which are evicted, removed or expire.
+//   - clients that retry, and that register circuits which are evicted, removed or expire;
+//   - callers of attached jobs that vanish, return, or feed slowly or wrongly.
 //
 // A run has two phases. The first phase injects a mix of faults that the seed selects. It never
 // destroys more replicas than the design tolerates. The second phase repairs enough nodes for the

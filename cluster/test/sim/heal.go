@@ -97,8 +97,11 @@ func (w *world) probe() {
 		if w.seams.Circuits && i > 0 {
 			s = s.forCircuit(newCircuit("probe", i))
 		}
-		w.addSpec(s)
 		q := &request{tenant: "probe", key: key(i), spec: s, patient: true}
+		if w.seams.Attached && i == 2 {
+			q.spec, q.caller = s.attached(), w.newCaller(q)
+		}
+		w.addSpec(q.spec)
 		w.requests = append(w.requests, q)
 		w.client.after(time.Duration(i)*time.Second, func() { w.submit(q) })
 	}
@@ -116,7 +119,7 @@ func (w *world) faultFree() time.Duration {
 			}
 		}
 	}
-	d := 2*time.Second + w.config.HoldOff + w.config.Lease + w.config.RestMax + clientTimeout
+	d := 2*time.Second + w.config.HoldOff + w.config.Lease + w.config.RestMax + clientTimeout + w.attachedTime()
 	for _, s := range w.specs {
 		took := time.Duration(float64(s.demand.Cells) / slowest * float64(time.Second))
 		switch s.kind {

@@ -82,6 +82,17 @@ const (
 	seenCircuitRemoved
 	seenCircuitRefusal
 	seenCircuitReleased
+
+	// Only runs with Seams.Attached meet the following.
+	seenAttachedReleased
+	seenReleasedAlone
+	seenSecondFeed
+	seenFedInherited
+	seenFeedBroken
+	seenFeedFailed
+	seenCallerLost
+	seenCallerAbsent
+	seenCallerReturned
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -114,6 +125,10 @@ var hitNames = [hitsCount]string{
 
 	seenRegistration: "circuits registered", seenEviction: "circuits evicted", seenCircuitExpired: "circuits expired",
 	seenCircuitRemoved: "circuits removed", seenCircuitRefusal: "registrations refused at the quota", seenCircuitReleased: "proofs of registered circuits",
+
+	seenAttachedReleased: "proofs of attached jobs", seenReleasedAlone: "attached jobs released without their caller", seenSecondFeed: "jobs fed twice",
+	seenFedInherited: "fed parts announced to a new leader", seenFeedBroken: "feeds broken", seenFeedFailed: "failed feeds reported",
+	seenCallerLost: "callers lost", seenCallerAbsent: "jobs failed for an absent caller", seenCallerReturned: "jobs submitted again by a returned caller",
 }
 
 func (h hit) String() string { return hitNames[h] }

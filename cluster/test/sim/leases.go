@@ -28,7 +28,7 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		j, _ := s.t.v.state.Job(fsm.JobID(e.Job.ID))
 		s.lives[e.Job.ID] = j.AcceptIndex
 	}
-	actions := s.Scheduler.Step(now, e)
+	actions := s.checkAttached(now, e, lives, func() []scheduler.Action { return s.Scheduler.Step(now, e) })
 	o.stepped(s.t, e, lives, actions)
 	return actions
 }

@@ -30,6 +30,8 @@ type oracle struct {
 
 	circuits []fsm.Circuit // after the newest entry
 
+	feeds map[fsm.JobID]int // complete feeds of attached jobs
+
 	duplicated, unverified, diverged int
 }
 
@@ -42,13 +44,14 @@ type ack struct {
 // watch is the oracle around a term's scheduler.
 type watch struct {
 	leaderstate.Scheduler
-	t      *term
-	lives  map[scheduler.JobID]uint64 // with which entry the jobs came that it was told of
-	last   scheduler.Fence
-	latest map[place]scheduler.Fence
-	grants map[scheduler.JobID]*burst
-	proved map[scheduler.JobID]scheduler.DeviceID // whose proof was assembled
-	repeat map[scheduler.JobID]rejected
+	t       *term
+	lives   map[scheduler.JobID]uint64 // with which entry the jobs came that it was told of
+	last    scheduler.Fence
+	latest  map[place]scheduler.Fence
+	grants  map[scheduler.JobID]*burst
+	proved  map[scheduler.JobID]scheduler.DeviceID // whose proof was assembled
+	repeat  map[scheduler.JobID]rejected
+	callers map[scheduler.JobID]*presence // of attached jobs
 
 	veterans map[fsm.NodeID]bool // the members at the term's beginning
 	tenures  []tenure            // leases that ran at the last audit, or began since
@@ -75,7 +78,7 @@ type place struct {
 
 func newOracle(w *world) *oracle {
 	return &oracle{
-		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{},
+		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{}, feeds: map[fsm.JobID]int{},
 		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
 	}
 }
@@ -156,6 +159,9 @@ func (o *oracle) released(index uint64, c *fsm.ReleaseJob) {
 		w.violate("job %x was released by entry %d, and again by %d", c.Job[:4], at, index)
 	}
 	o.first[c.Job] = index
+	if w.spec(c.Job).statement.Attached {
+		o.releasedAttached(c.Job)
+	}
 	signed := map[fsm.NodeID]bool{}
 	for _, r := range c.Receipts {
 		if i := slices.Index(w.voterIDs, r.Voter); i >= 0 && o.really[c.Job]&(1<<i) != 0 {
@@ -197,7 +203,7 @@ func (o *oracle) began(t *term, s leaderstate.Scheduler) *watch {
 	o.terms[t] = &watch{
 		Scheduler: s, t: t, lives: map[scheduler.JobID]uint64{}, latest: map[place]scheduler.Fence{}, grants: map[scheduler.JobID]*burst{},
 		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
-		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{},
+		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{}, callers: map[scheduler.JobID]*presence{},
 	}
 	for _, m := range t.v.state.Members() {
 		o.terms[t].veterans[m.ID] = true
@@ -224,7 +230,7 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	if !slices.ContainsFunc(w.slots, func(s *slot) bool { return s.name == g.Device }) {
 		o.w.violate("%s gets a part for %s", w.name, g.Device)
 	}
-	if !bytes.Equal(g.Witness, o.w.spec(fsm.JobID(g.Job)).witness) {
+	if sp := o.w.spec(fsm.JobID(g.Job)); g.Attached != sp.statement.Attached || !g.Attached && !bytes.Equal(g.Witness, sp.witness) {
 		o.w.violate("%s gets a witness that is not the job's", w.name)
 	}
 	if c := o.w.spec(fsm.JobID(g.Job)).circuit; c != nil && !bytes.Equal(g.CircuitValuesDigest, c.blobs.ValuesDigest[:]) {

@@ -31,6 +31,8 @@ type Seams struct {
 	Basic bool
 	// Circuits adds tenants who register circuits and submit jobs for them.
 	Circuits bool
+	// Attached, with Circuits, makes most of those jobs attached, with callers that vanish and return.
+	Attached bool
 }
 
 func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {

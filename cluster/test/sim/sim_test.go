@@ -26,6 +26,7 @@ const (
 var (
 	seedFlag     = flag.Uint64("sim.seed", 0, "the seed that TestSeed runs; with -v it is traced")
 	circuitsFlag = flag.Bool("sim.circuits", false, "TestSeed runs with registered circuits")
+	attachedFlag = flag.Bool("sim.attached", false, "TestSeed runs with registered circuits and attached jobs")
 	fromFlag     = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
 	countFlag    = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
@@ -36,7 +37,7 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag}, trace)
+	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)
@@ -160,6 +161,9 @@ func TestSeeds(t *testing.T) {
 		if times == 0 && n >= seedsFull/10 { // fewer are too few to meet each
 			t.Errorf("%s: none in %d seeds", hit(h), n)
 		}
+	}
+	if testenv.InGate() {
+		runMode(t, n/10, Seams{Circuits: true, Attached: true}, "-sim.attached", 0, 0)
 	}
 	t.Logf("%d seeds met: %s", n, met(s.total.Hits))
 	fmt.Printf("sim seeds=%d faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d\n",

@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	votersMost  = 5
-	workersMost = 4
+	votersMost   = 5
+	workersMost  = 4
+	deviceMemory = 8 << 30
 )
 
 // swarm is the mix that a seed draws: how large the cluster is, which faults it meets and
@@ -68,7 +69,7 @@ func (w *world) populate() {
 		o.node = place(&node{}, voters+i, fmt.Sprintf("w%d", i))
 		for k := range 1 + r.IntN(3) {
 			o.slots = append(o.slots, &slot{
-				name: o.name + "/" + strconv.Itoa(k), memory: 8 << 30, slow: 1,
+				name: o.name + "/" + strconv.Itoa(k), memory: deviceMemory, slow: 1,
 				rate: 5e6 * (0.5 + r.Float64()),
 			})
 		}
@@ -83,6 +84,9 @@ func (w *world) populate() {
 	}
 	if w.seams.Circuits {
 		w.drawCircuits()
+	}
+	if w.seams.Attached {
+		w.drawAttached()
 	}
 	log := w.founding()
 	for _, v := range w.voters {

@@ -27,6 +27,7 @@ type worker struct {
 
 	books     *workerstate.Books
 	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
+	arrivals  map[*workerstate.Part]*arrival      // of attached parts
 	reclaimed bool
 	link      *link
 	timer     timer
@@ -62,6 +63,7 @@ func (w *worker) open() {
 		w.books.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
 	}
 	w.ended, w.reclaimed, w.link, w.timer = map[*workerstate.Part]time.Duration{}, false, nil, timer{}
+	w.arrivals = map[*workerstate.Part]*arrival{}
 	w.after(0, w.dial)
 }
 
@@ -78,10 +80,16 @@ func (w *worker) input(give func()) {
 		case workerstate.Send:
 			w.link.pump()
 		case workerstate.Fetch:
+			if e.Part.Attached != nil {
+				w.arrivals[e.Part] = &arrival{}
+				w.awaitFeed(e.Part)
+				continue
+			}
 			w.after(w.w.upTo(20*time.Millisecond), func() { w.input(func() { w.books.Fetched(e.Part, w.unreached(e.Part)) }) })
 		case workerstate.Run:
 			w.run(e.Part)
 		case workerstate.Stop:
+			delete(w.arrivals, e.Part)
 			if delete(w.ended, e.Part); e.Running { // stopping a device takes a moment
 				w.plan(e.Part, ending{took: w.w.upTo(100 * time.Millisecond), err: context.Canceled})
 			}

@@ -1,0 +1,172 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// The oracle's rules for attached jobs.
+
+// presence is what a term has been told about an attached job.
+type presence struct {
+	since time.Time // when the caller was last seen, or else when the term learned of the job
+	seen  bool
+	fed   scheduler.Fence // the lease whose witness a worker has said that it has
+}
+
+// checkAttached wraps one step of the scheduler.
+func (s *watch) checkAttached(now time.Time, e scheduler.Event, lives bool, step func() []scheduler.Action) []scheduler.Action {
+	w := s.t.w
+	if !w.seams.Attached {
+		return step()
+	}
+	s.notePresence(now, e)
+	r, _ := e.(scheduler.Report)
+	feedFailed := lives && (r.Outcome == scheduler.BadFeed || r.Outcome == scheduler.FeedStalled)
+	wasWorking := feedFailed && s.device(r.Device).Standing == ""
+	actions := step()
+	if feedFailed {
+		w.hit(seenFeedFailed)
+		if standing := s.device(r.Device).Standing; wasWorking && (strings.HasPrefix(standing, "rests") || standing == "quarantined") {
+			w.violate("%s: after a failed feed, %s %s", s.t.v.name, r.Device, standing)
+		}
+	}
+	for _, a := range actions {
+		s.checkAttachedAction(now, a)
+	}
+	for _, sp := range w.specs {
+		id := scheduler.JobID(sp.id)
+		if p := s.callers[id]; p != nil && now.Sub(p.since) > w.config.CallerWait+w.config.CallerInterval() {
+			if v, _ := s.Job(id); v.UnfedOn != "" {
+				w.violate("%s: job %x still waits for a feed on %s, though its caller is gone", s.t.v.name, id[:4], v.UnfedOn)
+			}
+		}
+	}
+	return actions
+}
+
+func (s *watch) notePresence(now time.Time, e scheduler.Event) {
+	switch e := e.(type) {
+	case scheduler.JobAccepted:
+		if s.t.w.spec(fsm.JobID(e.Job.ID)).statement.Attached {
+			s.callers[e.Job.ID] = &presence{since: now}
+		}
+	case scheduler.CallerSeen:
+		s.callers[e.Job].since, s.callers[e.Job].seen = now, true
+	case scheduler.Heartbeat:
+		for _, d := range e.Devices {
+			for id, p := range s.callers { // any order: each job is looked at alone
+				if f := s.latest[place{id, d.Device}]; slices.Contains(d.Fed, f) {
+					p.fed = f
+				}
+			}
+		}
+	case scheduler.WorkerJoined:
+		for _, r := range e.Resident {
+			if s.callers[r.Job] != nil && r.Fed && r.Fence.Term < s.t.number {
+				s.t.w.hit(seenFedInherited)
+			}
+		}
+	}
+}
+
+func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
+	w, name := s.t.w, s.t.v.name
+	switch a := action.(type) {
+	case scheduler.Grant:
+		s.checkMemory(a.Device)
+		p := s.callers[a.Job]
+		if p == nil {
+			return
+		}
+		if !p.seen || now.Sub(p.since) > w.config.CallerWait/4 {
+			w.violate("%s: job %x is granted without its caller", name, a.Job[:4])
+		}
+		if v, _ := s.Job(a.Job); a.Crew != nil || len(v.Devices) > 1 || strings.HasPrefix(a.Reason, "stolen") {
+			w.violate("%s: attached job %x is split, hedged or stolen: %s", name, a.Job[:4], a.Reason)
+		}
+	case scheduler.RunReference:
+		if s.callers[a.Job] != nil {
+			w.violate("%s: the reference is to repeat attached job %x", name, a.Job[:4])
+		}
+	case scheduler.Fail:
+		if a.Code != scheduler.CodeCallerAbsent {
+			return
+		}
+		w.hit(seenCallerAbsent)
+		if absent := now.Sub(s.callers[a.Job].since); absent < w.config.CallerWait {
+			w.violate("%s: job %x fails, though its caller was there %v ago", name, a.Job[:4], absent)
+		}
+	case scheduler.Revoke:
+		for id, p := range s.callers { // any order: a fence has one job
+			if p.fed == a.Fence && strings.HasPrefix(a.Reason, "the caller has been absent") {
+				w.violate("%s: job %x fails for its caller, though %s has the witness", name, id[:4], a.Device)
+			}
+		}
+	}
+}
+
+func (s *watch) device(id scheduler.DeviceID) scheduler.DeviceView {
+	for _, d := range s.View().Devices {
+		if d.ID == id {
+			return d
+		}
+	}
+	return scheduler.DeviceView{}
+}
+
+// checkMemory says that each job of a device fits beside the attached witnesses of the others.
+func (s *watch) checkMemory(id scheduler.DeviceID) {
+	var witnesses, working uint64
+	d := s.device(id)
+	for _, job := range append(d.Waiting, d.Running) {
+		if sp := s.t.w.spec(fsm.JobID(job)); sp != nil {
+			own := uint64(0)
+			if sp.statement.Attached {
+				own = sp.statement.WitnessBytes
+			}
+			witnesses, working = witnesses+own, max(working, sp.demand.MemoryBytes-own)
+		}
+	}
+	if witnesses+working > deviceMemory {
+		s.t.w.violate("%s: the jobs of %s need %d MiB of memory together", s.t.v.name, id, (witnesses+working)>>20)
+	}
+}
+
+// fed notes a complete feed.
+func (o *oracle) fed(job fsm.JobID) {
+	if o.feeds[job]++; o.feeds[job] == 2 {
+		o.w.hit(seenSecondFeed)
+	}
+}
+
+// releasedAttached says that a proof comes of a feed.
+func (o *oracle) releasedAttached(job fsm.JobID) {
+	w := o.w
+	if w.hit(seenAttachedReleased); o.feeds[job] == 0 {
+		w.violate("attached job %x is released without a feed", job[:4])
+	}
+	if !slices.ContainsFunc(w.requests, func(q *request) bool { return q.spec.id == job && q.caller.away == 0 }) {
+		w.hit(seenReleasedAlone)
+	}
+}
+
+// checkNotStored says that no voter has an attached witness, or is to keep one.
+func (w *world) checkNotStored() {
+	for _, sp := range w.specs {
+		if !sp.statement.Attached {
+			continue
+		}
+		for _, v := range w.voters {
+			stored := v.disk.artifacts[sp.witnessDigest] != nil
+			v.state.JobArtifacts(func(d fsm.Digest, _ int64) { stored = stored || d == sp.witnessDigest })
+			if stored {
+				w.violate("%s keeps the witness of attached job %x", v.name, sp.id[:4])
+			}
+		}
+	}
+}
