@@ -189,8 +189,6 @@ type ReferenceResult struct {
 	ProofDigest    [32]byte
 	Err            string
 	InvalidWitness bool
-	// TooLarge, with Err, says that the voter will never prove the job.
-	TooLarge bool
 }
 
 // Audited: the reference has made the steps of a proof that a crew has spoiled. False are the devices

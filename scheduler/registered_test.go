@@ -23,6 +23,7 @@ func TestRegisteredWorkOverloadsOnlyItsTenant(t *testing.T) {
 	}
 }
 
+// If no voter can check one worker's report of an invalid witness, the job stays, and a worker that has joined gets it.
 func TestInvalidWitnessThatIsTooLargeForAVoter(t *testing.T) {
 	c := DefaultConfig()
 	c.HoldOff = 0
@@ -30,21 +31,16 @@ func TestInvalidWitnessThatIsTooLargeForAVoter(t *testing.T) {
 	s.Step(start, joinOf("w", 1))
 	j := jobNumber(0)
 	s.Step(start, JobAccepted{Job: j})
-	for _, d := range s.devices {
-		s.invalid(s.jobs[j.ID], d, Report{})
-	}
-	code := ""
-	for _, a := range s.Step(start, ReferenceResult{Job: j.ID, Err: "too large", TooLarge: true}) {
-		if f, ok := a.(Fail); ok {
-			code = f.Code
-		}
-	}
-	if code != CodeInvalidWitness {
-		t.Errorf("the job failed with %q, want %q", code, CodeInvalidWitness)
+	l := s.jobs[j.ID].leases[0]
+	s.Step(start, Report{Worker: "w", Device: l.device.id, Job: j.ID, Fence: l.fence, Outcome: InvalidWitness})
+	s.Step(start, joinOf("other", 1))
+	s.Step(start, ReferenceResult{Job: j.ID, Err: "too large"})
+	if leases := s.jobs[j.ID].leases; len(leases) != 1 || leases[0].device.worker.id != "other" {
+		t.Errorf("the other worker does not have the job: %s", s.jobs[j.ID].decision)
 	}
 	for _, d := range s.devices {
 		if d.quarantined || len(s.quarantine.specs) > 0 {
-			t.Error("the device or the spec is quarantined")
+			t.Error("a device or the spec is quarantined")
 		}
 	}
 }

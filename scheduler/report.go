@@ -141,7 +141,7 @@ func (s *Scheduler) unavailable(j *job, d *device, r Report) {
 
 // invalid is a device's word that the witness breaks a constraint. It is final once a device
 // of another worker agrees. If there is none, the kernels of a voter are asked: one worker's
-// word fails a job only if the job is too large for the voter.
+// word never fails a job.
 func (s *Scheduler) invalid(j *job, d *device, r Report) {
 	others := slices.ContainsFunc(j.invalid, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.invalid) < invalidMax {
@@ -190,8 +190,6 @@ func (s *Scheduler) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 	switch {
 	case e.InvalidWitness:
 		s.fail(j, CodeInvalidWitness, d.witness+"; a voter agrees")
-	case e.TooLarge:
-		s.fail(j, CodeInvalidWitness, d.witness+"; no other worker can check the witness, and "+clip(e.Err))
 	case e.Err != "":
 		j.attempts++
 		s.unsettled(j, d.witness, clip(e.Err))

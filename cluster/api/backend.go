@@ -88,6 +88,7 @@ type Peer interface {
 	Chunk(context.Context, Caller, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	GossipKey(context.Context, Caller, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)
 	Report(context.Context, Caller, *internalv1.ReportRequest) (*internalv1.ReportResponse, error)
+	NoteFetched(context.Context, Caller, *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error)
 	Timeline(context.Context, Caller, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 )
@@ -64,6 +65,15 @@ func checkRegistration(tenant string, fingerprint []byte) error {
 func checkConfigureCircuits(r *rppv1.ConfigureCircuitsRequest) error {
 	if r.Settings == nil {
 		return badField("settings", "is missing")
+	}
+	return nil
+}
+
+func checkNoteFetched(r *internalv1.NoteFetchedRequest) error {
+	for _, id := range r.Jobs {
+		if err := checkDigest("jobs", id); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -296,6 +296,10 @@ func (d *desk) Timeline(ctx context.Context, c Caller, r *internalv1.TimelineReq
 	return note(ctx, d, c, r, &internalv1.TimelineResponse{})
 }
 
+func (d *desk) NoteFetched(ctx context.Context, c Caller, r *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
+	return note(ctx, d, c, r, &internalv1.NoteFetchedResponse{})
+}
+
 // Conduct answers the first piece.
 func (d *desk) Conduct(ctx context.Context, c Caller, stream ShardStream) error {
 	m, err := stream.Receive()

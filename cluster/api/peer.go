@@ -62,6 +62,10 @@ func (p peers) Timeline(ctx context.Context, req *connect.Request[internalv1.Tim
 	return answer(ctx, p.s, req, func(r *internalv1.TimelineRequest) error { return checkDigest("job", r.Job) }, p.s.Peer.Timeline)
 }
 
+func (p peers) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+	return answer(ctx, p.s, req, checkNoteFetched, p.s.Peer.NoteFetched)
+}
+
 // shards serves ShardService.
 type shards struct{ s *Server }
 

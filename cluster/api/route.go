@@ -146,6 +146,7 @@ var routes = actions(map[identity.Action]route{
 	identity.PeerStoreCircuit:  heavy(here, peer, circuitBodyMax),
 	identity.PeerChunk:         short(here, repeatable),
 	identity.PeerTimeline:      short(here, repeatable),
+	identity.PeerNoteFetched:   short(direct, repeatable),
 	identity.PeerGossipKey:     short(here, repeatable),
 	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, read: readTimeout, repeatable: repeatable},
 

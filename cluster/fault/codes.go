@@ -213,7 +213,7 @@ var codes = map[Code]struct {
 	CodeIntakeClosed: {Exhausted, "several jobs of this tenant crashed devices: see 'rpp-node cluster quarantine list'"},
 	CodeOverload:     {Exhausted, "wait and submit again"},
 	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
-	CodeCircuitQuota: {Exhausted, "wait until the jobs of another circuit have ended, or prove this circuit on your own machine"},
+	CodeCircuitQuota: {Exhausted, "wait for the jobs of another circuit and fetch their proofs, or remove a circuit with 'rpp-node validator circuits remove'"},
 
 	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
 	CodeNotReleased:    {Conflict, "wait for the proof with 'rpp-node validator proofs watch'"},

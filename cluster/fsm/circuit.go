@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 
 	"rpp-node/cluster/fault"
@@ -112,13 +113,19 @@ func (s *State) Circuit(tenant string, fingerprint Digest) (Circuit, bool) {
 	return Circuit{}, false
 }
 
-// CircuitOf returns the registration of a job's circuit. A job of a built-in family has none, and
-// a finished job may have outlived its circuit.
+// CircuitOf returns the registration of a job's circuit. A job of a built-in family has none.
+// Every other job has it, unless the job has failed because a backup lacked the circuit.
 func (s *State) CircuitOf(j *Job) (Circuit, bool) {
 	if key, ok := j.circuitKey(); ok {
 		return s.Circuit(key.tenant, key.fingerprint)
 	}
 	return Circuit{}, false
+}
+
+// lacksCircuit reports whether a job is of a registered circuit that the state does not have.
+func (s *State) lacksCircuit(j *Job) bool {
+	key, ok := j.circuitKey()
+	return ok && s.circuits[key] == nil
 }
 
 // Circuits lists the circuits of a tenant, or of all tenants if tenant is empty, ordered by tenant
@@ -142,7 +149,7 @@ func (s *State) Circuits(tenant string) []Circuit {
 // are still retained.
 func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished int) {
 	n := s.ofCircuit[circuitKey{tenant, fingerprint}]
-	return n.live, n.finished
+	return n.live, len(n.finished)
 }
 
 // LiveCircuitJobs counts the live jobs of all registered circuits.
@@ -153,8 +160,17 @@ func (s *State) LiveCircuitJobs() (live int) {
 	return live
 }
 
-// circuitJobs counts the jobs of one circuit.
-type circuitJobs struct{ live, finished int }
+// circuitJobs indexes the jobs of one circuit.
+type circuitJobs struct {
+	live     int
+	finished map[JobID]bool
+}
+
+func (n circuitJobs) none() bool { return n.live+len(n.finished) == 0 }
+
+func (n circuitJobs) equal(other circuitJobs) bool {
+	return n.live == other.live && maps.Equal(n.finished, other.finished)
+}
 
 // Owner returns the tenant that has registered the job's circuit, which is the tenant of all of the
 // job's subscriptions. It is empty for a built-in family.
@@ -176,12 +192,17 @@ func (s *State) countForCircuit(j *Job, delta int) {
 		return
 	}
 	n := s.ofCircuit[key]
-	if j.Live() {
+	switch {
+	case j.Live():
 		n.live += delta
-	} else {
-		n.finished += delta
+	case delta < 0:
+		delete(n.finished, j.ID)
+	case n.finished == nil:
+		n.finished = map[JobID]bool{j.ID: true}
+	default:
+		n.finished[j.ID] = true
 	}
-	if s.ofCircuit[key] = n; n == (circuitJobs{}) {
+	if s.ofCircuit[key] = n; n.none() {
 		delete(s.ofCircuit, key)
 	}
 }
@@ -214,8 +235,10 @@ func (s *State) checkCircuitJobs() error {
 		key, ok := j.circuitKey()
 		switch {
 		case !ok:
-		case j.Live() && s.circuits[key] == nil:
-			return fmt.Errorf("job %s is live, but its circuit is not registered", j.ID)
+		case (j.Live() || j.State == Released) && s.lacksCircuit(j):
+			return fmt.Errorf("job %s is %s, but its circuit is not registered", j.ID, j.State)
+		case j.Fetched && j.State != Released:
+			return fmt.Errorf("job %s is %s, but its proof was fetched", j.ID, j.State)
 		case j.Epoch != 0:
 			return fmt.Errorf("job %s of a registered circuit has key epoch %d", j.ID, j.Epoch)
 		case slices.ContainsFunc(j.Subscriptions, func(sub Subscription) bool { return sub.Tenant != key.tenant }):

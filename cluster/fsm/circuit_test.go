@@ -37,6 +37,10 @@ func submitCircuit(i int, tenant string, circuit int) *SubmitJob {
 	return c
 }
 
+func fetched(i int) *NoteFetched {
+	return &NoteFetched{Jobs: []JobID{JobIDOf(submitCircuit(i, "a", 1).Spec)}}
+}
+
 // accept applies commands that have to be accepted, one millisecond apart.
 func (l *lab) accept(t *testing.T, list ...Command) {
 	t.Helper()
@@ -76,6 +80,8 @@ func TestCircuitCommands(t *testing.T) {
 	job := func() Command { return submitCircuit(0, "a", 1) }
 	drop := func(tenant string) Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(1)} }
 	freeze := func() Command { return &FreezeFamily{Family: RegisteredFamily} }
+	again := submitCircuit(0, "a", 1)
+	again.IdempotencyKey = "another program"
 	rows := []row{
 		{name: "register before finalise", lab: before, when: put(), want: fault.CodeNotFinalised},
 		{name: "submit before finalise", lab: before, when: job(), want: fault.CodeNotFinalised},
@@ -114,7 +120,15 @@ func TestCircuitCommands(t *testing.T) {
 		{name: "another tenant's proof", given: []Command{put(), putCircuit("b", 1), job(), release(0, d(9), 0, 1)}, when: submitCircuit(0, "b", 1), want: fault.CodeNoCircuit},
 		{name: "another tenant removes", given: []Command{put()}, when: drop("b"), want: fault.CodeNoCircuit},
 		{name: "remove under a live job", given: []Command{put(), job()}, when: drop("a"), want: fault.CodeCircuitInUse},
-		{name: "remove keeps the proof", given: []Command{put(), job(), release(0, d(9), 0, 1)}, when: drop("a"), then: is(0, Released)},
+		{name: "remove takes the finished jobs", given: []Command{put(), job(), release(0, d(9), 0, 1)}, when: drop("a"), then: func(t *testing.T, l *lab, _ Result) {
+			if len(l.s.jobs) != 0 {
+				t.Error("a job outlives its circuit")
+			}
+		}},
+		{name: "remove a proof while frozen", given: []Command{put(), job(), release(0, d(9), 0, 1), freeze()}, when: drop("a"), want: fault.CodeFrozen},
+		{name: "fetched", given: []Command{put(), job(), release(0, d(9), 0, 1)}, when: fetched(0), then: is(0, Released, func(j *Job) bool { return j.Fetched })},
+		{name: "fetched before the release", given: []Command{put(), job(), fetched(0)}, when: release(0, d(9), 0, 1), then: is(0, Released, (*Job).AwaitsFetch)},
+		{name: "wanted again after the fetch", given: []Command{put(), job(), release(0, d(9), 0, 1), fetched(0)}, when: again, then: is(0, Released, (*Job).AwaitsFetch)},
 		{name: "revive without the circuit", given: []Command{put(), job(), fail(0), drop("a")}, when: job(), want: fault.CodeNoCircuit},
 		{name: "frozen", given: []Command{put(), job(), freeze()}, when: release(0, d(9), 0, 1), want: fault.CodeFrozen},
 		{name: "no rotation", given: []Command{freeze()}, when: &RotateKeys{Family: RegisteredFamily, Epoch: 2}, want: fault.CodeNoEntry},
@@ -176,6 +190,32 @@ func TestEvictionOrder(t *testing.T) {
 	l.sound(t)
 }
 
+// A proof protects its circuit until it is fetched, however long that takes, and during an incident.
+func TestEvictionSparesWantedProofs(t *testing.T) {
+	const half = MaxTenantCircuitBytes/2 - 100
+	l := circuitLab()
+	refused := func(why string) {
+		t.Helper()
+		if r := l.do(putSized("a", 9, half)); !fault.Is(r.Err, fault.CodeCircuitQuota) {
+			t.Fatalf("%s: %v", why, r.Err)
+		}
+	}
+	l.accept(t, putSized("a", 1, half), submitCircuit(1, "a", 1), release(1, d(9), 0, 1), putSized("a", 2, half), submitCircuit(2, "a", 2), fail(2))
+	refused("a recent failure")
+	l.pass(t, VerdictLifetime)
+	l.accept(t, putSized("a", 3, half), submitCircuit(3, "a", 3))
+	l.pass(t, 23*time.Hour)
+	refused("a proof that was not fetched")
+	l.accept(t, fetched(1), &FreezeFamily{Family: RegisteredFamily})
+	refused("an incident")
+	l.sound(t)
+	l.accept(t, &UnfreezeFamily{Family: RegisteredFamily}, putSized("a", 9, half))
+	if l.has("a", 1) || l.has("a", 2) || len(l.s.jobs) != 1 {
+		t.Errorf("%d jobs, and the circuits %+v", len(l.s.jobs), l.s.Circuits("a"))
+	}
+	l.sound(t)
+}
+
 func TestQuotaOfBytes(t *testing.T) {
 	const quarter = MaxTenantCircuitBytes/4 - 100
 	l := circuitLab()
@@ -215,7 +255,8 @@ func TestCircuitsUsedOnceStayBounded(t *testing.T) {
 	l := circuitLab()
 	const count = 10_000
 	l.accept(t, putCircuit("a", 1), submitCircuit(1, "a", 1), release(1, d(9), 0, 1))
-	for c := 2; c <= count; c++ { // a failed job is retained like a released job, and needs no signatures
+	for c := 2; c <= count; c++ { // failed jobs need no signatures
+		l.nowMS += 3000
 		l.accept(t, putCircuit("a", c), submitCircuit(c, "a", c), fail(c))
 	}
 	blobs := 0
@@ -224,7 +265,7 @@ func TestCircuitsUsedOnceStayBounded(t *testing.T) {
 			blobs++
 		}
 	})
-	if len(l.s.circuits) != MaxTenantCircuits || blobs != 2*MaxTenantCircuits || l.has("a", 1) || l.s.Counters().Finished != count {
+	if len(l.s.circuits) != MaxTenantCircuits || blobs != 2*MaxTenantCircuits || len(l.s.jobs) != MaxTenantCircuits {
 		t.Errorf("%d circuits, %d blobs, %+v", len(l.s.circuits), blobs, l.s.Counters())
 	}
 	is(1, Released)(t, l, Result{})
@@ -268,7 +309,7 @@ func TestRewindLetsCircuitsExpire(t *testing.T) {
 
 func TestBackupsKeepStoredCircuits(t *testing.T) {
 	l := circuitLab()
-	l.accept(t, putCircuit("a", 1), putCircuit("a", 2), submitCircuit(1, "a", 1), submitCircuit(2, "a", 2))
+	l.accept(t, putCircuit("a", 1), putCircuit("a", 2), submitCircuit(1, "a", 2), submitCircuit(2, "a", 1), submitCircuit(3, "a", 1), release(3, d(9), 0, 1), &Expire{})
 	if err := l.s.Succeed(newLab().s); err != nil || l.s.CircuitsEnabled() != nil {
 		t.Fatalf("a cluster without a policy does not take the backup's: %v", err)
 	}
@@ -277,8 +318,8 @@ func TestBackupsKeepStoredCircuits(t *testing.T) {
 	if err := l.s.Succeed(stopped.s); err != nil || l.s.CircuitsEnabled() == nil {
 		t.Fatalf("a restore enables what an operator has disabled: %v", err)
 	}
-	lost := l.s.FailLost("test", func(_ ArtifactKind, d Digest) bool { return d != putCircuit("a", 2).ValuesDigest })
-	if len(lost.Circuits) != 1 || len(lost.UnderWay) != 1 || !l.has("a", 1) || l.has("a", 2) {
+	lost := l.s.FailLost("test", func(_ ArtifactKind, d Digest) bool { return d != putCircuit("a", 1).ValuesDigest })
+	if len(lost.Circuits) != 1 || len(lost.UnderWay) != 1 || len(lost.Unproved) != 1 || l.has("a", 1) || !l.has("a", 2) {
 		t.Errorf("lost %+v", lost)
 	}
 	is(1, Accepted)(t, l, Result{})

@@ -91,6 +91,7 @@ const (
 	kindDropCircuit       kind = 151
 	kindSetCircuitPolicy  kind = 152
 	kindSubmitRegistered  kind = 153
+	kindNoteFetched       kind = 154
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -121,6 +122,7 @@ var later = map[kind]uint8{
 	kindDropCircuit:      5,
 	kindSetCircuitPolicy: 5,
 	kindSubmitRegistered: 5,
+	kindNoteFetched:      5,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -175,6 +177,7 @@ var commands = map[kind]func() Command{
 	kindPutCircuit:        func() Command { return new(PutCircuit) },
 	kindDropCircuit:       func() Command { return new(DropCircuit) },
 	kindSetCircuitPolicy:  func() Command { return new(SetCircuitPolicy) },
+	kindNoteFetched:       func() Command { return new(NoteFetched) },
 	kindSubmitRegistered:  func() Command { return &SubmitJob{readSecurity: true} },
 }
 

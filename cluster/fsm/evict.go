@@ -45,7 +45,7 @@ func (s *State) roomFor(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error)
 				return evicted, nil
 			}
 		}
-		return nil, fault.New(fault.CodeCircuitQuota, "tenant %s may have %d circuits and %d MiB, and its circuits have jobs that are waiting or running",
+		return nil, fault.New(fault.CodeCircuitQuota, "tenant %s may have %d circuits and %d MiB, and its circuits have unfinished jobs, proofs that were not fetched, or recent failures",
 			key.tenant, MaxTenantCircuits, MaxTenantCircuitBytes>>20)
 	}
 	if total <= MaxCircuits {
@@ -62,11 +62,11 @@ func (s *State) roomFor(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error)
 // The ranks of eviction. The lowest rank goes first.
 const (
 	rankUnused   = iota // the circuit has no jobs
-	rankFinished        // all of its jobs have finished; they and their proofs outlive the circuit
+	rankFinished        // all of its jobs are expendable, and are forgotten with it
 	rankFresh           // it was just registered, so its first job is probably on the way
 )
 
-// evictable lists the chosen circuits that have no live job, in the order of eviction: by rank, and
+// evictable lists the chosen circuits that no job needs, in the order of eviction: by rank, and
 // within a rank the least recently used circuit first.
 func (s *State) evictable(chosen func(*Circuit) bool) []*Circuit {
 	var ranks [rankFresh + 1][]*Circuit
@@ -76,9 +76,9 @@ func (s *State) evictable(chosen func(*Circuit) bool) []*Circuit {
 		}
 		rank := rankUnused
 		switch jobs := s.ofCircuit[key]; {
-		case jobs.live > 0:
+		case s.needsCircuit(jobs):
 			continue
-		case jobs.finished > 0:
+		case !jobs.none():
 			rank = rankFinished
 		case c.RegisteredMS+circuitFreshMS > s.nowMS:
 			rank = rankFresh
@@ -96,4 +96,15 @@ func (s *State) evictable(chosen func(*Circuit) bool) []*Circuit {
 		list = append(list, rank...)
 	}
 	return list
+}
+
+// needsCircuit reports whether a circuit's jobs protect it from eviction. While registered circuits are
+// frozen, every job does, because an incident may have to recheck its proof.
+func (s *State) needsCircuit(jobs circuitJobs) bool {
+	for id := range jobs.finished {
+		if !s.expendable(s.jobs[id]) {
+			return true
+		}
+	}
+	return jobs.live > 0 || !jobs.none() && s.notFrozen(RegisteredFamily) != nil
 }

@@ -164,7 +164,7 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: jobs of tenants")
 	case !maps.Equal(fresh.inUse, s.inUse):
 		return fmt.Errorf("index: keys in use")
-	case !maps.Equal(fresh.ofCircuit, s.ofCircuit):
+	case !maps.EqualFunc(fresh.ofCircuit, s.ofCircuit, circuitJobs.equal):
 		return fmt.Errorf("index: jobs of circuits")
 	case fresh.count != s.count:
 		return fmt.Errorf("index: counters %v, recounted %v", s.count, fresh.count)

@@ -84,7 +84,7 @@ type Demand struct {
 	MemoryBytes uint64
 
 	// The security of the proof at the job's heights. It is recorded only for the job of a
-	// registered circuit, which may outlive its circuit.
+	// registered circuit, so that describing the job does not need the circuit.
 	ProvenBits, ConjecturedBits float64
 }
 
@@ -129,6 +129,8 @@ type Job struct {
 	Endings       []Ending // before it was revived, the latest few
 	Subscriptions []Subscription
 	Release       *Release // of a released job
+	// Fetched says that the tenant of a registered circuit has downloaded the proof since its latest subscription.
+	Fetched bool
 
 	seat *seat // in the state that the record belongs to; copies for others have none
 }

@@ -74,6 +74,10 @@ const (
 	MaxFloorBits = 256
 	// CircuitLifetime is how long a circuit without jobs is kept after its last use.
 	CircuitLifetime = 7 * 24 * time.Hour
+	// VerdictLifetime is how long a job that has ended without a proof protects its circuit from eviction.
+	VerdictLifetime = 10 * time.Minute
+	// MaxFetched bounds the jobs of one NoteFetched.
+	MaxFetched = 1024
 
 	// circuitFreshMS is how long a new registration is expected to wait for its first job.
 	circuitFreshMS = int64(10 * time.Minute / time.Millisecond)

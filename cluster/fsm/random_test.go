@@ -86,6 +86,7 @@ func draw(t *rapid.T, l *lab) Command {
 		"putCircuit":    func() Command { return putCircuit(tenant, i%2) },
 		"dropCircuit":   func() Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(i % 2)} },
 		"submitCircuit": func() Command { return submitCircuit(i, tenant, i%2) },
+		"fetched":       func() Command { return fetched(i) },
 		"expire":        func() Command { return &Expire{} },
 		"finalise":      func() Command { return &Finalise{Version: 2} },
 	}

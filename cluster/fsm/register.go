@@ -1,6 +1,9 @@
 package fsm
 
 import (
+	"maps"
+	"slices"
+
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/wire"
 )
@@ -61,7 +64,7 @@ func (c *PutCircuit) apply(t *change) *fault.Error {
 		return err
 	}
 	for _, e := range evicted {
-		delete(t.circuits, e.key())
+		t.removeCircuit(e.key())
 	}
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	old := t.circuits[key]
@@ -74,7 +77,8 @@ func (c *PutCircuit) apply(t *change) *fault.Error {
 	return nil
 }
 
-// DropCircuit removes a tenant's circuit that has no live job. Its finished jobs and their proofs stay.
+// DropCircuit removes a tenant's circuit that has no live job, together with its finished jobs and
+// their proofs.
 type DropCircuit struct {
 	Header
 	Tenant      string
@@ -96,9 +100,22 @@ func (c *DropCircuit) apply(t *change) *fault.Error {
 	if err := t.checkIdle(key); err != nil {
 		return err
 	}
-	delete(t.circuits, key)
+	if err := t.notFrozen(RegisteredFamily); err != nil && !t.ofCircuit[key].none() {
+		return err // an incident may have to recheck the proofs
+	}
+	t.removeCircuit(key)
 	t.event(Event{Kind: CircuitsChanged})
 	return nil
+}
+
+// removeCircuit forgets a circuit that has no live job. Its finished jobs go too, because a voter could
+// not verify their proofs without it.
+func (t *change) removeCircuit(key circuitKey) {
+	inOrder := func(a, b JobID) int { return compareJobs(t.jobs[a], t.jobs[b]) }
+	for _, id := range slices.SortedFunc(maps.Keys(t.ofCircuit[key].finished), inOrder) {
+		t.forget(t.jobs[id])
+	}
+	delete(t.circuits, key)
 }
 
 func (s *State) checkIdle(key circuitKey) *fault.Error {
@@ -119,7 +136,7 @@ func (t *change) useCircuit(tenant string, fingerprint Digest) {
 func (t *change) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
-		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key] == (circuitJobs{}) {
+		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key].none() {
 			delete(t.circuits, key)
 		}
 	}

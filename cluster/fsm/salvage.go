@@ -62,7 +62,7 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.
 type Lost struct {
 	UnderWay []*Job    // that had been accepted: their witnesses are gone
-	Unproved []*Job    // that had been released: their proofs are gone
+	Unproved []*Job    // that had been released: their proofs or their circuits are gone
 	Circuits []Circuit // that were removed: their blobs are gone
 }
 
@@ -82,7 +82,7 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 	for _, j := range s.liveRecords() {
 		gone := "witness"
 		if j.Attached || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
-			if _, known := s.CircuitOf(j); known || !j.IsRegistered() {
+			if !s.lacksCircuit(j) {
 				continue
 			}
 			gone = "circuit"
@@ -93,14 +93,17 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 		lost.UnderWay = append(lost.UnderWay, j.clone())
 	}
 	for j := range s.ended.jobs() {
-		if j.State == Released && !stored(ProofArtifact, j.Release.ProofDigest) {
+		if j.State == Released && (!stored(ProofArtifact, j.Release.ProofDigest) || s.lacksCircuit(j)) {
 			lost.Unproved = append(lost.Unproved, j)
 		}
 	}
 	for i, old := range lost.Unproved {
 		next := *old
-		next.State, next.Release = Failed, nil
+		next.State, next.Release, next.Fetched = Failed, nil, false
 		next.Code, next.Reason = fault.CodeLost, why+", and the proof is gone"
+		if s.lacksCircuit(old) {
+			next.Reason = why + ", and the circuit is gone"
+		}
 		s.replace(old, &next)
 		s.totals.Released--
 		s.totals.Failed++

@@ -95,6 +95,7 @@ func circuitSamples() []Command {
 		putCircuit("zeta", 1), putCircuit("zeta", 2), putCircuit("omega", 1),
 		&PutCircuit{Tenant: "zeta", Name: "größe", CircuitBlobs: CircuitBlobs{Fingerprint: d(3), BodyBytes: 300}},
 		submitCircuit(20, "zeta", 1), submitAttached(21, "zeta", 1),
+		&NoteFetched{Jobs: []JobID{JobIDOf(submitCircuit(20, "zeta", 1).Spec)}},
 		&DropCircuit{Tenant: "zeta", Fingerprint: circuitID(2)},
 	)
 }

@@ -202,6 +202,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 		if f.version >= CircuitsVersion && j.IsRegistered() {
 			j.walkSecurity(c)
 			c.Bool(&j.Attached, "attached")
+			c.Bool(&j.Fetched, "fetched")
 		}
 	})
 	if f.version >= 2 {

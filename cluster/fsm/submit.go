@@ -199,5 +199,5 @@ func (j *Job) subscribe(tenant, key string, nowMS int64) {
 	} else {
 		subs = append(subs, s)
 	}
-	j.Subscriptions = subs
+	j.Subscriptions, j.Fetched = subs, false
 }

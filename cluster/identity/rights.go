@@ -94,6 +94,7 @@ const (
 	PeerStoreCircuit  Action = "/rpp.internal.v1.PeerService/StoreCircuit"
 	PeerReceipt       Action = "/rpp.internal.v1.PeerService/Receipt"
 	PeerChunk         Action = "/rpp.internal.v1.PeerService/Chunk"
+	PeerNoteFetched   Action = "/rpp.internal.v1.PeerService/NoteFetched"
 	PeerGossipKey     Action = "/rpp.internal.v1.PeerService/GossipKey"
 	PeerReport        Action = "/rpp.internal.v1.PeerService/Report"
 	PeerTimeline      Action = "/rpp.internal.v1.PeerService/Timeline"
@@ -208,6 +209,7 @@ var rights = map[Action]map[Role]Scope{
 	PeerStoreCircuit:  {Voter: All},
 	PeerReceipt:       {Voter: All},
 	PeerChunk:         {Voter: All, Worker: All},
+	PeerNoteFetched:   {Voter: All},
 	PeerGossipKey:     {Voter: All},
 	PeerReport:        {Voter: All, Worker: All},
 	PeerTimeline:      {Voter: All},

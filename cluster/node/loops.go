@@ -22,7 +22,7 @@ func (n *Node) openLoops() error {
 	if n.self.Role == identity.Voter {
 		loops = append(loops,
 			n.recorder.AwaitReplay, n.leader.Run, n.upkeep, s.expiry.Run, s.members.WatchFleet, s.status.AssessLoop, s.load.Run,
-			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop,
+			s.status.KeepHistory, n.discovery.FindVoters, s.authority.KeepIssuer, n.replica.RepairLoop, n.replica.CheckLoop, s.fetches.Run,
 			n.accepting(n.peers.Listener.FeedRelays(), feed.NewRelay().Serve),
 		)
 	}

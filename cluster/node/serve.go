@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/backups"
+	"rpp-node/cluster/node/internal/circuits"
 	"rpp-node/cluster/node/internal/incidents"
 	"rpp-node/cluster/node/internal/jobs"
 	"rpp-node/cluster/node/internal/keyring"
@@ -62,6 +63,7 @@ type (
 		*keyring.Rotator
 		*reporting.Responder
 		*jobs.Timelines
+		*circuits.Fetches
 	}
 )
 
@@ -78,7 +80,7 @@ func (n *Node) openAPI() error {
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys},
-		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines},
+		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches},
 		Keys:    s.keys, Circuits: s.circuits, Incidents: s.incidents, Control: s.access, Audit: n.recorder, Capacity: s.load,
 		Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
 	})

@@ -35,6 +35,7 @@ type services struct {
 	keys      *keyservice.Service
 	jobs      *jobs.Service
 	circuits  *circuits.Service
+	fetches   *circuits.Fetches
 	incidents *incidents.Service
 	backups   *backups.Service
 	load      *capacity.Recorder
@@ -89,9 +90,10 @@ func (n *Node) wireJobs() {
 		Self: n.self, Machine: n.machine, Keys: n.keys, Reports: s.reports,
 		Access: s.access, Commit: n.commit, Manager: s.members, Recorder: n.recorder, View: n.view,
 	}
+	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Stores: n.stores, Telemetry: n.telemetry,
-		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog,
+		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{

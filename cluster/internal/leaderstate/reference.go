@@ -10,9 +10,6 @@ import (
 // ErrInvalidWitness is Reference's answer that a job has no proof.
 var ErrInvalidWitness = errors.New("the witness is invalid")
 
-// ErrTooLarge is Reference's answer that it will never prove a job.
-var ErrTooLarge = errors.New("the job is too large for a voter")
-
 // reference has the job proved on the portable kernels.
 func (t *Term) reference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
@@ -26,7 +23,7 @@ func (t *Term) reference(a scheduler.RunReference) {
 func (t *Term) Referenced(r Reference, file fsm.Digest, err error) {
 	e := scheduler.ReferenceResult{Job: scheduler.JobID(r.Job.ID), ProofDigest: file, InvalidWitness: errors.Is(err, ErrInvalidWitness)}
 	if err != nil {
-		e.Err, e.TooLarge = err.Error(), errors.Is(err, ErrTooLarge)
+		e.Err = err.Error()
 	}
 	t.step(e)
 }

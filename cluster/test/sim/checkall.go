@@ -58,7 +58,7 @@ func (w *world) checkAll() (lost int) {
 	}
 	for _, a := range w.oracle.acks {
 		for _, v := range w.voters {
-			if j, ok := v.state.ByKey(a.tenant, a.key); !ok || j.ID != a.job {
+			if j, ok := v.state.ByKey(a.tenant, a.key); (!ok || j.ID != a.job) && !w.oracle.forgotten[a.job] {
 				lost++
 				w.violate("lost: %s does not know job %x, accepted for %s under %s", v.name, a.job[:4], a.tenant, a.key)
 				break

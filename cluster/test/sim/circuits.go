@@ -93,6 +93,7 @@ func (w *world) register(c *circuit) {
 		if err := v.state.AdmitCircuit(put); err != nil {
 			if err.Code == fault.CodeCircuitQuota {
 				w.hit(seenCircuitRefusal)
+				w.makeRoom(v, c.tenant)
 			}
 			return
 		}
@@ -118,6 +119,20 @@ func (w *world) register(c *circuit) {
 	})
 }
 
+// makeRoom follows the remedy of a refused registration. The tenant fetches its proofs, and sometimes removes a
+// circuit, because the run is too short to wait until failed jobs have expired.
+func (w *world) makeRoom(v *voter, tenant string) {
+	released, _ := v.state.Jobs(fsm.Filter{Tenant: tenant, State: fsm.Released}, 0, fsm.MaxFetched)
+	fetched := &fsm.NoteFetched{}
+	for _, j := range released {
+		fetched.Jobs = append(fetched.Jobs, j.ID)
+	}
+	w.operate(fetched)
+	if w.chance(0.5) {
+		w.operate(&fsm.DropCircuit{Tenant: tenant, Fingerprint: pick(w, v.state.Circuits(tenant)).Fingerprint})
+	}
+}
+
 // registerUnused is a tenant who registers a circuit that it may never use.
 func (w *world) registerUnused() {
 	w.register(newCircuit(pick(w, w.requests).tenant, w.rng.IntN(circuitsEach)))
@@ -133,15 +148,17 @@ func (w *world) removeCircuit() {
 	}
 }
 
-// checkCircuits checks the registrations after a command. Every live job has its circuit, and a circuit
+// checkCircuits checks the registrations after a command. Every job has its circuit, and a circuit
 // disappears only by its own tenant's command, or after seven days without jobs.
 func (o *oracle) checkCircuits(v *voter, c fsm.Command, r fsm.Result) {
 	w := o.w
-	for _, j := range v.state.LiveJobs() {
-		if _, ok := v.state.CircuitOf(j); j.IsRegistered() && !ok {
-			w.violate("job %x is live after %T, but its circuit is not registered", j.ID[:4], c)
+	jobs, _ := v.state.Jobs(fsm.Filter{Family: fsm.RegisteredFamily}, 0, len(w.requests))
+	for _, j := range jobs {
+		if _, ok := v.state.CircuitOf(j); !ok {
+			w.violate("job %x is %s after %T, but its circuit is not registered", j.ID[:4], j.State, c)
 		}
 	}
+	o.checkForgotten(c, r)
 	for _, old := range o.circuits {
 		if _, ok := v.state.Circuit(old.Tenant, old.Fingerprint); !ok && !o.mayRemove(v.state, c, old) {
 			w.violate("%T removes circuit %x of %s", c, old.Fingerprint[:4], old.Tenant)
@@ -158,6 +175,28 @@ func (o *oracle) checkCircuits(v *voter, c fsm.Command, r fsm.Result) {
 		if r.Job.IsRegistered() {
 			w.hit(seenCircuitReleased)
 		}
+	}
+}
+
+// checkForgotten checks that a job goes only with its circuit, and that an eviction spares unfetched proofs.
+func (o *oracle) checkForgotten(c fsm.Command, r fsm.Result) {
+	if note, ok := c.(*fsm.NoteFetched); ok {
+		for _, id := range note.Jobs {
+			o.fetched[id] = true
+		}
+	}
+	_, evicts := c.(*fsm.PutCircuit)
+	_, removes := c.(*fsm.DropCircuit)
+	for _, e := range r.Changes {
+		if e.Kind != fsm.JobForgotten {
+			continue
+		}
+		if !removes && !(evicts && (o.fetched[e.Job] || e.State != fsm.Released)) {
+			o.w.violate("%T forgets job %x, which is %s", c, e.Job[:4], e.State)
+		}
+		o.forgotten[e.Job] = true
+		delete(o.first, e.Job)
+		delete(o.fetched, e.Job)
 	}
 }
 

@@ -29,6 +29,8 @@ type oracle struct {
 	lied    map[string]bool // devices, as helpers
 
 	circuits []fsm.Circuit // after the newest entry
+	// fetched has the jobs whose proofs their tenants have, and forgotten has the jobs that went with their circuits.
+	fetched, forgotten map[fsm.JobID]bool
 
 	feeds map[fsm.JobID]int // complete feeds of attached jobs
 
@@ -80,6 +82,7 @@ func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{}, feeds: map[fsm.JobID]int{},
 		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
+		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{},
 	}
 }
 

@@ -21,6 +21,12 @@ type Bodies interface {
 type Committer interface {
 	Linearize(ctx context.Context) error
 	Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error)
+	ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error)
+}
+
+// Peers is the part of peers.Pool that this package uses.
+type Peers interface {
+	Leader() *api.Client
 }
 
 // Recorder is the part of auditlog.Recorder that this package uses.
@@ -31,4 +37,9 @@ type Recorder interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	StoreCircuit(ctx context.Context, blobs fsm.CircuitBlobs, body, values []byte) error
+}
+
+// View is the part of view.View that this package uses.
+type View interface {
+	Leading() bool
 }

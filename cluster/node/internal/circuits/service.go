@@ -59,7 +59,7 @@ func (svc *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListCircu
 	return resp, nil
 }
 
-// Remove deletes a tenant's registration of a circuit. The circuit's finished jobs and their proofs stay.
+// Remove deletes a tenant's registration of a circuit, and the circuit's finished jobs with their proofs.
 func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
 	fingerprint := fsm.Digest(req.Fingerprint)
 	circuit, err := svc.find(ctx, req.Tenant, fingerprint)

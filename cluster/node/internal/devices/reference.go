@@ -38,7 +38,7 @@ const referenceShare = 4
 // they hold no inputs while they wait, and must be small enough for a voter.
 func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err error) {
 	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {
-		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", leaderstate.ErrTooLarge, j.MemoryBytes>>20, limit>>20)
+		return nil, fmt.Errorf("%w: it needs %d MiB, but the limit is %d MiB", errTooLarge, j.MemoryBytes>>20, limit>>20)
 	}
 	if done, err = ref.Slots.Acquire(ctx, ""); err != nil {
 		return nil, err
@@ -55,7 +55,10 @@ func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err e
 	return done, nil
 }
 
-var errJobEnded = errors.New("the job has ended")
+var (
+	errJobEnded = errors.New("the job has ended")
+	errTooLarge = errors.New("the job is too large for a voter")
+)
 
 func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*worker.Result, error) {
 	if j.IsRegistered() {

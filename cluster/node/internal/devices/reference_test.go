@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/node/internal/fairqueue"
 )
 
@@ -14,7 +13,7 @@ func TestReferenceSkipsLargeAndEndedRegisteredJobs(t *testing.T) {
 	ref := &Reference{Machine: fsm.NewMachine("c", func(err error) { t.Error(err) }), Slots: fairqueue.New(1), MemoryBytes: 4 << 30}
 	j := &fsm.Job{}
 	j.Family, j.MemoryBytes = fsm.RegisteredFamily, 1<<30+1
-	if _, err := ref.Prove(t.Context(), j); !errors.Is(err, leaderstate.ErrTooLarge) {
+	if _, err := ref.Prove(t.Context(), j); !errors.Is(err, errTooLarge) {
 		t.Errorf("a large job: %v", err)
 	}
 	j.MemoryBytes--

@@ -22,6 +22,11 @@ type Committer interface {
 	Voters() []fsm.NodeID
 }
 
+// Fetches is the part of circuits.Fetches that this package uses.
+type Fetches interface {
+	Served(caller api.Caller, j *fsm.Job)
+}
+
 // KeyService is the part of keyservice.Service that this package uses.
 type KeyService interface {
 	KeyToSubmit(ctx context.Context, id fsm.VariantID) (fsm.Key, error)

@@ -36,6 +36,7 @@ type Service struct {
 	Telemetry  *telemetry.Telemetry
 	Circuits   Circuits
 	Commit     Committer
+	Fetches    Fetches
 	KeyService KeyService
 	Peers      Peers
 	Recorder   Recorder
@@ -193,7 +194,7 @@ const largeProofBytes = 1 << 20
 
 // FetchProof returns the proof file of a released job. It fetches the file from another voter if the local copy is
 // missing or corrupt, and returns only a file that this voter has verified.
-func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
+func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
 	var job *fsm.Job
 	read := func() { js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) }) }
 	if read(); job == nil || job.Release == nil {
@@ -227,6 +228,7 @@ func (js *Service) FetchProof(ctx context.Context, _ api.Caller, req *rppv1.Fetc
 	if err := js.Verifier.CheckReleased(ctx, job, b); err != nil {
 		return nil, err
 	}
+	js.Fetches.Served(caller, job)
 	return &rppv1.FetchProofResponse{ProofFile: b, Digest: d[:]}, nil
 }
 

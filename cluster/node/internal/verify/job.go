@@ -41,17 +41,13 @@ func (ver *Verifier) VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Dig
 	return err
 }
 
-// CheckReleased returns an error if a released file is not a valid proof of its job. A voter cannot verify the proof
-// of a registered circuit that was removed since the release. The tenant's client still can.
+// CheckReleased returns an error if a released file is not a valid proof of its job.
 func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte) error {
 	p := verifiedProof{j.ID, j.Release.ProofDigest}
 	if ver.verified.has(p) {
 		return nil
 	}
 	err := ver.verifyJob(ctx, j, file)
-	if fault.Is(err, fault.CodeNoCircuit) {
-		return nil
-	}
 	var rejection *release.Rejection
 	if errors.As(err, &rejection) {
 		ver.Telemetry.Metrics.TamperAccepted()

@@ -176,8 +176,8 @@ type circuitsRemoveCmd struct {
 }
 
 func (c *circuitsRemoveCmd) Help() string {
-	return "The command is refused while the circuit has unfinished jobs. Released proofs are kept, and 'rpp-node validator proofs fetch --circuit' " +
-		"still downloads them.\n\nExample:\n  rpp-node validator circuits remove fibonacci --as me"
+	return "The command is refused while the circuit has unfinished jobs. It also deletes the circuit's finished jobs and their proofs, " +
+		"so fetch the proofs that you need first.\n\nExample:\n  rpp-node validator circuits remove fibonacci --as me"
 }
 
 func (c *circuitsRemoveCmd) Run(e *cli.Env) error {

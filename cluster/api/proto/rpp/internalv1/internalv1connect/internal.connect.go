@@ -58,6 +58,8 @@ const (
 	PeerServiceReceiptProcedure = "/rpp.internal.v1.PeerService/Receipt"
 	// PeerServiceChunkProcedure is the fully-qualified name of the PeerService's Chunk RPC.
 	PeerServiceChunkProcedure = "/rpp.internal.v1.PeerService/Chunk"
+	// PeerServiceNoteFetchedProcedure is the fully-qualified name of the PeerService's NoteFetched RPC.
+	PeerServiceNoteFetchedProcedure = "/rpp.internal.v1.PeerService/NoteFetched"
 	// PeerServiceGossipKeyProcedure is the fully-qualified name of the PeerService's GossipKey RPC.
 	PeerServiceGossipKeyProcedure = "/rpp.internal.v1.PeerService/GossipKey"
 	// PeerServiceReportProcedure is the fully-qualified name of the PeerService's Report RPC.
@@ -162,6 +164,8 @@ type PeerServiceClient interface {
 	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
 	// reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
+	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
 	// Report sends the leader this node's status and the list of keys that it holds.
@@ -223,6 +227,12 @@ func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithSchema(peerServiceMethods.ByName("Chunk")),
 			connect.WithClientOptions(opts...),
 		),
+		noteFetched: connect.NewClient[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse](
+			httpClient,
+			baseURL+PeerServiceNoteFetchedProcedure,
+			connect.WithSchema(peerServiceMethods.ByName("NoteFetched")),
+			connect.WithClientOptions(opts...),
+		),
 		gossipKey: connect.NewClient[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse](
 			httpClient,
 			baseURL+PeerServiceGossipKeyProcedure,
@@ -253,6 +263,7 @@ type peerServiceClient struct {
 	storeCircuit  *connect.Client[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse]
 	receipt       *connect.Client[internalv1.ReceiptRequest, internalv1.ReceiptResponse]
 	chunk         *connect.Client[internalv1.ChunkRequest, internalv1.ChunkResponse]
+	noteFetched   *connect.Client[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse]
 	gossipKey     *connect.Client[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse]
 	report        *connect.Client[internalv1.ReportRequest, internalv1.ReportResponse]
 	timeline      *connect.Client[internalv1.TimelineRequest, internalv1.TimelineResponse]
@@ -293,6 +304,11 @@ func (c *peerServiceClient) Chunk(ctx context.Context, req *connect.Request[inte
 	return c.chunk.CallUnary(ctx, req)
 }
 
+// NoteFetched calls rpp.internal.v1.PeerService.NoteFetched.
+func (c *peerServiceClient) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+	return c.noteFetched.CallUnary(ctx, req)
+}
+
 // GossipKey calls rpp.internal.v1.PeerService.GossipKey.
 func (c *peerServiceClient) GossipKey(ctx context.Context, req *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
 	return c.gossipKey.CallUnary(ctx, req)
@@ -330,6 +346,8 @@ type PeerServiceHandler interface {
 	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
 	// reading a key does not.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
+	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
 	// Report sends the leader this node's status and the list of keys that it holds.
@@ -387,6 +405,12 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 		connect.WithSchema(peerServiceMethods.ByName("Chunk")),
 		connect.WithHandlerOptions(opts...),
 	)
+	peerServiceNoteFetchedHandler := connect.NewUnaryHandler(
+		PeerServiceNoteFetchedProcedure,
+		svc.NoteFetched,
+		connect.WithSchema(peerServiceMethods.ByName("NoteFetched")),
+		connect.WithHandlerOptions(opts...),
+	)
 	peerServiceGossipKeyHandler := connect.NewUnaryHandler(
 		PeerServiceGossipKeyProcedure,
 		svc.GossipKey,
@@ -421,6 +445,8 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 			peerServiceReceiptHandler.ServeHTTP(w, r)
 		case PeerServiceChunkProcedure:
 			peerServiceChunkHandler.ServeHTTP(w, r)
+		case PeerServiceNoteFetchedProcedure:
+			peerServiceNoteFetchedHandler.ServeHTTP(w, r)
 		case PeerServiceGossipKeyProcedure:
 			peerServiceGossipKeyHandler.ServeHTTP(w, r)
 		case PeerServiceReportProcedure:
@@ -462,6 +488,10 @@ func (UnimplementedPeerServiceHandler) Receipt(context.Context, *connect.Request
 
 func (UnimplementedPeerServiceHandler) Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Chunk is not implemented"))
+}
+
+func (UnimplementedPeerServiceHandler) NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.NoteFetched is not implemented"))
 }
 
 func (UnimplementedPeerServiceHandler) GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {

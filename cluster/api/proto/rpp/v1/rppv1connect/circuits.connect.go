@@ -54,7 +54,8 @@ type CircuitServiceClient interface {
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
-	// Remove deletes a registration. It is refused while the circuit has unfinished jobs.
+	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
+	// refused while the circuit has unfinished jobs.
 	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
 	// Configure replaces the cluster's settings for registered circuits.
 	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)
@@ -148,7 +149,8 @@ type CircuitServiceHandler interface {
 	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
-	// Remove deletes a registration. It is refused while the circuit has unfinished jobs.
+	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
+	// refused while the circuit has unfinished jobs.
 	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
 	// Configure replaces the cluster's settings for registered circuits.
 	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)
