@@ -82,3 +82,8 @@ func (s *Scheduler) checkCallers() {
 func (j *job) needsCaller() bool {
 	return j.state.unproved() && (len(j.leases) == 0 || j.leases[0].unfed())
 }
+
+// waitsForCaller tells whether the job is held up by its caller, and not by the cluster.
+func (j *job) waitsForCaller() bool {
+	return j.attached() && j.needsCaller() && !j.queued
+}

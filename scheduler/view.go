@@ -19,7 +19,7 @@ type View struct {
 	// CallerAbsent counts the queued attached jobs whose caller is absent, and Unfed the leases that wait
 	// for a witness.
 	CallerAbsent, Unfed int
-	// OldestUnproven is the age of the oldest job without a proof.
+	// OldestUnproven is the age of the oldest job without a proof. Jobs that wait for their caller do not count.
 	OldestUnproven time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
 	WaitingWork time.Duration
@@ -126,7 +126,7 @@ func (s *Scheduler) View() View {
 		case JobEnded:
 			v.Ended++
 		}
-		if j.state.unproved() && j.Accepted.Before(oldest) {
+		if j.state.unproved() && !j.waitsForCaller() && j.Accepted.Before(oldest) {
 			oldest = j.Accepted
 		}
 	}

@@ -38,7 +38,7 @@ type queue struct {
 	jobs, events    *prometheus.CounterVec
 	receipts        *prometheus.CounterVec
 	sessions        prometheus.Gauge
-	absent, unfed prometheus.Gauge
+	absent, unfed   prometheus.Gauge
 }
 
 // waitSeconds has edges at the goals: 1, 10 and 30 seconds.
@@ -56,8 +56,8 @@ func (m *Metrics) newQueue() queue {
 		events:   m.counters("rpp_cluster_lease_events_total", "Number of scheduler decisions, by kind.", "event"),
 		receipts: m.counters("rpp_cluster_receipts_total", "Number of answers from voters that were asked to verify a proof, by outcome.", "outcome"),
 		sessions: m.gauge("rpp_cluster_worker_sessions", "Number of workers with an open session."),
-		absent: m.gauge("rpp_cluster_caller_absent_jobs", "Number of attached jobs that get no lease because their caller is absent."),
-		unfed: m.gauge("rpp_cluster_unfed_leases", "Number of leases of attached jobs whose traces have not reached the worker yet."),
+		absent:   m.gauge("rpp_cluster_caller_absent_jobs", "Number of attached jobs that get no lease because their caller is absent."),
+		unfed:    m.gauge("rpp_cluster_unfed_leases", "Number of leases of attached jobs whose traces have not reached the worker yet."),
 	}
 	for _, c := range classes {
 		q.waiting.WithLabelValues(c)
