@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -29,6 +30,9 @@ type Caller struct {
 	Identity   identity.Identity
 	http       *http.Client
 	credential *identity.Credential
+	rand       io.Reader
+	dialer     *transport.Dialer
+	addresses  *atomic.Pointer[[]string] // those that the client calls, which also relay traces
 
 	keys     derive.Keeper // the keys of the proofs that were fetched
 	verifier *proving.Verifier
@@ -99,11 +103,15 @@ func Open(o Options) (*Caller, error) {
 		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: c.Roots(), Now: o.Now}),
 	})
 	addresses = dialer.Nearest(addresses)
+	current := new(atomic.Pointer[[]string])
+	current.Store(&addresses)
 	voters := votersOnly(dialer, jitter.New(o.Rand))
 	client := api.NewClient(api.ClientConfig{HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient})
 	voters.Transport = &learningVoters{RoundTripper: voters.Transport, known: m.Voters, changed: func(list []string) {
 		if len(o.Addresses) == 0 {
-			client.UpdateAddresses(hosts.Union(peers, list))
+			learnt := hosts.Union(peers, list)
+			current.Store(&learnt)
+			client.UpdateAddresses(learnt)
 		}
 		if !c.Identity().Role.Node() { // a node keeps its own directory up to date
 			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
@@ -112,6 +120,7 @@ func Open(o Options) (*Caller, error) {
 	return &Caller{
 		Client:     client,
 		Membership: *m, Identity: c.Identity(), http: voters, credential: c,
+		rand: o.Rand, dialer: dialer, addresses: current,
 		verifier: proving.NewVerifier(m.SecurityFloor),
 	}, nil
 }

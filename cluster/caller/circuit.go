@@ -97,5 +97,8 @@ func (c *Circuit) checkValues() error {
 	return nil
 }
 
+// System returns the circuit without its preprocessed values. It must not be changed.
+func (c *Circuit) System() *system.System { return c.system }
+
 // Fingerprint returns the digest that identifies the circuit.
 func (c *Circuit) Fingerprint() [32]byte { return c.fingerprint }

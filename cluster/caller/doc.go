@@ -1,9 +1,10 @@
 // Package caller calls a cluster with the identity in a directory. It is the client side of the
 // API, which the commands and the public package cluster/client use.
 //
-// A Caller sends tokens and witnesses to voters only, and learns new voters from their answers. It
-// does not trust the cluster: it computes the job ID of each submission itself, and verifies each
-// proof that it fetches.
+// A Caller sends tokens and witnesses to voters only, and learns new voters from their answers. The
+// exception is the witness of an attached job, which goes to the worker that the leader names. A
+// Caller does not trust the cluster's results: it computes the job ID of each submission itself, and
+// verifies each proof that it fetches.
 //
 // The package must not depend on the stores, Raft or gossip. The import policy checks that.
 package caller

@@ -1,8 +1,6 @@
 package caller
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 
 	"connectrpc.com/connect"
@@ -36,46 +34,23 @@ func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, 
 	return resp.Msg, nil
 }
 
-// CircuitRequest describes a proof of a user's own circuit.
-type CircuitRequest struct {
-	Circuit           *Circuit
-	Statement, Traces []byte // the contents of the two files
-	Name              string // the circuit's label, if this request has to register it
-	Tenant            string // empty means the caller's own
-	IdempotencyKey    string // optional
-}
-
-// SubmitCircuit submits a job for a user's own circuit, and registers the circuit if the cluster does not have it.
-// It computes the job's ID before it sends anything, and refuses an answer with another ID. The ID covers the
-// definition, the statement and the traces, so FetchCircuitProof can then accept no other proof.
+// SubmitCircuit combines NewCircuitJob and Submit for a stored job. It refuses an attached job, which makes no
+// progress unless its caller runs CircuitJob.Wait.
 func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.SubmitResponse, error) {
-	tenant := cmp.Or(r.Tenant, c.Identity.Tenant)
-	if tenant == "" {
-		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")
-	}
-	if n := len(r.Statement) + len(r.Traces); n > registered.MaxWitnessBytes {
-		return nil, fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster accepts at most %d", n, registered.MaxWitnessBytes)
-	}
-	witness := registered.EncodeWitness(r.Statement, r.Traces)
-	want, _, err := registered.Prepare(r.Circuit.system, tenant, witness)
-	if err != nil {
-		return nil, jobspec.CircuitError(err)
-	}
-	resp, err := c.submitRegistering(ctx, r, &rppv1.SubmitRequest{
-		CircuitFingerprint: r.Circuit.fingerprint[:], Witness: witness, Tenant: tenant, IdempotencyKey: r.IdempotencyKey,
-	})
+	job, err := c.NewCircuitJob(r)
 	if err != nil {
 		return nil, err
 	}
-	if id := want.ID(); !bytes.Equal(id[:], resp.Job.Id) {
-		return nil, otherJob(resp.Job, "that is job %s", id)
+	if job.Attached() {
+		err := fault.New(fault.CodeField, "the traces of this job are attached, so its caller must wait for the proof")
+		err.Remedy = "use a call that waits, such as ProveCircuit"
+		return nil, err
 	}
-	resp.Job.Spec = jobspec.Message(want)
-	return resp, nil
+	return job.Submit(ctx)
 }
 
 // submitRegistering submits a request, and registers its circuit whenever the cluster does not have it.
-func (c *Caller) submitRegistering(ctx context.Context, r CircuitRequest, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name string, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
 	missing := false
 	if len(req.Witness) >= askFirstBytes {
 		// After any other error, Submit decides.
@@ -84,7 +59,7 @@ func (c *Caller) submitRegistering(ctx context.Context, r CircuitRequest, req *r
 	}
 	for try := 0; ; try++ {
 		if missing {
-			if _, err := c.RegisterCircuit(ctx, r.Circuit, req.Tenant, r.Name); err != nil {
+			if _, err := c.RegisterCircuit(ctx, circuit, req.Tenant, name); err != nil {
 				return nil, err
 			}
 		}

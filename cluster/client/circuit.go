@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 )
 
@@ -10,7 +11,7 @@ import (
 type Circuit struct{ circuit *caller.Circuit }
 
 // NewCircuit reads a definition file, which must include the preprocessed values if the circuit has any. It refuses
-// a circuit that no cluster accepts: a hiding circuit, or a circuit that exceeds a limit.
+// a circuit that exceeds a limit of every cluster.
 func NewCircuit(definitionFile []byte) (*Circuit, error) {
 	c, err := caller.NewCircuit(definitionFile)
 	if err != nil {
@@ -22,14 +23,43 @@ func NewCircuit(definitionFile []byte) (*Circuit, error) {
 // Fingerprint returns the digest that identifies the circuit.
 func (c *Circuit) Fingerprint() [32]byte { return c.circuit.Fingerprint() }
 
+// Delivery says how the traces of a job reach its worker.
+type Delivery = caller.Delivery
+
+const (
+	// Automatic attaches the traces if the circuit hides or they have more than 64 MiB, and stores them otherwise.
+	Automatic = caller.Automatic
+	// Stored traces are kept by the voters, so the job survives the program. The limit is 64 MiB.
+	Stored = caller.Stored
+	// Attached traces go from the program to the worker, and no voter can read them. The job needs the program until
+	// it has ended.
+	Attached = caller.Attached
+)
+
+// Feeding says how many bytes of attached traces have been sent to a worker.
+type Feeding = caller.Feeding
+
 // CircuitRequest describes a proof of a program's own circuit.
 type CircuitRequest struct {
-	Circuit           *Circuit
-	Statement, Traces []byte // the statement file and the traces file, together at most 64 MiB
+	Circuit *Circuit
+	// Statement and Traces are the contents of the two files, together at most 16 GiB. They must not change during the
+	// call. Attached traces are not copied, so they may be a mapping of a large file.
+	Statement, Traces []byte
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.
 	Name string
-	// Key is an optional idempotency key, as in Request.
-	Key string
+	// Key is an optional idempotency key, as in Request. Each request for a hiding circuit draws a new seed and is
+	// a new job, so it cannot use the key of an earlier request.
+	Key      string
+	Delivery Delivery
+	// Progress, if it is not nil, is called while attached traces are sent. They are sent again if a worker is lost.
+	Progress func(Feeding)
+}
+
+func (r *CircuitRequest) forCaller() caller.CircuitRequest {
+	return caller.CircuitRequest{
+		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: r.Name, IdempotencyKey: r.Key,
+		Delivery: r.Delivery, Progress: r.Progress,
+	}
 }
 
 // RegisterCircuit registers a circuit for the client's tenant, with an optional label. Calling it is optional,
@@ -40,10 +70,9 @@ func (c *Client) RegisterCircuit(ctx context.Context, circuit *Circuit, name str
 }
 
 // SubmitCircuit is like Submit for a program's own circuit. It registers the circuit if the cluster does not have it.
+// It refuses a request whose traces are attached, which needs ProveCircuit.
 func (c *Client) SubmitCircuit(ctx context.Context, r CircuitRequest) (ID, error) {
-	resp, err := c.caller.SubmitCircuit(ctx, caller.CircuitRequest{
-		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: r.Name, IdempotencyKey: r.Key,
-	})
+	resp, err := c.caller.SubmitCircuit(ctx, r.forCaller())
 	if err != nil {
 		return ID{}, err
 	}
@@ -60,12 +89,24 @@ func (c *Client) FetchCircuit(ctx context.Context, circuit *Circuit, id ID) ([]b
 	return c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
 }
 
-// ProveCircuit combines SubmitCircuit and FetchCircuit. The proof file contains the statement, and the proof in
-// Plonky3's encoding. Package container reads it.
+// ProveCircuit submits a job, waits for it and returns its verified proof file. It sends attached traces to each worker
+// that is given the job. The proof file contains the statement, and the proof in Plonky3's encoding. Package container
+// reads it. If the job ends without a proof, the error is an [*Unproved].
 func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, error) {
-	id, err := c.SubmitCircuit(ctx, r)
+	j, err := c.caller.NewCircuitJob(r.forCaller())
 	if err != nil {
 		return nil, err
 	}
-	return c.FetchCircuit(ctx, r.Circuit, id)
+	if _, err := j.Submit(ctx); err != nil {
+		return nil, err
+	}
+	job, err := j.Wait(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	id := j.ID()
+	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
+		return nil, &Unproved{ID: id, Job: job}
+	}
+	return c.caller.FetchCircuitProof(ctx, r.Circuit.circuit, id[:], job)
 }

@@ -9,6 +9,9 @@
 //	circuit, err := client.NewCircuit(definition)
 //	proof, err := c.ProveCircuit(ctx, client.CircuitRequest{Circuit: circuit, Statement: statement, Traces: traces})
 //
+// The voters store traces of up to 64 MiB. Larger traces, and those of a hiding circuit, are attached:
+// ProveCircuit sends them straight to the worker, and the job fails if the program ends before that.
+//
 // The client retries a call while the cluster has no leader or is overloaded, and tries other
 // nodes if a node does not respond. It stops when the context ends. Retries are safe, because
 // submitting the same request twice creates only one job.

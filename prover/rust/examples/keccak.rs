@@ -89,7 +89,11 @@ fn run() -> Result<(), Box<dyn Error>> {
         verify(&config, &air, &proof, &[])?;
     }
     println!("Plonky3's verifier accepts both proofs.");
-    if rpp_p3::statistics().engine == 0 {
+    let statistics = rpp_p3::statistics();
+    if statistics.cluster > 0 {
+        println!("The cluster of RPP_AS made the second proof.");
+    }
+    if statistics.engine + statistics.cluster == 0 {
         println!("The engine was not used, so both proofs are Plonky3's.");
     } else {
         println!(

@@ -92,10 +92,13 @@
 //! # Clusters
 //!
 //! If `RPP_AS` names the directory of an identity, which `rpp-node join` creates, the free functions
-//! send every proof to that identity's cluster, however small it is. **The cluster's voters store
-//! the traces, and its workers read them.** A cluster that is down or refuses the job causes one
-//! warning, and this machine's engine makes the proof. With `RPP_FALLBACK=off`, the call panics
-//! instead. The traces of a hiding configuration are never sent.
+//! send every proof to that identity's cluster, however small it is. A cluster that is down or refuses
+//! the job causes one warning, and this machine's engine makes the proof. With `RPP_FALLBACK=off`,
+//! the call panics instead.
+//!
+//! **Every worker that is given the job reads the traces, also those of a hiding proof.** The
+//! cluster's voters store traces of up to 64 MiB. Larger traces, and those of a hiding proof, are
+//! *attached*: they go straight to the worker, so the job needs this program until it has ended.
 //!
 //! `Prover::cluster` selects a cluster in the program. Its `submit` methods return a [`Pending`]
 //! proof, so that one thread can keep many workers busy.

@@ -26,7 +26,11 @@ pub(crate) enum Source {
 ///
 /// The handle borrows the configuration and the AIR, with which [`wait`](Self::wait) verifies the
 /// proof. It holds no trace and no connection, so a program can keep thousands of handles. Dropping
-/// a handle does not cancel its job, and submitting the same arguments again finds the same job.
+/// a handle does not cancel its job. Submitting the same arguments again finds the same job, unless
+/// the proof hides.
+///
+/// The engine keeps a copy of [attached](crate#clusters) traces until their job has ended. Such a
+/// job fails if the program ends before a worker has the traces.
 #[must_use = "the proof is returned by `wait`"]
 pub struct Pending<'a, P> {
     source: Source,
@@ -57,7 +61,8 @@ impl<'a, P> Pending<'a, P> {
     /// # Errors
     ///
     /// Returns the reason if there is no such proof. After [`Error::Unavailable`] the cluster still
-    /// has the job, and this method can be called again.
+    /// has the job, and this method can be called again. If the traces are attached, submit the job
+    /// again instead.
     pub fn wait(&self) -> Result<P, Error>
     where
         P: DeserializeOwned,

@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
 	"time"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -32,10 +34,11 @@ func (d *demo) submitCircuit(ctx context.Context, seed uint64) error {
 	if err := files.WriteSample(circuitLogRows, seed); err != nil {
 		return err
 	}
-	r, err := files.Request()
+	r, free, err := files.Request()
 	if err != nil {
 		return err
 	}
+	defer free()
 	d.say(fmt.Sprintf("registering a user's circuit from the file %s, and submitting a job", filepath.Base(files.Circuit)))
 	if _, err := d.as.RegisterCircuit(ctx, r.Circuit, "", circuitName); err != nil {
 		return err
@@ -44,23 +47,20 @@ func (d *demo) submitCircuit(ctx context.Context, seed uint64) error {
 	if err != nil {
 		return err
 	}
-	d.jobs = append(d.jobs, &demoJob{family: spec.Registered, seed: seed, own: &ownJob{files.Circuit, r}, id: resp.Job.Id})
+	d.jobs = append(d.jobs, &demoJob{family: spec.Registered, seed: seed, own: &ownJob{files}, id: resp.Job.Id})
 	return nil
 }
 
 // ownJob is the input of a job of a user's circuit.
-type ownJob struct {
-	definition string // the name of the file
-	request    caller.CircuitRequest
-}
+type ownJob struct{ owncircuit.Files }
 
 // compare verifies the job's proof, makes the proof again, and records the results in o.
 func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error {
-	s, _, err := owncircuit.ReadCircuit(j.definition)
+	s, _, err := owncircuit.ReadCircuit(j.Circuit)
 	if err != nil {
 		return err
 	}
-	st, err := definition.DecodeStatement(j.request.Statement, s)
+	st, err := owncircuit.ReadStatement(j.Statement, s)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,9 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 		return err
 	}
 	defer key.Release()
-	traces, err := definition.TraceFile{Data: bytes.NewReader(j.request.Traces), Size: int64(len(j.request.Traces))}.Read(s, st.LogHeights, dev.For)
+	traces, err := fileio.ReadSized(j.Traces, owncircuit.FilePrefix, definition.MaxTracesBytes, func(f io.ReaderAt, size int64) ([]matrix.Matrix, error) {
+		return definition.TraceFile{Data: f, Size: size}.Read(s, st.LogHeights, dev.For)
+	})
 	if err != nil {
 		return err
 	}

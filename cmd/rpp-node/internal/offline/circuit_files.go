@@ -2,28 +2,11 @@ package offline
 
 import (
 	"fmt"
-	"io"
 
-	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
-	"rpp-node/prover/definition"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
 )
-
-func readDefinition(name string) (*system.System, error) {
-	s, err := fileio.ReadSized(name, owncircuit.FilePrefix, definition.MaxBytes, definition.Read)
-	return s, explainHiding(err)
-}
-
-func readStatement(name string, s *system.System) (*verifier.Statement, error) {
-	return fileio.ReadSized(name, owncircuit.FilePrefix, definition.MaxStatementBytes, func(f io.ReaderAt, size int64) (*verifier.Statement, error) {
-		st, err := definition.ReadStatement(f, size, s)
-		return st, explainHiding(err)
-	})
-}
 
 // fitsMachine refuses work that needs more memory than the machine or its container has.
 func fitsMachine(need int64) error {

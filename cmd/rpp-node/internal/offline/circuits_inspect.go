@@ -9,6 +9,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/estimate"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/key"
@@ -92,7 +93,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	s, err := readDefinition(c.Circuit)
+	s, err := owncircuit.ReadDefinition(c.Circuit)
 	if err != nil {
 		return err
 	}
@@ -124,7 +125,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 // preprocessed columns give.
 func (c *circuitsInspectCmd) statement(s *system.System) (*verifier.Statement, error) {
 	if c.Statement != "" {
-		return readStatement(c.Statement, s)
+		return owncircuit.ReadStatement(c.Statement, s)
 	}
 	var heights []int
 	for i := range s.Circuit.Tables {

@@ -1,8 +1,8 @@
 package offline
 
 import (
-	"errors"
 	"fmt"
+	"io"
 	"math/bits"
 	"slices"
 
@@ -62,13 +62,9 @@ func hidingWarnings(s *system.System) []string {
 	return []string{trees + " do not hide, because their salt is 0, so the proof may reveal information about the witness. Use salts of 4 to 8 elements."}
 }
 
-// explainHiding adds the remedy to an error that wraps system.ErrHiding.
-func explainHiding(err error) error {
-	switch {
-	case !errors.Is(err, system.ErrHiding):
-		return err
-	case errors.Is(err, system.ErrHeights):
-		return fmt.Errorf("%w; raise the table's height to at least that many rows, or lower the queries", err)
+// WarnUnsalted prints a warning if a circuit is meant to hide, but has Merkle trees without salts.
+func WarnUnsalted(w io.Writer, s *system.System) {
+	for _, warning := range hidingWarnings(s) {
+		fmt.Fprintf(w, "warning: %s\n", warning)
 	}
-	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
 }

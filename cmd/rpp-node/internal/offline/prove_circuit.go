@@ -66,11 +66,11 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 		return err
 	}
 	secrecy.SilenceDumpSignals()
-	s, err := readDefinition(c.Circuit)
+	s, err := owncircuit.ReadDefinition(c.Circuit)
 	if err != nil {
 		return err
 	}
-	st, err := readStatement(c.Statement, s)
+	st, err := owncircuit.ReadStatement(c.Statement, s)
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	for _, warning := range hidingWarnings(s) {
-		fmt.Fprintf(e.Err, "warning: %s\n", warning)
-	}
+	WarnUnsalted(e.Err, s)
 	mode, err := c.chooseMode(e, s, st, dev.Workers())
 	if err != nil {
 		return err

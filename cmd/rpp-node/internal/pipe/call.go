@@ -165,32 +165,31 @@ func (c *call) receiveDefinition(body []byte, admit func(*system.System) error) 
 }
 
 // readTraces maps the large tables of the shared memory and copies the others.
-func (c *call) readTraces(s *system.System, st *verifier.Statement) (traces []matrix.Matrix, err error) {
-	err = c.withTraces(func(file definition.TraceFile) (err error) {
-		file.Map = func(offset int64, words, capacity int) []uint32 {
-			buffer := memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
-			c.shared = c.shared || buffer != nil
-			return buffer
-		}
-		traces, err = file.Read(s, st.LogHeights, c.dev.For)
-		return err
-	})
-	return traces, err
+func (c *call) readTraces(s *system.System, st *verifier.Statement) ([]matrix.Matrix, error) {
+	whole, unmap, err := c.mapTraces()
+	if err != nil {
+		return nil, err
+	}
+	defer unmap()
+	file := definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
+		buffer := memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
+		c.shared = c.shared || buffer != nil
+		return buffer
+	}}
+	return file.Read(s, st.LogHeights, c.dev.For)
 }
 
-// withTraces lends the shared memory to use, as a traces file.
-func (c *call) withTraces(use func(definition.TraceFile) error) error {
+// mapTraces maps the shared memory, because some systems cannot read it. The mapping can outlive the call.
+func (c *call) mapTraces() (whole []byte, unmap func(), err error) {
 	info, err := c.traces.Stat()
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	// Some systems can map shared memory, but not read it.
-	whole, err := unix.Mmap(int(c.traces.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
+	whole, err = unix.Mmap(int(c.traces.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
 	if err != nil {
-		return fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
+		return nil, nil, fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
 	}
-	defer unix.Munmap(whole)
-	return use(definition.TraceFile{Data: bytes.NewReader(whole), Size: info.Size()})
+	return whole, func() { _ = unix.Munmap(whole) }, nil // it fails only for another slice
 }
 
 // watchClient returns a context that ends when either side closes the call socket. Nothing else

@@ -19,7 +19,6 @@ type circuitCache struct {
 }
 
 type cachedCircuit struct {
-	sys     *system.System
 	circuit *caller.Circuit
 	digest  [32]byte // of the body as the client sent it
 	bytes   int64
@@ -39,8 +38,7 @@ func (c *circuitCache) get(body []byte, read func() (*system.System, error)) (*c
 	if err != nil {
 		return nil, err
 	}
-	// The system and the circuit each hold the values.
-	entry := &cachedCircuit{s, circuit, digest, (bytesPerBodyByte+1)*int64(len(body)) + 2*definition.ValuesBytes(s)}
+	entry := &cachedCircuit{circuit, digest, (bytesPerBodyByte+1)*int64(len(body)) + definition.ValuesBytes(s)}
 	c.add(entry)
 	return entry, nil
 }

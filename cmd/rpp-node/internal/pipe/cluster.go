@@ -33,6 +33,7 @@ type Cluster struct {
 	downUntil time.Time
 
 	circuits circuitCache
+	attached attachments
 }
 
 // connect returns the client. It calls the cluster only to renew an expired certificate.

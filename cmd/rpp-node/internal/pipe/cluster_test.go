@@ -8,11 +8,9 @@ import (
 	"syscall"
 	"testing"
 
-	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/system"
 )
 
 // The text of a failed job gives back the error of local mode, whatever the names contain.
@@ -35,13 +33,12 @@ func TestReasonOfAFailedJob(t *testing.T) {
 
 func TestClassesOfAClustersErrors(t *testing.T) {
 	for err, want := range map[error]class{
-		fault.New(fault.CodeUnreachable, "x"):                                              classUnavailable,
-		fault.New(fault.CodeQueueFull, "x"):                                                classUnavailable,
-		identityError{errors.New("x")}:                                                     classUnavailable,
-		fault.New(fault.CodeCircuitsOff, "x"):                                              classRefused,
-		fault.New(fault.CodeFloor, "x"):                                                    classRefused,
-		caller.CheckCircuit(newJobWith(8, 2, 0, 2, system.Hiding{RandomCodewords: 4}).sys): classRefused,
-		errors.New("x"): 0,
+		fault.New(fault.CodeUnreachable, "x"): classUnavailable,
+		fault.New(fault.CodeQueueFull, "x"):   classUnavailable,
+		identityError{errors.New("x")}:        classUnavailable,
+		fault.New(fault.CodeCircuitsOff, "x"): classRefused,
+		fault.New(fault.CodeFloor, "x"):       classRefused,
+		errors.New("x"):                       0,
 	} {
 		if got, _, _ := classifyRemote(err); got != want {
 			t.Errorf("%v: class %d, want %d", err, got, want)

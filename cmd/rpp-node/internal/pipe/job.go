@@ -13,7 +13,6 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
@@ -24,6 +23,7 @@ import (
 // The stages of a cluster's job, besides its states.
 const (
 	stageSubmit stark.Stage = "submit"
+	stageFeed   stark.Stage = "feed"
 	stageFetch  stark.Stage = "fetch"
 )
 
@@ -45,11 +45,8 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := definition.DecodeStatement(q.statement, entry.sys)
+	st, err := definition.DecodeStatement(q.statement, entry.circuit.System())
 	if err != nil {
-		return nil, err
-	}
-	if err := owncircuit.CheckSize(entry.sys, st); err != nil {
 		return nil, err
 	}
 	ctx := c.watchClient()
@@ -66,23 +63,59 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil && !fault.Is(err, fault.CodeNoCircuit) {
 		return nil, err
 	}
-	r := caller.CircuitRequest{Circuit: entry.circuit, Name: label(entry.sys), Statement: definition.EncodeStatement(st)}
-	err = c.withTraces(func(file definition.TraceFile) (err error) {
-		r.Traces, err = owncircuit.PackTraces(entry.sys, st, file)
-		return err
-	})
+	traces, unmap, err := c.mapTraces()
 	if err != nil {
 		return nil, err
 	}
-	c.large = len(r.Traces) > keptBytes
-	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
-	defer cancel()
-	var resp *rppv1.SubmitResponse
-	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
-		resp, err = to.SubmitCircuit(ctx, r)
-		return err
+	r := caller.CircuitRequest{Circuit: entry.circuit, Name: label(entry.circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces}
+	if q.seed != nil {
+		r.Seed = new(*q.seed) // the request's own copy is cleared when the call ends
+	}
+	return c.hand(ctx, to, r, func() {
+		if unmap(); r.Seed != nil {
+			clear(r.Seed[:])
+		}
 	})
-	return resp.GetJob().GetId(), err
+}
+
+// hand submits a request. It calls free as soon as the traces and the seed are no longer needed, which for an
+// attached job is after the call.
+func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequest, free func()) ([]byte, error) {
+	job, err := to.NewCircuitJob(r)
+	if err != nil {
+		free()
+		return nil, err
+	}
+	id := job.ID()
+	submit := func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+		defer cancel()
+		_, err := job.Submit(ctx)
+		return err
+	}
+	if !job.Attached() {
+		c.large = len(r.Traces) > keptBytes
+		free()
+		return id[:], whileUp(ctx, to, silentPatience, submit)
+	}
+	var held *attachment
+	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
+		if held, err = c.Cluster.attached.add(ctx, id, int64(len(r.Traces)), c.attachedBudget()); err != nil {
+			return err
+		}
+		return submit(ctx)
+	})
+	if err != nil {
+		free()
+		c.Cluster.attached.remove(held)
+		return nil, err
+	}
+	go func() {
+		_, _ = job.Wait(held.ctx, nil) // whoever collects the job learns its outcome from the cluster
+		free()
+		c.Cluster.attached.remove(held)
+	}()
+	return id[:], nil
 }
 
 var plainName = regexp.MustCompile(`^\w{1,64}$`)
@@ -104,14 +137,7 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 	}
 	var file []byte
 	err = whileUp(ctx, to, outagePatience, func(ctx context.Context) error {
-		var last rppv1.JobState
-		job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
-			if j.State != last && !api.Final(j.State) {
-				c.report(stark.Stage(output.EnumName(j.State.Descriptor(), j.State.Number())))
-			}
-			last = j.State
-			return nil
-		})
+		job, err := c.await(ctx, to, id)
 		if err != nil {
 			return err
 		}
@@ -124,6 +150,9 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		file, err = to.FetchFile(ctx, id[:], job.ProofDigest)
 		return err
 	})
+	if isDown(err) {
+		c.Cluster.attached.abandon(id) // the client may need that memory for a local proof
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +161,31 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		return nil, err
 	}
 	return f.Proof, nil
+}
+
+// await reports the stages of a job, and returns the job when it has ended.
+func (c *call) await(ctx context.Context, to *caller.Caller, id [32]byte) (*rppv1.Job, error) {
+	var last stark.Stage
+	see := func(j *rppv1.Job) error {
+		stage := stark.Stage(output.EnumName(j.State.Descriptor(), j.State.Number()))
+		if j.Feed != nil {
+			stage = stageFeed
+		}
+		if stage != last && !api.Final(j.State) {
+			c.report(stage)
+		}
+		last = stage
+		return nil
+	}
+	job, err := to.Watch(ctx, id, see)
+	if err != nil || !caller.MissedCaller(job) {
+		return job, err
+	}
+	// If the engine still has the traces, it revives the job.
+	if err := c.Cluster.attached.wait(ctx, id); err != nil {
+		return nil, err
+	}
+	return to.Watch(ctx, id, see)
 }
 
 // whileUp runs work, and ends it once the cluster has not answered for the given time. The client

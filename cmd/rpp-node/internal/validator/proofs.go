@@ -138,6 +138,9 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 		t.Row("  circuit", fmt.Sprintf("%x", s.KeyFingerprint))
 		t.Row("  statement", fmt.Sprintf("%x", s.StatementDigest))
 		t.Row("  log heights", strings.Trim(fmt.Sprint(s.LogHeights), "[]"))
+		if s.Attached {
+			t.Row("  traces", "attached: the caller sends them to the worker")
+		}
 	} else {
 		t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
 	}

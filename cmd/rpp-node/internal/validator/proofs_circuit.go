@@ -5,16 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
+	"rpp-node/cmd/rpp-node/internal/secrecy"
+	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 )
 
@@ -28,15 +32,58 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	if len(c.Children) > 0 {
 		return exit.UsageError(errors.New("--circuit: the command takes no arguments; pass the files with --statement and --traces"))
 	}
-	r, err := owncircuit.Files{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
+	if err := secrecy.DisableCoreDumps(); err != nil {
+		return err
+	}
+	secrecy.SilenceDumpSignals()
+	r, free, err := owncircuit.Files{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
 	if err != nil {
 		return err
 	}
-	r.Name, r.Tenant, r.IdempotencyKey = c.Name, c.Tenant, c.Key
+	defer free()
+	offline.WarnUnsalted(e.Err, r.Circuit.System())
+	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery = c.Name, c.Tenant, c.Key, c.delivery()
 	c.circuit = r.Circuit
-	return c.open(e, func(ctx context.Context, to *caller.Caller) (*rppv1.SubmitResponse, error) {
-		return to.SubmitCircuit(ctx, r)
+	notes := terminal.NewNotes(e.Err)
+	r.Progress = feedNotes(notes)
+	return c.open(e, notes, func(to *caller.Caller) (submission, error) {
+		job, err := to.NewCircuitJob(r)
+		if err != nil {
+			return submission{}, err
+		}
+		if job.Attached() && !c.Wait && c.Out == "" {
+			return submission{}, exit.UsageError(errors.New("the traces of this job are attached, so the command must keep running to send them to a worker; " +
+				"add --out or --wait, or let the voters store traces of up to 64 MiB with --store"))
+		}
+		return submission{submit: job.Submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+			return job.Wait(ctx, see)
+		}}, nil
 	})
+}
+
+func (c *proofsSubmitCmd) delivery() caller.Delivery {
+	switch {
+	case c.Attach:
+		return caller.Attached
+	case c.Store:
+		return caller.Stored
+	}
+	return caller.Automatic
+}
+
+// feedNotes returns a function that shows the progress of a feed: at every percent on a terminal, and at every quarter
+// elsewhere.
+func feedNotes(n *terminal.Notes) func(caller.Feeding) {
+	steps, shown := int64(4), int64(-1)
+	if n.Rewritten() {
+		steps = 100
+	}
+	return func(f caller.Feeding) {
+		if step := steps * f.Sent / f.Total; step != shown {
+			shown = step
+			n.Say(fmt.Sprintf("sending the traces to %s: %d%% of %s", f.Worker, 100*step/steps, output.Bytes(uint64(f.Total))))
+		}
+	}
 }
 
 func isRegistered(j *rppv1.Job) bool { return j.GetSpec().GetFamily() == spec.Registered }
@@ -54,7 +101,7 @@ func security(j *rppv1.Job) string {
 	if j.ConjecturedBits == 0 && !isRegistered(j) {
 		return ""
 	}
-	return fmt.Sprintf("%.2f bits proven, %.2f conjectured", roundDown(j.ProvenBits), roundDown(j.ConjecturedBits))
+	return fmt.Sprintf("%s bits proven, %s conjectured", soundness.FormatBits(j.ProvenBits), soundness.FormatBits(j.ConjecturedBits))
 }
 
 // ownSecurity ends a line about a job of a registered circuit, whose security no profile fixes.
@@ -72,6 +119,3 @@ func shortSecurity(j *rppv1.Job) string {
 	}
 	return fmt.Sprintf("%d/%d", int(j.ProvenBits), int(j.ConjecturedBits))
 }
-
-// roundDown keeps two decimals. Bits are never rounded up.
-func roundDown(bits float64) float64 { return math.Floor(bits*100) / 100 }

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"sync"
 	"time"
@@ -42,8 +41,10 @@ type proofsSubmitCmd struct {
 
 	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The circuit is registered at its first use." placeholder:"FILE" type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." placeholder:"FILE" type:"path"`
-	Traces    string `help:"With --circuit: the traces file, of at most 64 MiB. The voters store it, and the workers that prove the job read it." placeholder:"FILE" type:"path"`
+	Traces    string `help:"With --circuit: the traces file, of at most 16 GiB. Every worker that is given the job reads it." placeholder:"FILE" type:"path"`
 	Name      string `help:"With --circuit: a label for the circuit, if this command registers it. Default: no label."`
+	Attach    bool   `help:"With --circuit: send the traces straight to the worker, so that no voter stores them. The command must wait for the proof. This is the default for hiding circuits and for more than 64 MiB." xor:"delivery"`
+	Store     bool   `help:"With --circuit: let the voters store the traces, even if the circuit hides, so that the job continues without this command. The limit is 64 MiB." xor:"delivery"`
 	Bare      bool   `help:"With --circuit and --out: write only the proof, in Plonky3's encoding."`
 
 	circuit *caller.Circuit // read from Circuit
@@ -51,7 +52,8 @@ type proofsSubmitCmd struct {
 
 func (c *proofsSubmitCmd) Help() string {
 	return "Once the cluster has accepted the job, the job survives the loss of any minority of the voters. Without " +
-		"--wait or --out, the command returns at that point.\n\nExamples:\n  rpp-node witness sample --family " +
+		"--wait or --out, the command returns at that point. A job with attached traces also needs this command, " +
+		"which sends the traces to its worker.\n\nExamples:\n  rpp-node witness sample --family " +
 		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
@@ -63,7 +65,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	if c.Circuit != "" {
 		return c.runCircuit(e, line)
 	}
-	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare"); err != nil {
+	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare", "attach", "store"); err != nil {
 		return err
 	}
 	switch {
@@ -81,24 +83,33 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	c.Family = family
-	return c.open(e, func(ctx context.Context, to *caller.Caller) (*rppv1.SubmitResponse, error) {
-		return to.Submit(ctx, c.request(to, witness))
+	return c.open(e, terminal.NewNotes(e.Err), func(to *caller.Caller) (submission, error) {
+		return submission{watch: to.Watch, submit: func(ctx context.Context) (*rppv1.SubmitResponse, error) {
+			return to.Submit(ctx, c.request(to, witness))
+		}}, nil
 	})
 }
 
-// submission hands one job to a cluster.
-type submission func(context.Context, *caller.Caller) (*rppv1.SubmitResponse, error)
+// submission hands one job to a cluster, and follows it there.
+type submission struct {
+	submit func(context.Context) (*rppv1.SubmitResponse, error)
+	watch  func(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error)
+}
 
 // open connects to the cluster, and follows the submitted job as far as the flags ask.
-func (c *proofsSubmitCmd) open(e *cli.Env, submit submission) error {
+func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*caller.Caller) (submission, error)) error {
 	to, err := c.OpenWith(c.Retry)
 	if err != nil {
 		return err
 	}
 	defer to.Close()
+	s, err := prepare(to)
+	if err != nil {
+		return err
+	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	return remote.ContextError(ctx, c.run(ctx, e, to, submit))
+	return remote.ContextError(ctx, c.run(ctx, e, n, to, s))
 }
 
 func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.SubmitRequest {
@@ -108,10 +119,10 @@ func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) *rppv1.Subm
 	}
 }
 
-func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller, submit submission) error {
+func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
 	submitting, cancel := context.WithTimeout(ctx, c.Timeout) // of the submission, not of the proof
 	defer cancel()
-	resp, err := submit(submitting, to)
+	resp, err := s.submit(submitting)
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node validator proofs list" + c.ShellArgs() + "'")
 	}
@@ -134,14 +145,17 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, to *caller.Caller
 		_, err := fmt.Fprintf(e.Out, "job %x is %s%s\n", job.Id, StateName(job.State), known)
 		return err
 	}
-	id := job.Id
-	if job, err = watchJob(ctx, e.Err, to, id); err == nil {
+	id, attached := job.Id, job.Spec.Attached
+	if job, err = s.follow(ctx, n, to, id); err == nil {
 		err = c.finish(ctx, e, to, id, job)
 	}
-	if err != nil && ctx.Err() != nil {
-		return c.goesOn(id)
+	switch {
+	case err == nil || ctx.Err() == nil:
+		return err
+	case attached:
+		return cli.InterruptError(fmt.Sprintf("interrupted; job %x fails within a minute unless a worker has its traces. Run the command again to get a proof", id))
 	}
-	return err
+	return c.goesOn(id)
 }
 
 // goesOn says what an interruption leaves to be done: the cluster has the job.
@@ -181,16 +195,15 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, to *caller.Cal
 	return err
 }
 
-// watchJob follows a job to its end and shows how it gets on.
-func watchJob(ctx context.Context, show io.Writer, to *caller.Caller, id []byte) (*rppv1.Job, error) {
-	n := terminal.NewNotes(show)
+// follow follows a job to its end and shows its progress.
+func (s submission) follow(ctx context.Context, n *terminal.Notes, to *caller.Caller, id []byte) (*rppv1.Job, error) {
 	defer n.Clear()
 	looking, stop := context.WithCancel(ctx)
 	var looks sync.WaitGroup
 	defer looks.Wait()
 	defer stop()
 	started := false
-	return to.Watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
+	return s.watch(ctx, [32]byte(id), func(j *rppv1.Job) error {
 		n.Say(jobNote(j))
 		if waits := j.State == rppv1.JobState_JOB_STATE_ACCEPTED; !waits {
 			stop()
@@ -239,6 +252,9 @@ func jobNote(j *rppv1.Job) string {
 	s := fmt.Sprintf("job %s: %s", output.ShortHex(j.Id), StateName(j.State))
 	if j.Device != "" {
 		s += " on " + j.Device
+	}
+	if j.Feed != nil {
+		s += ", waiting for the traces"
 	}
 	if j.Attempts > 1 {
 		s += fmt.Sprintf(", attempt %d", j.Attempts)

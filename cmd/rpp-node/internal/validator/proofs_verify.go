@@ -23,6 +23,7 @@ import (
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
 )
 
 // proofsVerifyCmd has a node verify a proof file or a bundle.
@@ -132,7 +133,7 @@ func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
 }
 
 func printVerdict(w io.Writer, lead string, r *rppv1.VerifiedChild) error {
-	s, bits := r.Spec, roundDown(r.ProvenBits)
-	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %.2f bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
+	s, bits := r.Spec, soundness.FormatBits(r.ProvenBits)
+	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %s bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
 	return offline.PrintStatement(w, offline.StatementOf(s))
 }

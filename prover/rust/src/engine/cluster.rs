@@ -4,7 +4,7 @@ use std::os::fd::OwnedFd;
 use std::path::Path;
 
 use super::exchange::{self, Action, Failure, Request};
-use super::{running, transfer};
+use super::{fresh_seed, running, transfer};
 use crate::Error;
 use crate::call::{Call, export, preprocessed_values};
 use crate::format::definition::{Encoded, Outline};
@@ -30,19 +30,13 @@ pub(crate) fn prove_in_cluster(
     }
 }
 
-/// Returns the ID of the job once the cluster has stored it.
+/// Returns the ID of the job once the cluster has accepted it.
 pub(crate) fn submit(
     identity: &Path,
     call: &dyn Call,
     outline: &Outline<'_>,
     threads: usize,
 ) -> Result<JobId, Error> {
-    if outline.parameters.hiding.is_some() {
-        return Err(Error::Refused {
-            reason: "the witness of a hiding proof is never sent to a cluster".into(),
-            remedy: "Make hiding proofs with Prover::local(), or without RPP_AS.".into(),
-        });
-    }
     let id = ask_about(Some(identity), Action::Submit, call, outline, threads)?;
     id.try_into().map_err(|_| exchange::malformed())
 }
@@ -80,11 +74,13 @@ fn ask_about(
     running(identity)?;
     let traces = Traces::new(&outline.shapes);
     let (memory, encoded) = transfer::copy_during(&traces, threads, || export(call, outline))?;
+    let hiding = outline.parameters.hiding;
+    let seed = hiding.map(|_| fresh_seed()).transpose()?;
     let request = Request {
         action,
         threads,
         encoded: &encoded,
-        seed: None,
+        seed: seed.as_ref(),
         job: None,
     };
     ask(identity, &request, memory, &|| {

@@ -168,7 +168,7 @@ impl Prover {
     /// Returns a prover that uses the [cluster](crate#clusters) of an identity.
     ///
     /// The identity is a directory that `rpp-node join` has created. The cluster is first called
-    /// for the first proof. **Its voters store the traces, and its workers read them.**
+    /// for the first proof. **Its workers read the traces, and its voters may store them.**
     ///
     /// # Errors
     ///
@@ -271,7 +271,7 @@ impl Prover {
         driver::demand(&call, self.cluster.as_deref(), None)
     }
 
-    /// Requests the proof of one trace, and returns as soon as the cluster has stored the job.
+    /// Requests the proof of one trace, and returns as soon as the cluster has accepted the job.
     ///
     /// A local prover makes the proof before it returns.
     ///

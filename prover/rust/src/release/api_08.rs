@@ -194,7 +194,7 @@ impl Prover {
     /// Returns a prover that uses the [cluster](crate#clusters) of an identity.
     ///
     /// The identity is a directory that `rpp-node join` has created. The cluster is first called
-    /// for the first proof. **Its voters store the traces, and its workers read them.**
+    /// for the first proof. **Its workers read the traces, and its voters may store them.**
     ///
     /// # Errors
     ///
@@ -208,7 +208,7 @@ impl Prover {
         })
     }
 
-    /// Uses this seed for every hiding proof, so that a conformance test can replay the masks.
+    /// Uses this seed for every local hiding proof, so that a conformance test can replay the masks.
     ///
     /// Whoever knows the seed can test guesses of the witness. This method may change in any release.
     #[doc(hidden)]
@@ -314,7 +314,7 @@ impl Prover {
         driver::demand(&call, self.cluster.as_deref(), self.replay.as_deref())
     }
 
-    /// Requests the proof of one trace, and returns as soon as the cluster has stored the job.
+    /// Requests the proof of one trace, and returns as soon as the cluster has accepted the job.
     ///
     /// A local prover makes the proof before it returns.
     ///

@@ -11,7 +11,7 @@ use rpp_p3::v08::{Prover, prove};
 use rustix::process::{Pid, Signal, kill_process};
 use serde::Serialize;
 
-use crate::hiding::prove_hiding;
+use crate::hiding::{self, prove_hiding};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
 use crate::v08::circuits::{Counter, F, PLAIN, PREPROCESSED, Port, ROWS, config};
 
@@ -100,6 +100,22 @@ fn assert_broken_rows_are_named(cluster: &Prover) {
     assert_eq!(place(error), [Some(1), Some(9), Some(1)]);
 }
 
+/// Hiding jobs are attached. They finish while the program does something else, and each has its own masks.
+fn assert_hiding_handles_work(cluster: &Prover) {
+    let config = hiding::config(4, 2);
+    let (data, _) = hiding::setup(&config);
+    let (air, publics) = (&PREPROCESSED, [F::ZERO]);
+    let submit = |trace| {
+        let pending = cluster.submit_with_preprocessed(&config, air, trace, &publics, Some(&data));
+        pending.unwrap()
+    };
+    let mut broken = Counter::trace();
+    broken.row_mut(5)[1] = F::ONE;
+    let [first, broken, second] = [Counter::trace(), broken, Counter::trace()].map(submit);
+    assert_ne!(bytes(second.wait().unwrap()), bytes(first.wait().unwrap()));
+    assert_eq!(place(broken.wait().err())[..2], [Some(0), Some(5)]);
+}
+
 #[test]
 fn a_cluster_proves_and_the_engine_stands_in_for_it() {
     let data = scratch().join("dev");
@@ -107,7 +123,7 @@ fn a_cluster_proves_and_the_engine_stands_in_for_it() {
     let test = Isolated::new()
         .env("RPP_AS", &identity)
         .env("RPP_REPORT", &report);
-    let warnings = ["below-floor", "never sent to a cluster", "[unavailable]"];
+    let warnings = ["below-floor", "[unavailable]"];
     test.warns(&warnings, || {
         let (dev, cluster) = (Dev::start(&data), Prover::cluster(&identity).unwrap());
         let failure = || {
@@ -125,13 +141,14 @@ fn a_cluster_proves_and_the_engine_stands_in_for_it() {
         assert_same_proofs(&cluster);
         assert_broken_rows_are_named(&cluster);
         prove_hiding();
+        assert_hiding_handles_work(&cluster);
 
         drop(dev);
         prove_tiny();
-        prove_tiny();
+        prove_hiding();
         assert_eq!(failure(), Some("unavailable"));
-        assert_outcomes([7, 0, 0]);
-        assert_eq!(rpp_p3::statistics().cluster, 3);
+        assert_outcomes([6, 0, 0]);
+        assert_eq!(rpp_p3::statistics().cluster, 6);
     });
     let report = fs::read_to_string(report).unwrap();
     assert!(report.starts_with("engine\ncluster\nengine\n"), "{report}");

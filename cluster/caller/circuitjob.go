@@ -1,0 +1,160 @@
+package caller
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+)
+
+// Delivery says how the traces of a job reach its worker.
+type Delivery int
+
+const (
+	// Automatic attaches the traces if the circuit hides or they are too large to be stored, and stores them otherwise.
+	Automatic Delivery = iota
+	// Stored traces are kept by the voters, so the job survives its caller. The limit is 64 MiB.
+	Stored
+	// Attached traces stay with the caller, which sends them to each worker that is given the job.
+	Attached
+)
+
+// CircuitRequest describes a proof of a user's own circuit.
+type CircuitRequest struct {
+	Circuit *Circuit
+	// Statement and Traces are the contents of the two files. They are only read, so they may be mappings. They must
+	// not change while the job uses them.
+	Statement, Traces []byte
+	Name              string // the circuit's label, if this request has to register it
+	Tenant            string // empty means the caller's own
+	IdempotencyKey    string // optional
+	Delivery          Delivery
+	// Seed is the secret from which a hiding proof's masks are derived. If it is nil, a new seed is drawn.
+	Seed *[mask.SeedBytes]byte
+	// Progress, if it is not nil, is called while attached traces are sent.
+	Progress func(Feeding)
+}
+
+// Feeding says how far the traces have been sent to a worker.
+type Feeding struct {
+	Worker      string
+	Sent, Total int64 // bytes before compression
+}
+
+// CircuitJob is a job of a user's own circuit, as its caller sees it.
+type CircuitJob struct {
+	caller     *Caller
+	request    CircuitRequest
+	spec       *spec.Spec
+	submission *rppv1.SubmitRequest
+
+	// Only an attached job has these fields.
+	pieces [][]byte // the witness
+	size   int64
+}
+
+// NewCircuitJob checks a request and computes its job's ID, without calling the cluster. The ID covers the definition,
+// the statement and the traces, so FetchCircuitProof can accept no other proof. Attached traces are not copied.
+func (c *Caller) NewCircuitJob(r CircuitRequest) (*CircuitJob, error) {
+	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.system
+	if tenant == "" {
+		return nil, fault.New(fault.CodeField, "tenant: required, because the caller does not belong to a tenant")
+	}
+	if s.Hides() && r.Seed == nil {
+		r.Seed = new([mask.SeedBytes]byte)
+		if _, err := io.ReadFull(c.rand, r.Seed[:]); err != nil {
+			return nil, fmt.Errorf("drawing the seed of the masks: %w", err)
+		}
+	}
+	pieces, err := registered.WitnessPieces(s, r.Statement, r.Traces, r.Seed)
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	var size int64
+	for _, piece := range pieces {
+		size += int64(len(piece))
+	}
+	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
+	j := &CircuitJob{caller: c, request: r, submission: req}
+	switch large := size > registered.MaxWitnessBytes; {
+	case r.Delivery == Attached || r.Delivery == Automatic && (large || s.Hides()):
+		digest := registered.Digest(pieces)
+		req.Statement, req.WitnessDigest, j.pieces, j.size = r.Statement, digest[:], pieces, size
+		j.spec, _, err = registered.PrepareAttached(s, tenant, r.Statement, digest)
+	case large:
+		err := fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster stores at most %d", size, registered.MaxWitnessBytes)
+		err.Remedy = "attach the traces instead of storing them"
+		return nil, err
+	default:
+		req.Witness = slices.Concat(pieces...)
+		j.spec, _, err = registered.Prepare(s, tenant, req.Witness)
+	}
+	if err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
+	return j, nil
+}
+
+// ID returns the job's ID.
+func (j *CircuitJob) ID() [32]byte { return j.spec.ID() }
+
+// Attached reports whether the job needs its caller, and the request's traces and seed, until Wait has returned.
+func (j *CircuitJob) Attached() bool { return j.spec.Attached }
+
+// Submit submits the job, and registers its circuit if the cluster does not have it. It refuses an answer with
+// another ID.
+func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) {
+	resp, err := j.caller.submitRegistering(ctx, j.request.Circuit, j.request.Name, j.submission)
+	if err != nil {
+		return nil, err
+	}
+	if id := j.spec.ID(); !bytes.Equal(id[:], resp.Job.Id) {
+		return nil, otherJob(resp.Job, "that is job %s", id)
+	}
+	resp.Job.Spec = jobspec.Message(j.spec)
+	return resp, nil
+}
+
+// maxRevivals is how often Wait submits a job again that the cluster has given up because it missed the caller.
+const maxRevivals = 3
+
+// Wait is Watch for a submitted job. For an attached job, it also tells the leader that the caller is present, sends
+// the traces to each worker that is given the job, and revives the job after an interruption of the caller. The
+// function see may be nil. It never runs at the same time as the request's Progress.
+func (j *CircuitJob) Wait(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+	if see == nil {
+		see = func(*rppv1.Job) error { return nil }
+	}
+	if !j.Attached() {
+		return j.caller.Watch(ctx, j.ID(), see)
+	}
+	for range maxRevivals {
+		job, err := j.attend(ctx, func(job *rppv1.Job) error {
+			if MissedCaller(job) {
+				return nil
+			}
+			return see(job)
+		})
+		if err != nil || !MissedCaller(job) {
+			return job, err
+		}
+		if _, err := j.Submit(ctx); err != nil {
+			return job, err
+		}
+	}
+	return j.attend(ctx, see)
+}
+
+// MissedCaller reports whether an attached job has failed only because its caller was absent.
+func MissedCaller(job *rppv1.Job) bool {
+	return job.GetState() == rppv1.JobState_JOB_STATE_FAILED && fault.Code(job.Code) == fault.CodeCallerAbsent
+}

@@ -1,0 +1,98 @@
+package caller
+
+import (
+	"context"
+	"crypto/rand"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/jitter"
+)
+
+// forgetful is a leader that misses the caller of a job until the job has been submitted often enough.
+type forgetful struct {
+	rppv1connect.UnimplementedJobServiceHandler
+	id        [32]byte
+	needed    int32
+	submitted atomic.Int32
+	attended  chan struct{}
+}
+
+func (l *forgetful) Submit(context.Context, *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+	l.submitted.Add(1)
+	return connect.NewResponse(&rppv1.SubmitResponse{Job: &rppv1.Job{Id: l.id[:], Spec: &rppv1.Spec{KeyFingerprint: l.id[:]}}}), nil
+}
+
+func (l *forgetful) Attend(ctx context.Context, _ *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
+	select {
+	case l.attended <- struct{}{}:
+	case <-ctx.Done():
+	}
+	return connect.NewResponse(&rppv1.AttendResponse{AgainMs: 1}), nil
+}
+
+func (l *forgetful) Watch(_ context.Context, _ *connect.Request[rppv1.WatchRequest], stream *connect.ServerStream[rppv1.WatchResponse]) error {
+	<-l.attended
+	<-l.attended
+	job := &rppv1.Job{Id: l.id[:], State: rppv1.JobState_JOB_STATE_RELEASED}
+	if l.submitted.Load() < l.needed {
+		job.State, job.Code = rppv1.JobState_JOB_STATE_FAILED, string(fault.CodeCallerAbsent)
+	}
+	return stream.Send(&rppv1.WatchResponse{Job: job})
+}
+
+func TestWaitRevivesAJobThatMissedItsCaller(t *testing.T) {
+	read := func(extension string) []byte {
+		b, err := os.ReadFile("../../prover/definition/testdata/08-uni-babybear-w16" + extension)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	circuit, err := NewCircuit(read(".circuit"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := CircuitRequest{Circuit: circuit, Statement: read(".statement"), Traces: read(".traces"), Tenant: "acme", Delivery: Attached}
+	for needed, want := range map[int32]rppv1.JobState{
+		1 + maxRevivals: rppv1.JobState_JOB_STATE_RELEASED,
+		2 + maxRevivals: rppv1.JobState_JOB_STATE_FAILED,
+	} {
+		leader, mux := &forgetful{needed: needed, attended: make(chan struct{})}, http.NewServeMux()
+		mux.Handle(rppv1connect.NewJobServiceHandler(leader))
+		server := httptest.NewUnstartedServer(mux)
+		server.EnableHTTP2 = true
+		server.StartTLS()
+		defer server.Close()
+		c := &Caller{Client: api.NewClient(api.ClientConfig{
+			HTTP: server.Client(), Addresses: []string{strings.TrimPrefix(server.URL, "https://")}, Rand: jitter.New(rand.Reader),
+		})}
+		if _, err := c.SubmitCircuit(t.Context(), r); !fault.Is(err, fault.CodeField) {
+			t.Errorf("a call that does not wait: %v", err)
+		}
+		job, err := c.NewCircuitJob(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		leader.id = job.ID()
+		if _, err := job.Submit(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		var seen []rppv1.JobState
+		end, err := job.Wait(t.Context(), func(j *rppv1.Job) error { seen = append(seen, j.State); return nil })
+		if err != nil || end.State != want || !slices.Equal(seen, []rppv1.JobState{want}) || leader.submitted.Load() != 1+maxRevivals {
+			t.Errorf("after %d submissions the job is %v (%v), and the caller saw %v; want %v", leader.submitted.Load(), end.GetState(), err, seen, want)
+		}
+	}
+}
