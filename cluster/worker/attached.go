@@ -108,8 +108,11 @@ func (w *Worker) endFeed(p *part, file *os.File, err error) {
 	case err == nil:
 		p.arrival.file = file
 		w.books.Fed(p.Part)
-	case !fault.Is(err, fault.CodeUnreachable):
+	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
+	case !fault.Is(err, fault.CodeUnreachable):
+		// With any other code, the leader would grant the job again without limit.
+		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the worker cannot keep the traces: %w", err))
 	case p.arrival.broken+1 == maxBrokenFeeds:
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))
 	default:

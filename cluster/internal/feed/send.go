@@ -48,8 +48,8 @@ const (
 //
 // An error is ctx's, or a *fault.Error. The caller must not try again after ErrRejected. After every
 // other error it may, with the job's newest target.
-func Send(ctx context.Context, d *transport.Dialer, voters []string, t Target, b Blob) (relayed bool, err error) {
-	c, relayed, err := connect(ctx, d, voters, t)
+func Send(ctx context.Context, d *transport.Dialer, voters []string, t Target, b Blob) error {
+	c, err := connect(ctx, d, voters, t)
 	if err == nil {
 		c = transport.Tunnel(c)
 		defer c.Close()
@@ -59,11 +59,11 @@ func Send(ctx context.Context, d *transport.Dialer, voters []string, t Target, b
 	if err != nil && ctx.Err() != nil {
 		err = ctx.Err()
 	}
-	return relayed, err
+	return err
 }
 
 // connect returns a connection whose other end is the worker.
-func connect(ctx context.Context, d *transport.Dialer, voters []string, t Target) (_ net.Conn, relayed bool, err error) {
+func connect(ctx context.Context, d *transport.Dialer, voters []string, t Target) (_ net.Conn, err error) {
 	worker := transport.WantNode(t.Worker)
 	err = fault.New(fault.CodeUnreachable, "no address of the worker or of a voter is known")
 	if t.Address != "" {
@@ -71,7 +71,7 @@ func connect(ctx context.Context, d *transport.Dialer, voters []string, t Target
 		defer cancel()
 		var c net.Conn
 		if c, err = d.Dial(direct, t.Address, transport.ProtocolFeed, worker); err == nil {
-			return c, false, nil
+			return c, nil
 		}
 	}
 	for voters = slices.Clone(voters); len(voters) > 0; {
@@ -80,17 +80,17 @@ func connect(ctx context.Context, d *transport.Dialer, voters []string, t Target
 			if errors.Is(err, ErrNotWaiting) {
 				break
 			}
-			return nil, true, fault.New(fault.CodeUnreachable, "neither the worker nor a relay can be reached: %w", failure)
+			return nil, fault.New(fault.CodeUnreachable, "neither the worker nor a relay can be reached: %w", failure)
 		}
 		voters = slices.DeleteFunc(voters, func(a string) bool { return a == address })
 		if err = askRelay(ctx, transport.Tunnel(c), t); err != nil {
 			continue
 		}
 		if c, err = d.DialInside(ctx, c, address, transport.ProtocolFeed, worker); err == nil {
-			return c, true, nil
+			return c, nil
 		}
 	}
-	return nil, true, err
+	return nil, err
 }
 
 // askRelay asks a voter for the worker's connection. After an error, c is closed.

@@ -1,13 +1,19 @@
 package workerstate
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
-// Drain closes intake and hands back what waits.
+// Drain closes intake and hands back what waits. A part whose feed has begun stays, because its
+// caller would have to send the witness again.
 func (b *Books) Drain() {
 	b.drain = true
 	for _, d := range b.Devices {
-		for len(d.queue) > 0 {
-			b.handBack(d.queue[0], "the worker is draining")
+		for _, p := range slices.Clone(d.queue) {
+			if !p.holdsWitness() {
+				b.handBack(p, "the worker is draining")
+			}
 		}
 	}
 }

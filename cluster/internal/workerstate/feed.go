@@ -39,6 +39,9 @@ const (
 	failed // it will not come under this lease
 )
 
+// holdsWitness reports whether a part has been fed, or is being fed.
+func (p *Part) holdsWitness() bool { return p.feed == feeding || p.feed == fed }
+
 // AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
 // of its running part, and only if the device's memory has room for both.
 func (b *Books) AwaitsFeed(p *Part) bool {
@@ -46,12 +49,12 @@ func (b *Books) AwaitsFeed(p *Part) bool {
 	switch {
 	case p.Attached == nil || p.given || p.fetched || p.feed != unfed:
 		return false
-	case slices.ContainsFunc(d.queue, func(q *Part) bool { return q.feed == feeding || q.feed == fed }):
+	case slices.ContainsFunc(d.queue, (*Part).holdsWitness):
 		return false
 	case p.Alone: // It would hold the only place for a witness, and wait for parts that need that place.
 		return len(d.queue) == 1 && d.busy == nil
 	}
-	return d.busy == nil || d.MemoryBytes == 0 || d.busy.peakBytes <= d.MemoryBytes-p.Attached.Bytes
+	return d.busy == nil || d.MemoryBytes == 0 || max(d.busy.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
 }
 
 // Feedable returns the part that a caller may feed now, or nil.

@@ -7,12 +7,12 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// revoked gives a part up. One that has begun goes on if only an unstarted one was meant;
-// the report of a finished one stays until it is taken.
+// revoked gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
+// was meant; the report of a finished one stays until it is taken.
 func (b *Books) revoked(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	p := b.parts[f]
-	started := p != nil && p.state != waiting
+	started := p != nil && (p.state != waiting || m.IfUnstarted && p.holdsWitness())
 	if p != nil && p.state != finished && !(started && m.IfUnstarted) {
 		b.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
 		b.giveUp(p)

@@ -103,31 +103,43 @@ func (f *fleet) newSlot(name string) slot {
 	return slot{name, listen}
 }
 
-func (f *fleet) configure(s slot, data string) error {
+func (f *fleet) configure(s slot, data string, changes ...func(*config.Config)) error {
 	c := config.Default()
 	c.Node.Name, c.Node.Data, c.Listen = s.name, data, s.listen
 	c.Store.Ballast, c.Store.Cache, c.Store.MinFree, c.Store.MinFreeShare = 1<<20, 8<<20, freeBytes, 0
 	c.Devices.Threads, c.Devices.Memory = 1, 1<<30
 	c.Limits.PoolTimeout, c.Limits.QueueWait = config.Duration(10*time.Second), config.Duration(time.Hour)
 	c.Advanced.Election = config.Duration(time.Second)
+	for _, change := range changes {
+		change(&c)
+	}
 	var b bytes.Buffer
 	return errors.Join(os.MkdirAll(data, 0o700), c.Write(&b), os.WriteFile(filepath.Join(data, "config.toml"), b.Bytes(), 0o600))
 }
 
-// launch runs a node and waits until it is ready.
-func (f *fleet) launch(s slot, data string, args ...string) (*instance, error) {
+// start runs a command until the test ends. Its log is named after data.
+func (f *fleet) start(s slot, data string, cmd *exec.Cmd) (*instance, error) {
 	log, err := os.OpenFile(data+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close()
-	p := &instance{slot: s, data: data, ended: make(chan struct{}), cmd: exec.Command(program(f.t), append(args, "--data", data)...)}
+	p := &instance{slot: s, data: data, ended: make(chan struct{}), cmd: cmd}
 	p.cmd.Stderr = log
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}
 	go func() { p.cmd.Wait(); close(p.ended) }()
 	f.t.Cleanup(func() { p.end(syscall.SIGKILL) })
+	return p, nil
+}
+
+// launch runs a node and waits until it is ready.
+func (f *fleet) launch(s slot, data string, args ...string) (*instance, error) {
+	p, err := f.start(s, data, exec.Command(program(f.t), append(args, "--data", data)...))
+	if err != nil {
+		return nil, err
+	}
 	for !p.ready() {
 		select {
 		case <-p.ended:
