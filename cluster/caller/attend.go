@@ -19,7 +19,7 @@ const (
 	attendTimeout = 5 * time.Second
 	// The leader chooses the pause between two calls of Attend, within these bounds.
 	leastAttendPause, mostAttendPause = 10 * time.Millisecond, 10 * time.Second
-	// attendRetryPause follows a call of Attend that has failed.
+	// attendRetryPause follows a call of Attend or Watch that has failed.
 	attendRetryPause = time.Second
 )
 
@@ -39,10 +39,10 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	serving, stop := context.WithCancel(ctx)
 	defer stop()
 	var helpers sync.WaitGroup
-	helpers.Go(func() { j.stayPresent(serving) })
+	helpers.Go(func() { j.stayPresent(serving, leases) })
 	var lastFailure error
 	helpers.Go(func() { lastFailure = leases.run(serving) })
-	job, err := j.caller.Watch(ctx, j.ID(), func(job *rppv1.Job) error {
+	job, err := j.watch(ctx, func(job *rppv1.Job) error {
 		leases.follow(job.GetFeed())
 		reporting.Lock()
 		defer reporting.Unlock()
@@ -56,13 +56,30 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	return job, err
 }
 
-// stayPresent calls Attend until the context ends. It ignores errors, because the watch of the job reports those that last.
-func (j *CircuitJob) stayPresent(ctx context.Context) {
+// watch is Watch for a job that must not be given up when the caller has too many streams.
+func (j *CircuitJob) watch(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+	for {
+		job, err := j.caller.Watch(ctx, j.ID(), see)
+		if !fault.Is(err, fault.CodeOverload) {
+			return job, err
+		}
+		select {
+		case <-ctx.Done():
+			return job, ctx.Err()
+		case <-time.After(attendRetryPause):
+		}
+	}
+}
+
+// stayPresent calls Attend until the context ends. The answers name the leases too, so a job is fed even while it has
+// no stream. Errors are ignored, because the watch of the job reports those that last.
+func (j *CircuitJob) stayPresent(ctx context.Context, leases *feeder) {
 	id := j.ID()
 	for pause := attendRetryPause; ctx.Err() == nil; {
 		asking, cancel := context.WithTimeout(ctx, attendTimeout)
 		resp, err := j.caller.Jobs.Attend(asking, connect.NewRequest(&rppv1.AttendRequest{Id: id[:]}))
 		if cancel(); err == nil {
+			leases.offer(resp.Msg.Job.GetFeed())
 			pause = min(max(time.Duration(resp.Msg.AgainMs)*time.Millisecond, leastAttendPause), mostAttendPause)
 		} else {
 			pause = min(pause, attendRetryPause)

@@ -3,6 +3,7 @@ package caller
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -26,6 +27,7 @@ type forgetful struct {
 	id        [32]byte
 	needed    int32
 	submitted atomic.Int32
+	full      atomic.Bool // the next stream is refused
 	attended  chan struct{}
 }
 
@@ -43,6 +45,15 @@ func (l *forgetful) Attend(ctx context.Context, _ *connect.Request[rppv1.AttendR
 }
 
 func (l *forgetful) Watch(_ context.Context, _ *connect.Request[rppv1.WatchRequest], stream *connect.ServerStream[rppv1.WatchResponse]) error {
+	if l.full.Swap(false) {
+		refusal := connect.NewError(connect.CodeResourceExhausted, errors.New("too many streams"))
+		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(fault.CodeOverload)})
+		if err != nil {
+			return err
+		}
+		refusal.AddDetail(detail)
+		return refusal
+	}
 	<-l.attended
 	<-l.attended
 	job := &rppv1.Job{Id: l.id[:], State: rppv1.JobState_JOB_STATE_RELEASED}
@@ -86,6 +97,7 @@ func TestWaitRevivesAJobThatMissedItsCaller(t *testing.T) {
 			t.Fatal(err)
 		}
 		leader.id = job.ID()
+		leader.full.Store(want == rppv1.JobState_JOB_STATE_RELEASED)
 		if _, err := job.Submit(t.Context()); err != nil {
 			t.Fatal(err)
 		}

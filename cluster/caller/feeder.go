@@ -2,6 +2,7 @@ package caller
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -22,6 +23,7 @@ type feeder struct {
 
 	mu      sync.Mutex  // guards the following
 	waiting *rppv1.Feed // the lease that waits for the traces, or nil
+	newest  feed.Fence  // of all leases so far
 	node    []byte      // the worker of the latest attempt
 	abandon func()      // ends that attempt
 }
@@ -39,8 +41,23 @@ func fenceOf(lease *rppv1.Feed) feed.Fence {
 func (f *feeder) follow(lease *rppv1.Feed) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if lease != nil && !bytes.Equal(lease.Node, f.node) {
-		f.abandon()
+	f.set(lease)
+}
+
+// offer is follow for an answer that may have been overtaken. It accepts only a lease that is newer than all others.
+func (f *feeder) offer(lease *rppv1.Feed) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if fence := fenceOf(lease); cmp.Or(cmp.Compare(fence.Term, f.newest.Term), cmp.Compare(fence.Sequence, f.newest.Sequence)) > 0 {
+		f.set(lease)
+	}
+}
+
+func (f *feeder) set(lease *rppv1.Feed) {
+	if lease != nil {
+		if f.newest = fenceOf(lease); !bytes.Equal(lease.Node, f.node) {
+			f.abandon()
+		}
 	}
 	if fenceOf(lease) != fenceOf(f.waiting) {
 		select {

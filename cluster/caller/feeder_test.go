@@ -43,9 +43,10 @@ func TestFeederFollowsTheLeases(t *testing.T) {
 			{"a new fence", func() { f.follow(renumbered) }, first},
 			{"a broken connection", func() { answers <- broken }, renumbered},
 			{"another worker", func() { f.follow(moved) }, moved},
+			{"an answer that was overtaken", func() { f.offer(renumbered); f.offer(nil) }, moved},
 			{"success", func() { answers <- nil }, nil},
 			{"the same lease again", func() { f.follow(nil); f.follow(moved) }, nil},
-			{"a new lease of the same worker", func() { f.follow(third) }, third},
+			{"a new lease of the same worker", func() { f.offer(third) }, third},
 			{"rejected traces", func() { answers <- feed.ErrRejected }, nil},
 		} {
 			step.do()

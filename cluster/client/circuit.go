@@ -31,7 +31,7 @@ const (
 	Automatic = caller.Automatic
 	// Stored traces are kept by the voters, so the job survives the program. The limit is 64 MiB.
 	Stored = caller.Stored
-	// Attached traces go from the program to the worker, and no voter can read them. The job needs the program until
+	// Attached traces go from the program to the worker, and no voter stores them. The job needs the program until
 	// it has ended.
 	Attached = caller.Attached
 )

@@ -7,8 +7,14 @@ import (
 	"sync"
 )
 
-// defaultMemoryBytes stands in for the memory of a machine that does not report it.
-const defaultMemoryBytes = 8 << 30
+const (
+	// defaultMemoryBytes stands in for the memory of a machine that does not report it.
+	defaultMemoryBytes = 8 << 30
+	// maxAttached bounds the unfinished attached jobs. Each one takes a stream, and a voter allows an identity 64.
+	maxAttached = 32
+	// maxFailures is how many failures are remembered until their jobs are collected.
+	maxFailures = 1024
+)
 
 // attachedBudget is the memory that the traces of unfinished attached jobs may take together.
 func (s *Server) attachedBudget() int64 {
@@ -19,6 +25,7 @@ func (s *Server) attachedBudget() int64 {
 type attachments struct {
 	mu      sync.Mutex
 	held    []*attachment
+	failed  []*attachment // removed, the oldest first
 	bytes   int64
 	removed chan struct{} // closed at the next removal; nil if nobody waits
 }
@@ -29,16 +36,19 @@ type attachment struct {
 	bytes  int64
 	ctx    context.Context // ends when the engine gives the job up
 	cancel context.CancelFunc
+	// failure says why the engine could not serve the job. It is set before the attachment is removed.
+	failure error
 }
 
-// add waits until the traces of one more job fit the budget. The first job always fits. This stops
-// a program that submits faster than the cluster proves.
+// add waits until the traces of one more job fit the budget and maxAttached. The first job always fits.
+// This stops a program that submits faster than the cluster proves.
 func (a *attachments) add(ctx context.Context, job [32]byte, bytes, budget int64) (*attachment, error) {
 	var added *attachment
 	err := a.until(ctx, func() bool {
-		if len(a.held) > 0 && a.bytes+bytes > budget {
+		if len(a.held) >= maxAttached || len(a.held) > 0 && a.bytes+bytes > budget {
 			return false
 		}
+		a.failed = slices.DeleteFunc(a.failed, isFor(job))
 		added = &attachment{job: job, bytes: bytes}
 		added.ctx, added.cancel = context.WithCancel(context.Background())
 		a.held, a.bytes = append(a.held, added), a.bytes+bytes
@@ -56,6 +66,9 @@ func (a *attachments) remove(gone *attachment) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.held, a.bytes = slices.DeleteFunc(a.held, func(h *attachment) bool { return h == gone }), a.bytes-gone.bytes
+	if gone.failure != nil {
+		a.failed = append(a.failed[max(0, len(a.failed)+1-maxFailures):], gone)
+	}
 	if a.removed != nil {
 		close(a.removed)
 		a.removed = nil
@@ -73,9 +86,20 @@ func (a *attachments) abandon(job [32]byte) {
 	}
 }
 
-// wait returns when the engine no longer holds the traces of a job.
-func (a *attachments) wait(ctx context.Context, job [32]byte) error {
-	return a.until(ctx, func() bool { return !slices.ContainsFunc(a.held, func(h *attachment) bool { return h.job == job }) })
+// wait returns when the engine no longer holds the traces of a job. It also returns the engine's failure to serve
+// that job, if there was one.
+func (a *attachments) wait(ctx context.Context, job [32]byte) (failure, err error) {
+	err = a.until(ctx, func() bool {
+		if i := slices.IndexFunc(a.failed, isFor(job)); i >= 0 {
+			failure = a.failed[i].failure
+		}
+		return !slices.ContainsFunc(a.held, isFor(job))
+	})
+	return failure, err
+}
+
+func isFor(job [32]byte) func(*attachment) bool {
+	return func(h *attachment) bool { return h.job == job }
 }
 
 // until calls done with the lock held, now and after every removal, until it returns true.

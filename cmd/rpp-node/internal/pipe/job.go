@@ -111,7 +111,13 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		return nil, err
 	}
 	go func() {
-		_, _ = job.Wait(held.ctx, nil) // whoever collects the job learns its outcome from the cluster
+		end, err := job.Wait(held.ctx, nil)
+		if err == nil && wasNotFed(end) {
+			err = explainEnd(held.ctx, to, end) // only this copy of the job says why the last feed failed
+		}
+		if held.ctx.Err() == nil {
+			held.failure = err
+		}
 		free()
 		c.Cluster.attached.remove(held)
 	}()
@@ -178,14 +184,23 @@ func (c *call) await(ctx context.Context, to *caller.Caller, id [32]byte) (*rppv
 		return nil
 	}
 	job, err := to.Watch(ctx, id, see)
-	if err != nil || !caller.MissedCaller(job) {
+	if err != nil || !wasNotFed(job) {
 		return job, err
 	}
-	// If the engine still has the traces, it revives the job.
-	if err := c.Cluster.attached.wait(ctx, id); err != nil {
+	// If the engine still has the traces, it may revive the job. Otherwise it may know the cause.
+	failure, err := c.Cluster.attached.wait(ctx, id)
+	if err != nil {
 		return nil, err
 	}
-	return to.Watch(ctx, id, see)
+	if job, err = to.Watch(ctx, id, see); err == nil && wasNotFed(job) {
+		err = failure
+	}
+	return job, err
+}
+
+// wasNotFed reports whether a job has failed because its attached traces reached no worker.
+func wasNotFed(job *rppv1.Job) bool {
+	return caller.MissedCaller(job) || job.State == rppv1.JobState_JOB_STATE_FAILED && fault.Code(job.Code) == fault.CodeFeedStalled
 }
 
 // whileUp runs work, and ends it once the cluster has not answered for the given time. The client
