@@ -142,7 +142,7 @@ generate-check: ## fail if a generated file differs from the output of its gener
 # Each gate is a target gate-NAME in the list GATES. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-attached
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-attached gate-prediction
 SCALE ?= 1
 export SCALE
 
@@ -152,8 +152,9 @@ gates: ## run every gate at full size
 
 # These gates check no times at SCALE=10 and leave a core idle, so two of them run in parallel.
 untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier gate-attached
-gates-small: ## run every gate at a tenth of its size
-	@+.ci/gates '-j2 $(untimed) SCALE=10' '$(filter-out $(untimed),$(GATES)) SCALE=10'
+# gate-prediction is about times, which only its full size checks.
+gates-small: ## run every gate except gate-prediction at a tenth of its size
+	@+.ci/gates '-j2 $(untimed) SCALE=10' '$(filter-out $(untimed) gate-prediction,$(GATES)) SCALE=10'
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate
@@ -207,6 +208,10 @@ gate-throughput: ## measure the cluster's CPU and latency overhead on 200 jobs, 
 
 gate-capacity: ## compare capacity forecasts and a plan with real clusters of two and three devices (needs root)
 	@.ci/gate $@ capacity ./cluster/test/process TestCapacityGate
+
+gate-prediction: ## compare a cluster's CPU time for users' circuits with local mode, and check its predictions (variable: SEED)
+	@.ci/gate $@ overhead ./cluster/test/prediction TestOverheadGate \
+		prediction ./cluster/test/prediction TestPredictionGate
 
 gate-monitoring: ## check with a real Prometheus that every panel has data, and that every alert fires and clears
 	@.ci/gate $@ monitoring ./cluster/local TestMonitoringGate

@@ -3,7 +3,6 @@ package planner
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +13,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
@@ -68,9 +66,7 @@ func (f *circuitFlags) statement(s *system.System) (*verifier.Statement, error) 
 	tables := s.Circuit.Tables
 	switch n := len(f.LogRows); {
 	case f.Statement != "":
-		return fileio.ReadSized(f.Statement, owncircuit.FilePrefix, definition.MaxStatementBytes, func(file io.ReaderAt, size int64) (*verifier.Statement, error) {
-			return definition.ReadStatement(file, size, s)
-		})
+		return owncircuit.ReadStatement(f.Statement, s)
 	case n == 0:
 		return nil, exit.UsageError(errors.New("--circuit: pass --statement or --log-rows, because the cost of a job depends on the heights of its tables"))
 	case n != 1 && n != len(tables):
