@@ -59,6 +59,12 @@ func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 	return v
 }
 
+// Holds tells whether some device has the memory and the software level for a job. It counts no refusal.
+func (s *Scheduler) Holds(memory uint64, level uint32) bool {
+	fits, _ := s.roomiest(memory, level)
+	return fits
+}
+
 // Release gives a reservation back: the job was not accepted after all.
 func (s *Scheduler) Release(reservation uint64) { s.reservations.release(s, reservation) }
 

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -12,6 +13,13 @@ import (
 // feedRateMin is the slowest feed, in bytes a second, that may go on while other tenants' jobs wait.
 const feedRateMin = 4 << 20
 
+// tenantFeedsMax is how many unfed leases a tenant may be granted. The feeds of one caller share its link, and
+// too many at once would all be ended as too slow.
+const tenantFeedsMax = 2
+
+// debtsMax bounds class.debts.
+const debtsMax = 1024
+
 func (l *lease) unfed() bool { return l.job.attached() && !l.fed && !l.over }
 
 // unfed is the device's lease that waits for its witness, or nil.
@@ -20,6 +28,17 @@ func (d *device) unfed() *lease {
 		return d.queue[at]
 	}
 	return nil
+}
+
+// mayFeed tells whether the tenant may be granted another attached job.
+func (s *Scheduler) mayFeed(tenant string) bool {
+	feeds := 0
+	for _, d := range s.devices {
+		if l := d.unfed(); l != nil && l.job.Tenant == tenant {
+			feeds++
+		}
+	}
+	return feeds < tenantFeedsMax
 }
 
 // push adds a lease to the queue, before any that is unfed.
@@ -61,6 +80,7 @@ func (s *Scheduler) fed(l *lease) {
 	if !l.unfed() {
 		return
 	}
+	s.chargeFeed(l)
 	d := l.device
 	l.fed = true
 	s.counters.Feeds++
@@ -108,7 +128,7 @@ func (s *Scheduler) feedFailed(l *lease, r Report) {
 	case !l.job.attached():
 		s.unavailable(l.job, l.device, r)
 	case r.Outcome == BadFeed:
-		s.chargeFeed(l)
+		s.counters.FailedFeeds++
 		s.fail(l.job, CodeBadFeed, reason)
 	default:
 		s.stalled(l, reason)
@@ -120,7 +140,7 @@ func (s *Scheduler) feedFailed(l *lease, r Report) {
 func (s *Scheduler) stalled(l *lease, reason string) {
 	j := l.job
 	s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	s.chargeFeed(l)
+	s.counters.FailedFeeds++
 	j.avoid(l.device)
 	if j.attempts++; j.attempts >= s.config.AttemptsMax {
 		s.fail(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.attempts, s.config.AttemptsMax))
@@ -129,15 +149,20 @@ func (s *Scheduler) stalled(l *lease, reason string) {
 	s.again(j, reason)
 }
 
-// chargeFeed counts a failed feed, and moves its tenant behind the others by the time that it held a lease.
+// chargeFeed moves a tenant behind the others by the time that its lease was unfed. It is called just before
+// a lease is fed or ends, and does nothing for other leases.
 func (s *Scheduler) chargeFeed(l *lease) {
-	s.counters.FailedFeeds++
-	j := l.job
-	lane := s.tenants[j.Tenant].lanes[j.Class]
-	if lane == nil { // the lease was adopted
+	if !l.unfed() {
 		return
 	}
-	if lane.start += s.now.Sub(l.granted); lane.count > 0 {
-		s.classes[j.Class].lanes.moved(lane)
+	c, lane := s.classes[l.job.Class], s.lane(l.job)
+	if lane.start += s.now.Sub(l.granted); lane.heapAt >= 0 {
+		c.lanes.moved(lane)
+	}
+	if len(c.debts) >= debtsMax {
+		maps.DeleteFunc(c.debts, func(_ string, start time.Duration) bool { return start <= c.virtual })
+	}
+	if len(c.debts) < debtsMax {
+		c.debts[lane.tenant] = lane.start
 	}
 }

@@ -163,7 +163,7 @@ func (s *Scheduler) unwanted(w *worker, r Resident) string {
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over }) || j.alone && d.held() > 0:
 		return "the device's queue is full"
-	case !r.Finished && d.unfinished() >= s.depth(d):
+	case !r.Finished && !j.attached() && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""

@@ -12,7 +12,8 @@ import (
 // trusted tells whether the device's speed is more than its worker's word.
 func (s *Scheduler) trusted(d *device) bool { return d.verified || s.config.TrustClaims }
 
-// depth is how many leases the device may hold.
+// depth is how many leases the device may hold. Attached parts may exceed it, up to Config.QueueDepth: another
+// part may overtake an unfed one, and a new leader adopts all of them.
 func (s *Scheduler) depth(d *device) int {
 	if s.trusted(d) {
 		return s.config.QueueDepth

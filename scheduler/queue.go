@@ -24,6 +24,9 @@ type class struct {
 	blocked bool // nothing more to place in this pass
 	aside   []*lane
 	waits   waits
+	// debts holds each tenant's start tag after its latest feed. A tenant without jobs is forgotten, and
+	// could otherwise avoid the charge for a feed by cancelling its only job.
+	debts map[string]time.Duration
 }
 
 // tenant is kept while it has jobs or reservations.
@@ -63,7 +66,8 @@ func (j *job) before(k *job) bool {
 
 func newClass() *class {
 	return &class{
-		jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.classAt }},
+		debts: map[string]time.Duration{},
+		jobs:  heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.classAt }},
 		lanes: heap[*lane]{
 			less: func(a, b *lane) bool {
 				if a.start != b.start {
@@ -91,6 +95,15 @@ func (s *Scheduler) releaseTenant(t *tenant) {
 	}
 }
 
+// lane finds or makes the lane of the job's tenant and class.
+func (s *Scheduler) lane(j *job) *lane {
+	t, c := s.tenant(j.Tenant), s.classes[j.Class]
+	if t.lanes[j.Class] == nil {
+		t.lanes[j.Class] = &lane{tenant: t.name, start: max(c.debts[t.name], c.virtual), heapAt: -1}
+	}
+	return t.lanes[j.Class]
+}
+
 // enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
 // absent stays out of the queue until the caller is seen.
 func (s *Scheduler) enqueue(j *job, reason string) {
@@ -105,13 +118,7 @@ func (s *Scheduler) enqueue(j *job, reason string) {
 		j.decision = waitingForCaller
 		return
 	}
-	c := s.classes[j.Class]
-	t := s.tenant(j.Tenant)
-	l := t.lanes[j.Class]
-	if l == nil {
-		l = &lane{tenant: t.name, heapAt: -1}
-		t.lanes[j.Class] = l
-	}
+	c, l := s.classes[j.Class], s.lane(j)
 	f := l.flow(j)
 	j.queued, j.flow = true, f
 	f.jobs.push(j)

@@ -140,8 +140,8 @@ func (s *Scheduler) unavailable(j *job, d *device, r Report) {
 }
 
 // invalid is a device's word that the witness breaks a constraint. It is final once a device
-// of another worker agrees. If there is none, the kernels of a voter are asked: one worker's
-// word never fails a job.
+// of another worker agrees. If there is none, a voter checks a stored witness. No voter has an
+// attached witness, so in that case one worker's report fails the job.
 func (s *Scheduler) invalid(j *job, d *device, r Report) {
 	others := slices.ContainsFunc(j.invalid, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.invalid) < invalidMax {

@@ -11,6 +11,9 @@ import (
 type Submission struct {
 	Command *fsm.SubmitJob
 	More    bool // jobs of its bundle are about to come
+	// FrugalBytes is the least memory that can prove the job, or zero. Submit makes it the command's demand
+	// if no device has the memory that the command asks for.
+	FrugalBytes uint64
 	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
 	// a quorum has answered. It is not called for an attached job.
 	Store func(voter fsm.NodeID, done func(error))
@@ -31,7 +34,10 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 	for next := release.Admit; next != release.Answer; {
 		switch next {
 		case release.Admit:
-			next = s.Admitted(l.try(ctx, func(t *term) error { return t.Admit(job.Command, job.More) }))
+			next = s.Admitted(l.try(ctx, func(t *term) error {
+				t.FitMemory(job.Command, job.FrugalBytes)
+				return t.Admit(job.Command, job.More)
+			}))
 		case release.Store:
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })

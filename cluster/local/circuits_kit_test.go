@@ -56,6 +56,10 @@ func goldens(t *testing.T) (all []golden) {
 // squares returns a circuit whose first column is the square of a preprocessed column, with the proof that local mode
 // makes. Its definition lacks the preprocessed commitment, which the client has to compute.
 func squares(t *testing.T, logRows, width, queries int) golden {
+	return squaresWith(t, logRows, width, fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: queries})
+}
+
+func squaresWith(t *testing.T, logRows, width int, params fri.Params) golden {
 	f := field.KoalaBear
 	table := air.Table{
 		Name: "squares", Width: width, PrepWidth: 1, Packed: true, MaxDegree: air.NoDegreeHint,
@@ -67,7 +71,6 @@ func squares(t *testing.T, logRows, width, queries int) golden {
 		x := f.FromUint(uint64(row))
 		table.Prep, trace.Row(row)[0] = append(table.Prep, x), f.Mul(x, x)
 	}
-	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: queries}
 	s := must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Poseidon2, params,
 		system.DefaultProtocol(merkle.Poseidon2, params)))(t)
 	statement := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}

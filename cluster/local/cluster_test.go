@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"strconv"
 	"testing"
 	"time"
 
@@ -18,11 +19,15 @@ import (
 // deviceEnv makes the test binary a device process.
 const deviceEnv = "RPP_TEST_DEVICE"
 
+// memoryLimitEnv is the memory limit of a device process, in bytes.
+const memoryLimitEnv = "RPP_TEST_DEVICE_MEMORY"
+
 func TestMain(m *testing.M) {
 	memory.UseClock(time.Now) // as the program does
 	if os.Getenv(deviceEnv) != "" {
 		in, out := device.Standard()
-		if err := device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, File: device.StandardFile}); err != nil {
+		limit, _ := strconv.ParseInt(os.Getenv(memoryLimitEnv), 10, 64) // zero if unset
+		if err := device.Serve(in, out, device.Options{Threads: 1, MemoryLimit: limit, Now: time.Now, File: device.StandardFile}); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

@@ -23,6 +23,14 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	return refusal(v)
 }
 
+// FitMemory lowers a job's demand to frugalBytes if no device has the memory for normal mode. A device chooses
+// frugal mode by itself. Zero means that the job has no such mode.
+func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
+	if frugalBytes > 0 && !t.scheduler.Holds(c.MemoryBytes, t.level(c.VariantID)) {
+		c.MemoryBytes = min(c.MemoryBytes, frugalBytes)
+	}
+}
+
 func refusal(v scheduler.Verdict) error {
 	if v.OK {
 		return nil

@@ -43,3 +43,24 @@ func TestRefusalOfAClass(t *testing.T) {
 		t.Errorf("the last tenth is for consensus: %v", err)
 	}
 }
+
+func TestFrugalDemandIsNoRefusal(t *testing.T) {
+	r := newRig(t)
+	h := hello("a")
+	h.Devices[0].MemoryBytes = 100
+	r.open("a", "a", h)
+	for _, c := range []struct{ normal, frugal, demand, refusals uint64 }{
+		{100, 50, 100, 0},
+		{101, 100, 100, 0},
+		{200, 101, 101, 1},
+		{101, 0, 101, 2},
+	} {
+		job := submission("t", "job")
+		job.MemoryBytes = c.normal
+		r.FitMemory(job, c.frugal)
+		err := r.Admit(job, false)
+		if refusals := r.scheduler.View().Counters.Refused; job.MemoryBytes != c.demand || (err == nil) != (c.demand <= 100) || refusals != c.refusals {
+			t.Errorf("%+v: the demand is %d, with %d refusals (%v)", c, job.MemoryBytes, refusals, err)
+		}
+	}
+}

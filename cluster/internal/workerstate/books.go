@@ -38,6 +38,7 @@ type Books struct {
 	drain   bool
 	reclaim time.Time // zero if there is no notice
 	effects []Effect
+	beatNow bool // Effects sends a heartbeat ahead of its time
 }
 
 // Effect is what the owner is to do: one of the types below.
@@ -94,8 +95,12 @@ func (b *Books) Effects() (list []Effect) {
 	}
 	if b.session != nil {
 		b.session.books.Store(b.snapshot())
+		if b.beatNow {
+			b.session.Beat(b.cfg.Now())
+			b.do(Send{})
+		}
 	}
-	list, b.effects = b.effects, nil
+	list, b.effects, b.beatNow = b.effects, nil, false
 	return list
 }
 

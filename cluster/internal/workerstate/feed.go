@@ -75,5 +75,6 @@ func (b *Books) FeedBroke(p *Part) { p.feed = unfed }
 // FeedFailed says that a part takes no further feed.
 func (b *Books) FeedFailed(p *Part) { p.feed = failed }
 
-// Fed says that a part's witness is complete and has the right digest.
-func (b *Books) Fed(p *Part) { p.feed = fed }
+// Fed says that a part's witness is complete and has the right digest. The leader hears of it at once,
+// because the tenant's next feed may be waiting for this one.
+func (b *Books) Fed(p *Part) { p.feed, b.beatNow = fed, true }

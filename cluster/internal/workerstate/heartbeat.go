@@ -89,9 +89,9 @@ type announced struct {
 
 // Beat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
 func (s *Session) Beat(now time.Time) {
-	books := s.books.Load()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	books := s.books.Load() // under the lock, so that a later heartbeat never has an older snapshot
 	s.beats++
 	delete(s.sent, s.beats-maxBeats)
 	s.sent[s.beats] = announced{now, books.fences()}

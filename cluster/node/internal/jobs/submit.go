@@ -204,18 +204,13 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured,
 		},
 	}
-	submission := leader.Submission{
-		Command: c, More: req.More, Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
+	return js.Leader.Submit(ctx, leader.Submission{
+		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes),
+		Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			if !js.Tasks.Go(func(ctx context.Context) { done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness)) }) {
 				done(fault.New(fault.CodeStarting, "the node is shutting down"))
 			}
 		},
-	}
-	result, err := js.Leader.Submit(ctx, submission)
-	if err != nil && fault.Of(err).Code == fault.CodeNoDevice && o.frugalBytes > 0 && o.frugalBytes < o.cost.PeakBytes {
-		c.MemoryBytes = uint64(o.frugalBytes) // a device proves in frugal mode if it lacks the memory for normal mode
-		return js.Leader.Submit(ctx, submission)
-	}
-	return result, err
+	})
 }
