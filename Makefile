@@ -142,7 +142,7 @@ generate-check: ## fail if a generated file differs from the output of its gener
 # Each gate is a target gate-NAME in the list GATES. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-attached gate-prediction
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-tenants gate-attached gate-prediction
 SCALE ?= 1
 export SCALE
 
@@ -151,7 +151,7 @@ gates: ## run every gate at full size
 	@+.ci/gates '$(GATES)'
 
 # These gates check no times at SCALE=10 and leave a core idle, so two of them run in parallel.
-untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier gate-attached
+untimed := gate-fleet gate-memory gate-gpu gate-years gate-circuits gate-verifier gate-tenants gate-attached
 # gate-prediction is about times, which only its full size checks.
 gates-small: ## run every gate except gate-prediction at a tenth of its size
 	@+.ci/gates '-j2 $(untimed) SCALE=10' '$(filter-out $(untimed) gate-prediction,$(GATES)) SCALE=10'
@@ -196,6 +196,9 @@ gate-fleet: ## let 2,000 workers join with one token and disappear; no job may b
 
 gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller (needs 20 GiB)
 	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate
+
+gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits
+	@.ci/gate $@ tenants ./cluster/local TestTenantsGate
 
 gate-years: ## simulate ten years of certificate renewal, expiry and revocation, with one disaster recovery
 	@.ci/gate $@ years ./cluster/local TestYearsGate

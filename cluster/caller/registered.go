@@ -28,10 +28,17 @@ func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, 
 	resp, err := c.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{
 		Tenant: tenant, Name: name, Body: circuit.body, Values: circuit.values,
 	}))
-	if err != nil {
+	if fault.Is(err, fault.CodeVersion) {
+		return nil, errOlderRelease()
+	} else if err != nil {
 		return nil, err
 	}
 	return resp.Msg, nil
+}
+
+// errOlderRelease explains why a voter does not know the calls for circuits.
+func errOlderRelease() error {
+	return fault.New(fault.CodeNotFinalised, "a voter runs a release that does not support registered circuits")
 }
 
 // SubmitCircuit combines NewCircuitJob and Submit for a stored job. It refuses an attached job, which makes no
@@ -51,10 +58,10 @@ func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.Su
 
 // submitRegistering submits a request, and registers its circuit whenever the cluster does not have it.
 func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name string, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
-	missing := false
+	missing, get := false, &rppv1.GetCircuitRequest{Tenant: req.Tenant, Fingerprint: req.CircuitFingerprint}
 	if len(req.Witness) >= askFirstBytes {
 		// After any other error, Submit decides.
-		_, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: req.Tenant, Fingerprint: req.CircuitFingerprint}))
+		_, err := c.Circuits.Get(ctx, connect.NewRequest(get))
 		missing = fault.Is(err, fault.CodeNoCircuit)
 	}
 	for try := 0; ; try++ {
@@ -64,6 +71,11 @@ func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name s
 			}
 		}
 		resp, err := c.submit(ctx, req)
+		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
+			if _, asked := c.Circuits.Get(ctx, connect.NewRequest(get)); fault.Is(asked, fault.CodeVersion) {
+				return nil, errOlderRelease()
+			}
+		}
 		if missing = fault.Is(err, fault.CodeNoCircuit); !missing || try == registerTries {
 			return resp, err
 		}

@@ -30,7 +30,7 @@ func (s *State) holdings() map[string]holding {
 //
 // At its own quota, a tenant evicts only its own circuits. At the cluster's quota, the tenant with
 // the most circuits loses a circuit, but never to a tenant that has as many. A tenant can therefore
-// claim an equal share, and cannot take more than that from the other tenants.
+// claim an equal share of the circuits that no job needs, and cannot take more from the other tenants.
 func (s *State) roomFor(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error) {
 	held := s.holdings()
 	own, total := holding{held[key.tenant].count + 1, held[key.tenant].bytes + bytes}, len(s.circuits)+1

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -115,7 +117,7 @@ func (g golden) fingerprint() []byte {
 func (g golden) job(t *testing.T, number int) caller.CircuitRequest {
 	t.Helper()
 	st := must(definition.DecodeStatement(g.Statement, g.system(t)))(t)
-	st.Start = challenger.State{Input: binary.LittleEndian.AppendUint32(nil, uint32(number))}
+	st.Start = startOf(number)
 	r := g.CircuitRequest
 	r.Statement = definition.EncodeStatement(st)
 	return r
@@ -164,3 +166,60 @@ func circuitsOf(ctx context.Context, t *testing.T, c *caller.Caller) []*rppv1.Ci
 
 // errorOf drops the result of a call.
 func errorOf[T any](_ T, err error) error { return err }
+
+// zeros describes a circuit that a trace of zeros satisfies. Its one constraint is a long sum of the first column.
+// A number that is left at zero takes a small value.
+type zeros struct {
+	name                                        string // of the table
+	logRows, width, nodes, constraints, queries int
+	grinding                                    int // bits, at every place
+}
+
+func (z zeros) system(t *testing.T) *system.System {
+	t.Helper()
+	table := air.Table{Name: z.name, Width: max(z.width, 1), Packed: true, MaxDegree: air.NoDegreeHint, Nodes: []air.Node{{Op: air.OpMain}}}
+	for len(table.Nodes) < z.nodes {
+		table.Nodes = append(table.Nodes, air.Node{Op: air.OpAdd, A: int32(len(table.Nodes) - 1)})
+	}
+	table.Constraints = slices.Repeat([]air.NodeID{air.NodeID(len(table.Nodes) - 1)}, max(z.constraints, 1))
+	params := fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: max(z.queries, 1), CommitPoWBits: z.grinding, QueryPoWBits: z.grinding}
+	protocol := system.DefaultProtocol(merkle.Poseidon2, params)
+	protocol.Format, protocol.OODPoWBits, protocol.BatchPoWBits = system.Format08, z.grinding, z.grinding
+	f := field.KoalaBear
+	return must(system.NewCustom(&air.Circuit{Field: f, Tables: []air.Table{table}}, field.ChallengeExt(f, 4), merkle.Poseidon2, params, protocol))(t)
+}
+
+// statement returns another statement for each number.
+func (z zeros) statement(number int) []byte {
+	return definition.EncodeStatement(&verifier.Statement{LogHeights: []int{max(z.logRows, 2)}, Publics: [][]field.Elem{nil}, Start: startOf(number)})
+}
+
+func (z zeros) request(t *testing.T) caller.CircuitRequest {
+	t.Helper()
+	width := max(z.width, 1)
+	var traces bytes.Buffer
+	if err := definition.WriteTraces(&traces, []matrix.Matrix{{Width: width, Values: make([]field.Elem, width<<max(z.logRows, 2))}}); err != nil {
+		t.Fatal(err)
+	}
+	return caller.CircuitRequest{Circuit: must(caller.CircuitOf(z.system(t)))(t), Statement: z.statement(0), Traces: traces.Bytes()}
+}
+
+// startOf returns a transcript that starts with a number.
+func startOf(number int) challenger.State {
+	return challenger.State{Input: binary.LittleEndian.AppendUint32(nil, uint32(number))}
+}
+
+// backup returns the replicated state as the request that restores it.
+func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest {
+	t.Helper()
+	backup := &rppv1.RestoreRequest{}
+	stream := must(w.op.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{})))(t)
+	for stream.Receive() {
+		backup.Data, backup.Digest = append(backup.Data, stream.Msg().Data...), stream.Msg().Digest
+	}
+	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
+		t.Fatal(err)
+	}
+	backup.Size = uint64(len(backup.Data))
+	return backup
+}

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"unicode"
 
 	"connectrpc.com/connect"
 
@@ -49,11 +50,14 @@ func TestRegisteredCircuits(t *testing.T) {
 		{"the same bytes as Plonky3", c.sameBytes},
 		{"a broken trace", c.brokenTrace},
 		{"a second tenant", c.secondTenant},
+		{"every call of a second tenant", c.everyCall},
 		{"reports", c.reports},
 		{"incident", c.incident},
 		{"removal, backup and restore", c.removeAndRestore},
 		{"a wiped voter", c.wipedVoter},
 		{"an attached job without traces", c.unfedJob},
+		{"borrowed traces", c.borrowedTraces},
+		{"names that are not text", c.hostileNames},
 		{"a large proof", c.largeProof},
 		{"a false proof", c.falseProof},
 	} {
@@ -198,7 +202,7 @@ func (c *circuitWorld) secondTenant(ctx context.Context, t *testing.T) {
 func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 	job := c.jobs[0]
 	listed := must(c.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "registered", State: rppv1.JobState_JOB_STATE_RELEASED})))(t).Msg.Jobs
-	if len(listed) != len(c.all)+1 || listed[0].Spec.Tenant != "acme" || len(listed[0].Spec.LogHeights) == 0 {
+	if len(listed) != len(c.all)+2 || listed[0].Spec.Tenant != "acme" || len(listed[0].Spec.LogHeights) == 0 {
 		t.Errorf("the released jobs: %v", listed)
 	}
 	poll.Until(ctx, t, "the job's timeline", 30*time.Second, func() error {
@@ -233,30 +237,20 @@ func (c *circuitWorld) incident(ctx context.Context, t *testing.T) {
 	for stream.Receive() {
 		checked = stream.Msg().Incident
 	}
-	// The second tenant has removed the circuit of its one proof.
-	if err := errors.Join(stream.Err(), stream.Close()); err != nil || int(checked.GetProofs()) != len(c.all)+1 || checked.Unchecked != 1 || len(checked.Suspects) != 0 {
+	// The second tenant's proof was removed with its circuit.
+	if err := errors.Join(stream.Err(), stream.Close()); err != nil || int(checked.GetProofs()) != len(c.all)+2 || checked.Unchecked != 0 || len(checked.Suspects) != 0 {
 		t.Errorf("the recheck: %v, %v", checked, err)
 	}
 	must(c.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: incident.Id})))(t)
 }
 
 func (c *circuitWorld) removeAndRestore(ctx context.Context, t *testing.T) {
-	backup := &rppv1.RestoreRequest{}
-	stream := must(c.op.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{})))(t)
-	for stream.Receive() {
-		backup.Data, backup.Digest = append(backup.Data, stream.Msg().Data...), stream.Msg().Digest
-	}
-	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
-		t.Fatal(err)
-	}
-	backup.Size = uint64(len(backup.Data))
-
+	backup := c.backup(ctx, t)
 	for _, g := range c.all[:2] {
 		must(c.acme.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
 	}
 	g, job := c.all[0], c.jobs[0]
-	g.check(t, must(c.acme.FetchCircuitProof(ctx, g.Circuit, job.Id, job))(t))
-	wantCode(t, "a proof without its definition", errorOf(c.acme.FetchProofOf(ctx, job.Id, job)), fault.CodeNoCircuit)
+	wantCode(t, "the proof of a removed circuit", errorOf(c.acme.FetchCircuitProof(ctx, g.Circuit, job.Id, job)), fault.CodeNoJob)
 	if _, _, err := circuitProof(ctx, c.acme, c.all[1].job(t, 200)); err != nil {
 		t.Errorf("a job of a removed circuit, which the client registers again: %v", err)
 	}
@@ -310,6 +304,21 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 	})
 	if _, _, err := circuitProof(ctx, c.acme, c.all[0].job(t, 300)); err != nil {
 		t.Errorf("a job under the new leader: %v", err)
+	}
+}
+
+// hostileNames breaks the trace of a table whose name has control characters.
+func (c *circuitWorld) hostileNames(ctx context.Context, t *testing.T) {
+	const escape, forged = "\x1b[2J", "\nlevel=ERROR forged"
+	r := zeros{name: escape + forged + "\u202e"}.request(t)
+	wantCode(t, "a circuit's name", errorOf(c.acme.RegisterCircuit(ctx, r.Circuit, "", escape)), fault.CodeField)
+	r.Traces[len(r.Traces)-4] = 1
+	job, _, err := circuitProof(ctx, c.acme, r)
+	if !strings.Contains(job.GetReason(), "row 3") || strings.ContainsFunc(job.Reason, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		t.Errorf("the reason is %q (%v)", job.GetReason(), err)
+	}
+	if c.log.count(escape)+c.log.count(forged) != 0 {
+		t.Error("the table's name has reached a log as it is")
 	}
 }
 

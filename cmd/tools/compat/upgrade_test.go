@@ -54,7 +54,7 @@ func TestEveryReleaseIsRecorded(t *testing.T) {
 
 // A cluster of each release is upgraded node by node while validators submit, goes back to the
 // release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
-// proof verifies.
+// proof verifies. Users' circuits are refused until the upgrade is finalised, and are proved afterwards.
 func TestUpgradeGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade")
 	today := build(t, "")
@@ -73,6 +73,11 @@ func upgrade(t *testing.T, release, today string) {
 	for i, program := range []string{old, today} { // old clients and new ones
 		load.Go(func() { r.submit(ctx, program, i) })
 	}
+	r.run(today, "circuits", "sample", "mine")
+	register := []string{"validator", "circuits", "register", "mine.circuit", "--as", "me"}
+	submit := []string{"validator", "proofs", "submit", "--circuit", "mine.circuit", "--statement", "mine.statement", "--traces", "mine.traces", "--as", "me"}
+	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
+	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", submit)
 	moved := 0
 	for round, program := range []string{today, old, today} {
 		for _, name := range []string{"b", "c", "a", "w"} {
@@ -90,6 +95,9 @@ func upgrade(t *testing.T, release, today string) {
 			r.start(program, name)
 			r.whole(program)
 			moved++
+			if round == 0 { // the leader may run either program
+				r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
+			}
 		}
 	}
 	var s struct {
@@ -106,6 +114,9 @@ func upgrade(t *testing.T, release, today string) {
 		}
 		return err
 	})
+	enable := []string{"cluster", "circuits", "enable", "--data", "a"}
+	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
+	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", enable)
 	poll.Until(r.t.Context(), r.t, "the worker has, too", poll.DefaultLimit, func() error {
 		b, err := r.command(today, "cluster", "finalise", "--data", "a", "--json").Output()
 		if err != nil {
@@ -116,6 +127,10 @@ func upgrade(t *testing.T, release, today string) {
 	if s.Former != former || s.Version != fsm.CommandVersion {
 		t.Errorf("finalised from %d to %d", s.Former, s.Version)
 	}
+	r.refused(today, "C515-circuits-off", "rpp-node cluster circuits enable", register)
+	r.run(today, enable...)
+	r.run(today, append(submit, "--retry", "--timeout", "2m", "-o", "mine.proof")...)
+	r.run(today, "verify", "mine.proof", "--circuit", "mine.circuit", "--statement", "mine.statement")
 	time.Sleep(2 * time.Second) // and goes on
 	stop()
 	load.Wait()
@@ -172,6 +187,15 @@ func (r *roll) run(program string, args ...string) []byte {
 		r.t.Fatalf("%s: %v: %s", strings.Join(args, " "), err, said.String())
 	}
 	return out
+}
+
+// refused checks that a command fails with a code, and names the command that helps.
+func (r *roll) refused(program, code, remedy string, args []string) {
+	r.t.Helper()
+	b, err := r.command(program, args...).CombinedOutput()
+	if err == nil || !strings.Contains(string(b), code) || !strings.Contains(string(b), remedy) {
+		r.t.Errorf("%s: %v: %s, want %s and the advice to run '%s'", strings.Join(args, " "), err, b, code, remedy)
+	}
 }
 
 func (r *roll) found(program string) {
