@@ -302,6 +302,11 @@ func TestEvents(t *testing.T) {
 			_ = c.nodes[1].SetMeta(meta(100 + i))
 			time.Sleep(time.Second)
 		}
+		// Gossip picks its peers at random, so the last change can arrive late. It would then be one more event.
+		c.until("the last change arrives", 2*time.Minute, func() bool {
+			m, _ := c.nodes[0].Member(c.nodes[1].id)
+			return m.Meta.Weight == 119
+		})
 		drain()
 		if k := seen[c.nodes[1].id]; k < 1 || k > 2 || len(seen) != 1 {
 			t.Errorf("%v", seen)
