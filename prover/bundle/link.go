@@ -74,14 +74,29 @@ func Follows(before, next Statement) error {
 	if err != nil {
 		return err
 	}
-	for _, c := range []struct {
-		what      string
-		got, want any
-	}{
-		{"family", next.Family, before.Family}, {"chain id", next.ChainID, before.ChainID}, {"chain", start.Chain, end.Chain},
+	if err := compare([]part{{"family", next.Family, before.Family}, {"chain id", next.ChainID, before.ChainID}}); err != nil {
+		return err
+	}
+	return Meet(end, start)
+}
+
+// Meet refuses a start that is not the end of the previous statement.
+func Meet(end, start circuit.Boundary) error {
+	return compare([]part{
+		{"chain", start.Chain, end.Chain},
 		{"root or fold", start.Root, end.Root}, {"height", start.Height, end.Height},
 		{"prior list", start.List, end.List}, {"carried fees", start.Fees, end.Fees}, {"open block", start.OpenBlock, end.OpenBlock},
-	} {
+	})
+}
+
+// part is something that a statement must have in common with the previous statement.
+type part struct {
+	what      string
+	got, want any
+}
+
+func compare(parts []part) error {
+	for _, c := range parts {
 		if c.got != c.want {
 			return fmt.Errorf("%w: the proof begins with %s %v, but the previous proof ends with %v", ErrLink, c.what, c.got, c.want)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/rules"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/plaintext"
 )
@@ -25,6 +26,7 @@ type Variant struct {
 	statement func(publics [][]field.Elem) (chain *uint64, err error)
 	values    func([]field.Elem) ([]Value, error)
 	describe  func([]field.Elem) (string, error)
+	rules     func() rules.Rules
 
 	// Weakness says why a later version has superseded this one. It is empty for the newest version.
 	Weakness string
@@ -35,6 +37,12 @@ type Variant struct {
 
 // Circuit builds the variant's circuit.
 func (v *Variant) Circuit() *air.Circuit { return v.build() }
+
+// Rules describes what is checked about the variant's public values outside a proof.
+func (v *Variant) Rules() rules.Rules { return v.rules() }
+
+// Linked reports whether the family's statements form chains, so that its proofs can be bundled.
+func (f *Family) Linked() bool { return f.Variants[0].Rules().Link != nil }
 
 // Cells is how many the variant's traces have at most.
 func (v *Variant) Cells() uint64 {
@@ -92,8 +100,7 @@ type Family struct {
 	// SampleChain makes so many, for a bundle; nil if the family has none.
 	SampleChain func(o SampleOptions, count int) ([]Witness, error)
 
-	format, magic string   // how the two forms of a witness file name the family
-	link          linkFunc // nil if the family's proofs cannot be bundled
+	format, magic string // how the two forms of a witness file name the family
 }
 
 // Priority names a priority class of the cluster's scheduler.

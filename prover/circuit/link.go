@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/rules"
 	"rpp-node/prover/plaintext"
 )
 
@@ -25,22 +26,43 @@ type Boundary struct {
 	Fees      gadget.U128
 }
 
-// linkFunc reads the two boundaries of a statement from its public values.
-type linkFunc func(variant string, values []field.Elem) (start, end Boundary, err error)
-
 // Boundaries returns where a statement starts and ends, given its public values by table. It
 // returns an error for a family that is unknown or whose proofs cannot be bundled. It needs no
 // circuit version, because all versions of a variant have the same public values.
 func Boundaries(family, variant string, publics [][]field.Elem) (start, end Boundary, err error) {
 	f, err := ByName(family)
-	if err != nil || f.link == nil {
+	if err != nil || !f.Linked() {
 		return start, end, fmt.Errorf("proofs of family %s cannot be bundled", plaintext.Quote(family))
 	}
-	return f.link(variant, slices.Concat(publics...))
+	v, err := f.Variant(variant)
+	if err != nil {
+		return start, end, err
+	}
+	values, r := slices.Concat(publics...), v.Rules()
+	if _, err := v.values(values); err != nil {
+		return start, end, err
+	}
+	start, end = boundaryAt(r.Chain, r.Link.Start, values), boundaryAt(r.Chain, r.Link.End, values)
+	start.OpenBlock = start.List != gadget.Digest{} || start.Fees != gadget.U128{}
+	if end.OpenBlock = slices.Contains(r.Link.Last.Of(values), 0); !end.OpenBlock {
+		end.List, end.Fees = gadget.Digest{}, gadget.U128{}
+		if r.Link.End.Height.Len > 0 {
+			end.Height, _ = end.Height.Add(gadget.U128{Lo: 1})
+		}
+	}
+	return start, end, nil
 }
 
-// nextHeight returns height + 1 without overflow.
-func nextHeight(height uint64) gadget.U128 {
-	next, _ := gadget.U128{Lo: height}.Add(gadget.U128{Lo: 1})
-	return next
+// boundaryAt reads a joint from public values that are in range.
+func boundaryAt(chain rules.Span, j rules.Joint, values []field.Elem) (b Boundary) {
+	integer := func(s rules.Span) gadget.U128 {
+		var limbs [gadget.LimbsU128]field.Elem
+		copy(limbs[:], s.Of(values))
+		n, _ := gadget.U128OfLimbs(limbs[:])
+		return n
+	}
+	copy(b.Root[:], j.Root.Of(values))
+	copy(b.List[:], j.List.Of(values))
+	b.Chain, b.Height, b.Fees = integer(chain).Lo, integer(j.Height), integer(j.Fees)
+	return b
 }

@@ -68,10 +68,7 @@ var registry = []entry{
 			p, err := pruning.DecodePublics(values)
 			return fmt.Sprintf("Of the transactions at heights %d to %d, %d are removed and %d kept.", p.From, p.To, p.Removed, p.Kept), err
 		},
-		link: func(_ string, values []field.Elem) (start, end Boundary, err error) {
-			p, err := pruning.DecodePublics(values)
-			return Boundary{Root: p.FoldIn, Height: gadget.U128{Lo: p.From}}, Boundary{Root: p.FoldOut, Height: nextHeight(p.To)}, err
-		},
+		rules: pruning.Variant.Rules,
 	},
 	&source[uptime.Variant, *uptime.Witness]{
 		name: uptime.Family, priority: PriorityPruning, hashDomain: gadget.FamilyUptime, version: 1, logVersion: 1,
@@ -116,14 +113,7 @@ var registry = []entry{
 			p, err := uptime.DecodePublics(v, values)
 			return fmt.Sprintf("Signed heartbeats of epoch %d change the timetoke (uptime) records from the root before to the root after.", p.Epoch), err
 		},
-		link: func(variant string, values []field.Elem) (start, end Boundary, err error) {
-			v, err := uptime.VariantByName(variant)
-			if err != nil {
-				return start, end, err
-			}
-			p, err := uptime.DecodePublics(v, values)
-			return Boundary{Chain: p.Chain, Root: p.Before}, Boundary{Chain: p.Chain, Root: p.After}, err
-		},
+		rules: uptime.Variant.Rules,
 	},
 	&source[consensus.Variant, *consensus.Witness]{
 		name: consensus.Family, priority: PriorityConsensus, hashDomain: gadget.FamilyConsensus, version: 1, logVersion: 1,
@@ -161,7 +151,7 @@ var registry = []entry{
 			p, err := consensus.DecodePublics(values)
 			return fmt.Sprintf("Validators with a voting power of %d out of %d have signed this vote at height %d.", p.Support, p.Total, p.Vote.Height), err
 		},
-		standsAlone: true,
+		rules: consensus.Variant.Rules,
 	},
 }
 
@@ -214,21 +204,6 @@ func ledgerSource(f *ledger.Family, priority Priority, hashDomain uint32, standa
 			p, err := v.DecodePublics(values)
 			return fmt.Sprintf("Signed transactions, %d in all, change the accounts from the root before to the root after.", p.Count), err
 		},
-		link: func(variant string, values []field.Elem) (start, end Boundary, err error) {
-			v, err := f.Variant(variant)
-			if err != nil {
-				return start, end, err
-			}
-			p, err := v.DecodePublics(values)
-			start = Boundary{Chain: p.Chain, Root: p.Before, Height: gadget.U128{Lo: p.Height}, List: p.Segment.Prior, Fees: p.Segment.Carried}
-			start.OpenBlock = start.List != gadget.Digest{} || start.Fees != gadget.U128{}
-			end = Boundary{Chain: p.Chain, Root: p.After, Height: start.Height}
-			if v.Segment && !p.Segment.Last {
-				end.OpenBlock, end.List, end.Fees = true, p.List, p.Fees
-			} else if f.Block {
-				end.Height = nextHeight(p.Height)
-			}
-			return start, end, err
-		},
+		rules: ledger.Variant.Rules,
 	}
 }

@@ -21,8 +21,8 @@ type checkedEntry interface {
 	unique() map[string]any
 }
 
-// optional lists the fields of a source that may be zero. missing has its own rules for the last three.
-var optional = []string{"former", "take", "publicTable", "link", "standsAlone", "sampleChain"}
+// optional lists the fields of a source that may be zero. missing has its own rule for the last.
+var optional = []string{"former", "take", "publicTable", "sampleChain"}
 
 // missing lists the properties that the entry lacks. A field that is added to source is required
 // unless it is listed in optional.
@@ -36,10 +36,7 @@ func (s *source[V, W]) missing() (names []string) {
 	if s.priority != "" && !slices.Contains([]Priority{PriorityConsensus, PriorityState, PriorityPruning, PriorityTransaction}, s.priority) {
 		names = append(names, "a known priority")
 	}
-	if (s.link == nil) != s.standsAlone {
-		names = append(names, "either link or standsAlone")
-	}
-	if (s.link == nil) != (s.sampleChain == nil) {
+	if s.rules != nil && len(s.variants) > 0 && (s.rules(s.variants[0]).Link == nil) != (s.sampleChain == nil) {
 		names = append(names, "link together with sampleChain")
 	}
 	for _, e := range s.former {
@@ -90,13 +87,13 @@ func TestFaultyRegistryEntriesAreFound(t *testing.T) {
 	type pruningSource = source[pruning.Variant, *pruning.Witness]
 	model := registry[slices.IndexFunc(registry, func(e entry) bool { return e.family().Name == pruning.Family })].(*pruningSource)
 	for want, change := range map[string]func(*pruningSource){
-		"":                                          func(*pruningSource) {},
-		"new lacks priority":                        func(s *pruningSource) { s.priority = "" },
-		"new lacks a known priority":                func(s *pruningSource) { s.priority = "urgent" },
-		"new lacks describe":                        func(s *pruningSource) { s.describe = nil },
-		"new lacks hashDomain":                      func(s *pruningSource) { s.hashDomain = 0 },
-		"new lacks logVersion":                      func(s *pruningSource) { s.logVersion = 0 },
-		"new lacks either link or standsAlone":      func(s *pruningSource) { s.link, s.sampleChain = nil, nil },
+		"":                           func(*pruningSource) {},
+		"new lacks priority":         func(s *pruningSource) { s.priority = "" },
+		"new lacks a known priority": func(s *pruningSource) { s.priority = "urgent" },
+		"new lacks describe":         func(s *pruningSource) { s.describe = nil },
+		"new lacks hashDomain":       func(s *pruningSource) { s.hashDomain = 0 },
+		"new lacks logVersion":       func(s *pruningSource) { s.logVersion = 0 },
+		"new lacks rules":            func(s *pruningSource) { s.rules = nil },
 		"new lacks link together with sampleChain":  func(s *pruningSource) { s.sampleChain = nil },
 		"new repeats the hashDomain 5 of uptime":    func(s *pruningSource) { s.hashDomain = gadget.FamilyUptime },
 		"new repeats the hashDomain 1 of the chain": func(s *pruningSource) { s.hashDomain = gadget.FamilyChain },

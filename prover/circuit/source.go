@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/rules"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/plaintext"
 )
@@ -44,17 +45,15 @@ type source[V any, W encoded] struct {
 	capacity    func(V) int
 	variantFor  func(size int) (V, error) // the smallest variant for a sample of that size
 	sample      func(v V, size int, seed uint64, chain *uint64) (W, error)
-	sampleChain func(v V, size, count int, seed uint64, chain *uint64) ([]W, error) // only with link
+	sampleChain func(v V, size, count int, seed uint64, chain *uint64) ([]W, error) // only if the rules have a link
 
 	publicTable int // the index of the only table that has public values
 	// statement checks the public values and returns the chain that they name, or nil.
 	statement func(V, []field.Elem) (*uint64, error)
 	values    func(V, []field.Elem) ([]Value, error) // names the public values
 	describe  func(V, []field.Elem) (string, error)  // one sentence, which the console shows
-
-	// A family sets either link or standsAlone, which means that its proofs cannot be bundled.
-	link        linkFunc
-	standsAlone bool
+	// rules describes the checks of statement as data. Proofs can be bundled if the rules have a link.
+	rules func(V) rules.Rules
 }
 
 // edition is the variants of an earlier version.
@@ -94,7 +93,7 @@ func (s *source[V, W]) family() Family {
 	}
 	f := Family{
 		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit, format: s.format, magic: s.magic,
-		Priority: s.priority, HashDomain: s.hashDomain, link: s.link,
+		Priority: s.priority, HashDomain: s.hashDomain,
 		Decode: func(b []byte) (Witness, error) { return wrap(s.decode(b)) },
 		Sample: func(size int, seed uint64) (Witness, error) {
 			return wrap(s.sampleOf(SampleOptions{Size: size, Seed: seed}))
@@ -147,6 +146,7 @@ func (s *source[V, W]) chainOf(o SampleOptions, count int) (all []Witness, err e
 func (s *source[V, W]) variant(v V, version, logVersion uint32) Variant {
 	return Variant{
 		Family: s.name, Name: s.variantName(v), Version: version, LogVersion: logVersion, Heights: s.heights(v), Capacity: s.capacity(v),
+		rules:    func() rules.Rules { return s.rules(v) },
 		build:    func() *air.Circuit { return s.circuit(v) },
 		values:   func(values []field.Elem) ([]Value, error) { return s.values(v, values) },
 		describe: func(values []field.Elem) (string, error) { return s.describe(v, values) },

@@ -84,7 +84,34 @@ type session[T field.Element] struct {
 	indices []int
 }
 
-func (s *session[T]) run() error {
+// CheckShape makes only those checks of Verify that depend on no value and precede the transcript.
+func (v *VerifierOf[T]) CheckShape(rounds []RoundOf[T], p *codec.FRIProofOf[T]) error {
+	s := session[T]{VerifierOf: v, checks: strict[T](), rounds: rounds, p: p}
+	return s.begin()
+}
+
+// ChallengesOf are what the transcript of an opening gives.
+type ChallengesOf[T field.Element] struct {
+	Alpha   T     // batches the claims
+	Arities []int // log2 of each fold's arity
+	Betas   []T   // of each fold
+	Indices []int // of each query, as Transcript.SampleBits returned them
+}
+
+// Replay is the part of Verify that ends with the transcript. It opens no tree and folds nothing.
+func (v *VerifierOf[T]) Replay(t challenger.Transcript, rounds []RoundOf[T], p *codec.FRIProofOf[T]) (*ChallengesOf[T], error) {
+	s := session[T]{VerifierOf: v, checks: strict[T](), t: t, rounds: rounds, p: p}
+	if err := s.begin(); err != nil {
+		return nil, err
+	}
+	if err := s.replay(); err != nil {
+		return nil, err
+	}
+	return &ChallengesOf[T]{s.alpha, s.arities, s.betas, s.indices}, nil
+}
+
+// begin derives the schedule from the claims and checks the shape of the proof.
+func (s *session[T]) begin() error {
 	s.ints.Reuse()
 	s.elems.Reuse()
 	s.exts.Reuse()
@@ -99,7 +126,11 @@ func (s *session[T]) run() error {
 		}
 	}
 	s.arities = s.Params.Schedule(s.heights)
-	if err := s.checkShape(); err != nil {
+	return s.checkShape()
+}
+
+func (s *session[T]) run() error {
+	if err := s.begin(); err != nil {
 		return err
 	}
 	if err := s.replay(); err != nil {

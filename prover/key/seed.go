@@ -6,6 +6,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
 )
@@ -16,13 +17,17 @@ import (
 // parameters and the chain id; each element is a 64-bit little-endian word modulo p, so
 // that its distribution is uniform to within 2^-33.
 func (k *Verifying) seed(f *field.Field, chainID uint64) []field.Elem {
-	fp := k.Fingerprint()
+	return Seed(f, k.Family, k.Fingerprint(), k.Profile, k.Hash, chainID)
+}
+
+// Seed is the seed of the key with that fingerprint, for a caller that does not have the key.
+func Seed(f *field.Field, family string, fp Digest, p soundness.Profile, hash merkle.Kind, chainID uint64) []field.Elem {
 	b := []byte("rpp-seed-1")
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(k.Family)))
-	b = append(b, k.Family...)
+	b = binary.LittleEndian.AppendUint32(b, uint32(len(family)))
+	b = append(b, family...)
 	b = append(b, fp[:]...)
-	b = appendParams(b, k.Profile)
-	b = append(b, byte(k.Hash))
+	b = appendParams(b, p)
+	b = append(b, byte(hash))
 	b = binary.LittleEndian.AppendUint64(b, chainID)
 	h := blake3.New()
 	h.Write(b)

@@ -13,6 +13,11 @@ type ChallengesOf[T field.Element] struct {
 
 // NewChallengesOf derives them from the sampled pair.
 func NewChallengesOf[T field.Element](l *Layout, x field.Arithmetic[T], alpha, beta T) *ChallengesOf[T] {
+	return NewChallengesIn(l, x, alpha, beta)
+}
+
+// NewChallengesIn is NewChallengesOf in any algebra.
+func NewChallengesIn[T field.Element](l *Layout, x Algebra[T], alpha, beta T) *ChallengesOf[T] {
 	c := &ChallengesOf[T]{Beta: beta, Prefix: make([]T, len(l.BusNames))}
 	step := x.Exp(beta, uint64(l.MaxWidth))
 	acc := alpha
@@ -35,6 +40,11 @@ type PointOf[T field.Element] struct {
 
 // EvalOf returns the lookup constraints of a table at a point, in assertion order.
 func EvalOf[T field.Element](t *Table, x field.Arithmetic[T], ch *ChallengesOf[T], p *PointOf[T]) []T {
+	return EvalIn(t, x, ch, p)
+}
+
+// EvalIn is EvalOf in any algebra.
+func EvalIn[T field.Element](t *Table, x Algebra[T], ch *ChallengesOf[T], p *PointOf[T]) []T {
 	out := make([]T, 0, len(t.Columns)+3)
 	var sum T
 	for k := range t.Columns {
@@ -52,7 +62,7 @@ func EvalOf[T field.Element](t *Table, x field.Arithmetic[T], ch *ChallengesOf[T
 }
 
 // fraction returns U and V of a column.
-func fraction[T field.Element](c *Column, x field.Arithmetic[T], ch *ChallengesOf[T], nodes []T) (u, v T) {
+func fraction[T field.Element](c *Column, x Algebra[T], ch *ChallengesOf[T], nodes []T) (u, v T) {
 	denom := func(tp *air.Tuple) T {
 		var acc T
 		for _, id := range tp.Fields {

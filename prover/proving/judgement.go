@@ -40,7 +40,7 @@ func Begin(vk *key.Verifying, chainID uint64, logHeights []int, floor float64) (
 // Verify decides whether a proof, in upstream's encoding, shows those public values, and
 // whether they are a statement of the chain at all.
 func (j *Judgement) Verify(publics [][]field.Elem, proof []byte) error {
-	if err := check(j.variant, publics, j.chainID); err != nil {
+	if err := CheckPublics(j.variant, publics, j.chainID); err != nil {
 		return err
 	}
 	return verifier.VerifyBytes(j.sys, &verifier.Statement{LogHeights: j.heights, Publics: publics}, proof, codec.MaxProofBytes)
@@ -58,8 +58,8 @@ func acceptable(vk *key.Verifying, sys *system.System, heights []int, floor floa
 	return r, soundness.CheckFloor(r, floor)
 }
 
-// check refuses public values that are no statement of the key's circuit on a chain.
-func check(v *circuit.Variant, publics [][]field.Elem, chainID uint64) error {
+// CheckPublics refuses public values that are no statement of the key's circuit on a chain.
+func CheckPublics(v *circuit.Variant, publics [][]field.Elem, chainID uint64) error {
 	err := v.CheckPublics(publics, chainID)
 	switch {
 	case errors.Is(err, circuit.ErrChain):

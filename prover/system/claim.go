@@ -41,9 +41,9 @@ type ZetaPointOf[T field.Element] struct {
 // PointAt evaluates every table's selectors at ζ. It fails with ErrZeta where ζ lies in a
 // trace domain: there the quotient says nothing about the constraints.
 func (s Typed[T]) PointAt(zeta T, logHeights []int) (*ZetaPointOf[T], error) {
-	p := &ZetaPointOf[T]{Zeta: zeta, logHeights: logHeights}
+	p, x := &ZetaPointOf[T]{Zeta: zeta, logHeights: logHeights}, s.Evaluator()
 	for i, h := range logHeights {
-		sel, ok := SelectorsAtOf(s.X, h, zeta)
+		sel, ok := selectorsIn(x, s.Ext.Base, h, zeta)
 		if !ok {
 			return nil, fmt.Errorf("%w: table %q", ErrZeta, s.Circuit.Tables[i].Name)
 		}
@@ -56,18 +56,19 @@ func (s Typed[T]) PointAt(zeta T, logHeights []int) (*ZetaPointOf[T], error) {
 // vanishing polynomial, and that the terminals of all lookups add up to zero (verify_batch
 // upstream; docs/protocol.md).
 func (s Typed[T]) CheckClaim(c *ClaimOf[T]) error {
+	x := s.Evaluator()
 	for i := range s.Circuit.Tables {
-		if s.Defect(c, i) != s.X.Zero() {
+		if !x.Vanishes(s.Defect(c, i)) {
 			return fmt.Errorf("%w: table %q", ErrConstraints, s.Circuit.Tables[i].Name)
 		}
 	}
 	var sum T
 	for _, t := range c.Terminals {
 		if t != nil {
-			sum = s.X.Add(sum, *t)
+			sum = x.Add(sum, *t)
 		}
 	}
-	if sum != s.X.Zero() {
+	if !x.Vanishes(sum) {
 		return ErrBalance
 	}
 	return nil
@@ -80,7 +81,7 @@ var nodeValues [field.WideDegree + 1]sync.Pool
 // Defect is what the folded constraints of a table at ζ, over the vanishing polynomial,
 // exceed its quotient by, which is put together from the opened chunks.
 func (s Typed[T]) Defect(c *ClaimOf[T], table int) T {
-	x, t, l, o := s.X, &s.Circuit.Tables[table], &s.Layout.Tables[table], &c.Opened[table]
+	x, t, l, o := s.Evaluator(), &s.Circuit.Tables[table], &s.Layout.Tables[table], &c.Opened[table]
 	sel := c.Point.selectors[table]
 	pool := &nodeValues[field.Stride[T]()]
 	memory, ok := pool.Get().(*[]T)
@@ -88,7 +89,7 @@ func (s Typed[T]) Defect(c *ClaimOf[T], table int) T {
 		memory = new([]T)
 	}
 	defer pool.Put(memory)
-	nodes := air.EvalPointOf(t, x, &air.PointOf[T]{
+	nodes := x.Nodes(t, &air.PointOf[T]{
 		Main: o.MainLocal, MainNext: o.MainNext,
 		Prep: o.PrepLocal, PrepNext: o.PrepNext,
 		Publics: c.Publics[table], Periodic: s.periodicAt(c.Point, table, c.Periodic.Of(table)),
@@ -101,7 +102,7 @@ func (s Typed[T]) Defect(c *ClaimOf[T], table int) T {
 		acc = x.Add(x.Mul(acc, c.Alpha), nodes[id])
 	}
 	if l.Width() > 0 {
-		for _, v := range lookup.EvalOf(l, x, c.Lookups, &lookup.PointOf[T]{
+		for _, v := range lookup.EvalIn(l, x, c.Lookups, &lookup.PointOf[T]{
 			Nodes: nodes, Perm: s.recompose(o.PermLocal), PermNext: s.recompose(o.PermNext),
 			Terminal: *c.Terminals[table],
 			First:    sel.First, Last: sel.Last, Trans: sel.Trans,
@@ -114,10 +115,10 @@ func (s Typed[T]) Defect(c *ClaimOf[T], table int) T {
 
 // recompose turns opened base columns into the extension columns that they make up.
 func (s Typed[T]) recompose(base []T) []T {
-	d := s.Ext.D
+	x, d := s.Evaluator(), s.Ext.D
 	out := make([]T, len(base)/d)
 	for i := range out {
-		out[i] = s.X.FromBasis(base[i*d : (i+1)*d])
+		out[i] = x.FromBasis(base[i*d : (i+1)*d])
 	}
 	return out
 }
@@ -125,7 +126,7 @@ func (s Typed[T]) recompose(base []T) []T {
 // quotientAt is the quotient of a table at ζ: Σ_c chunk_c(ζ)·Π_{j≠c} Z_j(ζ)/Z_j(s_c),
 // where Z_j(X) = X^N - s_j^N vanishes on the coset s_j·H of chunk j, N being the order of H.
 func (s Typed[T]) quotientAt(p *ZetaPointOf[T], table int, chunks [][]T) T {
-	x, f := s.X, s.Ext.Base
+	x, f := s.Evaluator(), s.Ext.Base
 	log, lc := p.logHeights[table], s.Layout.Tables[table].LogChunks
 	power := x.Exp2(p.Zeta, log)
 	shifts := f.Powers(f.Exp2(f.Generator(), log), f.Root(lc), 1<<lc) // s_j^N

@@ -54,7 +54,7 @@ func (s *System) observeUni(t challenger.Transcript, main []merkle.Digest, publi
 func (s Typed[T]) Lookup(t challenger.Transcript) *lookup.ChallengesOf[T] {
 	alpha := challenger.Draw[T](t, "lookup-alpha")
 	beta := challenger.Draw[T](t, "lookup-beta")
-	return lookup.NewChallengesOf(s.Layout, s.X, alpha, beta)
+	return lookup.NewChallengesIn(s.Layout, s.Evaluator(), alpha, beta)
 }
 
 // Permutation absorbs the permutation commitment and the terminals.

@@ -78,7 +78,8 @@ func newVerification[T field.Element](s *system.System, st *Statement, p *codec.
 	return &verification[T]{Typed: system.Over[T](s), st: st, p: p, t: t, fri: f, invalidStart: err}
 }
 
-func (v *verification[T]) run() error {
+// begin makes the checks that precede the transcript.
+func (v *verification[T]) begin() error {
 	if err := cmp.Or(v.ValidateParameters(), v.invalidStart); err != nil {
 		return err
 	}
@@ -91,7 +92,11 @@ func (v *verification[T]) run() error {
 	if err := v.CheckPeriodic(v.st.Periodic, v.st.LogHeights); err != nil {
 		return err
 	}
-	if err := v.checkShape(); err != nil {
+	return v.checkShape()
+}
+
+func (v *verification[T]) run() error {
+	if err := v.begin(); err != nil {
 		return err
 	}
 	claim, err := v.replay()
@@ -240,7 +245,7 @@ func width(w int, opened bool) int {
 
 // openings lists the claims, commitment by commitment.
 func (v *verification[T]) openings(zeta T) []fri.RoundOf[T] {
-	out := make([]fri.RoundOf[T], 0, len(v.rounds))
+	out, x := make([]fri.RoundOf[T], 0, len(v.rounds)), v.Evaluator()
 	for i, r := range v.rounds {
 		fr := fri.RoundOf[T]{Cap: v.roundCap(r.Kind), Mats: make([]fri.MatOf[T], 0, len(r.Mats))}
 		claims := make([]fri.OpeningOf[T], 0, 2*len(r.Mats))
@@ -262,7 +267,7 @@ func (v *verification[T]) openings(zeta T) []fri.RoundOf[T] {
 			from := len(claims)
 			claims = append(claims, fri.OpeningOf[T]{Z: zeta, Values: here})
 			if m.Next {
-				claims = append(claims, fri.OpeningOf[T]{Z: v.X.MulBase(zeta, v.RowStep(&m)), Values: next})
+				claims = append(claims, fri.OpeningOf[T]{Z: x.MulBase(zeta, v.RowStep(&m)), Values: next})
 			}
 			if v.Hides() {
 				for point, random := range v.p.Codewords[i][k] {

@@ -1,0 +1,87 @@
+package aggregate
+
+import (
+	"encoding/json"
+	goflag "flag"
+	"math"
+	"os"
+	"reflect"
+	"slices"
+	"testing"
+
+	"rpp-node/prover/aggregate/internal/machine"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/key"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+)
+
+var update = goflag.Bool("update", false, "rewrite the last edition of catalog.json")
+
+// describe compiles a program and lists it. The caller releases the key.
+func describe(tb testing.TB, sc *scheme, l listing) (listing, *loaded) {
+	tb.Helper()
+	bits := func(s *system.System, heights []int) float64 {
+		return math.Floor(100*must(key.Analyse(s, heights)).Proven().Bits()) / 100
+	}
+	layer := sc.layerOf(&l)
+	made, err := layer.commit(must(sc.compile(&l)), cpu)
+	if err != nil {
+		tb.Fatalf("%s: %v", l.Name, err)
+	}
+	l.Commitment, l.Bits = made.key.Sys.PrepCap[0].Bytes(), bits(made.key.Sys, []int{layer.logRows})
+	if l.Leaf != nil {
+		k := must(sc.leafKey(&l))
+		l.Leaf.Fingerprint, l.Bits = hexBytes(k.fingerprint), min(l.Bits, bits(k.system, k.heights))
+	}
+	return l, made
+}
+
+// programsFor names the programs of an edition with lifts for the variants that match.
+func programsFor(matches func(*circuit.Variant) bool) []listing {
+	list := []listing{{Name: Join.String()}, {Name: Adopt.String()}, {Name: sealName(merkle.Poseidon2)}, {Name: sealName(merkle.Keccak)}}
+	for _, f := range circuit.Families() {
+		for _, v := range f.Variants {
+			if matches(&v) {
+				list = append(list, listing{Name: "lift/" + v.Family + "/" + v.Name, Leaf: &leafListing{Family: v.Family, Variant: v.Name, Version: v.Version}})
+			}
+		}
+	}
+	return list
+}
+
+// TestCatalog compiles every program of the release, from its system alone, and compares the commitments
+// with the catalog. Each program must leave some room in every unit.
+func TestCatalog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("commits to every program")
+	}
+	const mostPercent = 97
+	var now edition
+	for _, l := range programsFor(func(*circuit.Variant) bool { return true }) {
+		l, made := describe(t, released, l)
+		made.key.Release()
+		now.Programs = append(now.Programs, l)
+		t.Logf("%s: %v, %.2f bits", l.Name, made.Code.Counts(), l.Bits)
+		for u, n := range made.Code.Counts() {
+			if room := machine.Unit(u).Lanes() << made.logRows; 100*n > mostPercent*room {
+				t.Errorf("%s uses %d of %d operations of unit %s", l.Name, n, room, machine.Unit(u))
+			}
+		}
+		if l.Bits < soundness.DefaultFloor {
+			t.Errorf("%s has %.2f proven bits", l.Name, l.Bits)
+		}
+	}
+	catalog := slices.Clone(editions())
+	last := &catalog[len(catalog)-1]
+	if *update {
+		*last = now
+		if err := os.WriteFile("catalog.json", append(must(json.MarshalIndent(catalog, "", "  ")), '\n'), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !reflect.DeepEqual(*last, now) {
+		t.Error("catalog.json is out of date; see \"Changing the set\" in docs/circuits/aggregate.md")
+	}
+}

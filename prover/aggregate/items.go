@@ -1,0 +1,139 @@
+package aggregate
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/field"
+)
+
+// itemsFormat is the value of "format" in an items file.
+const itemsFormat = "rpp-items-1"
+
+// MaxItemsBytes bounds an items file.
+const MaxItemsBytes = 64 << 20
+
+// itemsFile lists the inputs of an aggregate without their proofs. docs/formats/aggregate.md has the format.
+type itemsFile struct {
+	Format string `json:"format"`
+	Items  []item `json:"items"`
+}
+
+// item is a leaf, or an earlier aggregate.
+type item struct {
+	Key     hexBytes   `json:"key,omitzero"`
+	Linked  bool       `json:"linked,omitzero"`
+	Publics [][]uint32 `json:"public_values,omitzero"`
+
+	Count uint32 `json:"count,omitzero"`
+	Items Digest `json:"items,omitzero"`
+}
+
+// EncodeItems writes the items file of the aggregate of some inputs, which Set.Plan has accepted.
+func EncodeItems(inputs []Input) ([]byte, error) {
+	file, chains := itemsFile{Format: itemsFormat}, ChainFamilies()
+	for _, in := range inputs {
+		if f := in.Aggregate; f != nil {
+			file.Items = append(file.Items, item{Count: f.Count, Items: f.Items})
+			continue
+		}
+		it := item{Key: in.Leaf.Fingerprint, Linked: !in.Loose && slices.Contains(chains, in.Leaf.Family)}
+		for _, table := range in.Leaf.Publics {
+			values := make([]uint32, len(table))
+			for i, v := range table {
+				values[i] = base.Uint(v)
+			}
+			it.Publics = append(it.Publics, values)
+		}
+		file.Items = append(file.Items, it)
+	}
+	b, err := json.Marshal(file)
+	return append(b, '\n'), err
+}
+
+// Item is an input of an aggregate, as CheckItems has confirmed it.
+type Item struct {
+	// Family, Variant, Linked and Statement describe a leaf. They are empty for an earlier aggregate.
+	Family    string          `json:"family,omitempty"`
+	Variant   string          `json:"variant,omitempty"`
+	Linked    bool            `json:"linked"`
+	Statement []circuit.Value `json:"statement,omitempty"`
+	// Count and Items are those of the input's record.
+	Count uint32 `json:"count"`
+	Items Digest `json:"items"`
+}
+
+// CheckItems checks that an items file lists the inputs of a verified aggregate, and returns them.
+func (s *Set) CheckItems(v *Verified, items []byte) ([]Item, error) {
+	own, _, err := s.locate(v.File)
+	if err != nil {
+		return nil, err
+	}
+	var file itemsFile
+	d := json.NewDecoder(bytes.NewReader(items))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&file); err != nil || d.More() || file.Format != itemsFormat || len(file.Items) == 0 {
+		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s", ErrItems, itemsFormat)
+	}
+	list := make([]Item, len(file.Items))
+	for i := range list {
+		if list[i], err = own.readItem(&file.Items[i]); err != nil {
+			return nil, fmt.Errorf("%w: item %d: %v", ErrItems, i+1, err)
+		}
+	}
+	if r, err := itemsRecord(list); err != nil || r.Count != v.Count || r.Items != v.Items {
+		return nil, fmt.Errorf("%w: the file lists other inputs, or lists them in another order", ErrItems)
+	}
+	return list, nil
+}
+
+func (s *Set) readItem(it *item) (Item, error) {
+	if it.Publics == nil {
+		if it.Count < 1 || it.Count > MaxLeaves || it.Linked || it.Key != (hexBytes{}) {
+			return Item{}, fmt.Errorf("an aggregate must have only items and a count from 1 to %d", MaxLeaves)
+		}
+		return Item{Count: it.Count, Items: it.Items}, nil
+	}
+	l := s.liftFor(it.Key)
+	if l == nil || it.Count != 0 || it.Items != (Digest{}) {
+		return Item{}, fmt.Errorf("a leaf must have a key of the aggregate's set, and neither a count nor items")
+	}
+	publics := make([][]field.Elem, len(it.Publics))
+	for i, table := range it.Publics {
+		for _, v := range table {
+			e, ok := base.FromUint32(v)
+			if !ok {
+				return Item{}, fmt.Errorf("the value %d is not below the modulus", v)
+			}
+			publics[i] = append(publics[i], e)
+		}
+	}
+	v, err := circuit.Find(l.Leaf.Family, l.Leaf.Variant, l.Leaf.Version)
+	if err != nil {
+		return Item{}, err
+	}
+	if err := v.CheckPublics(publics, s.chainID); err != nil {
+		return Item{}, err
+	}
+	values, err := v.Values(publics)
+	return Item{v.Family, v.Name, it.Linked, values, 1, itemDigest([32]byte(it.Key), it.Linked, publics)}, err
+}
+
+// itemsRecord returns a record with the count and the items of the tree over a list.
+func itemsRecord(list []Item) (Record, error) {
+	if len(list) == 1 {
+		return Record{Count: list[0].Count, Items: list[0].Items}, nil
+	}
+	left, err := itemsRecord(list[:split(len(list))])
+	if err != nil {
+		return left, err
+	}
+	right, err := itemsRecord(list[split(len(list)):])
+	if err != nil {
+		return right, err
+	}
+	return left.join(right)
+}

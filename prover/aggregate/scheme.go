@@ -1,0 +1,151 @@
+package aggregate
+
+import (
+	"fmt"
+	"sync"
+
+	"rpp-node/prover/aggregate/internal/machine"
+	"rpp-node/prover/aggregate/internal/program"
+	"rpp-node/prover/air"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/key"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/system"
+)
+
+// The names under which the machine's seeds are derived.
+const (
+	machineFamily  = "aggregate"
+	machineVariant = "machine"
+	machineVersion = 1
+)
+
+// released is the scheme of all aggregates. It must never change, because adopt verifies the nodes
+// of earlier releases with it.
+var released = newScheme(
+	soundness.Profiles()[0],
+	// The profile of the leaves, with a final polynomial that saves two folds. A join then fits the
+	// table that it verifies.
+	soundness.Profile{Name: "recursion", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 5}, 14,
+	soundness.Profile{Name: "sealed", Degree: 5, LogBlowup: 4, NumQueries: 45, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 7}, 13,
+)
+
+// scheme holds the parameters of the leaves and of the machine. Tests have a smaller scheme.
+type scheme struct {
+	leafProfile soundness.Profile
+	inner       *layer // of lifts, joins and adopts
+	sealed      map[merkle.Kind]*layer
+	leafKeys    memo[*leafKey] // by the name of the lift
+}
+
+func newScheme(leaf, inner soundness.Profile, innerLogRows int, sealed soundness.Profile, sealedLogRows int) *scheme {
+	return &scheme{leafProfile: leaf, inner: newLayer(inner, merkle.Poseidon2, innerLogRows), sealed: map[merkle.Kind]*layer{
+		merkle.Poseidon2: newLayer(sealed, merkle.Poseidon2, sealedLogRows),
+		merkle.Keccak:    newLayer(sealed, merkle.Keccak, sealedLogRows),
+	}}
+}
+
+// layer is the machine with one choice of parameters.
+type layer struct {
+	logRows int
+	// system has preprocessed columns of zeros and no commitment. A program supplies both.
+	system func() *system.System
+}
+
+func newLayer(p soundness.Profile, hash merkle.Kind, logRows int) *layer {
+	return &layer{logRows, sync.OnceValue(func() *system.System {
+		s, err := system.New(machine.Circuit(make([]field.Elem, machine.PrepWidth<<logRows)), machine.Ext, hash, key.Params(p), nil)
+		if err != nil {
+			panic(err) // the machine and its parameters are constants
+		}
+		// The seed is that of a key without a program, or else a join would have to contain its own
+		// digest. The transcript absorbs the program's commitment anyway.
+		bare := key.Describe(machineFamily, machineVariant, machineVersion, withColumns(s, nil), p, [][]int{{logRows}})
+		s.Seed = key.Seed(base, machineFamily, bare.Fingerprint(), p, hash, circuit.AnyChain)
+		return s
+	})}
+}
+
+// withColumns returns a copy of the machine's system that has other preprocessed columns.
+func withColumns(s *system.System, columns []field.Elem) *system.System {
+	own, c := *s, *s.Circuit
+	c.Tables = []air.Table{c.Tables[0]}
+	c.Tables[0].Prep, own.Circuit = columns, &c
+	return &own
+}
+
+// load returns the layer's system with a program, but without its commitment.
+func (l *layer) load(p *program.Program) (*system.System, error) {
+	columns, err := p.Code.Columns(l.logRows)
+	if err != nil {
+		return nil, err
+	}
+	return withColumns(l.system(), columns), nil
+}
+
+// layerOf returns the layer on which a program runs.
+func (s *scheme) layerOf(l *listing) *layer {
+	for hash, sealed := range s.sealed {
+		if l.Name == sealName(hash) {
+			return sealed
+		}
+	}
+	return s.inner
+}
+
+// compile records a program.
+func (s *scheme) compile(l *listing) (*program.Program, error) {
+	c := compiler{program.NewBuilder()}
+	switch {
+	case l.Leaf != nil:
+		k, err := s.leafKey(l)
+		if err != nil {
+			return nil, err
+		}
+		return c.lift(k)
+	case l.Name == Join.String():
+		return c.join(s.inner)
+	case l.Name == Adopt.String():
+		return c.adopt(s.inner)
+	}
+	return c.seal(s.inner)
+}
+
+// leafKey is the verifying key of the leaves that one lift takes.
+type leafKey struct {
+	variant     *circuit.Variant
+	heights     []int
+	system      *system.System // with the preprocessed commitment, but without a seed
+	fingerprint key.Digest
+}
+
+// leafKey derives the key of a lift's leaves.
+func (s *scheme) leafKey(l *listing) (*leafKey, error) {
+	return s.leafKeys.get(l.Name, func() (*leafKey, error) {
+		v, err := circuit.Find(l.Leaf.Family, l.Leaf.Variant, l.Leaf.Version)
+		if err != nil {
+			return nil, err
+		}
+		if len(v.Heights) != 1 {
+			return nil, fmt.Errorf("%s allows %d lists of heights, but a lift has one", l.Name, len(v.Heights))
+		}
+		sys, err := derive.Check(v, s.leafProfile, merkle.Poseidon2)
+		if err != nil {
+			return nil, err
+		}
+		vk := key.Own(v.Family, v.Name, v.Version, sys, s.leafProfile, v.Heights, device.NewCPU(1))
+		return &leafKey{v, v.Heights[0], sys, vk.Fingerprint()}, nil
+	})
+}
+
+// memo computes the value for each name once, however many goroutines ask for it.
+type memo[T any] struct{ known sync.Map }
+
+func (m *memo[T]) get(name string, compute func() (T, error)) (T, error) {
+	once, _ := m.known.LoadOrStore(name, sync.OnceValues(compute))
+	return once.(func() (T, error))()
+}
