@@ -34,9 +34,9 @@ install: ## install the program, manual pages, shell completion and systemd unit
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed; DEMO_STAY=1 keeps the cluster running
+demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed, then aggregate the proofs; DEMO_STAY=1 keeps the cluster running
 	@.ci/build
-	@bin/rpp-node demo $(if $(filter-out 0,$(DEMO_STAY)),--stay)
+	@bin/rpp-node demo --aggregate $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
 demo-rust: build ## prove Plonky3's Keccak AIR with Plonky3's prover and with ours, and print both times
 	RPP_NODE='$(CURDIR)/bin/rpp-node' cargo run --release --locked --manifest-path prover/rust/Cargo.toml \

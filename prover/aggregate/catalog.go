@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"sync"
 
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/merkle"
 )
 
@@ -37,6 +38,10 @@ type leafListing struct {
 	Variant     string   `json:"variant"`
 	Version     uint32   `json:"version"`
 	Fingerprint hexBytes `json:"fingerprint"`
+}
+
+func (l *leafListing) find() (*circuit.Variant, error) {
+	return circuit.Find(l.Family, l.Variant, l.Version)
 }
 
 // editions returns the catalog, the oldest edition first.

@@ -20,16 +20,12 @@ import (
 var update = goflag.Bool("update", false, "rewrite the last edition of catalog.json")
 
 // describe compiles a program and lists it. The caller releases the key.
-func describe(tb testing.TB, sc *scheme, l listing) (listing, *loaded) {
-	tb.Helper()
+func describe(sc *scheme, l listing) (listing, *loaded) {
 	bits := func(s *system.System, heights []int) float64 {
 		return math.Floor(100*must(key.Analyse(s, heights)).Proven().Bits()) / 100
 	}
 	layer := sc.layerOf(&l)
-	made, err := layer.commit(must(sc.compile(&l)), cpu)
-	if err != nil {
-		tb.Fatalf("%s: %v", l.Name, err)
-	}
+	made := must(layer.commit(must(sc.compile(&l)), cpu))
 	l.Commitment, l.Bits = made.key.Sys.PrepCap[0].Bytes(), bits(made.key.Sys, []int{layer.logRows})
 	if l.Leaf != nil {
 		k := must(sc.leafKey(&l))
@@ -60,7 +56,7 @@ func TestCatalog(t *testing.T) {
 	const mostPercent = 97
 	var now edition
 	for _, l := range programsFor(func(*circuit.Variant) bool { return true }) {
-		l, made := describe(t, released, l)
+		l, made := describe(released, l)
 		made.key.Release()
 		now.Programs = append(now.Programs, l)
 		t.Logf("%s: %v, %.2f bits", l.Name, made.Code.Counts(), l.Bits)

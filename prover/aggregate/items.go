@@ -111,7 +111,7 @@ func (s *Set) readItem(it *item) (Item, error) {
 			publics[i] = append(publics[i], e)
 		}
 	}
-	v, err := circuit.Find(l.Leaf.Family, l.Leaf.Variant, l.Leaf.Version)
+	v, err := l.Leaf.find()
 	if err != nil {
 		return Item{}, err
 	}

@@ -53,7 +53,7 @@ func (s *Set) leafRecord(f *container.File, loose bool) (*listing, Record, error
 	if err != nil {
 		return nil, Record{}, err
 	}
-	v, err := circuit.Find(l.Leaf.Family, l.Leaf.Variant, l.Leaf.Version)
+	v, err := l.Leaf.find()
 	if err != nil {
 		return nil, Record{}, err
 	}

@@ -143,9 +143,9 @@ func (p *Plan) Seal(hash merkle.Kind) {
 }
 
 // Run makes the nodes of a plan one after another, and returns the file of the root. It calls read
-// once for the file of each input, and calls done, which may be nil, after each node. An error that
+// once for the file of each input, and calls begin, which may be nil, before each node. An error that
 // an input causes wraps a *bundle.ChildError that identifies the input.
-func (p *Prover) Run(plan *Plan, read func(input int) ([]byte, error), o stark.Options, done func(node int, f *File)) ([]byte, error) {
+func (p *Prover) Run(plan *Plan, read func(input int) ([]byte, error), o stark.Options, begin func(node int)) ([]byte, error) {
 	made := map[int][]byte{} // the nodes whose parents are still to be made
 	take := func(place int) ([]byte, error) {
 		if place < plan.Inputs {
@@ -155,6 +155,9 @@ func (p *Prover) Run(plan *Plan, read func(input int) ([]byte, error), o stark.O
 		return made[place], nil
 	}
 	for i, n := range plan.Nodes {
+		if begin != nil {
+			begin(i)
+		}
 		children := make([][]byte, len(n.Children))
 		for j, place := range n.Children {
 			var err error
@@ -176,9 +179,6 @@ func (p *Prover) Run(plan *Plan, read func(input int) ([]byte, error), o stark.O
 			return nil, fmt.Errorf("%w: an input below node %d is not the one that the plan was made for", ErrInput, i+1)
 		}
 		made[plan.Inputs+i] = f.Encode()
-		if done != nil {
-			done(i, f)
-		}
 	}
 	return take(plan.root())
 }

@@ -27,7 +27,7 @@ const (
 // released is the scheme of all aggregates. It must never change, because adopt verifies the nodes
 // of earlier releases with it.
 var released = newScheme(
-	soundness.Profiles()[0],
+	soundness.Profile{Name: "production", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3},
 	// The profile of the leaves, with a final polynomial that saves two folds. A join then fits the
 	// table that it verifies.
 	soundness.Profile{Name: "recursion", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 5}, 14,
@@ -126,7 +126,7 @@ type leafKey struct {
 // leafKey derives the key of a lift's leaves.
 func (s *scheme) leafKey(l *listing) (*leafKey, error) {
 	return s.leafKeys.get(l.Name, func() (*leafKey, error) {
-		v, err := circuit.Find(l.Leaf.Family, l.Leaf.Variant, l.Leaf.Version)
+		v, err := l.Leaf.find()
 		if err != nil {
 			return nil, err
 		}

@@ -119,6 +119,28 @@ type Verified struct {
 	Bits float64
 	// Earlier says that the aggregate belongs to the set of an earlier release.
 	Earlier bool
+
+	set *Set // its own
+}
+
+// CheckMinVersion refuses an aggregate whose set allows leaves of a superseded circuit version below
+// the minimum. The aggregate does not say which of its set's keys its leaves have.
+func (v *Verified) CheckMinVersion(minimum uint32) error {
+	for _, s := range append([]*Set{v.set}, v.set.earlier...) {
+		for _, l := range s.programs {
+			if l.Leaf == nil {
+				continue
+			}
+			variant, err := l.Leaf.find()
+			if err == nil {
+				err = variant.CheckMinVersion(minimum)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // Verify checks that a file is a valid aggregate of the set or of an earlier set, and that none of
@@ -147,7 +169,7 @@ func (s *Set) VerifyNode(file []byte) (*Verified, error) {
 	if err := verifier.VerifyBytes(s.system(l), s.statement(l, &f.Record), f.Proof, codec.MaxProofBytes); err != nil {
 		return nil, err
 	}
-	return &Verified{f, min(own.bits, l.Bits), own != s}, nil
+	return &Verified{f, min(own.bits, l.Bits), own != s, own}, nil
 }
 
 // system returns the system that verifies the proofs of a program.

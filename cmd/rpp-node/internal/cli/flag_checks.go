@@ -63,9 +63,15 @@ func ProfileAndHash(profile, hash string) (soundness.Profile, merkle.Kind, error
 	if err != nil {
 		return p, 0, err
 	}
-	k, ok := merkle.KindByName(hash)
+	k, err := Hash(hash)
+	return p, k, err
+}
+
+// Hash finds the hash that the flag --hash names.
+func Hash(name string) (merkle.Kind, error) {
+	k, ok := merkle.KindByName(name)
 	if !ok {
-		return p, 0, exit.UsageError(fmt.Errorf("--hash: unknown hash %q; expected poseidon2 or keccak", hash))
+		return 0, exit.UsageError(fmt.Errorf("--hash: unknown hash %q; expected poseidon2 or keccak", name))
 	}
-	return p, k, nil
+	return k, nil
 }

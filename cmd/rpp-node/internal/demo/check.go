@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
@@ -29,12 +30,13 @@ const (
 
 // demoResult is what the demo prints.
 type demoResult struct {
-	Verdict  string        `json:"verdict"`
-	Seconds  float64       `json:"seconds"`
-	Killed   []string      `json:"killed"`
-	Leader   string        `json:"leader"`
-	Released uint64        `json:"released"`
-	Jobs     []demoOutcome `json:"jobs"`
+	Verdict   string               `json:"verdict"`
+	Seconds   float64              `json:"seconds"`
+	Killed    []string             `json:"killed"`
+	Leader    string               `json:"leader"`
+	Released  uint64               `json:"released"`
+	Jobs      []demoOutcome        `json:"jobs"`
+	Aggregate *aggregatecmd.Result `json:"aggregate,omitempty"`
 }
 
 // demoOutcome is how one job came out.
@@ -74,6 +76,7 @@ func (d *demo) check(ctx context.Context, threadsWanted int) (*demoResult, error
 		if err != nil {
 			return nil, err
 		}
+		j.proof = fetched
 		o, err := d.compare(j, fetched, keys, judge, dev)
 		if err != nil {
 			return nil, err
@@ -182,10 +185,13 @@ func (r *demoResult) table(e *cli.Env) error {
 	if err := t.Flush(); err != nil || r.Verdict == demoWrong {
 		return err
 	}
-	_, err := fmt.Fprintf(e.Out, "* proving time in a single process, for comparison\n%d jobs, %d proofs released, each once; killed %s and"+
-		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\nnext: 'rpp-node dev' "+
-		"runs a cluster like this one and shows how to call it; README.md explains how to set up your own "+
-		"cluster\n",
+	fmt.Fprintf(e.Out, "* proving time in a single process, for comparison\n%d jobs, %d proofs released, each once; killed %s and"+
+		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\n",
 		len(r.Jobs), r.Released, r.Killed[0], r.Killed[1], r.Leader, r.Verdict, r.Seconds)
+	if a := r.Aggregate; a != nil {
+		fmt.Fprintf(e.Out, "one aggregate of %d bytes replaces the %s of the built-in families; it verifies in %.1f ms, with %.2f bits proven\n",
+			a.FileBytes, a.Proofs(), a.VerifyMS, a.Bits)
+	}
+	_, err := fmt.Fprintln(e.Out, "next: 'rpp-node dev' runs a cluster like this one and shows how to call it; README.md explains how to set up your own cluster")
 	return err
 }

@@ -3,6 +3,7 @@ package demo
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -29,12 +30,13 @@ import (
 
 // Cmd runs a cluster through its life on one machine.
 type Cmd struct {
-	Seed    uint64 `help:"Random seed for the sample witnesses. Default: 1." default:"1"`
-	Jobs    int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
-	Threads int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
-	Local   bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
-	Stay    bool   `help:"Keep the cluster and its web console running after the demo, until you press Ctrl-C."`
-	JSON    bool   `help:"Print the results as JSON."`
+	Seed      uint64 `help:"Random seed for the sample witnesses. Default: 1." default:"1"`
+	Jobs      int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
+	Threads   int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Local     bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
+	Aggregate bool   `help:"Finally turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
+	Stay      bool   `help:"Keep the cluster and its web console running after the demo, until you press Ctrl-C."`
+	JSON      bool   `help:"Print the results as JSON."`
 }
 
 func (c *Cmd) Help() string {
@@ -42,7 +44,7 @@ func (c *Cmd) Help() string {
 		"user's circuit from files, and submits a job of that circuit. While the jobs run," +
 		" the demo kills a worker and then the leader. It then checks that every proof was released exactly once, " +
 		"is valid, and is byte for byte the proof that a single process makes. The exit code is 1 if a check " +
-		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --local"
+		"fails.\n\nExamples:\n  rpp-node demo --seed 7\n  rpp-node demo --aggregate\n  rpp-node demo --local"
 }
 
 // Figures of the demo.
@@ -64,6 +66,9 @@ func (c *Cmd) Run(e *cli.Env) error {
 	}
 	if _, err := cli.CPU(c.Threads); err != nil {
 		return err
+	}
+	if c.Local && c.Aggregate {
+		return exit.UsageError(errors.New("--aggregate: cannot be used with --local"))
 	}
 	if c.Local {
 		return c.runLocal(e)
@@ -101,6 +106,7 @@ type demoJob struct {
 	id      []byte
 	job     *rppv1.Job // as it ended
 	device  string     // that it was last seen on
+	proof   []byte     // once it has been fetched
 }
 
 func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
@@ -152,7 +158,11 @@ func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
 	if err := d.survive(ctx); err != nil {
 		return nil, err
 	}
-	return d.check(ctx, c.Threads)
+	r, err := d.check(ctx, c.Threads)
+	if err == nil && c.Aggregate && r.Verdict == demoRight {
+		r.Aggregate, err = d.aggregate(c.Threads)
+	}
+	return r, err
 }
 
 // say shows what happens, and when.

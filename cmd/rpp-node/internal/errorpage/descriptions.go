@@ -55,7 +55,7 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Fetch the bundle again, and transfer it as binary data.",
 	},
 	"E113-bundle-link": {
-		"The statements of a bundle do not form a chain.",
+		"The statements of a bundle or of an aggregate do not form a chain.",
 		"Put the parts in order, so that each starts from the state that the previous part leaves.",
 	},
 	"E114-wrong-result": {
@@ -73,6 +73,22 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	"E120-target-missed": {
 		"No fleet of the given device kinds meets the capacity target.",
 		"Allow more devices, add a faster kind, or relax the target.",
+	},
+	"E130-aggregate-file": {
+		"The file is not a valid aggregate, or it is damaged.",
+		"Fetch the aggregate again, and transfer it as binary data.",
+	},
+	"E131-aggregate-input": {
+		"An input cannot be aggregated, for example because of its profile, its hash, its chain or its circuit version.",
+		"Prove the input again with this software version, the profile production and the hash poseidon2. Instead of a sealed aggregate, use the unsealed aggregate.",
+	},
+	"E132-aggregate-set": {
+		"The aggregate is bound to another chain, or was made with keys that this software version does not accept.",
+		"Check --chain-id. Otherwise use the software version that made the aggregate, or aggregate the proofs again.",
+	},
+	"E133-aggregate-items": {
+		"The items file does not list the inputs of the aggregate.",
+		"Use the file that 'rpp-node aggregate --items-out' wrote together with this aggregate.",
 	},
 	"E200-usage": {
 		"A command, a flag, an argument or an input file is wrong.",
@@ -209,6 +225,10 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	"E402-interrupted": {
 		"A signal interrupted the command.",
 		"Run the command again. A job that the cluster has accepted may still be running.",
+	},
+	"E410-aggregate-program": {
+		"A step of an aggregation failed although its inputs are valid. This is a defect of the software or of the machine.",
+		"Run the command again on another machine. If it fails there too, report the defect together with the inputs.",
 	},
 }
 

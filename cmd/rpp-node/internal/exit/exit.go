@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/rpp-node/internal/capacity"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/air"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/challenger"
@@ -82,6 +83,10 @@ var kinds = []struct {
 	}},
 	{"E116-degree-hint", Rejected, is(proving.ErrTooFewChunks)},
 	{"E120-target-missed", Rejected, is(ErrTargetMissed)},
+	{"E130-aggregate-file", Rejected, is(aggregate.ErrFile)},
+	{"E131-aggregate-input", Rejected, is(aggregate.ErrInput)},
+	{"E132-aggregate-set", Rejected, is(aggregate.ErrSet)},
+	{"E133-aggregate-items", Rejected, is(aggregate.ErrItems)},
 	{"E100-rejected", Rejected, is(ErrRejected)},
 	{"E215-configuration", Usage, as[*config.Error]},
 	{"E220-load-file", Usage, is(load.ErrFormat)},
@@ -118,6 +123,7 @@ var kinds = []struct {
 		return errors.Is(err, proving.ErrNoValues) || errors.Is(err, proving.ErrCommitment)
 	}},
 	{"E200-usage", Usage, as[usageError]},
+	{"E410-aggregate-program", Runtime, is(aggregate.ErrProgram)},
 	{"E402-interrupted", Runtime, is(context.Canceled)},
 	{"E401-key-directory", Runtime, func(err error) bool {
 		return errors.Is(err, keydir.ErrCorrupt) || errors.Is(err, keydir.ErrVersion) || errors.Is(err, keydir.ErrTooMany)

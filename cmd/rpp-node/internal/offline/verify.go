@@ -13,6 +13,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
@@ -26,13 +27,14 @@ import (
 
 // VerifyCmd verifies a proof file.
 type VerifyCmd struct {
-	Proof      string   `arg:"" help:"Proof file or bundle file to verify." type:"path"`
+	Proof      string   `arg:"" help:"Proof file, bundle or aggregate to verify." type:"path"`
 	VK         string   `name:"vk" help:"Verifying key file that the proof must match. The key is accepted only if this software derives the same key from its own circuit. Default: derive the key." type:"path"`
 	ChainID    uint64   `name:"chain-id" help:"ID of the chain that the proof must be bound to. Default: 0, which is for development." default:"0"`
 	Keys       string   `help:"Directory with stored verifying keys. Default: derive the key from the circuit." env:"RPP_KEYS" type:"path"`
 	Profile    string   `help:"Profile (set of proof parameters) that the proof must use. Naming a development profile (fast or bench) also accepts its low security. Default: any profile that meets --security-floor."`
 	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is rejected. Default: 100, or no minimum if --profile names a development profile."`
 	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N, also inside a bundle. Families that have no later version are not affected. Default: no minimum."`
+	Items      string   `help:"With an aggregate: the file that 'aggregate --items-out' wrote. The command checks that it lists the inputs of the aggregate, and prints their statements." type:"path"`
 	JSON       bool     `help:"Print the result as JSON."`
 
 	Circuit   string `help:"Definition file of your own circuit. Use it to verify a proof of that circuit: a bare Plonky3 proof, or the proof file of a cluster." type:"path"`
@@ -42,6 +44,7 @@ type VerifyCmd struct {
 func (c *VerifyCmd) Help() string {
 	return "Examples:\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
 		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
+		"  rpp-node verify history.aggregate --chain-id 7 --items items.json\n" +
 		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
 }
 
@@ -110,21 +113,27 @@ func (c *VerifyCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		if err := cli.RefuseFlags(ctx, "this flag needs --circuit", "statement"); err != nil {
 			return err
 		}
-		return c.verifyFamily(e)
+		return c.verifyFamily(e, ctx)
 	}
-	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version")
+	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version", "items")
 	if err := cmp.Or(familyFlags, cli.RequireFlags(ctx, "statement")); err != nil {
 		return err
 	}
 	return c.verifyCircuit(e)
 }
 
-func (c *VerifyCmd) verifyFamily(e *cli.Env) error {
+func (c *VerifyCmd) verifyFamily(e *cli.Env, ctx *kong.Context) error {
 	in, err := fileio.Open(c.Proof)
 	if err != nil {
 		return err
 	}
 	defer in.Close()
+	if aggregate.Is(in.Head) {
+		return c.verifyAggregate(e, ctx, in)
+	}
+	if err := cli.RefuseFlags(ctx, "this flag needs an aggregate", "items"); err != nil {
+		return err
+	}
 	if bundle.Is(in.Head) {
 		return c.verifyBundle(e, in.Reader)
 	}

@@ -18,6 +18,7 @@ type queries struct {
 	params fri.Params
 	proof  Source
 	bits   [][]program.Value // of each query's index in the tallest matrix, the lowest first
+	trees  []*tree           // that have been opened
 }
 
 // top is the log height of the tallest matrix.
@@ -87,9 +88,17 @@ func (q *queries) open(t *tree) {
 	for k, node := range nodes {
 		b.AssertEntry(list, q.bitsAt(k, end), node)
 	}
-	b.Advise(0, func(r *program.Run, _ []program.Block) error {
-		if n, used := len(t.siblings(q.proof(r))), *r.Counter(t.used); n != used {
-			return fmt.Errorf("%w: %d, want %d", merkle.ErrSiblingCount, n, used)
+	q.trees = append(q.trees, t)
+}
+
+// checkSiblingCounts refuses a proof with siblings that no path has used. They would do no harm, so
+// no assertion is needed, but the native verifier refuses a second encoding of a proof.
+func (q *queries) checkSiblingCounts() {
+	q.b.Advise(0, func(r *program.Run, _ []program.Block) error {
+		for _, t := range q.trees {
+			if n, used := len(t.siblings(q.proof(r))), *r.Counter(t.used); n != used {
+				r.Refuse(fmt.Errorf("%w: %d, want %d", merkle.ErrSiblingCount, n, used))
+			}
 		}
 		return nil
 	})

@@ -63,6 +63,7 @@ func Verify(b *program.Builder, s *system.System, st *Statement, proof Source) e
 		q.bits = append(q.bits, t.indices[i])
 	}
 	q.fold(rest, &messages.FRI, q.reduce(rest))
+	q.checkSiblingCounts()
 	return nil
 }
 

@@ -33,7 +33,11 @@ type Run struct {
 	// Public holds the public values once the run has ended.
 	Public   Block
 	counters []int
+	failed   error // the first reason
 }
+
+// Refuse makes the run fail, but lets it go on.
+func (r *Run) Refuse(reason error) { r.failed = cmp.Or(r.failed, reason) }
 
 // Value returns the value that v has in this run.
 func (r *Run) Value(v Value) field.E {
@@ -51,25 +55,24 @@ func (p *Program) Run(input any) (*Run, error) { return p.RunWith(input, nil) }
 // with the name of the section. Tests use it to show that the assertions bind all advice.
 func (p *Program) RunWith(input any, change func(section string, advice []Block)) (*Run, error) {
 	r := &Run{Input: input, Memory: make(machine.Memory, p.all.Cells), counters: make([]int, p.counters)}
-	var failed error
 	for _, s := range p.steps {
 		if machine.Unit(s.unit) != unitAdvice {
-			if !p.execute(s, r.Memory) && failed == nil {
-				failed = fmt.Errorf("%w: %s", ErrAssertion, p.sections[s.section])
+			if !p.execute(s, r.Memory) && r.failed == nil {
+				r.Refuse(fmt.Errorf("%w: %s", ErrAssertion, p.sections[s.section]))
 			}
 			continue
 		}
 		a := &p.advice[s.index]
 		out := r.Memory[a.first:][:a.count]
 		if err := a.fill(r, out); err != nil {
-			return nil, cmp.Or(failed, err)
+			return nil, cmp.Or(r.failed, err)
 		}
 		if change != nil {
 			change(p.sections[s.section], out)
 		}
 	}
 	r.Public = r.Memory[p.public]
-	return r, failed
+	return r, r.failed
 }
 
 func (p *Program) execute(s step, m machine.Memory) bool {

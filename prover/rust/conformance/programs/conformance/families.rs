@@ -1,4 +1,5 @@
-//! Has the verifier of Plonky3 0.7.0 judge a fresh proof of every circuit family.
+//! Has the verifier of Plonky3 0.7.0 judge a fresh proof of every circuit family, and of a
+//! lift, a join and a seal of an aggregate.
 
 use std::collections::BTreeMap;
 
@@ -11,6 +12,9 @@ use crate::{interop, layout};
 
 /// The families that rpp-node must list. Any further family is judged too.
 const FAMILIES: [&str; 5] = ["consensus", "pruning", "state", "transaction", "uptime"];
+
+const VERDICT: &str =
+    "Plonky3 0.7.0 accepted the proof, and refused a damaged proof and a changed statement.";
 
 #[derive(Deserialize)]
 struct Listed {
@@ -29,11 +33,29 @@ pub fn run() -> Result<(), String> {
         for hash in ["poseidon2", "keccak"] {
             let name = format!("{family}/{variant} with {hash}");
             judge(&workspace, family, variant, hash).map_err(|error| format!("{name}: {error}"))?;
-            println!(
-                "{name}: Plonky3 0.7.0 accepted the proof, and refused a damaged proof and a changed statement."
-            );
+            println!("{name}: {VERDICT}");
             workspace.clear()?;
         }
+    }
+    judge_aggregates(&workspace, &variants["pruning"])
+}
+
+fn judge_aggregates(workspace: &Workspace, variant: &str) -> Result<(), String> {
+    for command in [
+        &format!("witness sample --family pruning --variant {variant} --seed 1 -o witness.json"),
+        "prove --witness witness.json -o leaf",
+    ] {
+        node::run(workspace.path(), command)?;
+    }
+    for (name, inputs) in [
+        ("lift", "leaf --loose"),
+        ("join", "lift lift"),
+        ("seal", "join --seal --hash keccak"),
+    ] {
+        let command = format!("aggregate {inputs} -o {name} --upstream-out bare");
+        node::run(workspace.path(), &command)?;
+        judge_bare(workspace, "bare.circuit.json").map_err(|error| format!("{name}: {error}"))?;
+        println!("{name} of an aggregate: {VERDICT}");
     }
     Ok(())
 }
@@ -64,8 +86,13 @@ fn judge(workspace: &Workspace, family: &str, variant: &str, hash: &str) -> Resu
     ] {
         node::run(workspace.path(), &command)?;
     }
+    judge_bare(workspace, "circuit.json")
+}
+
+/// Judges the proof and the instance that `--upstream-out bare` has written.
+fn judge_bare(workspace: &Workspace, circuit: &str) -> Result<(), String> {
     let mut case = interop::read_case(
-        &workspace.read("circuit.json")?,
+        &workspace.read(circuit)?,
         &workspace.read("bare.instance.json")?,
     )?;
     let proof = workspace.read("bare")?;

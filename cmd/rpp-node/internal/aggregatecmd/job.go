@@ -1,0 +1,109 @@
+package aggregatecmd
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/container"
+	"rpp-node/prover/device"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+)
+
+// Job is one aggregate to make.
+type Job struct {
+	Set    *aggregate.Set
+	Device *device.CPU
+	// Loose applies to the proof files that are added, but not to the children of bundles.
+	Loose bool
+	Seal  bool
+	Hash  merkle.Kind // of the seal
+	// Progress is told what the job is doing.
+	Progress func(string)
+
+	// These lists have one entry for each input.
+	inputs []aggregate.Input
+	names  []string
+	files  [][]byte
+}
+
+// checkHeader refuses a file that can be no input, by its first bytes.
+func checkHeader(head []byte) error {
+	if bundle.Is(head) || aggregate.Is(head) {
+		return nil
+	}
+	return container.CheckHeader(head)
+}
+
+// Add appends a proof file, an aggregate, or the children of a bundle. Errors begin with the name.
+func (j *Job) Add(name string, file []byte) error {
+	if !bundle.Is(file) {
+		return j.add(name, file, j.Loose)
+	}
+	children, err := bundle.Decode(file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	for i, child := range children {
+		if err := j.add(fmt.Sprintf("%s: child %d", name, i+1), child, false); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (j *Job) add(name string, file []byte, loose bool) (err error) {
+	var in aggregate.Input
+	if aggregate.Is(file) {
+		in.Aggregate, err = aggregate.Decode(file)
+	} else {
+		in.Loose = loose
+		in.Leaf, err = container.Decode(file)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	j.inputs, j.names, j.files = append(j.inputs, in), append(j.names, name), append(j.files, file)
+	return nil
+}
+
+// Run returns the aggregate and the number of nodes that it has proved. It checks all links and
+// verifies all inputs before it proves the first node.
+func (j *Job) Run() (file []byte, nodes int, err error) {
+	plan, err := j.Set.Plan(j.inputs)
+	if err != nil {
+		return nil, 0, j.nameInput(err)
+	}
+	if j.Seal {
+		plan.Seal(j.Hash)
+	}
+	for i, in := range j.inputs {
+		if in.Leaf != nil {
+			err = j.Set.VerifyLeaf(in.Leaf)
+		} else {
+			_, err = j.Set.VerifyNode(j.files[i])
+		}
+		if err != nil {
+			return nil, 0, fmt.Errorf("%s: %w", j.names[i], err)
+		}
+	}
+	prover := aggregate.NewProver(j.Set)
+	defer prover.Release()
+	file, err = prover.Run(plan, func(input int) ([]byte, error) { return j.files[input], nil },
+		stark.Options{Device: j.Device, Plan: shard.DefaultPlan()},
+		func(node int) {
+			j.Progress(fmt.Sprintf("proving node %d of %d: %s", node+1, len(plan.Nodes), plan.Nodes[node].Program))
+		})
+	return file, len(plan.Nodes), j.nameInput(err)
+}
+
+// nameInput replaces the number of the input that an error blames by the input's name.
+func (j *Job) nameInput(err error) error {
+	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
+		return fmt.Errorf("%s: %w", j.names[bad.Child-1], bad.Err)
+	}
+	return err
+}
