@@ -17,7 +17,7 @@ import (
 
 // Cmd aggregates files.
 type Cmd struct {
-	Files    []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2." type:"path"`
+	Files    []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2."`
 	Out      string   `short:"o" required:"" help:"Aggregate file to write." type:"output"`
 	ChainID  uint64   `name:"chain-id" help:"ID of the chain that every input must be bound to. Default: 0, which is for development." default:"0"`
 	Loose    bool     `help:"Do not require that a proof file begins where the previous proof of its family ends. Such proofs are counted and listed among the items, but do not move the first or last root. Bundles and aggregates stay linked."`
