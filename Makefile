@@ -183,10 +183,12 @@ gate-gpu: ## compare GPU results with CPU results, and test a faulty GPU worker 
 		gpu-worker ./cluster/test/process TestGPUWorkerGate
 
 gate-verifier: ## check that mutated proofs are rejected without a panic, and that every rejection code occurs
-	@.ci/gate $@ verifier ./prover/verifier TestMutants
+	@.ci/gate $@ verifier ./prover/verifier TestMutants \
+		recursive-verifier ./prover/aggregate/internal/check TestMutantsGate
 
 gate-circuits: ## check that false statements, manipulated proofs and circuits with a missing constraint are detected
-	@.ci/gate $@ circuits ./prover/circuit/circuittest TestCircuitsGate
+	@.ci/gate $@ circuits ./prover/circuit/circuittest TestCircuitsGate \
+		machine ./prover/aggregate/internal/machine TestMachineGate
 
 gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients
 	@.ci/gate $@ cluster ./cluster/local TestClusterGate
@@ -226,3 +228,9 @@ gate-slow: ## make one of four workers ten times slower; the jobs may take at mo
 .PHONY: gate-kubernetes
 gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
 	@.ci/kubernetes
+
+# This gate is not in GATES either: it has no small size, so only scripts/nightly.sh runs it.
+.PHONY: gate-aggregate
+gate-aggregate: ## aggregate 1 to 64 proofs, refuse a bad child in every place, and time each kind of node
+	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)' \
+		aggregate-speed ./prover/aggregate TestSpeedGate

@@ -17,6 +17,7 @@ steps=(
   'arm64=ALL=1 make arm64'
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
+  'aggregate=make gate-aggregate'
   'kubernetes=make gate-kubernetes'
   'release=make release-check'
 )

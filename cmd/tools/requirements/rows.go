@@ -47,7 +47,7 @@ var parts = []part{
 		{25, "Pruning: the kept data and the removed data together equal the original data", []string{"prover/circuit/pruning/pruningtest.TestEveryLieIsCaught"}, ""},
 		{26, "Uptime: no gap exceeds the limit, and the number of hours is exact", []string{"prover/circuit/uptime/uptimetest.TestEveryLieIsCaught"}, ""},
 		{27, "Consensus: more than two thirds of the voting power voted for this block, and each vote counts once", []string{"prover/circuit/consensus/consensustest.TestEveryLieIsCaught"}, ""},
-		{28, "The cluster makes identity proofs and recursive proofs", nil, "neither family exists"},
+		{28, "The cluster makes identity proofs and recursive proofs", nil, "there is no identity family, and recursive proofs are made only without a cluster"},
 		{29, "The program states that the proofs of the built-in families are succinct, but do not hide the witness", []string{"cmd/rpp-node/testdata/script/usage.txt"}, ""},
 		{30, "A proof can be verified offline, on any machine", []string{"prover/proof.TestVerifyRefuses", "cmd/rpp-node/testdata/script/verify_key.txt"}, ""},
 		{31, "A witness always gives the same proof, regardless of the machine and the number of workers", []string{"prover/proving.TestMakeIsDeterministic", "prover/stark.TestShards"}, ""},

@@ -42,10 +42,10 @@ pub fn run() -> Result<(), String> {
 
 fn judge_aggregates(workspace: &Workspace, variant: &str) -> Result<(), String> {
     for command in [
-        &format!("witness sample --family pruning --variant {variant} --seed 1 -o witness.json"),
-        "prove --witness witness.json -o leaf",
+        format!("witness sample --family pruning --variant {variant} --seed 1 -o witness.json"),
+        "prove --witness witness.json -o leaf".to_string(),
     ] {
-        node::run(workspace.path(), command)?;
+        node::run(workspace.path(), &command)?;
     }
     for (name, inputs) in [
         ("lift", "leaf --loose"),
