@@ -61,7 +61,10 @@ func statesAnything() *program.Program {
 
 var smallWorld = sync.OnceValue(func() *world {
 	profile := soundness.Profile{Name: "test", Degree: 5, LogBlowup: 1, NumQueries: 2, QueryPoWBits: 2, MaxLogArity: 3}
-	sc, w := newScheme(profile, profile, 12, profile, 11), &world{prover: new(Prover)}
+	sc := &scheme{leafProfile: profile, inner: newLayer(profile, merkle.Poseidon2, 12), sealed: map[merkle.Kind]*layer{
+		merkle.Poseidon2: newLayer(profile, merkle.Poseidon2, 11), merkle.Keccak: newLayer(profile, merkle.Keccak, 11),
+	}}
+	w := &world{prover: new(Prover)}
 	keep := func(name string, made *loaded) {
 		must(w.prover.programs.get(name, func() (*loaded, error) { return made, nil }))
 	}

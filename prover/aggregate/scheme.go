@@ -26,13 +26,17 @@ const (
 
 // released is the scheme of all aggregates. It must never change, because adopt verifies the nodes
 // of earlier releases with it.
-var released = newScheme(
-	soundness.Profile{Name: "production", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3},
+var released = &scheme{
+	leafProfile: soundness.Profile{Name: "production", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3},
 	// The profile of the leaves, with a final polynomial that saves two folds. A join then fits the
 	// table that it verifies.
-	soundness.Profile{Name: "recursion", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 5}, 14,
-	soundness.Profile{Name: "sealed", Degree: 5, LogBlowup: 4, NumQueries: 45, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 7}, 13,
-)
+	inner: newLayer(soundness.Profile{Name: "recursion", Degree: 5, LogBlowup: 2, NumQueries: 92, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 5}, merkle.Poseidon2, 14),
+	sealed: map[merkle.Kind]*layer{
+		merkle.Poseidon2: newLayer(soundness.Profile{Name: "sealed", Degree: 5, LogBlowup: 4, NumQueries: 45, QueryPoWBits: 20, MaxLogArity: 3, LogFinalPolyLen: 7}, merkle.Poseidon2, 13),
+		// Keccak digests have a longer encoding. With 45 queries, half of these seals would exceed 270 KB.
+		merkle.Keccak: newLayer(soundness.Profile{Name: "sealed-keccak", Degree: 5, LogBlowup: 4, NumQueries: 43, QueryPoWBits: 24, MaxLogArity: 3, LogFinalPolyLen: 7}, merkle.Keccak, 13),
+	},
+}
 
 // scheme holds the parameters of the leaves and of the machine. Tests have a smaller scheme.
 type scheme struct {
@@ -40,13 +44,6 @@ type scheme struct {
 	inner       *layer // of lifts, joins and adopts
 	sealed      map[merkle.Kind]*layer
 	leafKeys    memo[*leafKey] // by the name of the lift
-}
-
-func newScheme(leaf, inner soundness.Profile, innerLogRows int, sealed soundness.Profile, sealedLogRows int) *scheme {
-	return &scheme{leafProfile: leaf, inner: newLayer(inner, merkle.Poseidon2, innerLogRows), sealed: map[merkle.Kind]*layer{
-		merkle.Poseidon2: newLayer(sealed, merkle.Poseidon2, sealedLogRows),
-		merkle.Keccak:    newLayer(sealed, merkle.Keccak, sealedLogRows),
-	}}
 }
 
 // layer is the machine with one choice of parameters.
