@@ -60,7 +60,7 @@ func statesAnything() *program.Program {
 }
 
 var smallWorld = sync.OnceValue(func() *world {
-	profile := soundness.Profile{Name: "test", Degree: 5, LogBlowup: 1, NumQueries: 2, QueryPoWBits: 2, MaxLogArity: 3}
+	profile := soundness.Profile{Name: "test", Degree: 5, LogBlowup: 1, NumQueries: 2, QueryPoWBits: 8, MaxLogArity: 3}
 	sc := &scheme{leafProfile: profile, inner: newLayer(profile, merkle.Poseidon2, 12), sealed: map[merkle.Kind]*layer{
 		merkle.Poseidon2: newLayer(profile, merkle.Poseidon2, 11), merkle.Keccak: newLayer(profile, merkle.Keccak, 11),
 	}}
@@ -94,13 +94,13 @@ func samples(family, variant string, chain uint64, n int) []circuit.Witness {
 // leaves proves n statements that follow each other.
 func leaves(s *Set, family, variant string, n int) (files []*container.File) {
 	for _, w := range samples(family, variant, s.chainID, n) {
-		files = append(files, proveLeaf(s, family, w, func([]matrix.Matrix) {}))
+		files = append(files, proveLeaf(s, family, w, nil))
 	}
 	return files
 }
 
-// proveLeaf proves a witness on the set's chain, whatever change does to its traces.
-func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Matrix)) *container.File {
+// proveLeaf proves a witness on the set's chain. If change is not nil, it may spoil the traces or the prover.
+func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Matrix, *stark.Options)) *container.File {
 	l := s.named("lift/" + family + "/" + w.Variant())
 	k := must(s.scheme.leafKey(l))
 	sys := *k.system
@@ -111,9 +111,10 @@ func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Ma
 	if err != nil {
 		panic(err)
 	}
-	change(traces)
 	o := forcing
-	o.Consume = true
+	if o.Consume = true; change != nil {
+		change(traces, &o)
+	}
 	proof := must(stark.Prove(pk, &stark.Witness{Traces: traces, Publics: publics}, o))
 	return &container.File{
 		Family: family, Variant: w.Variant(), Profile: s.scheme.leafProfile.Name, Hash: merkle.Poseidon2.String(), Field: base.Name(),

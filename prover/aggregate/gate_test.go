@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -113,7 +112,7 @@ func TestSpeedGate(t *testing.T) {
 	p := NewProver(set)
 	defer p.Release()
 	sample := must(must(circuit.ByName("state")).SampleOf(circuit.SampleOptions{Variant: "block-512", Size: 512, Seed: 1, Chain: new(uint64(testChain))}))
-	leaf := proveLeaf(set, "state", sample, func([]matrix.Matrix) {}).Encode()
+	leaf := proveLeaf(set, "state", sample, nil).Encode()
 	lift := must(p.Prove(Witness{Kind: Lift, Loose: true}, [][]byte{leaf}, options)).Encode()
 	system := *must(set.scheme.leafKey(set.named("lift/state/block-512"))).system
 	key := stark.NewKey(&system, cpu)

@@ -3,17 +3,20 @@ package aggregate
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
@@ -267,7 +270,7 @@ func TestTrapCheckOfTheNativeVerifierOnly(t *testing.T) {
 	l := w.program(segmentLift)
 	// The openings of these leaves are valid, so only the check at ζ refuses them.
 	for table := range 2 {
-		leaf := proveLeaf(w.set, "state", samples("state", "segment-4", testChain, 3)[0], func(traces []matrix.Matrix) {
+		leaf := proveLeaf(w.set, "state", samples("state", "segment-4", testChain, 3)[0], func(traces []matrix.Matrix, _ *stark.Options) {
 			row := traces[table].Row(0)
 			row[len(row)-1] = base.Add(row[len(row)-1], base.One())
 		})
@@ -285,6 +288,48 @@ func TestTrapCheckOfTheNativeVerifierOnly(t *testing.T) {
 	in = w.liftInput(w.segments[0])
 	in.leaf.proof.FRI.CommitPoW[0] = base.One()
 	refuse(t, "a witness for no proof of work", l, in, nil)
+	refuseDeviation(t, -1, "the transcript")
+}
+
+// deviating is the transcript of a prover that goes on with a wrong challenge for one fold, or, if
+// the fold is negative, with a wrong proof of work. The rest of its proof is consistent.
+type deviating struct {
+	challenger.Transcript
+	fold int
+}
+
+func (d *deviating) SampleExt(label string) field.E {
+	e := d.Transcript.SampleExt(label)
+	if label == "beta" && d.fold > 0 {
+		if d.fold--; d.fold == 0 {
+			e[0] = base.Add(e[0], base.One())
+		}
+	}
+	return e
+}
+
+func (d *deviating) Grind(label string, bits, workers int) field.Elem {
+	if bits == 0 || d.fold >= 0 {
+		return d.Transcript.Grind(label, bits, workers)
+	}
+	if d.CheckWitness(label, bits, 0) {
+		panic("the witness that should be wrong is valid")
+	}
+	return 0
+}
+
+// refuseDeviation demands that the lift of a deviating prover's leaf fails first in the given section.
+func refuseDeviation(t *testing.T, fold int, section string) {
+	t.Helper()
+	w := smallWorld()
+	leaf := proveLeaf(w.set, "state", samples("state", "segment-4", testChain, 3)[0], func(_ []matrix.Matrix, o *stark.Options) {
+		o.Transcript = func(honest challenger.Transcript) challenger.Transcript { return &deviating{honest, fold} }
+	})
+	l, in := w.program(segmentLift), w.liftInput(leaf)
+	refuse(t, section, l, in, nil)
+	if _, err := l.Run(in); !strings.HasSuffix(err.Error(), section) || !isRejection(w.set.VerifyLeaf(leaf)) {
+		t.Errorf("%v, want a failure in %s", err, section)
+	}
 }
 
 // The leaf's tables have several heights, so its honest lift passes only with the native verifier's
@@ -298,12 +343,12 @@ func TestTrapFolds(t *testing.T) {
 	for what, change := range map[string]func(*codec.Proof){
 		"a row of a shorter table": func(p *codec.Proof) { p.FRI.Inputs[0].Rows[0][shortest][0] ^= 1 },
 		"a value of the last fold": func(p *codec.Proof) { p.FRI.Rounds[len(p.FRI.Rounds)-1].Values[0][0][0] ^= 1 },
-		"the final polynomial":     func(p *codec.Proof) { p.FRI.FinalPoly[0][0] ^= 1 },
 	} {
 		in := w.liftInput(w.segments[0])
 		change(in.leaf.proof)
 		refuse(t, what, w.program(segmentLift), in, nil)
 	}
+	refuseDeviation(t, len(w.liftInput(w.segments[0]).leaf.proof.FRI.Commits), "the final polynomial")
 }
 
 // Package machine tests the other half of this trap, idle lanes that write.
@@ -318,7 +363,7 @@ func TestTrapDivisionByZero(t *testing.T) {
 func TestTrapChecksOutsideTheProof(t *testing.T) {
 	w := smallWorld()
 	// This is a valid proof with the seed of one chain, whose statement names another chain.
-	foreign := proveLeaf(w.set, "state", samples("state", "segment-4", testChain+1, 1)[0], func([]matrix.Matrix) {})
+	foreign := proveLeaf(w.set, "state", samples("state", "segment-4", testChain+1, 1)[0], nil)
 	must(w.set.verifiedLeaf(w.set.named(segmentLift), foreign))
 	in := w.liftInput(foreign)
 	refuse(t, "a statement of another chain", w.program(segmentLift), in, nil)
