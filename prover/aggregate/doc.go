@@ -13,6 +13,9 @@
 // Set.Verify checks a file. A node is a function of its Set, its Witness and its children, so it has
 // the same bytes wherever it is made. docs/circuits/aggregate.md gives the statement.
 //
+// In a cluster, each node is a job whose spec holds its record and names its children. Set.PlanJobs gives
+// these specs, a Key proves one, and Set.VerifyJob checks a file against one.
+//
 // No input file causes a panic. A Set and a Prover are safe for concurrent use. The package uses no
 // clock and no files, and no goroutine outlives a call.
 package aggregate

@@ -45,15 +45,21 @@ func (f *File) Encode() []byte {
 	le := binary.LittleEndian
 	b := le.AppendUint64(append([]byte(magic), version), f.ChainID)
 	b = append(le.AppendUint32(b, uint32(len(f.Program))), f.Program...)
-	b = f.Items.AppendCanonical(le.AppendUint32(f.Set.AppendCanonical(b), f.Count))
-	for _, c := range f.Chains {
+	b = append(le.AppendUint32(f.Record.append(b), uint32(len(f.Proof))), f.Proof...)
+	sum := blake3.Sum256(b)
+	return append(b, sum[:]...)
+}
+
+// append writes the record as a file and a spec hold it.
+func (r *Record) append(b []byte) []byte {
+	le := binary.LittleEndian
+	b = r.Items.AppendCanonical(le.AppendUint32(r.Set.AppendCanonical(b), r.Count))
+	for _, c := range r.Chains {
 		if b = le.AppendUint32(b, c.Count); c.Count > 0 {
 			b = appendBoundary(appendBoundary(b, c.Start), c.End)
 		}
 	}
-	b = append(le.AppendUint32(b, uint32(len(f.Proof))), f.Proof...)
-	sum := blake3.Sum256(b)
-	return append(b, sum[:]...)
+	return b
 }
 
 func appendBoundary(b []byte, j circuit.Boundary) []byte {
@@ -77,13 +83,7 @@ func Decode(b []byte) (*File, error) {
 	if v := r.U8("version"); r.Err() == nil && v != version {
 		return nil, fmt.Errorf("%w: the file has format version %d, but this software version reads version %d", ErrFile, v, version)
 	}
-	f := &File{ChainID: r.U64("chain id"), Program: string(r.Bytes("program", maxNameBytes))}
-	f.Set, f.Count, f.Items = r.digest("set"), uint32(r.Count("count", MaxLeaves)), r.digest("items")
-	for i := range f.Chains {
-		if n := r.Count("count of a chain", int(f.Count)); n > 0 {
-			f.Chains[i] = Chain{uint32(n), r.boundary(), r.boundary()}
-		}
-	}
+	f := &File{ChainID: r.U64("chain id"), Program: string(r.Bytes("program", maxNameBytes)), Record: r.record()}
 	f.Proof = r.Bytes("proof", MaxBytes)
 	want := blake3.Sum256(b[:len(b)-r.Left()])
 	if got := r.Take(len(want), "checksum"); r.Err() == nil && !bytes.Equal(got, want[:]) {
@@ -96,6 +96,16 @@ func Decode(b []byte) (*File, error) {
 }
 
 type reader struct{ *wire.Reader }
+
+func (r reader) record() Record {
+	record := Record{Set: r.digest("set"), Count: uint32(r.Count("count", MaxLeaves)), Items: r.digest("items")}
+	for i := range record.Chains {
+		if n := r.Count("count of a chain", int(record.Count)); n > 0 {
+			record.Chains[i] = Chain{uint32(n), r.boundary(), r.boundary()}
+		}
+	}
+	return record
+}
 
 func (r reader) digest(what string) Digest {
 	d, err := gadget.DecodeDigest(r.Take(len(Digest{})*field.WordBytes, what))

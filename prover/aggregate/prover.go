@@ -87,12 +87,9 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, t.program.Name, err)
 	}
-	run, err := l.Run(&t.input)
+	run, err := l.run(t)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s refuses children that the verifier accepts: %v", ErrProgram, t.program.Name, err)
-	}
-	if run.Public != t.record.Digest() {
-		return nil, fmt.Errorf("%w: %s computes another record", ErrProgram, t.program.Name)
+		return nil, err
 	}
 	proof, err := l.prove(run, o)
 	if err != nil {
@@ -128,6 +125,18 @@ func (l *layer) commit(p *program.Program, dev device.Device) (*loaded, error) {
 		return nil, err
 	}
 	return &loaded{p, stark.NewKey(s, dev), l.logRows}, nil
+}
+
+// run runs the program on a task. The native verifier has accepted the task's children, so an error is a defect.
+func (l *loaded) run(t *task) (*program.Run, error) {
+	run, err := l.Run(&t.input)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s refuses children that the verifier accepts: %v", ErrProgram, t.program.Name, err)
+	}
+	if run.Public != t.record.Digest() {
+		return nil, fmt.Errorf("%w: %s computes another record", ErrProgram, t.program.Name)
+	}
+	return run, nil
 }
 
 // prove returns the encoded proof of a run.

@@ -52,6 +52,35 @@ func ChainFamilies() (names []string) {
 	return names
 }
 
+// Values names what a record states, for display.
+func (r *Record) Values() []circuit.Value {
+	var list []circuit.Value
+	add := func(name string, value any) { list = append(list, circuit.Value{Name: name, Value: fmt.Sprint(value)}) }
+	add("count", r.Count)
+	for i, family := range ChainFamilies() {
+		c := r.Chains[i]
+		if c.Count == 0 {
+			continue
+		}
+		add(family+".count", c.Count)
+		add(family+".before", c.Start.Root)
+		add(family+".after", c.End.Root)
+		if c.Start.Height != c.End.Height {
+			add(family+".first_height", c.Start.Height)
+			add(family+".next_height", c.End.Height)
+		}
+		if c.Start.OpenBlock {
+			add(family+".starts_within_block", true)
+		}
+		if c.End.OpenBlock {
+			add(family+".ends_within_block", true)
+		}
+	}
+	add("items", r.Items)
+	add("set", r.Set)
+	return list
+}
+
 // The places of the blocks of a record. Each chain has a start and an end.
 const (
 	blockSet = iota

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 
 	"rpp-node/prover/aggregate/internal/check"
 	"rpp-node/prover/chain/tree"
@@ -33,6 +34,19 @@ type Set struct {
 // NewSet returns this release's set for a chain. It derives no key.
 func NewSet(chainID uint64) *Set { return newSet(released, editions(), chainID) }
 
+// lastSet is the set that SetOf has returned last.
+var lastSet atomic.Pointer[Set]
+
+// SetOf is NewSet for callers that need the set of one chain again and again.
+func SetOf(chainID uint64) *Set {
+	s := lastSet.Load()
+	if s == nil || s.chainID != chainID {
+		s = NewSet(chainID)
+		lastSet.Store(s)
+	}
+	return s
+}
+
 func newSet(sc *scheme, catalog []edition, chainID uint64) (s *Set) {
 	var earlier []*Set
 	for _, e := range catalog {
@@ -58,6 +72,18 @@ func newSet(sc *scheme, catalog []edition, chainID uint64) (s *Set) {
 
 // Root identifies the set.
 func (s *Set) Root() Digest { return s.tree.Root() }
+
+// Bits is the proven security of the weakest key that an aggregate of the set can depend on, sealed or not.
+func (s *Set) Bits() float64 {
+	bits := s.bits
+	for _, l := range s.programs {
+		bits = min(bits, l.Bits)
+	}
+	return bits
+}
+
+// ID is the root in its canonical bytes, as the spec of a node has it.
+func (s *Set) ID() [32]byte { return [32]byte(s.Root().AppendCanonical(nil)) }
 
 func programEntry(l *listing) Digest { return tagProgram.hash(check.BlockOf(l.cap()[0])) }
 

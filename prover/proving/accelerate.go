@@ -8,19 +8,25 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// accelerate proves the witness on the accelerator. That is blamed for a spoiled proof only if the
-// processor does better: a fault of the program must not cost a cluster its GPUs.
+// accelerate proves the witness on the accelerator.
 func (p *Prepared) accelerate(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
 	if o.Frugal {
 		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
 	}
-	made, spoiled := k.verified(p.whole(k, chainID, want, o))
-	if !errors.Is(spoiled, ErrFault) {
+	return Accelerate(o, func(o Options) (*Made, error) { return k.verified(p.whole(k, chainID, want, o)) })
+}
+
+// Accelerate makes an attempt, which returns ErrFault if its proof is spoiled. The accelerator of the
+// options is blamed for that only if the processor does better: a fault of the program must not cost a
+// cluster its GPUs.
+func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ error) {
+	made, spoiled := attempt(o)
+	if o.Accelerator == nil || !errors.Is(spoiled, ErrFault) {
 		return made, spoiled
 	}
 	o.Accelerator, o.Checked, o.Begin = nil, nil, nil
-	if _, err := k.verified(p.whole(k, chainID, want, o)); err != nil {
-		return nil, err
+	if _, err := attempt(o); err != nil {
+		return none, err
 	}
-	return nil, fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
+	return none, fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
 }

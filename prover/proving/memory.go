@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 )
 
 // Mebibytes converts bytes to MiB. It rounds up, so that the result is enough as a limit.
@@ -69,6 +70,31 @@ func (o *Options) admitFootprint(f stark.Footprint) (begin func(stark.Stage), er
 		return admitRoomy(f, o.MemoryLimit)
 	}
 	return Admit(f, o.MemoryLimit)
+}
+
+// prover makes room for a proof with the given footprint, and returns the options of the prover.
+func (o *Options) prover(f stark.Footprint) (stark.Options, error) {
+	keep, err := o.admitFootprint(f)
+	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: func(s stark.Stage) {
+		keep(s)
+		if o.Begin != nil {
+			o.Begin(s)
+		}
+	}}, err
+}
+
+// PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
+// Go heap as those of the families do.
+func PeakBytes(s *system.System, heights []int, workers int) int64 {
+	return footprint(&stark.Key{Sys: s}, heights, workers, false).Peak
+}
+
+// AdmitTraces makes room for such a proof and for otherBytes beside it, and returns the options with
+// which to call stark.Prove. If the proof does not fit the memory limit, the error is a *MemoryError.
+func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (stark.Options, error) {
+	f := o.footprint(pk, heights)
+	f.Peak += otherBytes
+	return o.prover(f)
 }
 
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares

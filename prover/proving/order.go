@@ -120,17 +120,6 @@ func (r *Order) read(o *Options) ([]matrix.Matrix, error) {
 	return traces, nil
 }
 
-// admit makes room for a proof with the given footprint, and returns the options of the prover.
-func (r *Order) admit(f stark.Footprint, o *Options) (stark.Options, error) {
-	keep, err := o.admitFootprint(f)
-	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Begin: func(s stark.Stage) {
-		keep(s)
-		if o.Begin != nil {
-			o.Begin(s)
-		}
-	}}, err
-}
-
 // alone proves as local mode does.
 func (r *Order) alone(o Options) ([]byte, error) {
 	var f stark.Footprint
@@ -140,7 +129,7 @@ func (r *Order) alone(o Options) ([]byte, error) {
 			f.Mapped[stage] += r.Traces.Size
 		}
 	}
-	how, err := r.admit(f, &o)
+	how, err := o.prover(f)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +154,7 @@ func (r *Order) shared(o Options) ([]byte, error) {
 		return r.alone(whole)
 	}
 	defer helpers.Dismiss()
-	how, err := r.admit(f, &o)
+	how, err := o.prover(f)
 	if err == nil {
 		err = r.take(s, &o)
 	}

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 
@@ -46,14 +45,13 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (Cost, error) {
 		return Cost{}, err
 	}
 	c := Cost{Bits: sh.bits}
-	pk := stark.Key{Sys: sh.sys}
 	for _, heights := range sh.heights {
 		cells := uint64(0)
 		for i, h := range heights {
 			cells += uint64(sh.sys.Circuit.Tables[i].Width) << h
 		}
 		c.Cells = max(c.Cells, cells)
-		c.PeakBytes = max(c.PeakBytes, footprint(&pk, heights, workers, false).Peak)
+		c.PeakBytes = max(c.PeakBytes, PeakBytes(sh.sys, heights, workers))
 	}
 	return c, nil
 }

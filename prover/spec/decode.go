@@ -20,8 +20,10 @@ func Decode(b []byte) (*Spec, error) {
 	switch v := r.U32("version"); {
 	case v == registeredVersion:
 		return decodeRegistered(r)
+	case v == aggregateVersion:
+		return decodeAggregate(r)
 	case r.Err() == nil && v != version:
-		return nil, fmt.Errorf("%w: version: %d, but this software version reads versions %d and %d", ErrSpec, v, version, registeredVersion)
+		return nil, fmt.Errorf("%w: version: %d, but this software version reads versions %d to %d", ErrSpec, v, version, aggregateVersion)
 	}
 	s := &Spec{}
 	for _, n := range s.names() {
@@ -44,6 +46,17 @@ func Decode(b []byte) (*Spec, error) {
 		if err := r.End("spec"); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.Check(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// ended returns a spec that has been read from r, if nothing follows it and it passes Check.
+func (s *Spec) ended(r *wire.Reader) (*Spec, error) {
+	if err := r.End("spec"); err != nil {
+		return nil, err
 	}
 	if err := s.Check(); err != nil {
 		return nil, err

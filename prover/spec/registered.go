@@ -48,10 +48,7 @@ func (s *Spec) encodeRegistered() []byte {
 		b = append(b, byte(h))
 	}
 	b = append(append(b, s.Statement[:]...), s.Witness[:]...)
-	if s.Attached {
-		return append(b, 1)
-	}
-	return append(b, 0)
+	return appendBool(b, s.Attached)
 }
 
 // decodeRegistered reads what follows the version.
@@ -66,15 +63,6 @@ func decodeRegistered(r *wire.Reader) (*Spec, error) {
 	}
 	copy(s.Statement[:], r.Take(32, "statement digest"))
 	copy(s.Witness[:], r.Take(32, "witness digest"))
-	attached := r.U8("attached")
-	if s.Attached = attached == 1; attached > 1 {
-		r.Fail("attached", fmt.Sprintf("%d, want 0 or 1", attached))
-	}
-	if err := r.End("spec"); err != nil {
-		return nil, err
-	}
-	if err := s.Check(); err != nil {
-		return nil, err
-	}
-	return s, nil
+	s.Attached = r.Bool("attached")
+	return s.ended(r)
 }

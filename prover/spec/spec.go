@@ -49,6 +49,13 @@ type Spec struct {
 	LogHeights []int
 	// Attached means that the caller keeps the witness and feeds it to the worker, so no voter stores it.
 	Attached bool
+
+	// Only the spec of a node of an aggregate has these fields. It has no Publics, and its Fingerprint is
+	// the root of its set. Package aggregate gives them their meaning.
+	Record   []byte // encoded
+	Children []ID
+	// Loose means that a lift leaves its leaf out of the chain of its family.
+	Loose bool
 }
 
 // Check refuses what has no encoding.
@@ -61,11 +68,17 @@ func (s *Spec) Check() error {
 	if field.ByName(s.Field) == nil {
 		return fmt.Errorf("%w: field: unknown %q", ErrSpec, s.Field)
 	}
+	if !s.IsAggregate() && (len(s.Record) > 0 || len(s.Children) > 0 || s.Loose) {
+		return fmt.Errorf("%w: only a node of an aggregate has a record and children, or is loose", ErrSpec)
+	}
 	if s.IsRegistered() {
 		return s.checkRegistered()
 	}
 	if s.Tenant != "" || s.Statement != [32]byte{} || len(s.LogHeights) > 0 || s.Attached {
 		return fmt.Errorf("%w: only a registered circuit has a tenant, a statement digest, heights and attached traces", ErrSpec)
+	}
+	if s.IsAggregate() {
+		return s.checkAggregate()
 	}
 	if len(s.Publics) > air.MaxTables {
 		return fmt.Errorf("%w: %d tables, but the limit is %d", ErrSpec, len(s.Publics), air.MaxTables)
@@ -94,6 +107,9 @@ func (s *Spec) Encode() []byte {
 	if s.IsRegistered() {
 		return s.encodeRegistered()
 	}
+	if s.IsAggregate() {
+		return s.encodeAggregate()
+	}
 	f := field.ByName(s.Field)
 	b := append([]byte(nil), magic...)
 	b = binary.LittleEndian.AppendUint32(b, version)
@@ -111,6 +127,13 @@ func (s *Spec) Encode() []byte {
 		}
 	}
 	return append(b, s.Witness[:]...)
+}
+
+func appendBool(b []byte, v bool) []byte {
+	if v {
+		return append(b, 1)
+	}
+	return append(b, 0)
 }
 
 // ID is the spec's name.

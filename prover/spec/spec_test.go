@@ -48,7 +48,7 @@ func TestDecodeRejects(t *testing.T) {
 	}{
 		"empty":         {nil, "magic"},
 		"magic":         {edit(func(b []byte) []byte { b[0]++; return b }), "magic"},
-		"version":       {edit(func(b []byte) []byte { b[8] = 3; return b }), "version"},
+		"version":       {edit(func(b []byte) []byte { b[8] = 4; return b }), "version"},
 		"trailing":      {append(bytes.Clone(good), 0), "follow"},
 		"modulus":       {edit(func(b []byte) []byte { copy(b[publics+4:], "\x01\x00\x00\x7f"); return b }), "modulus"},
 		"huge count":    {edit(func(b []byte) []byte { copy(b[publics-4:], "\xff\xff\xff\xff"); return b }), "but the limit is"},
@@ -123,6 +123,7 @@ func TestIDBindsEveryField(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(sample().Encode())
 	f.Add(registeredSample().Encode())
+	f.Add(nodeSample().Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := Decode(b)
 		if err != nil {

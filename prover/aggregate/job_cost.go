@@ -1,0 +1,42 @@
+package aggregate
+
+import (
+	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+)
+
+const (
+	// programBytes is what a key holds beside its extended columns: the program as code and as columns,
+	// the tree over these, and the compiled constraints.
+	programBytes = 24 << 20
+	// runBytes is what a node needs beside its key and its proof: the key of a lift's leaves, the decoded
+	// children, and the memory of the run.
+	runBytes = 40 << 20
+
+	// An import is only copied, so it costs as little as any job can.
+	importCells = 1 << 16
+	importBytes = 64 << 20
+)
+
+// Cost predicts what a node job takes on a device with that many workers, without compiling its program.
+// The cells count the work as registered.Cells does, so they include the blow-up and the grinding. The
+// bits are those that Verify reports.
+func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
+	own, l, err := s.locateJob(sp)
+	if err != nil {
+		return proving.Cost{}, err
+	}
+	c := proving.Cost{Cells: importCells, PeakBytes: importBytes, Bits: min(own.bits, l.Bits)}
+	if !sp.IsImport() {
+		layer := s.scheme.layerOf(l)
+		c.Cells, c.PeakBytes = layer.cells(), layer.peakBytes(workers)
+	}
+	return c, nil
+}
+
+func (l *layer) cells() uint64 { return registered.Cells(l.system(), []int{l.logRows}) }
+
+func (l *layer) peakBytes(workers int) int64 {
+	return proving.PeakBytes(l.system(), []int{l.logRows}, workers) + programBytes + runBytes
+}

@@ -1,0 +1,116 @@
+package aggregate
+
+import (
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/aggregate/internal/program"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/verifier"
+)
+
+// Key is the proving key of one program. A device of a cluster holds such keys one by one, so that it
+// can evict them like the keys of the families.
+type Key struct {
+	prover  *Prover
+	listing *listing
+	loaded  *loaded
+}
+
+// LoadKey compiles a program of the set and commits to it. Before that, it tells admit how many bytes a
+// node of the program needs on the device, and stops if admit returns an error. The caller releases the key.
+func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) error) (*Key, error) {
+	l := s.named(name)
+	if l == nil {
+		return nil, fmt.Errorf("%w: the set has no program %q", proving.ErrKey, name)
+	}
+	if err := admit(s.scheme.layerOf(l).peakBytes(dev.Workers())); err != nil {
+		return nil, err
+	}
+	p := NewProver(s)
+	made, err := p.load(l, dev)
+	if err != nil {
+		p.Release()
+		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, name, err)
+	}
+	return &Key{p, l, made}, nil
+}
+
+// Release gives back what the key holds outside the Go heap. The key must not be used again.
+func (k *Key) Release() { k.prover.Release() }
+
+// Bytes is about the memory that the key holds.
+func (k *Key) Bytes() int64 { return proving.KeyBytes(k.loaded.key.Sys) + programBytes }
+
+// Cells is the work of one node, as Set.Cost counts it.
+func (k *Key) Cells() uint64 { return k.prover.set.scheme.layerOf(k.listing).cells() }
+
+// Make returns the file of a node job, given the files of its children. It ignores the helpers of the
+// options. If the children are not valid, do not give the spec's record, or are refused by the program,
+// the error is a *proving.InvalidWitness.
+func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte, error) {
+	s := k.prover.set
+	want, err := statedBy(sp)
+	if err != nil {
+		return nil, err
+	}
+	if sp.Variant != k.listing.Name || sp.ChainID != s.chainID || want.Set != s.Root() {
+		return nil, fmt.Errorf("%w: the key is for %s of set %s on chain %d", proving.ErrKey, k.listing.Name, s.Root(), s.chainID)
+	}
+	t, err := s.prepare(s.witnessOf(k.listing, sp.Loose), children)
+	if err == nil && (t.program != k.listing || t.record != want.Record) {
+		err = errors.New("the children give another record than the spec has")
+	}
+	var run *program.Run
+	if err == nil {
+		run, err = k.loaded.run(t)
+	}
+	if err != nil {
+		return nil, &proving.InvalidWitness{Err: err}
+	}
+	want.Proof, err = proving.Accelerate(o, func(o proving.Options) ([]byte, error) { return k.prove(run, &want.Record, o) })
+	if err != nil {
+		return nil, err
+	}
+	return want.Encode(), nil
+}
+
+// prove proves a run within the memory limit. It verifies a proof to which an accelerator has contributed.
+func (k *Key) prove(run *program.Run, r *Record, o proving.Options) ([]byte, error) {
+	st := k.prover.set.statement(k.listing, r)
+	how, err := o.AdmitTraces(k.loaded.key, st.LogHeights, programBytes+runBytes)
+	if err != nil {
+		return nil, err
+	}
+	proof, err := k.loaded.prove(run, how)
+	switch {
+	case err == nil && o.Accelerator != nil:
+		err = verifier.VerifyBytes(k.loaded.key.Sys, st, proof, codec.MaxProofBytes)
+	case !errors.Is(err, stark.ErrContradiction) && !errors.Is(err, stark.ErrResult):
+		return proof, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s accepts its children, but the proof is not valid: %v", proving.ErrFault, k.listing.Name, err)
+	}
+	return proof, nil
+}
+
+// witnessOf returns the witness of a program's nodes.
+func (s *Set) witnessOf(l *listing, loose bool) Witness {
+	for hash := range s.scheme.sealed {
+		if l.Name == sealName(hash) {
+			return Witness{Kind: Seal, Hash: hash}
+		}
+	}
+	switch l.Name {
+	case Join.String():
+		return Witness{Kind: Join}
+	case Adopt.String():
+		return Witness{Kind: Adopt}
+	}
+	return Witness{Kind: Lift, Loose: loose}
+}
