@@ -36,6 +36,14 @@ func checkDigest(field string, d []byte) error {
 	return nil
 }
 
+// checkOptionalDigest also allows an empty field.
+func checkOptionalDigest(field string, d []byte) error {
+	if len(d) == 0 {
+		return nil
+	}
+	return checkDigest(field, d)
+}
+
 // checkBytes refuses none, and more than max.
 func checkBytes(field string, b []byte, max int) error {
 	if len(b) == 0 {
@@ -152,9 +160,10 @@ func (s *Server) checkFamily(field, family string) error {
 	return nil
 }
 
-// checkFamilyOfJobs also allows the name that stands for the family in the jobs of registered circuits.
+// checkFamilyOfJobs also allows the names that stand for the family in the jobs of registered circuits and in the
+// nodes of aggregations.
 func (s *Server) checkFamilyOfJobs(field, family string) error {
-	if family == spec.Registered {
+	if family == spec.Registered || family == "aggregate" {
 		return nil
 	}
 	return s.checkFamily(field, family)

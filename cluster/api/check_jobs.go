@@ -68,24 +68,25 @@ func checkWatch(r *rppv1.WatchRequest) error { return checkDigest("id", r.Id) }
 
 func checkFetchProof(r *rppv1.FetchProofRequest) error { return checkDigest("id", r.Id) }
 
+// checkListing checks the fields that the lists of jobs and of aggregations share.
+func checkListing(tenant string, state rppv1.JobState, limit uint32) error {
+	if limit > ListCountMax {
+		return badField("limit", "%d is more than the maximum of %d", limit, ListCountMax)
+	}
+	if _, ok := rppv1.JobState_name[int32(state)]; !ok {
+		return badField("state", "unknown state %d", state)
+	}
+	return checkTenant("tenant", tenant)
+}
+
 func (s *Server) checkList(r *rppv1.ListRequest) error {
-	if r.Limit > ListCountMax {
-		return badField("limit", "%d is more than the maximum of %d", r.Limit, ListCountMax)
-	}
-	if _, ok := rppv1.JobState_name[int32(r.State)]; !ok {
-		return badField("state", "unknown state %d", r.State)
-	}
-	if r.Family != "" {
-		if err := s.checkFamilyOfJobs("family", r.Family); err != nil {
-			return err
-		}
-	}
-	if len(r.CircuitFingerprint) != 0 {
-		if err := checkDigest("circuit_fingerprint", r.CircuitFingerprint); err != nil {
-			return err
-		}
-	}
-	return first(checkTenant("tenant", r.Tenant), checkText("page", r.Page, pageBytesMax), checkText("search", r.Search, textBytesMax))
+	return first(
+		checkListing(r.Tenant, r.State, r.Limit),
+		optional(s.checkFamilyOfJobs)("family", r.Family),
+		checkOptionalDigest("circuit_fingerprint", r.CircuitFingerprint),
+		checkText("page", r.Page, pageBytesMax),
+		checkText("search", r.Search, textBytesMax),
+	)
 }
 
 func checkVerify(r *rppv1.VerifyRequest) error {

@@ -36,6 +36,7 @@ func checkHello(h *internalv1.Hello) error {
 		checkEach("devices", h.GetDevices(), deviceCountMax, checkOffer),
 		checkEach("resident", h.GetResident(), residentCountMax, checkResident),
 		checkEach("helping", h.GetHelping(), residentCountMax, checkResident),
+		checkOptionalDigest("aggregate_set", h.GetAggregateSet()),
 	)
 }
 

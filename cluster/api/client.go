@@ -44,19 +44,20 @@ type ClientConfig struct {
 //
 // Streams are not opened again; Client.Watch does that for the stream that people wait on.
 type Client struct {
-	Jobs      rppv1connect.JobServiceClient
-	Cluster   rppv1connect.ClusterServiceClient
-	Keys      rppv1connect.KeyServiceClient
-	Circuits  rppv1connect.CircuitServiceClient
-	Incidents rppv1connect.IncidentServiceClient
-	Control   rppv1connect.ControlServiceClient
-	Audit     rppv1connect.AuditServiceClient
-	Capacity  rppv1connect.CapacityServiceClient
-	Join      internalv1connect.JoinServiceClient
-	Peer      internalv1connect.PeerServiceClient
-	Workers   internalv1connect.WorkerServiceClient
-	Shards    internalv1connect.ShardServiceClient
-	Health    *grpchealth.Client
+	Jobs       rppv1connect.JobServiceClient
+	Cluster    rppv1connect.ClusterServiceClient
+	Keys       rppv1connect.KeyServiceClient
+	Circuits   rppv1connect.CircuitServiceClient
+	Aggregates rppv1connect.AggregateServiceClient
+	Incidents  rppv1connect.IncidentServiceClient
+	Control    rppv1connect.ControlServiceClient
+	Audit      rppv1connect.AuditServiceClient
+	Capacity   rppv1connect.CapacityServiceClient
+	Join       internalv1connect.JoinServiceClient
+	Peer       internalv1connect.PeerServiceClient
+	Workers    internalv1connect.WorkerServiceClient
+	Shards     internalv1connect.ShardServiceClient
+	Health     *grpchealth.Client
 
 	http    *http.Client
 	patient bool
@@ -81,6 +82,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Cluster = rppv1connect.NewClusterServiceClient(through, anywhere, options)
 	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
 	client.Circuits = rppv1connect.NewCircuitServiceClient(through, anywhere, options)
+	client.Aggregates = rppv1connect.NewAggregateServiceClient(through, anywhere, options)
 	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
 	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
 	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)

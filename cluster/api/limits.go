@@ -8,13 +8,14 @@ import (
 
 // What a request may hold.
 const (
-	WitnessBytesMax   = 64 << 20
-	ProofBytesMax     = 5 << 20
-	CircuitBytesMax   = 64 << 20 // the body of a definition together with its preprocessed values
-	StatementBytesMax = 4 << 20  // of an attached job
-	ListCountMax      = 1000
-	BundleCountMax    = 256
-	KeyGraceMax       = 7 * 24 * time.Hour
+	WitnessBytesMax      = 64 << 20
+	ProofBytesMax        = 5 << 20
+	CircuitBytesMax      = 64 << 20 // the body of a definition together with its preprocessed values
+	StatementBytesMax    = 4 << 20  // of an attached job
+	ListCountMax         = 1000
+	BundleCountMax       = 256
+	AggregationInputsMax = 1024
+	KeyGraceMax          = 7 * 24 * time.Hour
 
 	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	releasedBytesMax = container.MaxRegisteredBytes
@@ -60,6 +61,8 @@ const (
 	restoreBodyMax  = restoreChunkMax + slackBytes // a message
 	pieceBodyMax    = 256<<10 + slackBytes
 	journalBytesMax = 1 << 20
+
+	aggregationBodyMax = 128 << 10
 )
 
 // How much may go on at once, by class, for each role.
@@ -91,6 +94,7 @@ const (
 	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
 	cancelInterval                           = time.Second
 	registerInterval                         = 100 * time.Millisecond // some programs register a new circuit for every proof
+	aggregateInterval                        = 100 * time.Millisecond
 )
 
 // uploadStepBytes of a body must arrive within each readTimeout.

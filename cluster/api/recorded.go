@@ -28,12 +28,18 @@ func newRecorded() *recorded {
 	}
 	cancels := share.Rate{Burst: recordsPerTenant, Interval: cancelInterval}
 	registrations := share.Rate{Burst: recordsPerTenant, Interval: registerInterval}
+	aggregations := share.Rate{Burst: recordsPerTenant, Interval: aggregateInterval}
 	return &recorded{rates: map[identity.Action]*recordRates{
 		identity.KeyRegisterValidator: rare(),
 		identity.PeerRenew:            rare(),
 		identity.CircuitRemove:        {caller: cancels, tenant: cancels},
 		identity.CircuitRegister:      {caller: registrations, tenant: registrations},
 		identity.JobCancel:            {caller: cancels, tenant: cancels},
+
+		// An aggregation of nodes that are already released needs no new job, so the quota of jobs does not bound it.
+		identity.AggregateSubmit:        {caller: aggregations, tenant: aggregations},
+		identity.AggregateCancel:        {caller: cancels, tenant: cancels},
+		identity.AggregateRemoveHistory: {caller: cancels, tenant: cancels},
 	}}
 }
 

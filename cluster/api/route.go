@@ -121,6 +121,15 @@ var routes = actions(map[identity.Action]route{
 	identity.CircuitRemove:    short(leader, once),
 	identity.CircuitConfigure: short(leader, repeatable),
 
+	identity.AggregateSubmit:        heavy(leader, large, aggregationBodyMax),
+	identity.AggregateGet:           short(leader, repeatable),
+	identity.AggregateList:          short(leader, repeatable),
+	identity.AggregateCancel:        short(leader, repeatable),
+	identity.AggregateImport:        heavy(leader, large, proofBodyMax),
+	identity.AggregateListHistories: short(leader, repeatable),
+	identity.AggregateGetHistory:    short(leader, repeatable),
+	identity.AggregateRemoveHistory: short(leader, once),
+
 	identity.IncidentContain:    short(leader, repeatable),
 	identity.IncidentRecheck:    streaming(leader, smallBodyMax),
 	identity.IncidentList:       short(leader, repeatable),
@@ -182,6 +191,7 @@ var contracts = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_jobs_proto,
 	rppv1.File_rpp_v1_cluster_proto,
 	rppv1.File_rpp_v1_circuits_proto,
+	rppv1.File_rpp_v1_aggregates_proto,
 	rppv1.File_rpp_v1_incidents_proto,
 	rppv1.File_rpp_v1_control_proto,
 	rppv1.File_rpp_v1_audit_proto,

@@ -56,6 +56,8 @@ type Config struct {
 	Keys    Keys
 	// Circuits may be nil if this server does not register circuits.
 	Circuits Circuits
+	// Aggregates may be nil if this server does not aggregate proofs.
+	Aggregates Aggregates
 	// Incidents may be nil: then nobody contains any here.
 	Incidents Incidents
 	// Control may be nil: then nobody approves anything here.
@@ -130,6 +132,9 @@ func New(c Config) (*Server, error) {
 	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keys{s}, all))
 	if c.Circuits != nil {
 		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuits{s}, all))
+	}
+	if c.Aggregates != nil {
+		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregates{s}, all))
 	}
 	if c.Incidents != nil {
 		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidents{s}, all))

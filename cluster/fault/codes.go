@@ -58,6 +58,8 @@ const (
 	CodeMinVersion Code = "C209-min-version"
 	// CodeCircuit means that the definition of a circuit is damaged or invalid.
 	CodeCircuit Code = "C210-circuit"
+	// CodeAggregateInput means that a job or a file cannot be an input of an aggregation.
+	CodeAggregateInput Code = "C211-aggregate-input"
 )
 
 // Codes C3xx are about admission of jobs.
@@ -77,6 +79,8 @@ const (
 	// CodeCircuitQuota means that the tenant or the cluster has reached its limit of registered circuits, and jobs
 	// still need all of them.
 	CodeCircuitQuota Code = "C307-circuit-quota"
+	// CodeAggregateQuota means that the tenant or the cluster has reached its limit of aggregations or of histories.
+	CodeAggregateQuota Code = "C308-aggregate-quota"
 )
 
 // Codes C4xx are about jobs and proofs.
@@ -113,6 +117,18 @@ const (
 	CodeBadFeed Code = "C415-bad-feed"
 	// CodeFeedStalled means that the traces of an attached job reached the worker too slowly, or not at all.
 	CodeFeedStalled Code = "C416-feed-stalled"
+	// CodeNoAggregation means that the aggregation does not exist, or belongs to another tenant.
+	CodeNoAggregation Code = "C417-no-such-aggregation"
+	// CodeNoHistory means that the tenant has no history with that name.
+	CodeNoHistory Code = "C418-no-such-history"
+	// CodeHistoryBusy means that another aggregation is appending to the history, or has just changed its head.
+	CodeHistoryBusy Code = "C419-history-busy"
+	// CodeChildFailed means that an input or a node of an aggregation has ended without a proof.
+	CodeChildFailed Code = "C420-child-failed"
+	// CodeVerifiersDisagree means that a node of an aggregation refused a proof that the voters had verified.
+	CodeVerifiersDisagree Code = "C421-verifiers-disagree"
+	// CodeAggregateSet means that an aggregate or an aggregation belongs to a set of programs that the node cannot use.
+	CodeAggregateSet Code = "C422-aggregate-set"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -207,6 +223,8 @@ var codes = map[Code]struct {
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
 
+	CodeAggregateInput: {Rejected, "prove the input again as the message says, or leave it out"},
+
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},
 	CodeDiskFull:     {NoSpace, "free disk space on the named node"},
@@ -214,6 +232,8 @@ var codes = map[Code]struct {
 	CodeOverload:     {Exhausted, "wait and submit again"},
 	CodeNoDevice:     {Unavailable, "check the workers and their devices with 'rpp-node cluster status'"},
 	CodeCircuitQuota: {Exhausted, "wait for the jobs of another circuit and fetch their proofs, or remove a circuit with 'rpp-node validator circuits remove'"},
+
+	CodeAggregateQuota: {Exhausted, "wait for an aggregation to finish, or remove a history that you no longer need"},
 
 	CodeNoJob:          {NotFound, "list the jobs with 'rpp-node validator proofs list'"},
 	CodeNotReleased:    {Conflict, "wait for the proof with 'rpp-node validator proofs watch'"},
@@ -231,6 +251,13 @@ var codes = map[Code]struct {
 	CodeCallerAbsent:   {Conflict, "submit the job again, and keep the program running until the proof is released"},
 	CodeBadFeed:        {Rejected, "submit the job again, and do not change the traces until the proof is released"},
 	CodeFeedStalled:    {Conflict, "check the network between the caller and the cluster, then submit the job again"},
+
+	CodeNoAggregation:     {NotFound, "check the ID; a finished aggregation is deleted after the retention period"},
+	CodeNoHistory:         {NotFound, "check the name; the first aggregation that names a history creates it"},
+	CodeHistoryBusy:       {Conflict, "wait until the other aggregation has ended, then try again"},
+	CodeChildFailed:       {Conflict, "submit the named input again if it has failed, then repeat the aggregation; its released nodes are reused"},
+	CodeVerifiersDisagree: {Internal, "this is a defect of the software: keep the named proof, and tell the cluster's operator"},
+	CodeAggregateSet:      {Conflict, "finish the upgrade of all nodes, then submit the aggregation again"},
 
 	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
 	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},

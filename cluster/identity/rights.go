@@ -61,6 +61,18 @@ const (
 	CircuitConfigure Action = "/rpp.v1.CircuitService/Configure"
 )
 
+// AggregateService.
+const (
+	AggregateSubmit        Action = "/rpp.v1.AggregateService/Submit"
+	AggregateGet           Action = "/rpp.v1.AggregateService/Get"
+	AggregateList          Action = "/rpp.v1.AggregateService/List"
+	AggregateCancel        Action = "/rpp.v1.AggregateService/Cancel"
+	AggregateImport        Action = "/rpp.v1.AggregateService/Import"
+	AggregateListHistories Action = "/rpp.v1.AggregateService/ListHistories"
+	AggregateGetHistory    Action = "/rpp.v1.AggregateService/GetHistory"
+	AggregateRemoveHistory Action = "/rpp.v1.AggregateService/RemoveHistory"
+)
+
 // IncidentService.
 const (
 	IncidentContain    Action = "/rpp.v1.IncidentService/Contain"
@@ -185,6 +197,15 @@ var rights = map[Action]map[Role]Scope{
 	CircuitRemove:    {Validator: OwnTenant, Operator: All},
 	CircuitConfigure: {Operator: All},
 
+	AggregateSubmit:        {Validator: OwnTenant, Operator: All},
+	AggregateGet:           {Validator: OwnTenant, Operator: All, Auditor: All},
+	AggregateList:          {Validator: OwnTenant, Operator: All, Auditor: All},
+	AggregateCancel:        {Validator: OwnTenant, Operator: All},
+	AggregateImport:        {Validator: OwnTenant, Operator: All},
+	AggregateListHistories: {Validator: OwnTenant, Operator: All, Auditor: All},
+	AggregateGetHistory:    {Validator: OwnTenant, Operator: All, Auditor: All},
+	AggregateRemoveHistory: {Validator: OwnTenant, Operator: All},
+
 	IncidentContain:    {Operator: All},
 	IncidentRecheck:    {Operator: All},
 	IncidentList:       {Operator: All, Auditor: All},
@@ -228,7 +249,7 @@ var rights = map[Action]map[Role]Scope{
 	HTTPMetrics:       {Operator: All, Auditor: All}, // labels name tenants
 
 	ArtifactKey:     {Voter: All, Worker: All},
-	ArtifactProof:   {Voter: All},
+	ArtifactProof:   {Voter: All, Worker: OwnLease}, // a worker reads the children of a leased node
 	ArtifactWitness: {Voter: All, Worker: OwnLease},
 
 	ActFor: {Voter: All},

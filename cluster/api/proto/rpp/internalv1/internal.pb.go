@@ -1170,7 +1170,7 @@ type ChunkRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Digest []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
 	Index  uint32                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
-	// For witnesses and registered circuits: the job and the fence of the caller's lease.
+	// For witnesses, registered circuits and the proofs of children: the job and the fence of the caller's lease.
 	Job   []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
 	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
 	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset. A length of 0
@@ -2432,7 +2432,9 @@ type Hello struct {
 	// does not support split proofs does not mistake them for attempts.
 	Helping []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
 	// The worker understands Fragment and FragmentAck.
-	Fragments     bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
+	Fragments bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
+	// The root of the set whose nodes of aggregations the worker can prove. Empty from an older worker.
+	AggregateSet  []byte `protobuf:"bytes,10,opt,name=aggregate_set,json=aggregateSet,proto3" json:"aggregate_set,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2528,6 +2530,13 @@ func (x *Hello) GetFragments() bool {
 		return x.Fragments
 	}
 	return false
+}
+
+func (x *Hello) GetAggregateSet() []byte {
+	if x != nil {
+		return x.AggregateSet
+	}
+	return nil
 }
 
 type DeviceOffer struct {
@@ -3669,7 +3678,9 @@ type Grant struct {
 	// For an attached job: the IDs of the identities that may send the witness; at most 16.
 	Feeders [][]byte `protobuf:"bytes,17,rep,name=feeders,proto3" json:"feeders,omitempty"`
 	// For a job of a registered circuit: the predicted peak memory, including the witness.
-	PeakBytes     uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
+	PeakBytes uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
+	// For a node of an aggregation: the digests of its children's released proofs, in the order of the spec; at most 2.
+	ChildProofs   [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3828,6 +3839,13 @@ func (x *Grant) GetPeakBytes() uint64 {
 		return x.PeakBytes
 	}
 	return 0
+}
+
+func (x *Grant) GetChildProofs() [][]byte {
+	if x != nil {
+		return x.ChildProofs
+	}
+	return nil
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -4304,7 +4322,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xd6\x02\n" +
+	"\vFragmentAck\"\xfb\x02\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -4314,7 +4332,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
 	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
 	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
-	"\tfragments\x18\t \x01(\bR\tfragments\"\x97\x03\n" +
+	"\tfragments\x18\t \x01(\bR\tfragments\x12#\n" +
+	"\raggregate_set\x18\n" +
+	" \x01(\fR\faggregateSet\"\x97\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -4424,7 +4444,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xaf\x04\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xd2\x04\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -4445,7 +4465,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\rwitness_bytes\x18\x10 \x01(\x04R\fwitnessBytes\x12\x18\n" +
 	"\afeeders\x18\x11 \x03(\fR\afeeders\x12\x1d\n" +
 	"\n" +
-	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\"a\n" +
+	"peak_bytes\x18\x12 \x01(\x04R\tpeakBytes\x12!\n" +
+	"\fchild_proofs\x18\x13 \x03(\fR\vchildProofs\"a\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +

@@ -39,7 +39,11 @@ type Incident struct {
 	Suspects [][]byte `protobuf:"bytes,10,rep,name=suspects,proto3" json:"suspects,omitempty"`
 	LiftedBy string   `protobuf:"bytes,11,opt,name=lifted_by,json=liftedBy,proto3" json:"lifted_by,omitempty"`
 	// 0 while the incident is open.
-	LiftedMs      int64 `protobuf:"varint,12,opt,name=lifted_ms,json=liftedMs,proto3" json:"lifted_ms,omitempty"`
+	LiftedMs int64 `protobuf:"varint,12,opt,name=lifted_ms,json=liftedMs,proto3" json:"lifted_ms,omitempty"`
+	// The first 1,000 jobs whose aggregate may depend on a proof in doubt. Each is the result of a retained
+	// aggregation or the head of a history, has leaves of the family, and was released at since_ms or later. Empty
+	// once the incident is lifted.
+	Aggregates    [][]byte `protobuf:"bytes,13,rep,name=aggregates,proto3" json:"aggregates,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -156,6 +160,13 @@ func (x *Incident) GetLiftedMs() int64 {
 		return x.LiftedMs
 	}
 	return 0
+}
+
+func (x *Incident) GetAggregates() [][]byte {
+	if x != nil {
+		return x.Aggregates
+	}
+	return nil
 }
 
 type ContainRequest struct {
@@ -777,7 +788,7 @@ var File_rpp_v1_incidents_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_incidents_proto_rawDesc = "" +
 	"\n" +
-	"\x16rpp/v1/incidents.proto\x12\x06rpp.v1\"\xb5\x02\n" +
+	"\x16rpp/v1/incidents.proto\x12\x06rpp.v1\"\xd5\x02\n" +
 	"\bIncident\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06family\x18\x02 \x01(\tR\x06family\x12\x19\n" +
@@ -792,7 +803,10 @@ const file_rpp_v1_incidents_proto_rawDesc = "" +
 	"\bsuspects\x18\n" +
 	" \x03(\fR\bsuspects\x12\x1b\n" +
 	"\tlifted_by\x18\v \x01(\tR\bliftedBy\x12\x1b\n" +
-	"\tlifted_ms\x18\f \x01(\x03R\bliftedMs\"k\n" +
+	"\tlifted_ms\x18\f \x01(\x03R\bliftedMs\x12\x1e\n" +
+	"\n" +
+	"aggregates\x18\r \x03(\fR\n" +
+	"aggregates\"k\n" +
 	"\x0eContainRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x19\n" +
 	"\bsince_ms\x18\x02 \x01(\x03R\asinceMs\x12\x0e\n" +

@@ -114,7 +114,15 @@ type Spec struct {
 	LogHeights []uint32 `protobuf:"varint,14,rep,packed,name=log_heights,json=logHeights,proto3" json:"log_heights,omitempty"`
 	Field      string   `protobuf:"bytes,15,opt,name=field,proto3" json:"field,omitempty"`
 	// The cluster does not store the witness: the caller sends it to the worker.
-	Attached      bool `protobuf:"varint,16,opt,name=attached,proto3" json:"attached,omitempty"`
+	Attached bool `protobuf:"varint,16,opt,name=attached,proto3" json:"attached,omitempty"`
+	// The following fields are set only for a node of an aggregation, and are part of its encoding. Its family and
+	// profile are "aggregate", variant is its program or "import", key_fingerprint is the root of its set, and publics
+	// is empty. This field is the encoded record that the node states.
+	Record []byte `protobuf:"bytes,17,opt,name=record,proto3" json:"record,omitempty"`
+	// The job IDs of the node's children. An import has none.
+	Children [][]byte `protobuf:"bytes,18,rep,name=children,proto3" json:"children,omitempty"`
+	// For a lift: the leaf is not linked to its neighbours.
+	Loose         bool `protobuf:"varint,19,opt,name=loose,proto3" json:"loose,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -257,6 +265,27 @@ func (x *Spec) GetField() string {
 func (x *Spec) GetAttached() bool {
 	if x != nil {
 		return x.Attached
+	}
+	return false
+}
+
+func (x *Spec) GetRecord() []byte {
+	if x != nil {
+		return x.Record
+	}
+	return nil
+}
+
+func (x *Spec) GetChildren() [][]byte {
+	if x != nil {
+		return x.Children
+	}
+	return nil
+}
+
+func (x *Spec) GetLoose() bool {
+	if x != nil {
+		return x.Loose
 	}
 	return false
 }
@@ -2296,7 +2325,7 @@ var File_rpp_v1_jobs_proto protoreflect.FileDescriptor
 
 const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\n" +
-	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xf9\x03\n" +
+	"\x11rpp/v1/jobs.proto\x12\x06rpp.v1\"\xc3\x04\n" +
 	"\x04Spec\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -2315,7 +2344,10 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\vlog_heights\x18\x0e \x03(\rR\n" +
 	"logHeights\x12\x14\n" +
 	"\x05field\x18\x0f \x01(\tR\x05field\x12\x1a\n" +
-	"\battached\x18\x10 \x01(\bR\battached\"6\n" +
+	"\battached\x18\x10 \x01(\bR\battached\x12\x16\n" +
+	"\x06record\x18\x11 \x01(\fR\x06record\x12\x1a\n" +
+	"\bchildren\x18\x12 \x03(\fR\bchildren\x12\x14\n" +
+	"\x05loose\x18\x13 \x01(\bR\x05loose\"6\n" +
 	"\n" +
 	"NamedValue\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +

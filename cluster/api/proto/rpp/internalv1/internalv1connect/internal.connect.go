@@ -161,8 +161,8 @@ type PeerServiceClient interface {
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
-	// reading a key does not.
+	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
+	// proof of a node's child, but not to read a key.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
 	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
@@ -343,8 +343,8 @@ type PeerServiceHandler interface {
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
 	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
-	// Chunk reads one chunk of an artifact. Reading a witness or a registered circuit requires a lease;
-	// reading a key does not.
+	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
+	// proof of a node's child, but not to read a key.
 	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
 	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)

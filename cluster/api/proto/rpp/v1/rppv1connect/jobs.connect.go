@@ -67,7 +67,8 @@ type JobServiceClient interface {
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
-	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
+	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
+	// aggregation, it returns an aggregate file.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
 	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
@@ -220,7 +221,8 @@ type JobServiceHandler interface {
 	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
 	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
-	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read.
+	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
+	// aggregation, it returns an aggregate file.
 	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
 	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
 	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)

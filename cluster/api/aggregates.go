@@ -1,0 +1,106 @@
+package api
+
+import (
+	"cmp"
+	"context"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/aggregate"
+)
+
+// Aggregates is AggregateService. The tenant of a request is filled in. It is empty only in a Get, a Cancel or a list
+// of a caller who may act for all tenants. The backend must treat the jobs and the aggregations of other tenants as
+// if they did not exist.
+type Aggregates interface {
+	Submit(context.Context, Caller, *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error)
+	Get(context.Context, Caller, *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error)
+	List(context.Context, Caller, *rppv1.ListAggregationsRequest) (*rppv1.ListAggregationsResponse, error)
+	Cancel(context.Context, Caller, *rppv1.CancelAggregationRequest) (*rppv1.CancelAggregationResponse, error)
+	Import(context.Context, Caller, *rppv1.ImportAggregateRequest) (*rppv1.ImportAggregateResponse, error)
+	ListHistories(context.Context, Caller, *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error)
+	GetHistory(context.Context, Caller, *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error)
+	RemoveHistory(context.Context, Caller, *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error)
+}
+
+// aggregates serves AggregateService.
+type aggregates struct{ s *Server }
+
+func (a aggregates) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.SubmitAggregationRequest) error {
+		return first(checkSubmitAggregation(r), ownTenant(ctx, &r.Tenant, true))
+	}, a.s.Aggregates.Submit)
+}
+
+func (a aggregates) Get(ctx context.Context, req *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.GetAggregationRequest) error {
+		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
+	}, a.s.Aggregates.Get)
+}
+
+func (a aggregates) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
+		r.Limit = cmp.Or(r.Limit, listCountDefault)
+		return first(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job), ownTenant(ctx, &r.Tenant, false))
+	}, a.s.Aggregates.List)
+}
+
+func (a aggregates) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelAggregationRequest]) (*connect.Response[rppv1.CancelAggregationResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.CancelAggregationRequest) error {
+		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
+	}, a.s.Aggregates.Cancel)
+}
+
+func (a aggregates) Import(ctx context.Context, req *connect.Request[rppv1.ImportAggregateRequest]) (*connect.Response[rppv1.ImportAggregateResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.ImportAggregateRequest) error {
+		return first(checkImport(r), ownTenant(ctx, &r.Tenant, true))
+	}, a.s.Aggregates.Import)
+}
+
+func (a aggregates) ListHistories(ctx context.Context, req *connect.Request[rppv1.ListHistoriesRequest]) (*connect.Response[rppv1.ListHistoriesResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.ListHistoriesRequest) error {
+		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+	}, a.s.Aggregates.ListHistories)
+}
+
+func (a aggregates) GetHistory(ctx context.Context, req *connect.Request[rppv1.GetHistoryRequest]) (*connect.Response[rppv1.GetHistoryResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.GetHistoryRequest) error {
+		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
+	}, a.s.Aggregates.GetHistory)
+}
+
+func (a aggregates) RemoveHistory(ctx context.Context, req *connect.Request[rppv1.RemoveHistoryRequest]) (*connect.Response[rppv1.RemoveHistoryResponse], error) {
+	return answer(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
+		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
+	}, a.s.Aggregates.RemoveHistory)
+}
+
+func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
+	switch {
+	case len(r.Inputs) == 0:
+		return badField("inputs", "is empty")
+	case r.History != "" && r.Seal != "":
+		return badField("seal", "the head of a history cannot be sealed; seal it with a further aggregation, whose only input is the head")
+	}
+	return first(
+		checkEach("inputs", r.Inputs, AggregationInputsMax, func(field string, in *rppv1.AggregationInput) error {
+			return checkDigest(field+".job", in.GetJob())
+		}),
+		checkOneOf("seal", r.Seal, hashes...),
+		optional(checkName)("history", r.History),
+		checkTenant("tenant", r.Tenant),
+	)
+}
+
+func checkAggregation(tenant string, id []byte) error {
+	return first(checkDigest("id", id), checkTenant("tenant", tenant))
+}
+
+func checkImport(r *rppv1.ImportAggregateRequest) error {
+	return first(checkBytes("aggregate_file", r.AggregateFile, aggregate.MaxBytes), checkTenant("tenant", r.Tenant))
+}
+
+func checkHistory(tenant, name string) error {
+	return first(checkName("name", name), checkTenant("tenant", tenant))
+}
