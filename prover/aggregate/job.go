@@ -43,13 +43,9 @@ type JobPlan struct {
 // PlanJobs is Plan for jobs. The argument seal names the Merkle hash of a seal, or is empty for none.
 // The jobs' proofs have the same bytes as the nodes that Prover.Run makes from the inputs' proofs.
 func (s *Set) PlanJobs(inputs []JobInput, seal string) (*JobPlan, error) {
-	statements, ids := make([]Input, len(inputs)), make([]spec.ID, len(inputs))
-	for i, in := range inputs {
-		var err error
-		if statements[i], err = in.statement(); err != nil {
-			return nil, &bundle.ChildError{Child: i + 1, Err: err}
-		}
-		ids[i] = in.Spec.ID()
+	statements, err := statementsOf(inputs)
+	if err != nil {
+		return nil, err
 	}
 	plan, err := s.Plan(statements)
 	if err != nil {
@@ -62,7 +58,10 @@ func (s *Set) PlanJobs(inputs []JobInput, seal string) (*JobPlan, error) {
 		}
 		plan.Seal(hash)
 	}
-	p := &JobPlan{Inputs: len(inputs), Record: plan.Record}
+	p, ids := &JobPlan{Inputs: len(inputs), Record: plan.Record}, make([]spec.ID, len(inputs))
+	for i, in := range inputs {
+		ids[i] = in.Spec.ID()
+	}
 	for _, n := range plan.Nodes {
 		sp := spec.NewNode(s.chainID, n.Program, n.Record.append(nil))
 		sp.Loose = n.Loose
@@ -74,6 +73,25 @@ func (s *Set) PlanJobs(inputs []JobInput, seal string) (*JobPlan, error) {
 	}
 	p.Root = ids[plan.root()]
 	return p, nil
+}
+
+// EncodeJobItems is EncodeItems for jobs.
+func EncodeJobItems(inputs []JobInput) ([]byte, error) {
+	statements, err := statementsOf(inputs)
+	if err != nil {
+		return nil, err
+	}
+	return EncodeItems(statements)
+}
+
+func statementsOf(inputs []JobInput) (statements []Input, err error) {
+	statements = make([]Input, len(inputs))
+	for i, in := range inputs {
+		if statements[i], err = in.statement(); err != nil {
+			return nil, &bundle.ChildError{Child: i + 1, Err: err}
+		}
+	}
+	return statements, nil
 }
 
 // statement returns the file that the job will have, without its proof.

@@ -64,6 +64,9 @@ func TestJobsMakeTheSameBytes(t *testing.T) {
 	if plan.Root != root.Spec.ID() || root.Kind != Seal || must(RecordOf(root.Spec)) != plan.Record || root.Spec.Fingerprint != w.set.ID() {
 		t.Errorf("the root is %+v", root)
 	}
+	if _, err := w.set.CheckItems(must(w.set.Verify(got)), must(EncodeJobItems(leafJobs(w.segments...)))); err != nil {
+		t.Error(err)
+	}
 	values := plan.Record.Values()
 	if !slices.Contains(values, circuit.Value{Name: "state.count", Value: "3"}) || !slices.Contains(w.lifts[0].Values(), circuit.Value{Name: "state.ends_within_block", Value: "true"}) {
 		t.Errorf("the record's values are %v", values)
