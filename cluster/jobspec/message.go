@@ -2,6 +2,7 @@ package jobspec
 
 import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/field"
@@ -26,6 +27,10 @@ func Message(s *spec.Spec) *rppv1.Spec {
 			m.LogHeights = append(m.LogHeights, uint32(h))
 		}
 	}
+	m.Record, m.Loose = s.Record, s.Loose
+	for _, id := range s.Children {
+		m.Children = append(m.Children, id[:])
+	}
 	return m
 }
 
@@ -41,6 +46,12 @@ func OfFile(f *container.File) *rppv1.Spec {
 // values. A version of 0 means that the version is unknown. Fields that this software version cannot determine
 // stay empty.
 func Describe(s *rppv1.Spec, version uint32) {
+	if s.GetFamily() == spec.Aggregate {
+		if r, err := aggregate.RecordOf(&spec.Spec{Record: s.Record}); err == nil {
+			s.Statement = named(r.Values())
+		}
+		return
+	}
 	f, err := circuit.ByName(s.GetFamily())
 	if err != nil {
 		return
@@ -53,11 +64,16 @@ func Describe(s *rppv1.Spec, version uint32) {
 		s.Version, s.Weakness = version, exact.Weakness
 	}
 	if values, err := v.Values(Elements(field.KoalaBear.Name(), s.Publics)); err == nil {
-		s.Statement = make([]*rppv1.NamedValue, len(values))
-		for i, x := range values {
-			s.Statement[i] = &rppv1.NamedValue{Name: x.Name, Value: x.Value}
-		}
+		s.Statement = named(values)
 	}
+}
+
+func named(values []circuit.Value) []*rppv1.NamedValue {
+	list := make([]*rppv1.NamedValue, len(values))
+	for i, x := range values {
+		list[i] = &rppv1.NamedValue{Name: x.Name, Value: x.Value}
+	}
+	return list
 }
 
 func values(name string, publics [][]field.Elem) []*rppv1.Values {

@@ -1,7 +1,6 @@
 package jobspec
 
 import (
-	"bytes"
 	"errors"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -15,24 +14,10 @@ import (
 
 // Registered returns the spec of a registered circuit's job from its API form, and checks it against the job's ID.
 func Registered(job *rppv1.Job) (*spec.Spec, error) {
-	m := job.GetSpec()
-	if m.GetFamily() != spec.Registered || len(m.KeyFingerprint) != 32 || len(m.WitnessDigest) != 32 || len(m.StatementDigest) != 32 {
+	if job.GetSpec().GetFamily() != spec.Registered {
 		return nil, fault.New(fault.CodeField, "job %x does not have the spec of a registered circuit", job.GetId())
 	}
-	s := &spec.Spec{
-		Family: m.Family, Variant: m.Variant, Profile: m.Profile, Hash: m.Hash, Field: m.Field, Tenant: m.Tenant, Attached: m.Attached,
-		Fingerprint: [32]byte(m.KeyFingerprint), Statement: [32]byte(m.StatementDigest), Witness: [32]byte(m.WitnessDigest),
-	}
-	for _, h := range m.LogHeights {
-		s.LogHeights = append(s.LogHeights, int(h))
-	}
-	if err := s.Check(); err != nil {
-		return nil, fault.New(fault.CodeField, "job %x: %w", job.Id, err)
-	}
-	if id := s.ID(); !bytes.Equal(id[:], job.Id) {
-		return nil, fault.New(fault.CodeCorrupt, "job %x: the cluster returned the spec of job %s", job.Id, id)
-	}
-	return s, nil
+	return Spec(job)
 }
 
 // CircuitError gives a stable code to an error from reading a user's definition, statement or traces.
