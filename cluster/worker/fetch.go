@@ -1,16 +1,18 @@
 package worker
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/zeebo/blake3"
-	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/container"
 )
 
 // fetch gets what a part is proved from, while earlier parts run.
@@ -19,10 +21,12 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	calls := w.call(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
 	var err error
-	if p.Attached == nil {
+	if len(p.Spec.Children) > 0 {
+		in.task.Witness, err = w.children(p, g)
+	} else if p.Attached == nil {
 		in.task.Witness, err = w.witness(p, g)
 	}
-	if err == nil {
+	if err == nil && !p.Spec.IsAggregate() { // the device compiles the key of a node
 		err = w.key(p, g, in.task)
 	}
 	if err == nil && p.Attached != nil {
@@ -62,6 +66,24 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 		return nil, fault.New(fault.CodeCorrupt, "witness: the received data has digest %x, but expected %x", d, p.Spec.Witness)
 	}
 	return b, nil
+}
+
+// children returns the witness of a node of an aggregate, which consists of its children's checked proofs.
+func (w *Worker) children(p *part, g *internalv1.Grant) (witness []byte, err error) {
+	for i, digest := range g.ChildProofs {
+		file, err := w.cfg.Children.Proof(p.ctx, g, digest)
+		if err != nil {
+			return nil, fmt.Errorf("child %d: %w", i+1, err)
+		}
+		if len(file) > container.MaxBytes {
+			return nil, fault.New(fault.CodeTooBig, "child %d: the proof has %d bytes, but the limit is %d", i+1, len(file), container.MaxBytes)
+		}
+		if d := blake3.Sum256(file); !bytes.Equal(d[:], digest) {
+			return nil, fault.New(fault.CodeCorrupt, "child %d: the received proof has digest %x, but expected %x", i+1, d, digest)
+		}
+		witness = device.AppendChild(witness, file)
+	}
+	return witness, nil
 }
 
 // key gives the task of a part its proving key, or its registered circuit.

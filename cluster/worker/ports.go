@@ -74,6 +74,12 @@ type Witnesses interface {
 	Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error)
 }
 
+// Children finds the proofs that the granted nodes of aggregates verify.
+type Children interface {
+	// Proof returns the proof file with one of the digests that the grant lists. The worker checks the digest.
+	Proof(ctx context.Context, g *internalv1.Grant, digest []byte) ([]byte, error)
+}
+
 // Device proves one task at a time.
 type Device interface {
 	Info() Info
@@ -110,8 +116,8 @@ var ErrBusy = errors.New("worker: the device is busy")
 // Task is one part to prove.
 type Task struct {
 	Spec      *spec.Spec
-	Key       []byte // encoded proving key, or the body of a registered circuit's definition
-	Witness   []byte
+	Key       []byte        // encoded proving key, or the body of a registered circuit's definition; a node has none
+	Witness   []byte        // of a node: its children's proofs, as device.AppendChild writes them
 	TimeLimit time.Duration // 0 for none
 	// Alone asks for a device in which nothing of other tasks is left.
 	Alone bool

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -19,11 +20,14 @@ type Config struct {
 	Version, Build string
 	// Commands is the newest version of the log's commands that this release knows.
 	Commands uint32
+	// AggregateSet is the ID of the set whose nodes it proves. If it is empty, Children may be nil.
+	AggregateSet []byte
 
 	Leader    Leader
 	Keys      Keys
 	Circuits  Circuits
 	Witnesses Witnesses
+	Children  Children
 	Peers     Peers  // nil: it gets whole jobs only
 	Relays    Relays // nil: attached traces reach it only directly
 	// Devices are closed when Run returns.
@@ -37,7 +41,7 @@ type Config struct {
 	Families []string
 	Rates    map[string]map[string]float64
 
-	// Cost predicts what a spec takes on that many threads; nil for proving.Predictor's.
+	// Cost predicts what a spec takes on that many threads; nil for the predictions of the prover.
 	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
 
 	Log *slog.Logger
@@ -68,9 +72,12 @@ func New(cfg Config) (*Worker, error) {
 	if len(cfg.Devices) == 0 || len(cfg.Devices) > workerstate.MaxDevices {
 		return nil, fmt.Errorf("worker: got %d devices, but expected 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
 	}
-	c := workerstate.Config{Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, Shares: cfg.Peers != nil, Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now}
+	c := workerstate.Config{
+		Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, AggregateSet: cfg.AggregateSet, Shares: cfg.Peers != nil,
+		Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
+	}
 	if c.Cost == nil {
-		c.Cost = new(proving.Predictor).Cost
+		c.Cost = predictor()
 	}
 	for _, d := range cfg.Devices {
 		c.Devices = append(c.Devices, d.Info())
@@ -83,6 +90,17 @@ func New(cfg Config) (*Worker, error) {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
 	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*workerstate.Part]*part{}, changed: make(chan struct{})}, nil
+}
+
+// predictor returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
+func predictor() func(*spec.Spec, int) (proving.Cost, error) {
+	families := new(proving.Predictor)
+	return func(s *spec.Spec, threads int) (proving.Cost, error) {
+		if s.IsAggregate() {
+			return aggregate.SetOf(s.ChainID).Cost(s, threads)
+		}
+		return families.Cost(s, threads)
+	}
 }
 
 // Run works until ctx ends, then gives up what it has and closes the devices. It is

@@ -18,6 +18,7 @@ import (
 type Config struct {
 	Version, Build string
 	Commands       uint32 // the newest version of the log's commands that this release knows
+	AggregateSet   []byte // the ID of the set whose nodes it proves; empty for none
 	Shares         bool   // it takes seats in proofs that are split
 	Devices        []Info
 	// Cost predicts what a spec takes on that many threads.

@@ -38,6 +38,11 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
+	if sp.IsAggregate() {
+		if code, reason := b.checkNode(sp, g); code != "" {
+			return nil, code, reason
+		}
+	}
 	// The cost of a registered job follows from its circuit, which has not been fetched yet. The
 	// device declines such a job if it does not fit.
 	var cost proving.Cost
@@ -71,6 +76,18 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		Alone: g.Alone, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
 	}, "", ""
+}
+
+// checkNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
+// so it may belong to an earlier set.
+func (b *Books) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
+	switch {
+	case !sp.IsImport() && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
+		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
+	case len(g.ChildProofs) != len(sp.Children) || g.Crew != nil || g.Attached:
+		return fault.CodeField, "the grant for a node must list the proof of each child, and must not be split or attached"
+	}
+	return "", ""
 }
 
 // granted takes a part in, or declines it.

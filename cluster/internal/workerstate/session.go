@@ -51,7 +51,10 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 // Open begins a session.
 func (b *Books) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
-	h := &internalv1.Hello{Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, Draining: b.drain, Shares: b.cfg.Shares}
+	h := &internalv1.Hello{
+		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
+		Draining: b.drain, Shares: b.cfg.Shares,
+	}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}

@@ -137,6 +137,4 @@ func (p *process) calibrate(family string) (device.Message, error) {
 	return p.answer(p.lastID + 1)
 }
 
-func keyOf(t *worker.Task) device.HeldKey {
-	return device.HeldKey{ChainID: t.Spec.ChainID, Fingerprint: t.Spec.Fingerprint}
-}
+func keyOf(t *worker.Task) device.HeldKey { return device.KeyOf(t.Spec) }

@@ -118,9 +118,10 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	return nil, nil
 }
 
-// holds reports whether the process has the key of a task, as far as it has said. The caller holds sending.
+// holds reports whether the process has the key of a task, as far as it has said. An import needs no key.
+// The caller holds sending.
 func (p *process) holds(t *worker.Task) bool {
-	return slices.Contains(p.held, keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
+	return t.Spec.IsImport() || slices.Contains(p.held, keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
 }
 
 // lostKey reports whether an answer says that the process has evicted the key of a task, to make room

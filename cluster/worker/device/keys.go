@@ -18,23 +18,27 @@ type loadedKey struct {
 	fingerprint key.Digest
 	chainID     uint64
 	bytes       int64 // that it takes in memory, about
-	peak        int64 // of the largest proof with it; 0 if the memory has no bound, or for a registered circuit
+	peak        int64 // of the largest proof with it; read only if the memory has a bound; 0 for a registered circuit
 	keys        prover
 }
 
 // key finds a loaded key and marks it as the most recently used.
 func (s *server) key(sp *spec.Spec) (prover, error) {
+	want := KeyOf(sp)
 	for i, k := range s.keys {
-		if k.fingerprint == sp.Fingerprint && k.chainID == sp.ChainID {
+		if k.fingerprint == want.Fingerprint && k.chainID == want.ChainID {
 			s.keys = append(slices.Delete(s.keys, i, i+1), k)
 			return k.keys, nil
 		}
 	}
-	return nil, fmt.Errorf("%w: %x on chain %d", errNoKey, sp.Fingerprint, sp.ChainID)
+	return nil, fmt.Errorf("%w: %x on chain %d", errNoKey, want.Fingerprint, want.ChainID)
 }
 
 // load reads a key and makes room for it, unless it is a spare one that has none.
 func (s *server) load(l *Load) error {
+	if l.Family == spec.Aggregate {
+		return s.loadProgram(l)
+	}
 	k, err := s.decodeKey(l)
 	if err != nil {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
@@ -48,20 +52,23 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)))
 	}
-	k, err := registered.Load(l.Body, l.Values, s.circuitCPU(), func(need int64) error {
-		err := proving.CheckMemory(need, s.o.MemoryLimit)
-		if err == nil && s.o.MemoryLimit > 0 {
-			s.makeRoom(need, 0)
-			if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
-				memory.Trim()
-			}
-		}
-		return err
-	})
+	k, err := registered.Load(l.Body, l.Values, s.circuitCPU(), s.admitKey)
 	if err != nil {
 		return s.write(failure(0, Usage{}, err))
 	}
-	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: k}, false)
+	return s.keep(loadedKey{fingerprint: l.Fingerprint, bytes: k.Bytes(), keys: circuitKey{k}}, false)
+}
+
+// admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
+func (s *server) admitKey(need int64) error {
+	err := proving.CheckMemory(need, s.o.MemoryLimit)
+	if err == nil && s.o.MemoryLimit > 0 {
+		s.makeRoom(need, 0)
+		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
+			memory.Trim()
+		}
+	}
+	return err
 }
 
 // makeRoom evicts keys until work that needs so many bytes fits the memory limit beside those that

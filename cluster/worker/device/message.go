@@ -39,7 +39,8 @@ type Message interface {
 }
 
 // Load hands over a proving key. The device answers with Held or Failed. A spare key, which no
-// task waits for, is only kept if no other has to go for it.
+// task waits for, is only kept if no other has to go for it. For a node of an aggregate, the variant names
+// a program, which the device compiles, and there is no blob.
 type Load struct {
 	HeldKey
 	Family, Variant string

@@ -4,23 +4,44 @@ import (
 	"io"
 
 	"rpp-node/prover/proving"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
-// prover is a loaded key, of a built-in family or of a registered circuit.
+// prover is a loaded key, of a built-in family, of a registered circuit or of a program of aggregates.
 type prover interface {
-	Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error)
+	Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error)
 	Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error
 	// PeakBytes is the memory for which other keys must make room before a witness is proved.
 	PeakBytes(witness []byte, workers int) int64
 	Release()
 }
 
+// proof is the file that a task has made, and the work that it took. A helper's proof is the zero value.
+type proof struct {
+	file  []byte
+	cells uint64
+}
+
+func encoded(made *proving.Made, err error) (proof, error) {
+	if err != nil {
+		return proof{}, err
+	}
+	return proof{made.File.Encode(), made.Cells}, nil
+}
+
+// circuitKey is the prover of a registered circuit.
+type circuitKey struct{ *registered.Key }
+
+func (k circuitKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
+	return encoded(k.Key.Make(sp, witness, o))
+}
+
 // familyKeys is the prover of a built-in family's variant.
 type familyKeys struct{ *proving.Keys }
 
-func (k familyKeys) Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error) {
-	return proving.Make(k.Keys, sp, witness, o)
+func (k familyKeys) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
+	return encoded(proving.Make(k.Keys, sp, witness, o))
 }
 
 func (k familyKeys) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {

@@ -58,7 +58,7 @@ func (l *stream) Close() error {
 }
 
 // share takes a seat in a proof. A helper makes nothing.
-func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.Options) (made *proving.Made, err error) {
+func (s *server) share(t *Task, in []*Queue, k prover, sp *spec.Spec, o proving.Options) (made proof, err error) {
 	s.seatOf = sp.ID()
 	o.Seat, o.Clock, o.HelpersHaveWitness = &s.seat, &proving.Clock{Now: s.o.Now, After: time.After}, true
 	kept := s.seat.Made()

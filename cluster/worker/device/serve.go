@@ -154,21 +154,21 @@ func (s *server) prove(t *Task, links []*Queue) error {
 	if err != nil {
 		return s.write(failure(t.ID, usage, err))
 	}
-	if made == nil {
-		return s.write(&Proved{ID: t.ID, Usage: usage})
-	}
-	usage.Cells = made.Cells
-	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.File.Encode()})
+	usage.Cells = made.cells
+	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.file})
 }
 
-func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (*proving.Made, error) {
+func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err = cmp.Or(s.wrong, err); err != nil {
-		return nil, err
+		return proof{}, err
+	}
+	if sp.IsImport() {
+		return imported(sp, t.Witness)
 	}
 	k, err := s.key(sp)
 	if err != nil {
-		return nil, err
+		return proof{}, err
 	}
 	o := s.options(begin)
 	if sp.IsRegistered() {

@@ -1,0 +1,97 @@
+package device
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"io"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/internal/wire"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/spec"
+)
+
+// KeyOf names the key that a spec needs. The fingerprint of a node of an aggregate is that of its whole set,
+// so the name of the node's program is hashed into it.
+func KeyOf(sp *spec.Spec) HeldKey {
+	k := HeldKey{ChainID: sp.ChainID, Fingerprint: sp.Fingerprint}
+	if sp.IsAggregate() {
+		k.Fingerprint = programFingerprint(sp.Fingerprint, sp.Variant)
+	}
+	return k
+}
+
+func programFingerprint(set [32]byte, program string) [32]byte {
+	return blake3.Sum256(append(set[:], program...))
+}
+
+// AppendChild adds the proof file of a child to the witness of a node's task.
+func AppendChild(witness, file []byte) []byte {
+	return append(binary.LittleEndian.AppendUint32(witness, uint32(len(file))), file...)
+}
+
+// childrenIn reads what n calls of AppendChild have written.
+func childrenIn(witness []byte, n int) ([][]byte, error) {
+	r, children := reader{wire.NewReader(witness)}, make([][]byte, n)
+	for i := range children {
+		children[i] = r.take(r.count(r.u32(), len(witness)))
+	}
+	if r.End(); r.Err() != nil {
+		return nil, fmt.Errorf("%w: it does not consist of the proofs of %d children", proving.ErrDigest, n)
+	}
+	return children, nil
+}
+
+// loadProgram compiles a program of this release's set, and keeps its key.
+func (s *server) loadProgram(l *Load) error {
+	set := aggregate.SetOf(l.ChainID)
+	if l.Fingerprint != programFingerprint(set.ID(), l.Variant) {
+		return s.write(failure(0, Usage{}, fmt.Errorf("%w: the node does not belong to set %s", errNoKey, set.Root())))
+	}
+	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
+	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
+		loaded.peak = peakBytes
+		return s.admitKey(peakBytes)
+	})
+	if err != nil {
+		return s.write(failure(0, Usage{}, err))
+	}
+	loaded.bytes, loaded.keys = k.Bytes(), programKey{k}
+	return s.keep(loaded, l.Spare)
+}
+
+// programKey is the prover of the nodes of one program.
+type programKey struct{ *aggregate.Key }
+
+var errNodeSplit = fmt.Errorf("%w: a node of an aggregate cannot be split", proving.ErrSpec)
+
+func (k programKey) Make(sp *spec.Spec, witness []byte, o proving.Options) (proof, error) {
+	if o.Seat != nil {
+		return proof{}, errNodeSplit
+	}
+	children, err := childrenIn(witness, len(sp.Children))
+	if err != nil {
+		return proof{}, err
+	}
+	file, err := k.Key.Make(sp, children, o)
+	return proof{file, k.Cells()}, err
+}
+
+func (programKey) Help(*proving.Seat, io.ReadWriteCloser, *spec.Spec, []byte, proving.Options) error {
+	return errNodeSplit
+}
+
+// PeakBytes is 0, because room for a node is made whenever a key is loaded.
+func (programKey) PeakBytes([]byte, int) int64 { return 0 }
+
+// imported returns the proof of an import, which is a copy of its witness. It counts no cells, because it
+// says nothing about the device's speed.
+func imported(sp *spec.Spec, witness []byte) (proof, error) {
+	if d := blake3.Sum256(witness); d != sp.Witness {
+		return proof{}, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
+	}
+	return proof{file: bytes.Clone(witness)}, nil
+}
