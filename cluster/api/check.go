@@ -163,7 +163,7 @@ func (s *Server) checkFamily(field, family string) error {
 // checkFamilyOfJobs also allows the names that stand for the family in the jobs of registered circuits and in the
 // nodes of aggregations.
 func (s *Server) checkFamilyOfJobs(field, family string) error {
-	if family == spec.Registered || family == "aggregate" {
+	if family == spec.Registered || family == spec.Aggregate {
 		return nil
 	}
 	return s.checkFamily(field, family)
