@@ -6,7 +6,7 @@ type Result struct {
 	Err error
 	// Job is the job that the command was about, as it is now.
 	Job *Job
-	// Existing says that the job, the request or the circuit was known already.
+	// Existing says that the job, the request, the circuit or the aggregation was known already.
 	Existing bool
 	// Token is the one that was spent.
 	Token *Token
@@ -14,6 +14,8 @@ type Result struct {
 	Request *Request
 	// Circuit is the registration that a PutCircuit made or found.
 	Circuit *Circuit
+	// Aggregation is the aggregation that the command was about, as it is now.
+	Aggregation *Aggregation
 	// Expired is how much an Expire has removed. If it is not zero, another may find more.
 	Expired int
 	// Changes are what subscribers are told.

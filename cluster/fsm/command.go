@@ -92,6 +92,11 @@ const (
 	kindSetCircuitPolicy  kind = 152
 	kindSubmitRegistered  kind = 153
 	kindNoteFetched       kind = 154
+	kindSubmitAggregation kind = 160
+	kindSubmitNode        kind = 161
+	kindFailAggregation   kind = 162
+	kindCancelAggregation kind = 163
+	kindRemoveHistory     kind = 164
 )
 
 // later has the version that a kind came with, if that is not the first.
@@ -123,6 +128,12 @@ var later = map[kind]uint8{
 	kindSetCircuitPolicy: 5,
 	kindSubmitRegistered: 5,
 	kindNoteFetched:      5,
+
+	kindSubmitAggregation: 5,
+	kindSubmitNode:        5,
+	kindFailAggregation:   5,
+	kindCancelAggregation: 5,
+	kindRemoveHistory:     5,
 }
 
 // version is the one that a kind came with, in which its commands are written.
@@ -179,6 +190,11 @@ var commands = map[kind]func() Command{
 	kindSetCircuitPolicy:  func() Command { return new(SetCircuitPolicy) },
 	kindNoteFetched:       func() Command { return new(NoteFetched) },
 	kindSubmitRegistered:  func() Command { return &SubmitJob{readSecurity: true} },
+	kindSubmitAggregation: func() Command { return new(SubmitAggregation) },
+	kindSubmitNode:        func() Command { return new(SubmitNode) },
+	kindFailAggregation:   func() Command { return new(FailAggregation) },
+	kindCancelAggregation: func() Command { return new(CancelAggregation) },
+	kindRemoveHistory:     func() Command { return new(RemoveHistory) },
 }
 
 // Encode gives a command's only encoding, or an error for the user if a field is beyond

@@ -1,6 +1,7 @@
 // Package fsm is the cluster's replicated state machine. It records the accepted jobs, the
-// released proofs, the current circuit keys, the tenants' registered circuits, the members and the
-// quarantine. It stores only the digests of witnesses, proofs, keys and circuits, never their contents.
+// released proofs, the current circuit keys, the tenants' registered circuits, aggregations and
+// histories, the members and the quarantine. It stores only the digests of witnesses, proofs, keys
+// and circuits, never their contents.
 //
 // # Use
 //
@@ -27,6 +28,9 @@
 //   - A released job never changes its proof, and has receipts from a quorum of voters.
 //   - A job is in the state Accepted if and only if it has an active subscription.
 //   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.
+//   - A node of an aggregation is submitted only when its children are released. Every job of a live
+//     aggregation is live or released, and is not forgotten (pin.go).
+//   - The head of a history changes only to the root of an aggregation whose first input is that head.
 //   - Every size and count is bounded (limits.go).
 //
 // CheckInvariants checks a given state.
@@ -35,7 +39,7 @@
 //
 // Jobs, keys, members and the other records are immutable: a change replaces the record. A
 // snapshot therefore only copies pointers, and can be encoded while more commands are applied.
-// Reads return copies.
+// Reads return copies, except that an Aggregation is large and is therefore shared.
 //
 // # Mixed versions
 //

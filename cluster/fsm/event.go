@@ -20,6 +20,9 @@ const (
 	IncidentsChanged
 	ControlChanged
 	CircuitsChanged
+	AggregationChanged
+	AggregationForgotten
+	HistoriesChanged
 )
 
 // Event tells a subscriber what changed at an index of the log. Whoever then reads finds
@@ -28,7 +31,9 @@ type Event struct {
 	Index uint64
 	Kind  EventKind
 	Job   JobID    // of job events
-	State JobState // of job events
+	State JobState // of job and aggregation events
+
+	Aggregation AggregationID // of aggregation events
 }
 
 // Subscriber receives events: see Machine.Subscribe.

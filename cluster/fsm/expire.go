@@ -16,6 +16,7 @@ func (*Expire) walk(*wire.Coder) {}
 func (c *Expire) apply(t *change) *fault.Error {
 	t.expireTokens()
 	t.expireIntakes()
+	t.expireAggregations()
 	t.expireJobs()
 	t.expireKeys()
 	t.expireCircuits()
@@ -51,6 +52,9 @@ func (t *change) expireIntakes() {
 func (t *change) expireJobs() {
 	var over []*Job
 	for j := range t.ended.jobs() {
+		if t.pinned(j.ID) {
+			continue
+		}
 		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
 			over = append(over, j)
 		} else if t.peakMS == 0 || j.FinishedMS > t.peakMS {

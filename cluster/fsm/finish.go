@@ -129,18 +129,26 @@ func (t *change) finish(old, next *Job, state JobState) {
 		t.totals.Quarantined++
 	}
 	t.event(Event{Kind: JobChanged, Job: next.ID, State: state})
+	t.jobEnded(next)
 	t.trimFinished()
 }
 
-// trimFinished forgets finished jobs beyond the configured number, first the oldest. The
-// one that finishes just now is the newest, so it stays. After the number was lowered, it
-// takes several rounds.
+// trimFinished forgets the finished jobs beyond the configured number, oldest first. Pinned jobs do
+// not count. After the number was lowered, it takes several rounds.
 func (t *change) trimFinished() {
-	for range maxForgotten {
-		if len(t.jobs)-t.count[Accepted] <= int(t.config.FinishedJobsMax) {
-			return
+	var oldest []*Job
+	excess := min(len(t.jobs)-t.count[Accepted]-len(t.pins)-int(t.config.FinishedJobsMax), maxForgotten)
+	for j := range t.ended.jobs() {
+		// The end of one job can cancel many nodes, and the command's result still needs that job.
+		if len(oldest) >= excess || j.FinishIndex == t.applied && t.inForce() >= AggregatesVersion {
+			break
 		}
-		t.forget(t.ended.first())
+		if !t.pinned(j.ID) {
+			oldest = append(oldest, j)
+		}
+	}
+	for _, j := range oldest {
+		t.forget(j)
 	}
 }
 

@@ -21,6 +21,9 @@ func CheckInvariants(s *State) error {
 	if err := s.checkCircuitJobs(); err != nil {
 		return err
 	}
+	if err := s.checkPins(); err != nil {
+		return err
+	}
 	return s.checkReceipts()
 }
 
@@ -71,7 +74,7 @@ func (s *State) checkStructure() error {
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkRest} {
+	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkRest} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -95,10 +98,10 @@ func (s *State) checkJobs() error {
 	if subscriptions != len(s.byKey) {
 		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.byKey))
 	}
-	if n := s.count[Accepted]; n > maxLiveJobs {
+	if n := s.count[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
-	if n := len(s.jobs) - s.count[Accepted]; n > maxFinishedJobs {
+	if n := len(s.jobs) - s.count[Accepted]; n > maxFinishedJobs+maxPinned {
 		return fmt.Errorf("%d finished jobs", n)
 	}
 	return nil

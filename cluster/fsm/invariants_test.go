@@ -58,8 +58,8 @@ func TestInvariantsBite(t *testing.T) {
 		{"jobs of tenants", func(s *State) { s.tenants["zeta"]++ }},
 		{"keys in use", func(s *State) { s.inUse[d(1)]++ }},
 		{"counters", func(s *State) { s.count[Failed]++ }},
-		{"100001 live jobs", func(s *State) { s.count[Accepted] = maxLiveJobs + 1 }},
-		{"finished jobs", func(s *State) { s.count[Accepted] = -maxFinishedJobs }},
+		{"live jobs", func(s *State) { s.count[Accepted] = maxLiveJobs + maxPinned + 1 }},
+		{"finished jobs", func(s *State) { s.count[Accepted] = -maxFinishedJobs - maxPinned }},
 		{"1025 variants", func(s *State) {
 			for i := range maxVariants {
 				s.keys[VariantID{Family: fmt.Sprint(i)}] = nil

@@ -131,6 +131,9 @@ type Job struct {
 	Release       *Release // of a released job
 	// Fetched says that the tenant of a registered circuit has downloaded the proof since its latest subscription.
 	Fetched bool
+	// Families lists the families of the leaves of a node or an import, sorted. AggregateFamily stands for
+	// the unknown leaves of an import, which may be of any built-in family.
+	Families []string
 
 	seat *seat // in the state that the record belongs to; copies for others have none
 }
@@ -193,6 +196,7 @@ func (j *Job) clone() *Job {
 	c := *j
 	c.seat = nil
 	c.Spec = slices.Clone(j.Spec)
+	c.Families = slices.Clone(j.Families)
 	c.Endings = slices.Clone(j.Endings)
 	c.Subscriptions = slices.Clone(j.Subscriptions)
 	if j.Release != nil {

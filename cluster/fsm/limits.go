@@ -85,6 +85,29 @@ const (
 	defaultFloorBits = 80
 )
 
+// Bounds of aggregations and histories. A place is an input or a node.
+const (
+	// MaxInputs bounds the inputs that a tenant names in one aggregation.
+	MaxInputs = 1024
+	// MaxTenantAggregations bounds the live aggregations of one tenant.
+	MaxTenantAggregations = 64
+	// MaxTenantHistories bounds the histories of one tenant.
+	MaxTenantHistories = 64
+	// MaxHistoryNameBytes bounds the name of a history.
+	MaxHistoryNameBytes = maxNameBytes
+
+	maxNodes                = 2 * (MaxInputs + 1) // a lift or an adopt for each input and the head, the joins, and a seal
+	maxTenantPlaces         = 1 << 14             // of one tenant's live aggregations
+	maxLiveAggregations     = 1024
+	maxLivePlaces           = 1 << 16
+	maxFinishedAggregations = 4096
+	maxFinishedPlaces       = 1 << 20
+	maxHistories            = 4096
+
+	// maxPinned bounds the jobs that the state may have beyond the limits on live and on finished jobs.
+	maxPinned = maxLivePlaces + maxFinishedAggregations + maxHistories
+)
+
 // Defaults of Configuration.
 const (
 	defaultJobsPerTenant = 1000

@@ -79,16 +79,21 @@ func draw(t *rapid.T, l *lab) Command {
 		"check": func() Command {
 			return &RecordCheck{ID: key, Check: Check{Proofs: uint32(digest[0]), Suspects: []JobID{job(i)}}}
 		},
-		"over":          func() Command { return &LiftIncident{ID: key} },
-		"witness":       func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Reason: "r"} },
-		"liftWitness":   func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Lift: true} },
-		"policy":        func() Command { return &SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: i > 0}} },
-		"putCircuit":    func() Command { return putCircuit(tenant, i%2) },
-		"dropCircuit":   func() Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(i % 2)} },
-		"submitCircuit": func() Command { return submitCircuit(i, tenant, i%2) },
-		"fetched":       func() Command { return fetched(i) },
-		"expire":        func() Command { return &Expire{} },
-		"finalise":      func() Command { return &Finalise{Version: 2} },
+		"over":              func() Command { return &LiftIncident{ID: key} },
+		"witness":           func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Reason: "r"} },
+		"liftWitness":       func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Lift: true} },
+		"policy":            func() Command { return &SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: i > 0}} },
+		"putCircuit":        func() Command { return putCircuit(tenant, i%2) },
+		"dropCircuit":       func() Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(i % 2)} },
+		"submitCircuit":     func() Command { return submitCircuit(i, tenant, i%2) },
+		"fetched":           func() Command { return fetched(i) },
+		"aggregate":         func() Command { return drawPlan(l, tenant, i).submit() },
+		"submitNode":        func() Command { return l.node(drawPlan(l, tenant, i), int(digest[0])%2) },
+		"releaseNode":       func() Command { return releaseOf(drawPlan(l, tenant, i).job(int(digest[0]) % 2)) },
+		"cancelAggregation": func() Command { return drawPlan(l, tenant, i).cancel() },
+		"removeHistory":     func() Command { return &RemoveHistory{Tenant: tenant, Name: "h"} },
+		"expire":            func() Command { return &Expire{} },
+		"finalise":          func() Command { return &Finalise{Version: 2} },
 	}
 	names := slices.Sorted(func(yield func(string) bool) {
 		for name := range commands {
@@ -100,6 +105,13 @@ func draw(t *rapid.T, l *lab) Command {
 	c := commands[rapid.SampledFrom(names).Draw(t, "command")]()
 	c.Stamp().NowMS, c.Stamp().Actor = max(0, l.nowMS), "test"
 	return c
+}
+
+// drawPlan aggregates a job with itself. An odd job is appended to a history.
+func drawPlan(l *lab, tenant string, i int) *planned {
+	name := []string{"", "h"}[i%2]
+	h, _ := l.s.History(tenant, name)
+	return planFor(tenant, name, h.Head, i, i)
 }
 
 // witness has seen every job's past and says what must not happen.

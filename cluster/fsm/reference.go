@@ -25,7 +25,7 @@ const (
 func (s *State) References(visit func(ArtifactKind, Digest)) {
 	for j := range s.all.jobs() {
 		switch {
-		case j.Live() && !j.Attached:
+		case j.Live() && j.HasWitness():
 			visit(WitnessArtifact, j.WitnessDigest)
 		case j.State == Released:
 			visit(ProofArtifact, j.Release.ProofDigest)
@@ -50,7 +50,7 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 // when the job ended, or 0 if it is live. An artifact may be visited more than once.
 func (s *State) JobArtifacts(visit func(d Digest, endedMS int64)) {
 	for j := range s.all.jobs() {
-		if !j.Attached {
+		if j.HasWitness() {
 			visit(j.WitnessDigest, j.FinishedMS)
 		}
 		if j.State == Released {

@@ -68,7 +68,8 @@ type Lost struct {
 
 // FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
 // a job again proves it again. It also removes the registered circuits whose blobs are not stored any
-// more, and ends their jobs. FailLost must not be called on a state that is in use.
+// more, and ends their jobs. An aggregation fails with a job that it needs.
+// FailLost must not be called on a state that is in use.
 func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lost Lost) {
 	for _, c := range s.Circuits("") {
 		for d := range c.Blobs() {
@@ -81,7 +82,7 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 	}
 	for _, j := range s.liveRecords() {
 		gone := "witness"
-		if j.Attached || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
+		if !j.HasWitness() || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
 			if !s.lacksCircuit(j) {
 				continue
 			}
@@ -89,7 +90,7 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 		}
 		next := *j
 		next.Code, next.Reason = fault.CodeLost, why+", and the "+gone+" is gone"
-		s.outsideLog(j).finish(j, &next, Failed)
+		s.outsideLog().finish(j, &next, Failed)
 		lost.UnderWay = append(lost.UnderWay, j.clone())
 	}
 	for j := range s.ended.jobs() {
@@ -109,13 +110,31 @@ func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lo
 		s.totals.Failed++
 		lost.Unproved[i] = next.clone()
 	}
+	for _, j := range lost.Unproved {
+		s.outsideLog().jobEnded(j)
+	}
+	s.failLostAggregations(why)
 	return lost
 }
 
-// outsideLog returns a change that can end a job of a backup without a log entry. A job ends at a
+// failLostAggregations fails the released aggregations whose root has lost its proof, so that they
+// can be submitted again. An append stays released, because it must not be appended twice.
+func (s *State) failLostAggregations(why string) {
+	for _, a := range s.Aggregations("") {
+		if a.State == Released && a.History == "" && s.stateOf(a.Root) != Released {
+			next := a.failing(fault.CodeLost, why+", and the proof is gone", a.Root)
+			next.State = Failed
+			s.replaceAggregation(a.ID, &next)
+		}
+	}
+}
+
+// outsideLog returns a change that can end jobs of a backup without a log entry. A job ends at a
 // later index than it was accepted at, so the index may advance by one. That is safe: installing
 // the backup takes an index of its own.
-func (s *State) outsideLog(j *Job) *change {
-	s.applied = max(s.applied, j.AcceptIndex+1)
+func (s *State) outsideLog() *change {
+	if live := s.live.entries; len(live) > 0 {
+		s.applied = max(s.applied, live[len(live)-1].index+1)
+	}
 	return &change{State: s}
 }

@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"rpp-node/cluster/fault"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")
@@ -88,7 +90,7 @@ func fleetSamples() []Command {
 	)
 }
 
-// circuitSamples has one command of each kind of version 5, to follow fleetSamples.
+// circuitSamples has one command of each kind of version 5 that is about circuits, to follow fleetSamples.
 func circuitSamples() []Command {
 	return append(announce(5, 0, 1, 2), &Finalise{Version: 5},
 		&SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: true, ConjecturedBits: 90, ProvenBits: 50}},
@@ -100,8 +102,29 @@ func circuitSamples() []Command {
 	)
 }
 
+// aggregateSamples is circuitSamples, followed by the other kinds of version 5.
+func aggregateSamples() []Command {
+	imported := importOf("zeta")
+	start := Layout{Tenant: "zeta", Set: d(9), History: "größe", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
+	other := start
+	other.History = "removed"
+	leaf := submit(31, "zeta", "leaf")
+	leaf.Family = "state"
+	live, failed, cancelled := planFor("zeta", start.History, job(30), 31), plan("zeta", 31), plan("zeta", 31, 31)
+	cancelled.Seal, cancelled.Inputs[1].Loose = "keccak", true
+	list := append(circuitSamples(),
+		&LiftIncident{ID: "forged"}, &UnfreezeFamily{Family: "uptime"}, imported, releaseOf(job(30)), leaf, releaseOf(job(31)),
+		&SubmitAggregation{Layout: start}, &SubmitAggregation{Layout: other}, &RemoveHistory{Tenant: "zeta", Name: other.History},
+	)
+	index := uint64(2 + len(samples()) + len(laterSamples()) + len(controlSamples()) + len(fleetSamples()) + len(list))
+	return append(list,
+		live.submit(), failed.submit(), cancelled.submit(), live.node(index, 0), cancelled.cancel(),
+		&FailAggregation{ID: failed.ID(), AcceptIndex: index + 1, Code: fault.CodeAggregateSet, Reason: "another set"},
+	)
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, circuitSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

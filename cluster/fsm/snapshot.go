@@ -47,6 +47,9 @@ type Frozen struct {
 	circuits   []*Circuit
 	policy     circuitPolicy
 
+	aggregations []*Aggregation
+	histories    []*History
+
 	once sync.Once // sorts
 }
 
@@ -64,6 +67,9 @@ func (s *State) Freeze() *Frozen {
 		incidents:  values(s.incidents),
 		circuits:   values(s.circuits),
 		policy:     s.policy,
+
+		aggregations: values(s.aggregations),
+		histories:    values(s.histories),
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
@@ -95,6 +101,8 @@ func (f *Frozen) sort() {
 	slices.SortFunc(f.incidents, compareIncidents)
 	slices.SortFunc(f.witnesses, compareQuarantine)
 	slices.SortFunc(f.circuits, compareCircuits)
+	slices.SortFunc(f.aggregations, compareAggregations)
+	slices.SortFunc(f.histories, compareHistories)
 }
 
 // sorted says that records stand in that order, each once.
@@ -102,7 +110,8 @@ func (f *Frozen) sorted() bool {
 	return ascending(f.jobs, compareJobs) && ascending(f.families, compareFamilies) && ascending(f.keys, compareKeys) &&
 		ascending(f.validators, compareValidators) && ascending(f.tokens, compareTokens) && ascending(f.members, compareMembers) &&
 		ascending(f.revoked, compareRevoked) && ascending(f.quarantine, compareQuarantine) &&
-		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine) && ascending(f.circuits, compareCircuits)
+		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine) && ascending(f.circuits, compareCircuits) &&
+		ascending(f.aggregations, compareAggregations) && ascending(f.histories, compareHistories)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -194,7 +203,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	})
 	f.walkMembership(c)
 	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
-	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs, "jobs", func(j *Job, c *wire.Coder) {
+	records(c, &f.jobs, maxLiveJobs+maxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
 		j.walk(c)
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
@@ -203,6 +212,9 @@ func (f *Frozen) walk(c *wire.Coder) {
 			j.walkSecurity(c)
 			c.Bool(&j.Attached, "attached")
 			c.Bool(&j.Fetched, "fetched")
+		}
+		if f.version >= AggregatesVersion && j.IsAggregate() {
+			walkFamilies(c, &j.Families)
 		}
 	})
 	if f.version >= 2 {
@@ -220,6 +232,10 @@ func (f *Frozen) walk(c *wire.Coder) {
 	if f.version >= CircuitsVersion {
 		f.policy.walk(c)
 		records(c, &f.circuits, MaxCircuits, "circuits", (*Circuit).walk)
+	}
+	if f.version >= AggregatesVersion {
+		records(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).walk)
+		records(c, &f.histories, maxHistories, "histories", (*History).walk)
 	}
 }
 

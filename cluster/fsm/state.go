@@ -35,6 +35,10 @@ type State struct {
 	circuits map[circuitKey]*Circuit
 	policy   circuitPolicy
 
+	aggregations map[AggregationID]*Aggregation
+	histories    map[historyKey]*History
+	pins         map[JobID]int // computed from both; see pin.go
+
 	index
 }
 
@@ -59,6 +63,10 @@ func New(cluster string) *State {
 		incidents:  map[string]*Incident{},
 		circuits:   map[circuitKey]*Circuit{},
 		index:      newIndex(),
+
+		aggregations: map[AggregationID]*Aggregation{},
+		histories:    map[historyKey]*History{},
+		pins:         map[JobID]int{},
 	}
 }
 

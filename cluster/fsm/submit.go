@@ -55,26 +55,49 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeField, "spec: must not be empty")
 	}
 	id := JobIDOf(c.Spec)
-	if known, ok := t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
-		return fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
-	}
-	old := t.jobs[id]
-	if old != nil && !old.Statement.equal(&c.Statement) {
-		return fault.New(fault.CodeField, "spec: the fields that accompany the spec do not match those of job %s", id)
+	old, err := c.find(t, id)
+	if err != nil {
+		return err
 	}
 	// A repeated submit finds its job whatever has been closed since.
-	if old != nil && (old.Live() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey) {
+	if c.repeats(old) {
 		t.result.Job, t.result.Existing = old.clone(), true
 		return nil
 	}
 	if err := c.admit(t, id, old); err != nil {
 		return err
 	}
+	var families []string
+	if t.isAggregate(c.VariantID) {
+		families = importedFamilies()
+	}
+	t.result.Job, t.result.Existing = c.enter(t, id, old, families).clone(), old != nil
+	return nil
+}
 
+// find returns the job that has the command's spec, or nil.
+func (c *SubmitJob) find(t *change, id JobID) (*Job, *fault.Error) {
+	if known, ok := t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
+		return nil, fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
+	}
+	old := t.jobs[id]
+	if old != nil && !old.Statement.equal(&c.Statement) {
+		return nil, fault.New(fault.CodeField, "spec: the fields that accompany the spec do not match those of job %s", id)
+	}
+	return old, nil
+}
+
+// repeats reports whether a live or released job already has the command's subscription.
+func (c *SubmitJob) repeats(old *Job) bool {
+	return old != nil && (old.Live() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
+}
+
+// enter adds the subscription, and creates or revives its job if necessary.
+func (c *SubmitJob) enter(t *change, id JobID, old *Job, families []string) *Job {
 	var j Job
 	switch {
 	case old == nil:
-		j = Job{ID: id, Statement: c.Statement, Demand: c.Demand}
+		j = Job{ID: id, Statement: c.Statement, Demand: c.Demand, Families: families}
 		j.Spec = bytes.Clone(c.Spec)
 		t.accept(&j)
 		t.totals.Accepted++
@@ -93,20 +116,19 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 	}
 	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
 		t.useCircuit(c.Tenant, c.Fingerprint)
-	} else if t.inForce() >= 2 && j.Live() { // also one that was under way: it is wanted in this epoch
+	} else if t.inForce() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	j.subscribe(c.Tenant, c.IdempotencyKey, t.nowMS)
 	t.replace(old, &j)
 	t.event(Event{Kind: JobChanged, Job: id, State: j.State})
-	t.result.Job, t.result.Existing = j.clone(), old != nil
-	return nil
+	return &j
 }
 
 // admit decides whether a subscription that does not exist yet may.
 func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
-	if q := t.quarantine[specKey(c.Tenant, id)]; q != nil {
-		return fault.New(fault.CodeQuarantined, "spec %s of tenant %s: %s", id, c.Tenant, q.Reason)
+	if err := c.checkSpec(t, id); err != nil {
+		return err
 	}
 	if err := t.checkIntakeOpen(c.Tenant); err != nil {
 		return err
@@ -128,6 +150,19 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	if counts && t.tenants[c.Tenant] >= int(t.config.JobsPerTenantMax) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
 	}
+	return c.checkSubscriptions(old)
+}
+
+// checkSpec refuses a spec that is quarantined for the tenant.
+func (c *SubmitJob) checkSpec(t *change, id JobID) *fault.Error {
+	if q := t.quarantine[specKey(c.Tenant, id)]; q != nil {
+		return fault.New(fault.CodeQuarantined, "spec %s of tenant %s: %s", id, c.Tenant, q.Reason)
+	}
+	return nil
+}
+
+// checkSubscriptions applies the limits on the subscriptions of one job.
+func (c *SubmitJob) checkSubscriptions(old *Job) *fault.Error {
 	if old == nil || old.subscription(c.Tenant, c.IdempotencyKey) >= 0 {
 		return nil
 	}
@@ -138,7 +173,7 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 		}
 	}
 	if ofTenant >= maxTenantSubscriptions || len(old.Subscriptions) >= maxSubscriptions {
-		return fault.New(fault.CodeTenantQuota, "job %s already has %d subscriptions, %d of them from tenant %s", id, len(old.Subscriptions), ofTenant, c.Tenant)
+		return fault.New(fault.CodeTenantQuota, "job %s already has %d subscriptions, %d of them from tenant %s", old.ID, len(old.Subscriptions), ofTenant, c.Tenant)
 	}
 	return nil
 }
@@ -152,8 +187,14 @@ func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 }
 
 // checkCircuit decides whether the tenant may use the job's circuit: a family's with a current key,
-// or a circuit that the tenant has registered.
+// or a circuit that the tenant has registered. An import needs only that no family is frozen.
 func (c *SubmitJob) checkCircuit(t *change, old *Job) *fault.Error {
+	if t.isAggregate(c.VariantID) {
+		if c.IsNode() || old != nil && old.IsNode() {
+			return fault.New(fault.CodeField, "family: only an aggregation can submit a node")
+		}
+		return t.checkLeaves(importedFamilies())
+	}
 	if !t.isRegistered(c.VariantID) {
 		return t.currentEpoch(c.VariantID, c.Fingerprint)
 	}

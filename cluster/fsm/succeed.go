@@ -114,7 +114,7 @@ func (s *State) succeedQuarantine(present *State) {
 		for _, sub := range live.Subscriptions {
 			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
 			if j := s.jobs[live.ID]; q != nil && j != nil && j.Live() {
-				s.outsideLog(j).withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
+				s.outsideLog().withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}
 		}
 	}

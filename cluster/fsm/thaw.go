@@ -40,6 +40,15 @@ func (f *Frozen) toState() (*State, error) {
 		s.replace(nil, j)
 	}
 	slices.SortFunc(s.ended.entries, compareEntries)
+	for _, a := range f.aggregations {
+		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {
+			return nil, fmt.Errorf("aggregation %s is listed twice, or does not have one job for each node", a.ID)
+		}
+		s.replaceAggregation(a.ID, a)
+	}
+	for _, h := range f.histories {
+		s.replaceHistory(h.key(), h)
+	}
 	if err := s.checkStructure(); err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"iter"
+	"slices"
 )
 
 // timeline lists the jobs that have a place in it, in the order of their places, which
@@ -62,12 +63,25 @@ func (t *timeline) move(s *seat, old, new *Job) {
 		return
 	}
 	if is != 0 {
-		t.entries = append(t.entries, entry{is, s})
+		t.insert(entry{is, s})
 	}
 	if was != 0 {
 		t.dead++
 		t.trim()
 	}
+}
+
+// insert adds an entry with the latest index. One command can end several jobs in any order, but their
+// entries must be in the order of compareEntries, as they are after reading a snapshot.
+func (t *timeline) insert(e entry) {
+	at := len(t.entries)
+	for i := at - 1; i >= 0 && t.entries[i].index == e.index; i-- {
+		if j := t.holder(t.entries[i]); j != nil && j.AcceptIndex < e.seat.job.AcceptIndex {
+			break
+		}
+		at = i
+	}
+	t.entries = slices.Insert(t.entries, at, e)
 }
 
 func (t *timeline) placeOf(j *Job) uint64 {

@@ -38,18 +38,23 @@ func (c *QuarantineWitness) apply(t *change) *fault.Error {
 		return err
 	}
 	for _, j := range t.liveRecords() {
-		if j.WitnessDigest == c.Witness {
+		if j.WitnessDigest == c.Witness && !(t.isAggregate(j.VariantID) && j.IsNode()) {
 			t.withdraw(j, WithdrawnByQuarantine, c.Reason, func(Subscription) bool { return true })
 		}
 	}
 	return nil
 }
 
-// Held says why no device may prove a job and no proof of it may be released: its family is
-// frozen, or its witness quarantined.
+// Held says why no device may prove a job and no proof of it may be released: its family or
+// a family of its leaves is frozen, or its witness is quarantined.
 func (s *State) Held(j *Job) *fault.Error {
 	if err := s.notFrozen(j.Family); err != nil {
 		return err
+	}
+	if len(j.Families) > 0 {
+		if err := s.checkLeaves(j.Families); err != nil || j.IsNode() {
+			return err
+		}
 	}
 	return s.checkNotQuarantined(j.WitnessDigest)
 }

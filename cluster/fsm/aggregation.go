@@ -1,0 +1,163 @@
+package fsm
+
+import (
+	"cmp"
+	"encoding/hex"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// AggregationID names an aggregation. It is a digest of the request: see Layout.ID.
+type AggregationID [32]byte
+
+func (id AggregationID) String() string { return hex.EncodeToString(id[:]) }
+
+// Aggregation is the record of a tenant's request to turn the proofs of some jobs into one proof.
+// Reads return the record itself, which is shared and must not be modified.
+type Aggregation struct {
+	ID AggregationID
+	Layout
+	// Jobs has the job of each node, or zero while the node has not been submitted.
+	Jobs []JobID
+	// Families lists the families of all leaves, in the same way as Job.Families.
+	Families []string
+
+	State       JobState // never Quarantined
+	AcceptedMS  int64
+	AcceptIndex uint64
+	FinishedMS  int64
+	FinishIndex uint64
+	Revived     uint32
+	Code        fault.Code // why the aggregation failed
+	Reason      string
+	Culprit     JobID // the input or node that made it fail, if any
+}
+
+// Live reports whether the aggregation has not ended.
+func (a *Aggregation) Live() bool { return a.State == Accepted }
+
+// Has reports whether the aggregation may contain proofs of a family.
+func (a *Aggregation) Has(family string) bool {
+	return family == AggregateFamily || mayContain(a.Families, family)
+}
+
+// JobAt returns the job at a place of the tree, or zero for a node that has not been submitted.
+func (a *Aggregation) JobAt(place int) JobID {
+	if place < len(a.Inputs) {
+		return a.Inputs[place].Job
+	}
+	return a.Jobs[place-len(a.Inputs)]
+}
+
+// placeOf returns the first place of a job in the tree, or -1.
+func (a *Aggregation) placeOf(id JobID) int {
+	for place := range a.Places() {
+		if a.JobAt(place) == id {
+			return place
+		}
+	}
+	return -1
+}
+
+func (a *Aggregation) walk(w *wire.Coder) {
+	a.Layout.walk(w)
+	wire.List(w, &a.Jobs, maxNodes, "jobs of nodes", func(id *JobID) { w.Fixed(id[:], "job") })
+	walkFamilies(w, &a.Families)
+	wire.Enum(w, &a.State, Accepted, Cancelled, "aggregation's state")
+	w.Millis(&a.AcceptedMS, "accepted")
+	w.U64(&a.AcceptIndex, "accept index")
+	w.Millis(&a.FinishedMS, "finished")
+	w.U64(&a.FinishIndex, "finish index")
+	w.U32(&a.Revived, "revived")
+	walkVerdict(w, &a.Code, &a.Reason)
+	w.Fixed(a.Culprit[:], "culprit")
+	if w.Reading() && w.Err() == nil {
+		a.ID = a.Layout.ID()
+	}
+}
+
+func compareAggregations(a, b *Aggregation) int { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
+
+// NoAggregation is the error for an aggregation that does not exist, or belongs to another tenant.
+func NoAggregation(id AggregationID) *fault.Error {
+	return fault.New(fault.CodeNoAggregation, "aggregation %s does not exist", id)
+}
+
+// Aggregation returns the aggregation with that ID.
+func (s *State) Aggregation(id AggregationID) (*Aggregation, bool) {
+	a := s.aggregations[id]
+	return a, a != nil
+}
+
+// Aggregations lists the aggregations of a tenant, or of all tenants if tenant is empty, newest first.
+func (s *State) Aggregations(tenant string) []*Aggregation {
+	list := s.aggregationsWhere(func(a *Aggregation) bool { return tenant == "" || a.Tenant == tenant })
+	slices.Reverse(list)
+	return list
+}
+
+// LiveAggregations lists the live aggregations, oldest first.
+func (s *State) LiveAggregations() []*Aggregation { return s.aggregationsWhere((*Aggregation).Live) }
+
+func (s *State) aggregationsWhere(chosen func(*Aggregation) bool) (list []*Aggregation) {
+	for _, a := range s.aggregations {
+		if chosen(a) {
+			list = append(list, a)
+		}
+	}
+	slices.SortFunc(list, compareAggregations)
+	return list
+}
+
+// AggregationHeld returns an error while a frozen family keeps an aggregation from going on.
+func (s *State) AggregationHeld(a *Aggregation) *fault.Error { return s.checkLeaves(a.Families) }
+
+// Progress counts the places of an aggregation by the state of their jobs.
+type Progress struct {
+	InputsReleased int
+	NodesReleased  int
+	NodesLive      int
+}
+
+// Progress returns how far an aggregation has come. A released aggregation is complete, even if some
+// of its jobs have expired.
+func (s *State) Progress(a *Aggregation) (p Progress) {
+	if a.State == Released {
+		return Progress{InputsReleased: len(a.Inputs), NodesReleased: len(a.Nodes)}
+	}
+	for _, in := range a.Inputs {
+		if s.stateOf(in.Job) == Released {
+			p.InputsReleased++
+		}
+	}
+	for _, id := range a.Jobs {
+		switch s.stateOf(id) {
+		case Released:
+			p.NodesReleased++
+		case Accepted:
+			p.NodesLive++
+		}
+	}
+	return p
+}
+
+// Ready reports whether a node has not been submitted yet, and all of its children are released.
+func (s *State) Ready(a *Aggregation, node int) bool {
+	return a.Jobs[node] == JobID{} && s.childrenReleased(a, node)
+}
+
+func (s *State) childrenReleased(a *Aggregation, node int) bool {
+	return !slices.ContainsFunc(a.Nodes[node].Children, func(place uint16) bool {
+		return s.stateOf(a.JobAt(int(place))) != Released
+	})
+}
+
+// stateOf returns the state of a job, or zero if the job does not exist.
+func (s *State) stateOf(id JobID) JobState {
+	if j := s.jobs[id]; j != nil {
+		return j.State
+	}
+	return 0
+}

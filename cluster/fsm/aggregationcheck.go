@@ -1,0 +1,104 @@
+package fsm
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// checkAggregations checks the aggregations, the histories and their limits.
+func (s *State) checkAggregations() error {
+	var live, livePlaces, finishedPlaces int
+	for _, a := range s.aggregations {
+		if err := s.checkAggregation(a); err != nil {
+			return fmt.Errorf("aggregation %s: %w", a.ID, err)
+		}
+		if a.Live() {
+			live, livePlaces = live+1, livePlaces+a.Places()
+		} else {
+			finishedPlaces += a.Places()
+		}
+	}
+	if finished := len(s.aggregations) - live; live > maxLiveAggregations || livePlaces > maxLivePlaces ||
+		finished > maxFinishedAggregations || finishedPlaces > maxFinishedPlaces || len(s.histories) > maxHistories {
+		return fmt.Errorf("%d live aggregations with %d places, %d finished aggregations with %d places, and %d histories",
+			live, livePlaces, finished, finishedPlaces, len(s.histories))
+	}
+	for _, h := range s.histories {
+		a, hasHead := s.aggregations[h.Appending], h.Head != JobID{}
+		if h.Tenant == "" || h.Name == "" || hasHead != (h.Appends > 0) || !hasHead && a == nil ||
+			h.Appending != (AggregationID{}) && (a == nil || !a.Live() || a.historyKey() != h.key()) {
+			return fmt.Errorf("history %q: %+v", h.Name, *h)
+		}
+	}
+	for id := range s.pins {
+		if s.jobs[id] == nil {
+			return fmt.Errorf("job %s is needed by an aggregation or a history, but does not exist", id)
+		}
+	}
+	return nil
+}
+
+func (s *State) checkAggregation(a *Aggregation) error {
+	if err := a.checkRequest(); err != nil {
+		return err
+	}
+	if err := a.checkTree(); err != nil {
+		return err
+	}
+	switch {
+	case !ascending(a.Families, cmp.Compare):
+		return fmt.Errorf("the families %q are not a sorted set", a.Families)
+	case !a.Live() && a.State != Released && a.State != Failed && a.State != Cancelled || (a.State == Failed) != (a.Code != ""):
+		return fmt.Errorf("state %d with code %q", a.State, a.Code)
+	case a.AcceptIndex == 0 || max(a.AcceptIndex, a.FinishIndex) > s.applied || a.Live() != (a.FinishIndex == 0):
+		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", a.AcceptIndex, a.FinishIndex, s.applied)
+	case a.Live():
+		return s.checkLiveAggregation(a)
+	}
+	return nil
+}
+
+func (s *State) checkLiveAggregation(a *Aggregation) error {
+	for place := range a.Places() {
+		id := a.JobAt(place)
+		if place >= len(a.Inputs) && id == (JobID{}) {
+			continue
+		}
+		if state := s.stateOf(id); state != Accepted && (state != Released || place == a.Places()-1) {
+			return fmt.Errorf("it is live, but the state of %s is %s", a.NamePlace(place, id), state)
+		}
+		if node := place - len(a.Inputs); node >= 0 && !s.childrenReleased(a, node) {
+			return fmt.Errorf("%s was submitted before its children were released", a.NamePlace(place, id))
+		}
+	}
+	h, _ := s.History(a.Tenant, a.History)
+	if a.History != "" && (h.Appending != a.ID || a.OntoHead != (h.Appends > 0) || a.OntoHead && a.Inputs[0].Job != h.Head) {
+		return errors.New("it does not continue the head of its history")
+	}
+	return nil
+}
+
+// checkPins compares the pins with a recount, and checks that every live node belongs to a live
+// aggregation. Like checkCircuitJobs, it is no condition for reading a snapshot.
+func (s *State) checkPins() error {
+	fresh := New(s.cluster)
+	for id, a := range s.aggregations {
+		fresh.replaceAggregation(id, a)
+	}
+	for key, h := range s.histories {
+		fresh.replaceHistory(key, h)
+	}
+	if !maps.Equal(fresh.pins, s.pins) {
+		return errors.New("index: pinned jobs")
+	}
+	live := s.LiveAggregations()
+	for j := range s.live.jobs() {
+		if j.IsNode() && !slices.ContainsFunc(live, func(a *Aggregation) bool { return slices.Contains(a.Jobs, j.ID) }) {
+			return fmt.Errorf("job %s is a live node, but no live aggregation has it", j.ID)
+		}
+	}
+	return nil
+}

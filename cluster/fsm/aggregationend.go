@@ -1,0 +1,175 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// CancelAggregation ends a live aggregation. It cancels the nodes that no other aggregation has, but
+// never an input.
+type CancelAggregation struct {
+	Header
+	Tenant string
+	ID     AggregationID
+}
+
+func (*CancelAggregation) kind() kind { return kindCancelAggregation }
+
+func (c *CancelAggregation) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Fixed(c.ID[:], "aggregation")
+}
+
+func (c *CancelAggregation) apply(t *change) *fault.Error {
+	a := t.aggregations[c.ID]
+	switch {
+	case a == nil || a.Tenant != c.Tenant:
+		return NoAggregation(c.ID)
+	case a.State == Released:
+		return fault.New(fault.CodeFinal, "aggregation %s is already released", a.ID)
+	case a.Live():
+		a = t.endAggregation(*a, Cancelled)
+	}
+	t.result.Aggregation = a
+	return nil
+}
+
+// FailAggregation ends an aggregation that the leader cannot continue.
+type FailAggregation struct {
+	Header
+	ID          AggregationID
+	AcceptIndex uint64 // as in SubmitNode
+	Code        fault.Code
+	Reason      string
+}
+
+func (*FailAggregation) kind() kind { return kindFailAggregation }
+
+func (c *FailAggregation) walk(w *wire.Coder) {
+	w.Fixed(c.ID[:], "aggregation")
+	w.U64(&c.AcceptIndex, "accept index")
+	walkVerdict(w, &c.Code, &c.Reason)
+}
+
+func (c *FailAggregation) apply(t *change) *fault.Error {
+	a, err := t.liveAggregation(c.ID, c.AcceptIndex)
+	if err != nil {
+		return err
+	}
+	if c.Code == "" {
+		return fault.New(fault.CodeField, "code: must not be empty")
+	}
+	t.result.Aggregation = t.endAggregation(a.failing(c.Code, c.Reason, JobID{}), Failed)
+	return nil
+}
+
+// liveAggregation returns the aggregation that was accepted at an index, unless it has ended.
+func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregation, *fault.Error) {
+	a := s.aggregations[id]
+	if a == nil || !a.Live() || a.AcceptIndex != acceptIndex {
+		return nil, fault.New(fault.CodeFinal, "aggregation %s has ended", id)
+	}
+	return a, nil
+}
+
+// failing returns a copy of the record with a verdict.
+func (a *Aggregation) failing(code fault.Code, reason string, culprit JobID) Aggregation {
+	next := *a
+	next.Code, next.Reason, next.Culprit = code, ClipReason(reason), culprit
+	return next
+}
+
+// ClipReason shortens a text to the size that a command or a record allows for a reason.
+func ClipReason(reason string) string {
+	return strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
+}
+
+// blame says that the job at a place has ended without a proof.
+func (l *Layout) blame(place int, j *Job) string {
+	text := fmt.Sprintf("%s: the job's state is %s", l.NamePlace(place, j.ID), j.State)
+	if j.Code != "" {
+		text += fmt.Sprintf(" (%s: %s)", j.Code, j.Reason)
+	}
+	return text
+}
+
+// jobEnded releases or fails the live aggregations that have a job which has just ended.
+func (t *change) jobEnded(j *Job) {
+	if !t.pinned(j.ID) {
+		return
+	}
+	for _, was := range t.LiveAggregations() {
+		a := t.aggregations[was.ID] // the end of an earlier aggregation may have ended this one
+		if a == nil || !a.Live() {
+			continue
+		}
+		if j.State == Released {
+			t.releaseIfComplete(a)
+		} else if place := a.placeOf(j.ID); place >= 0 {
+			code := fault.CodeChildFailed
+			if j.Code == fault.CodeVerifiersDisagree {
+				code = j.Code
+			}
+			t.endAggregation(a.failing(code, a.blame(place, j), j.ID), Failed)
+		}
+	}
+}
+
+// releaseIfComplete releases a live aggregation whose root is released.
+func (t *change) releaseIfComplete(a *Aggregation) {
+	if t.stateOf(a.JobAt(a.Places()-1)) == Released {
+		t.endAggregation(*a, Released)
+	}
+}
+
+// endAggregation ends a live aggregation, and returns its new record.
+func (t *change) endAggregation(a Aggregation, state JobState) *Aggregation {
+	a.State, a.FinishedMS, a.FinishIndex = state, max(t.nowMS, a.AcceptedMS), t.applied
+	t.setAggregation(&a)
+	t.endAppend(&a)
+	for _, id := range a.Jobs {
+		if t.stateOf(id) == Accepted {
+			t.abandonNode(t.jobs[id], a.Tenant)
+		}
+	}
+	t.trimAggregations()
+	return &a
+}
+
+// abandonNode withdraws a tenant from a live node, unless another of its aggregations has that node.
+// A node that no live aggregation has is cancelled, because nothing keeps its children from expiring.
+func (t *change) abandonNode(j *Job, tenant string) {
+	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.Live() && slices.Contains(a.Jobs, j.ID) })
+	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
+		t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
+	}
+}
+
+// trimAggregations forgets the finished aggregations that exceed the limits, oldest first.
+func (t *change) trimAggregations() {
+	finished, places := make([]*Aggregation, 0, len(t.aggregations)), 0
+	for _, a := range t.aggregations {
+		if !a.Live() {
+			finished, places = append(finished, a), places+a.Places()
+		}
+	}
+	for count := len(finished); count > maxFinishedAggregations || places > maxFinishedPlaces; count-- {
+		oldest := slices.MinFunc(finished, func(a, b *Aggregation) int {
+			return cmp.Or(cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
+		})
+		finished, places = slices.DeleteFunc(finished, func(a *Aggregation) bool { return a == oldest }), places-oldest.Places()
+		t.forgetAggregation(oldest)
+	}
+}
+
+func (t *change) expireAggregations() {
+	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return !a.Live() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }) {
+		t.forgetAggregation(a)
+		t.result.Expired++
+	}
+}

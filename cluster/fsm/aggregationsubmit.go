@@ -1,0 +1,125 @@
+package fsm
+
+import (
+	"cmp"
+
+	"rpp-node/cluster/fault"
+)
+
+// SubmitAggregation accepts an aggregation. A repeated request finds its aggregation, and revives it
+// if it has failed or was cancelled.
+type SubmitAggregation struct {
+	Header
+	Layout
+}
+
+func (*SubmitAggregation) kind() kind { return kindSubmitAggregation }
+
+func (c *SubmitAggregation) apply(t *change) *fault.Error {
+	if err := c.checkRequest(); err != nil {
+		return err
+	}
+	id := c.ID()
+	if a := t.standing(id); a != nil {
+		t.result.Aggregation, t.result.Existing = a, true
+		return nil
+	}
+	inputs, err := t.admitRequest(&c.Layout, id)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(c.checkTree(), t.checkRoom(&c.Layout)); err != nil {
+		return err
+	}
+	a := &Aggregation{
+		ID: id, Layout: c.Layout, Jobs: make([]JobID, len(c.Nodes)), Families: familiesOf(inputs),
+		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
+	}
+	if old := t.aggregations[id]; old != nil {
+		a.Revived, t.result.Existing = old.Revived+1, true
+	}
+	t.setAggregation(a)
+	t.beginAppend(a)
+	t.releaseIfComplete(a)
+	t.result.Aggregation = t.aggregations[id]
+	return nil
+}
+
+// Prepare is the leader's first step with a request, which has no nodes yet. If the request repeats a
+// live or released aggregation, Prepare returns that aggregation. Otherwise it puts the history's head
+// in front of the inputs, checks what can be checked without a plan, and returns the inputs' specs.
+func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
+	if err := cmp.Or(s.AggregatesEnabled(), l.checkRequest()); err != nil {
+		return nil, nil, err
+	}
+	id := l.ID()
+	if a := s.standing(id); a != nil {
+		return a, nil, nil
+	}
+	if h, _ := s.History(l.Tenant, l.History); h.Head != (JobID{}) {
+		l.Inputs, l.OntoHead = append([]Input{{Job: h.Head}}, l.Inputs...), true
+	}
+	if _, err := s.admitRequest(l, id); err != nil {
+		return nil, nil, err
+	}
+	return nil, s.InputSpecs(l), s.checkRoom(l)
+}
+
+// InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.
+func (s *State) InputSpecs(l *Layout) [][]byte {
+	specs := make([][]byte, len(l.Inputs))
+	for i, in := range l.Inputs {
+		specs[i] = s.jobs[in.Job].Spec
+	}
+	return specs
+}
+
+// standing returns the aggregation with that ID if it is live or released.
+func (s *State) standing(id AggregationID) *Aggregation {
+	if a := s.aggregations[id]; a != nil && (a.Live() || a.State == Released) {
+		return a
+	}
+	return nil
+}
+
+// admitRequest decides whether the tenant may aggregate those inputs now, and returns their jobs.
+func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error) {
+	if err := cmp.Or(s.checkIntakeOpen(l.Tenant), s.checkAppend(l, id)); err != nil {
+		return nil, err
+	}
+	inputs := make([]*Job, len(l.Inputs))
+	for i, in := range l.Inputs {
+		j := s.jobs[in.Job]
+		switch {
+		case j == nil || !j.Known(l.Tenant):
+			return nil, fault.New(fault.CodeNoJob, "%s: tenant %s has no such job", l.NamePlace(i, in.Job), l.Tenant)
+		case j.IsRegistered():
+			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.NamePlace(i, in.Job))
+		case !j.Live() && j.State != Released:
+			return nil, fault.New(fault.CodeChildFailed, "%s", l.blame(i, j))
+		}
+		inputs[i] = j
+	}
+	return inputs, s.checkLeaves(familiesOf(inputs))
+}
+
+// checkRoom applies the limits on live aggregations.
+func (s *State) checkRoom(l *Layout) *fault.Error {
+	count, places := 1, l.Places()
+	ownCount, ownPlaces := count, places
+	for _, a := range s.LiveAggregations() {
+		count, places = count+1, places+a.Places()
+		if a.Tenant == l.Tenant {
+			ownCount, ownPlaces = ownCount+1, ownPlaces+a.Places()
+		}
+	}
+	switch {
+	case ownCount > MaxTenantAggregations || ownPlaces > maxTenantPlaces:
+		return fault.New(fault.CodeAggregateQuota, "tenant %s may have %d unfinished aggregations, with %d inputs and nodes in total",
+			l.Tenant, MaxTenantAggregations, maxTenantPlaces)
+	case count > maxLiveAggregations || places > maxLivePlaces:
+		return fault.New(fault.CodeAggregateQuota, "the cluster may have %d unfinished aggregations, with %d inputs and nodes in total",
+			maxLiveAggregations, maxLivePlaces)
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// History is a tenant's name for a running aggregate. Each append aggregates the head with further
+// jobs, and its root becomes the new head. A history takes one append at a time.
+type History struct {
+	Tenant    string
+	Name      string
+	Head      JobID         // zero during the first append
+	Last      AggregationID // the append that made the head
+	Appending AggregationID // the live append, or zero
+	Appends   uint64        // the number of released appends
+	CreatedMS int64
+	UpdatedMS int64 // when the head last moved
+}
+
+type historyKey struct{ tenant, name string }
+
+func (h *History) key() historyKey { return historyKey{h.Tenant, h.Name} }
+
+func (l *Layout) historyKey() historyKey { return historyKey{l.Tenant, l.History} }
+
+func compareHistories(a, b *History) int {
+	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Name, b.Name))
+}
+
+func (h *History) walk(w *wire.Coder) {
+	w.Text(&h.Tenant, maxNameBytes, "tenant")
+	w.Text(&h.Name, MaxHistoryNameBytes, "history")
+	w.Fixed(h.Head[:], "head")
+	w.Fixed(h.Last[:], "last append")
+	w.Fixed(h.Appending[:], "live append")
+	w.U64(&h.Appends, "appends")
+	w.Millis(&h.CreatedMS, "created")
+	w.Millis(&h.UpdatedMS, "updated")
+}
+
+// NoHistory is the error for a name that is not a history of the tenant.
+func NoHistory(tenant, name string) *fault.Error {
+	return fault.New(fault.CodeNoHistory, "tenant %s has no history %q", tenant, name)
+}
+
+// History returns a tenant's history.
+func (s *State) History(tenant, name string) (History, bool) {
+	if h := s.histories[historyKey{tenant, name}]; h != nil {
+		return *h, true
+	}
+	return History{}, false
+}
+
+// Histories lists the histories of a tenant, or of all tenants if tenant is empty, ordered by tenant and name.
+func (s *State) Histories(tenant string) (list []History) {
+	for _, h := range s.histories {
+		if tenant == "" || h.Tenant == tenant {
+			list = append(list, *h)
+		}
+	}
+	slices.SortFunc(list, func(a, b History) int { return compareHistories(&a, &b) })
+	return list
+}
+
+func (h *History) checkIdle() *fault.Error {
+	if h.Appending != (AggregationID{}) {
+		return fault.New(fault.CodeHistoryBusy, "aggregation %s is appending to history %q", h.Appending, h.Name)
+	}
+	return nil
+}
+
+// checkAppend decides whether an aggregation may append to its history, if it names a history.
+func (s *State) checkAppend(l *Layout, id AggregationID) *fault.Error {
+	if l.History == "" {
+		return nil
+	}
+	h, exists := s.History(l.Tenant, l.History)
+	var planned JobID
+	if l.OntoHead {
+		planned = l.Inputs[0].Job
+	}
+	switch {
+	case !exists && (len(s.histories) >= maxHistories || len(s.Histories(l.Tenant)) >= MaxTenantHistories):
+		return fault.New(fault.CodeAggregateQuota, "a tenant may have %d histories, and the cluster may have %d", MaxTenantHistories, maxHistories)
+	case h.Last == id: // the aggregation itself has expired
+		return fault.New(fault.CodeFinal, "these inputs are already the last append of history %q", h.Name)
+	case planned != h.Head:
+		return fault.New(fault.CodeHistoryBusy, "the head of history %q has just changed", l.History)
+	}
+	return h.checkIdle()
+}
+
+// beginAppend reserves the history of an aggregation that has just been accepted, and creates it if necessary.
+func (t *change) beginAppend(a *Aggregation) {
+	if a.History == "" {
+		return
+	}
+	h, exists := t.History(a.Tenant, a.History)
+	if !exists {
+		h = History{Tenant: a.Tenant, Name: a.History, CreatedMS: t.nowMS}
+	}
+	h.Appending = a.ID
+	t.setHistory(h.key(), &h)
+}
+
+// endAppend moves the head to the root of a released append. A history whose first append has ended
+// in another way is removed.
+func (t *change) endAppend(a *Aggregation) {
+	h, exists := t.History(a.Tenant, a.History)
+	if !exists {
+		return
+	}
+	h.Appending = AggregationID{}
+	if a.State == Released {
+		h.Head, h.Last, h.Appends, h.UpdatedMS = a.Root, a.ID, h.Appends+1, a.FinishedMS
+	}
+	if h.Appends == 0 {
+		t.setHistory(h.key(), nil)
+	} else {
+		t.setHistory(h.key(), &h)
+	}
+}
+
+// RemoveHistory removes a history that has no live append. It also forgets the history's appends, so
+// that the same inputs can start a new history of that name. The head then expires like any job.
+type RemoveHistory struct {
+	Header
+	Tenant string
+	Name   string
+}
+
+func (*RemoveHistory) kind() kind { return kindRemoveHistory }
+
+func (c *RemoveHistory) walk(w *wire.Coder) {
+	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Text(&c.Name, MaxHistoryNameBytes, "history")
+}
+
+func (c *RemoveHistory) apply(t *change) *fault.Error {
+	h, exists := t.History(c.Tenant, c.Name)
+	if !exists {
+		return NoHistory(c.Tenant, c.Name)
+	}
+	if err := h.checkIdle(); err != nil {
+		return err
+	}
+	t.setHistory(h.key(), nil)
+	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return a.historyKey() == h.key() }) {
+		t.forgetAggregation(a)
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+package fsm
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// Layout is what a tenant asks to aggregate, and the tree that the leader has planned for it. A place
+// is an index into the list of all inputs followed by all nodes.
+type Layout struct {
+	Tenant  string
+	Set     Digest // of the programs and keys that the aggregate allows
+	Seal    string // the Merkle hash of the seal, or empty
+	History string // the history to append to, or empty
+	Class   uint8  // of the nodes
+	Inputs  []Input
+	// OntoHead says that the first input is the history's head, which the tenant has not named.
+	OntoHead bool
+	// Nodes lists each node after its children. It is empty if the only input is already the result.
+	Nodes  []Node
+	Root   JobID  // the job of the last place
+	Leaves uint32 // the proofs that the result covers, including those of inputs that are aggregates
+}
+
+// Input is a job whose proof is aggregated.
+type Input struct {
+	Job   JobID
+	Loose bool // the proof need not begin where the previous proof of its family ends
+}
+
+// Node is an inner node of the tree.
+type Node struct {
+	Kind     NodeKind
+	Children []uint16 // places
+}
+
+// NodeKind is the kind of program that a node runs.
+type NodeKind uint8
+
+// The kinds of node. A join has two children, and every other kind has one child.
+const (
+	Lift NodeKind = iota + 1
+	Join
+	Adopt
+	Seal
+)
+
+func (k NodeKind) String() string {
+	if k < Lift || k > Seal {
+		return "unknown"
+	}
+	return [...]string{Lift: "lift", Join: "join", Adopt: "adopt", Seal: "seal"}[k]
+}
+
+// Places is the number of inputs and nodes.
+func (l *Layout) Places() int { return len(l.Inputs) + len(l.Nodes) }
+
+// requested returns the inputs that the tenant has named.
+func (l *Layout) requested() []Input {
+	if l.OntoHead && len(l.Inputs) > 0 {
+		return l.Inputs[1:]
+	}
+	return l.Inputs
+}
+
+// ID returns the ID of the aggregation. An append to a history leaves out the head and the set, so that
+// a repeated append has the same ID after the head has moved, and after an upgrade.
+func (l *Layout) ID() AggregationID {
+	request := Layout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requested()}
+	if l.History == "" {
+		request.Set = l.Set
+	}
+	w := wire.NewWriter()
+	w.Fixed([]byte("rpp-aggregation-1"), "domain")
+	request.walkRequest(w)
+	return AggregationID(DigestOf(w.Written()))
+}
+
+// NamePlace names a place and its job in a message. Inputs are counted from 1, as the tenant has listed them.
+func (l *Layout) NamePlace(place int, job JobID) string {
+	head := len(l.Inputs) - len(l.requested())
+	switch node := place - len(l.Inputs); {
+	case node >= 0:
+		return fmt.Sprintf("node %d (%s, job %s)", node+1, l.Nodes[node].Kind, job)
+	case place < head:
+		return fmt.Sprintf("the head of the history (job %s)", job)
+	}
+	return fmt.Sprintf("input %d (job %s)", place-head+1, job)
+}
+
+func (l *Layout) walkRequest(w *wire.Coder) {
+	w.Text(&l.Tenant, maxNameBytes, "tenant")
+	w.Fixed(l.Set[:], "set")
+	w.Text(&l.Seal, maxNameBytes, "seal")
+	w.Text(&l.History, MaxHistoryNameBytes, "history")
+	wire.List(w, &l.Inputs, MaxInputs+1, "inputs", func(in *Input) {
+		w.Fixed(in.Job[:], "input")
+		w.Bool(&in.Loose, "loose")
+	})
+}
+
+func (l *Layout) walk(w *wire.Coder) {
+	l.walkRequest(w)
+	w.Bool(&l.OntoHead, "onto head")
+	wire.Enum(w, &l.Class, 0, MaxClass, "class")
+	wire.List(w, &l.Nodes, maxNodes, "nodes", func(n *Node) {
+		wire.Enum(w, &n.Kind, Lift, Seal, "node's kind")
+		wire.List(w, &n.Children, 2, "children", func(place *uint16) {
+			b := binary.LittleEndian.AppendUint16(nil, *place)
+			if w.Fixed(b, "child"); w.Reading() {
+				*place = binary.LittleEndian.Uint16(b)
+			}
+		})
+	})
+	w.Fixed(l.Root[:], "root")
+	w.U32(&l.Leaves, "leaves")
+}
+
+// checkRequest checks the fields that come from the tenant.
+func (l *Layout) checkRequest() *fault.Error {
+	switch n := len(l.requested()); {
+	case l.Tenant == "":
+		return fault.New(fault.CodeField, "tenant: must not be empty")
+	case n == 0:
+		return fault.New(fault.CodeField, "inputs: must not be empty")
+	case n > MaxInputs:
+		return fault.New(fault.CodeTooBig, "inputs: there are %d, but the limit is %d", n, MaxInputs)
+	case l.History != "" && l.Seal != "":
+		return fault.New(fault.CodeField, "seal: the head of a history is never sealed; seal it with a further aggregation")
+	case l.History == "" && l.OntoHead:
+		return fault.New(fault.CodeField, "history: must not be empty if the first input is its head")
+	}
+	return nil
+}
+
+// checkTree checks that the nodes form one tree over all inputs, whose root is the last place.
+func (l *Layout) checkTree() *fault.Error {
+	taken := make([]bool, l.Places())
+	for i, n := range l.Nodes {
+		if len(n.Children) == 0 || (len(n.Children) == 2) != (n.Kind == Join) {
+			return fault.New(fault.CodeField, "nodes: a %s has %d children", n.Kind, len(n.Children))
+		}
+		for _, place := range n.Children {
+			if int(place) >= len(l.Inputs)+i || taken[place] {
+				return fault.New(fault.CodeField, "nodes: place %d cannot be a child of node %d", place, i+1)
+			}
+			taken[place] = true
+		}
+	}
+	if slices.Index(taken, false) != len(taken)-1 || len(l.Nodes) == 0 && l.Root != l.Inputs[0].Job {
+		return fault.New(fault.CodeField, "nodes: they do not lead from all inputs to the root")
+	}
+	return nil
+}

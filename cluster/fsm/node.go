@@ -1,0 +1,136 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wire"
+)
+
+// AggregateFamily is the family of the jobs that are nodes of aggregations, and of imported
+// aggregates. It has no keys and no epochs.
+const AggregateFamily = "aggregate"
+
+// AggregatesVersion is the log version that introduces aggregations and histories.
+const AggregatesVersion = 5
+
+// IsAggregate reports whether the names are those of a node or of an import.
+func (v VariantID) IsAggregate() bool { return v.Family == AggregateFamily }
+
+// isAggregate is IsAggregate for the rules of commands. Earlier log versions treat the name like that
+// of any other family.
+func (t *change) isAggregate(v VariantID) bool {
+	return v.IsAggregate() && t.inForce() >= AggregatesVersion
+}
+
+// IsNode reports whether the statement is that of a node, which is proved from its children's proofs.
+// An import is not a node: its witness is the imported file.
+func (p *Statement) IsNode() bool { return p.IsAggregate() && p.WitnessBytes == 0 }
+
+// HasWitness reports whether the voters store a witness for the job.
+func (p *Statement) HasWitness() bool { return !p.Attached && !p.IsNode() }
+
+// AggregatesEnabled returns an error until the cluster uses the log version of aggregations.
+func (s *State) AggregatesEnabled() *fault.Error { return s.Allows(&SubmitAggregation{}) }
+
+// Has reports whether the job's proof is of a family, or may contain proofs of that family.
+func (j *Job) Has(family string) bool { return j.Family == family || mayContain(j.Families, family) }
+
+// mayContain reports whether an aggregate with those families of leaves may contain a proof of a family.
+func mayContain(families []string, family string) bool {
+	return slices.Contains(families, family) || family != RegisteredFamily && slices.Contains(families, AggregateFamily)
+}
+
+// importedFamilies returns the families of the leaves of an import, which are not known.
+func importedFamilies() []string { return []string{AggregateFamily} }
+
+// familiesOf returns the families of the leaves of an aggregate that is made from those jobs.
+func familiesOf(jobs []*Job) (families []string) {
+	for _, j := range jobs {
+		if families = append(families, j.Families...); !j.IsAggregate() {
+			families = append(families, j.Family)
+		}
+	}
+	slices.Sort(families)
+	if families = slices.Compact(families); len(families) > maxFamilies {
+		return importedFamilies()
+	}
+	return slices.Clone(families) // without the spare capacity
+}
+
+func walkFamilies(w *wire.Coder, families *[]string) {
+	wire.List(w, families, maxFamilies, "families of leaves", func(name *string) { w.Text(name, maxNameBytes, "family") })
+}
+
+// checkLeaves returns an error if aggregates are frozen, or a family that an aggregate may contain.
+func (s *State) checkLeaves(families []string) *fault.Error {
+	var frozen []string
+	for name, f := range s.families {
+		if f.Frozen && (name == AggregateFamily || mayContain(families, name)) {
+			frozen = append(frozen, name)
+		}
+	}
+	if len(frozen) == 0 {
+		return nil
+	}
+	return s.notFrozen(slices.Min(frozen))
+}
+
+// SubmitNode submits the job of a node whose children are released. Only the leader proposes it. The
+// limits on live jobs do not apply, because the aggregation was admitted as a whole.
+type SubmitNode struct {
+	Header
+	Aggregation AggregationID
+	AcceptIndex uint64 // of the aggregation, so that a late command does not affect a revived aggregation
+	Node        uint32 // the index in Layout.Nodes
+	Statement
+	Demand
+}
+
+func (*SubmitNode) kind() kind { return kindSubmitNode }
+
+func (c *SubmitNode) walk(w *wire.Coder) {
+	w.Fixed(c.Aggregation[:], "aggregation")
+	w.U64(&c.AcceptIndex, "accept index")
+	w.U32(&c.Node, "node")
+	c.Statement.walk(w)
+	c.Demand.walk(w)
+}
+
+func (c *SubmitNode) apply(t *change) *fault.Error {
+	a, err := t.liveAggregation(c.Aggregation, c.AcceptIndex)
+	if err != nil {
+		return err
+	}
+	id, node := JobIDOf(c.Spec), int(c.Node)
+	switch {
+	case uint64(c.Node) >= uint64(len(a.Nodes)) || !c.IsNode() || node == len(a.Nodes)-1 && id != a.Root:
+		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
+	case a.Jobs[node] == id:
+		return nil
+	case !t.Ready(a, node):
+		return fault.New(fault.CodeNotReleased, "node %d of aggregation %s has another job, or a child that is not released", node+1, a.ID)
+	}
+	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
+	old, err := submit.find(t, id)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(t.AggregationHeld(a), submit.checkSpec(t, id), submit.checkSubscriptions(old)); err != nil {
+		return err
+	}
+	if !submit.repeats(old) {
+		var children []*Job
+		for _, place := range a.Nodes[node].Children {
+			children = append(children, t.jobs[a.JobAt(int(place))])
+		}
+		submit.enter(t, id, old, familiesOf(children))
+	}
+	next := *a
+	next.Jobs = slices.Clone(a.Jobs)
+	next.Jobs[node] = id
+	t.setAggregation(&next)
+	t.releaseIfComplete(&next)
+	return nil
+}

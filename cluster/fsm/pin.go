@@ -1,0 +1,85 @@
+package fsm
+
+// A pinned job is not forgotten, so its proof stays on the voters and in backups. A live aggregation
+// pins its inputs and nodes, a released aggregation pins its root, and a history pins its head.
+
+func (s *State) pinned(id JobID) bool { return s.pins[id] > 0 }
+
+// pin adds delta to the number of pins of a job. It ignores the zero ID.
+func (s *State) pin(id JobID, delta int) {
+	if id == (JobID{}) {
+		return
+	}
+	if s.pins[id] += delta; s.pins[id] == 0 {
+		delete(s.pins, id)
+	}
+}
+
+// pinJobs adds delta to the pins of the jobs that the aggregation needs.
+func (a *Aggregation) pinJobs(s *State, delta int) {
+	switch a.State {
+	case Released:
+		s.pin(a.Root, delta)
+	case Accepted:
+		for place := range a.Places() {
+			s.pin(a.JobAt(place), delta)
+		}
+	}
+}
+
+// replaceAggregation is the only way in which the record of an aggregation changes. A nil record removes it.
+func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
+	if old := s.aggregations[id]; old != nil {
+		delete(s.aggregations, id)
+		old.pinJobs(s, -1)
+	}
+	if next != nil {
+		s.aggregations[id] = next
+		next.pinJobs(s, 1)
+	}
+}
+
+func (t *change) setAggregation(a *Aggregation) {
+	t.replaceAggregation(a.ID, a)
+	t.event(Event{Kind: AggregationChanged, Aggregation: a.ID, State: a.State})
+}
+
+func (t *change) forgetAggregation(a *Aggregation) {
+	t.replaceAggregation(a.ID, nil)
+	t.event(Event{Kind: AggregationForgotten, Aggregation: a.ID, State: a.State})
+}
+
+// replaceHistory is the only way in which the record of a history changes. A nil record removes it.
+func (s *State) replaceHistory(key historyKey, next *History) {
+	if old := s.histories[key]; old != nil {
+		delete(s.histories, key)
+		s.pin(old.Head, -1)
+	}
+	if next != nil {
+		s.histories[key] = next
+		s.pin(next.Head, 1)
+	}
+}
+
+func (t *change) setHistory(key historyKey, next *History) {
+	t.replaceHistory(key, next)
+	t.event(Event{Kind: HistoriesChanged})
+}
+
+// NeededProofs lists the released jobs without which a live aggregation or a history cannot continue,
+// in the order in which they were released.
+func (s *State) NeededProofs() (jobs []*Job) {
+	needed := New(s.cluster)
+	for _, a := range s.LiveAggregations() {
+		a.pinJobs(needed, 1)
+	}
+	for _, h := range s.histories {
+		needed.pin(h.Head, 1)
+	}
+	for j := range s.ended.jobs() {
+		if j.State == Released && needed.pinned(j.ID) {
+			jobs = append(jobs, j.clone())
+		}
+	}
+	return jobs
+}
