@@ -11,6 +11,9 @@ func Since(id fsm.VariantID) uint32 {
 	if id.IsRegistered() {
 		return fsm.CircuitsVersion
 	}
+	if id.IsAggregate() {
+		return fsm.AggregatesVersion
+	}
 	if v := circuitOfKey(id); v != nil {
 		return v.LogVersion
 	}

@@ -99,7 +99,7 @@ func (n *Node) openLeader() error {
 	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
 	p.reach = &reach.Table{}
 	p.catalog = &catalog.Catalog{
-		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Systems: n.circuits, Replica: n.replica,
+		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Floor: s.SecurityFloor, Systems: n.circuits, Replica: n.replica,
 		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), RegisteredSlots: fairqueue.New(max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 	p.verifier = &verify.Verifier{

@@ -11,7 +11,7 @@ import (
 // Proofs returns the digests of the released proofs of a job's children, in the order of its spec. Only a
 // node of an aggregate has children.
 func Proofs(s *fsm.State, j *fsm.Job) ([]fsm.Digest, error) {
-	if j.Family != spec.Aggregate {
+	if !j.IsNode() {
 		return nil, nil
 	}
 	sp, err := spec.Decode(j.Spec)

@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/children"
 	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
 )
@@ -55,6 +56,10 @@ func (t *Term) grant(a scheduler.Grant) {
 		return
 	}
 	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
+	if err := t.listChildren(g, j); err != nil {
+		t.Withdraw(s, g, err)
+		return
+	}
 	if c := t.circuitOf(j); c.ValuesBytes != 0 {
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 	}
@@ -67,7 +72,20 @@ func (t *Term) grant(a scheduler.Grant) {
 			g.Feeders = append(g.Feeders, id[:])
 		}
 	}
-	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, !j.Attached && j.WitnessBytes <= inlineWitnessBytes})
+	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.HasWitness() && j.WitnessBytes <= inlineWitnessBytes})
+}
+
+// listChildren tells the worker of a node of an aggregate which proofs it must download.
+func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
+	if !j.IsNode() {
+		return nil
+	}
+	var digests []fsm.Digest
+	t.cfg.State.View(func(s *fsm.State) { digests, err = children.Proofs(s, j) })
+	for _, d := range digests {
+		g.ChildProofs = append(g.ChildProofs, d[:])
+	}
+	return err
 }
 
 // crewOf tells a seat's worker where the others are.

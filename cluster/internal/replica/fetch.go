@@ -84,8 +84,8 @@ func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *inte
 	return rep.FetchUnderLease(ctx, leader, g, g.WitnessDigest)
 }
 
-// FetchUnderLease downloads the witness or a blob of the registered circuit of a grant's job. The caller must
-// check the digest.
+// FetchUnderLease downloads the witness of a grant's job, a blob of its registered circuit, or the proof of one
+// of its children. The caller must check the digest.
 func (rep *Replica) FetchUnderLease(ctx context.Context, leader *api.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
 	req := &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence}
 	from := rep.newDownload(leader)

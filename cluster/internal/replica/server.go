@@ -3,12 +3,14 @@ package replica
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/children"
 	"rpp-node/cluster/leader"
 	"rpp-node/scheduler"
 	"rpp-node/store/artifact"
@@ -38,6 +40,10 @@ func (srv *Server) StoreWitness(_ context.Context, _ api.Caller, req *internalv1
 func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	d := artifact.Digest(req.Digest)
 	info, err := srv.Replica.Artifacts.Stat(d)
+	// A quorum without this leader may have released the child of a node, or the local copy may have been damaged.
+	if errors.Is(err, artifact.ErrNotFound) && srv.leased(ctx, caller, req, isChildProof) == nil && srv.Replica.repair(ctx, artifact.Proof, fsm.Digest(d)) {
+		info, err = srv.Replica.Artifacts.Stat(d)
+	}
 	if err != nil {
 		return nil, ArtifactError(err)
 	}
@@ -63,27 +69,30 @@ func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact
 	case artifact.Key:
 		return identity.Allow(caller.Identity, identity.ArtifactKey, "")
 	case artifact.Proof:
-		return identity.Allow(caller.Identity, identity.ArtifactProof, "")
+		return srv.allowHolder(ctx, caller, req, identity.ArtifactProof, "proof.deny")
 	case artifact.Witness:
-		holds := false
-		if caller.Role != identity.Voter {
-			err := srv.holdsLease(ctx, caller, req)
-			if err != nil {
-				srv.Recorder.Record(caller, "witness.deny", fsm.Digest(req.Digest).String())
-				return err
-			}
-			holds = true
-		}
-		return identity.AllowHolder(caller.Identity, identity.ArtifactWitness, holds)
+		return srv.allowHolder(ctx, caller, req, identity.ArtifactWitness, "witness.deny")
 	}
 	return fault.New(fault.CodeDenied, "artifacts of kind %s cannot be downloaded", kind)
 }
 
-// holdsLease returns an error unless the caller holds a lease on the job whose witness or registered circuit it
-// requests.
-func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) error {
+// allowHolder lets voters read an artifact, and workers that hold a lease on a job that is proved from it. It records
+// a refusal in the audit log as the action denied.
+func (srv *Server) allowHolder(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest, action identity.Action, denied string) error {
+	if caller.Role != identity.Voter {
+		if err := srv.leased(ctx, caller, req, isInput); err != nil {
+			srv.Recorder.Record(caller, denied, fsm.Digest(req.Digest).String())
+			return err
+		}
+	}
+	return identity.AllowHolder(caller.Identity, action, caller.Role != identity.Voter)
+}
+
+// leased returns an error unless the caller holds a lease on the job of the request, and needs says that this job
+// needs the requested artifact.
+func (srv *Server) leased(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest, needs func(*fsm.State, *fsm.Job, fsm.Digest) bool) error {
 	if srv.Leader == nil || len(req.Job) != 32 {
-		return fault.New(fault.CodeNoLease, "a request for a witness must go to the leader, and must name the job and the fence of the lease")
+		return fault.New(fault.CodeNoLease, "a request for a witness or a proof must go to the leader, and must name the job and the fence of the lease")
 	}
 	var name string
 	var matches bool
@@ -91,18 +100,30 @@ func (srv *Server) holdsLease(ctx context.Context, caller api.Caller, req *inter
 		if m, ok := s.Member(fsm.NodeID(caller.ID)); ok {
 			name = m.Name
 		}
-		if j, ok := s.Job(fsm.JobID(req.Job)); ok {
-			// An attached job can name the digest of another tenant's stored witness.
-			matches = !j.Attached && string(j.WitnessDigest[:]) == string(req.Digest)
-			if c, ok := s.CircuitOf(j); ok {
-				for d := range c.Blobs() {
-					matches = matches || string(d[:]) == string(req.Digest)
-				}
-			}
-		}
+		j, ok := s.Job(fsm.JobID(req.Job))
+		matches = ok && needs(s, j, fsm.Digest(req.Digest))
 	})
 	if !matches {
-		return fault.New(fault.CodeNoLease, "the witness does not belong to that job")
+		return fault.New(fault.CodeNoLease, "the witness or proof does not belong to that job")
 	}
 	return srv.Leader.MayRead(ctx, name, fsm.JobID(req.Job), scheduler.Fence{Term: req.Fence.GetTerm(), Sequence: req.Fence.GetSequence()})
+}
+
+// isInput reports whether a job is proved from an artifact. It ignores the kind of the artifact, because the witness
+// of an import is also a proof.
+func isInput(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
+	if c, ok := s.CircuitOf(j); ok {
+		for blob := range c.Blobs() {
+			if blob == d {
+				return true
+			}
+		}
+	}
+	// An attached job can name the digest of another tenant's stored witness.
+	return j.HasWitness() && j.WitnessDigest == d || isChildProof(s, j, d)
+}
+
+func isChildProof(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
+	digests, err := children.Proofs(s, j)
+	return err == nil && slices.Contains(digests, d)
 }

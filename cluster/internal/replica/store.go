@@ -106,6 +106,15 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fs
 
 // Witness returns a witness. If the local copy is missing or damaged, it is fetched from another node.
 func (rep *Replica) Witness(ctx context.Context, digest fsm.Digest) ([]byte, error) {
+	return rep.read(ctx, artifact.Witness, digest)
+}
+
+// Proof is Witness for a released proof file.
+func (rep *Replica) Proof(ctx context.Context, digest fsm.Digest) ([]byte, error) {
+	return rep.read(ctx, artifact.Proof, digest)
+}
+
+func (rep *Replica) read(ctx context.Context, kind artifact.Kind, digest fsm.Digest) ([]byte, error) {
 	b, err := rep.Artifacts.Get(artifact.Digest(digest))
 	if err == nil {
 		return b, nil
@@ -113,8 +122,8 @@ func (rep *Replica) Witness(ctx context.Context, digest fsm.Digest) ([]byte, err
 	if !errors.Is(err, artifact.ErrNotFound) && !errors.Is(err, artifact.ErrCorrupt) {
 		return nil, err
 	}
-	if err := rep.Fetch(ctx, artifact.Witness, digest); err != nil {
-		return nil, fmt.Errorf("witness %s: %w", digest, err)
+	if err := rep.Fetch(ctx, kind, digest); err != nil {
+		return nil, fmt.Errorf("%s %s: %w", kind, digest, err)
 	}
 	b, err = rep.Artifacts.Get(artifact.Digest(digest))
 	return b, ArtifactError(err)

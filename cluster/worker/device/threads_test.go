@@ -15,9 +15,9 @@ type optionsProbe struct {
 	threads int
 }
 
-func (p *optionsProbe) Make(_ *spec.Spec, _ []byte, o proving.Options) (*proving.Made, error) {
+func (p *optionsProbe) Make(_ *spec.Spec, _ []byte, o proving.Options) (proof, error) {
 	p.threads = o.Device.Workers()
-	return &proving.Made{}, nil
+	return proof{}, nil
 }
 
 func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {

@@ -18,10 +18,11 @@ type Catalog struct {
 	Machine *fsm.Machine // nil on a worker
 	Keys    *keys.Cache
 	Proofs  *proving.Verifier
+	Floor   float64 // the fewest proven bits that an aggregate may have
 	Systems Systems
 	Replica Replica
-	// Slots limits the concurrent verifications of built-in families. RegisteredSlots is a separate limit for
-	// registered circuits, so they cannot make a built-in family wait.
+	// Slots limits the concurrent verifications of built-in families and of aggregates. RegisteredSlots is a
+	// separate limit for registered circuits, so they cannot make a built-in family wait.
 	Slots, RegisteredSlots *fairqueue.Queue
 
 	// Derived has the verifying keys of submitted files and of jobs of earlier epochs.
@@ -50,6 +51,9 @@ type Circuit interface {
 func (c *Catalog) Of(j *fsm.Job) Circuit {
 	if j.IsRegistered() {
 		return registration{c, j}
+	}
+	if j.IsAggregate() {
+		return aggregateNode{c, j}
 	}
 	return builtIn{c, j}
 }

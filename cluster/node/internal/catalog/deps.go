@@ -15,4 +15,5 @@ type Systems interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error)
+	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }

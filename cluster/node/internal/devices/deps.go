@@ -25,6 +25,7 @@ type Recorder interface {
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error)
+	FetchUnderLease(ctx context.Context, leader *api.Client, g *internalv1.Grant, digest []byte) ([]byte, error)
 	Witness(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }
 

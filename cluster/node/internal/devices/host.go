@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/spec"
 )
@@ -66,9 +67,10 @@ func (dh *Host) Open() error {
 	if len(dh.devices) == 0 {
 		return nil
 	}
-	random := dh.Self.NewRand()
+	random, set := dh.Self.NewRand(), aggregate.SetOf(dh.Self.ChainID).ID()
 	w, err := worker.New(worker.Config{
-		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedWitnesses{dh}, Peers: helpers{dh},
+		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, AggregateSet: set[:],
+		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
 		Relays: dh.offers(), Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
 		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
 	})
@@ -187,10 +189,16 @@ func (dh *Host) NotReady() string {
 	return dh.worker.NotReady()
 }
 
-// leasedWitnesses downloads from the leader the witnesses that are too large to come with a grant.
-type leasedWitnesses struct{ dh *Host }
+// leasedInputs downloads from the leader the witnesses that are too large to come with a grant, and the proofs of
+// the children of nodes.
+type leasedInputs struct{ dh *Host }
 
 // Fetch downloads the witness of a grant.
-func (w leasedWitnesses) Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error) {
+func (w leasedInputs) Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error) {
 	return w.dh.Replica.FetchLeased(ctx, w.dh.Peers.Leader(), g)
+}
+
+// Proof downloads the proof of a child of a grant's node.
+func (w leasedInputs) Proof(ctx context.Context, g *internalv1.Grant, digest []byte) ([]byte, error) {
+	return w.dh.Replica.FetchUnderLease(ctx, w.dh.Peers.Leader(), g, digest)
 }

@@ -72,11 +72,12 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	if err != nil {
 		return nil, err
 	}
-	b, err := ref.Replica.Witness(ctx, j.WitnessDigest)
-	if err != nil {
-		return nil, err
+	task := &worker.Task{Spec: s, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
+	if !j.IsNode() { // the catalog loads the children of a node
+		if task.Witness, err = ref.Replica.Witness(ctx, j.WitnessDigest); err != nil {
+			return nil, err
+		}
 	}
-	task := &worker.Task{Spec: s, Witness: b, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
 	if err := ref.Catalog.Of(j).Load(ctx, task); err != nil {
 		return nil, err
 	}

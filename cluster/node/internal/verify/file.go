@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/key"
@@ -19,9 +20,12 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Verify verifies a proof file or a bundle. This node derives the verifying keys of the circuits that the file
-// names.
+// Verify verifies a proof file, a bundle or an aggregate. This node derives the verifying keys of the circuits that
+// the file names.
 func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
+	if aggregate.Is(req.ProofFile) {
+		return ver.verifyAggregate(ctx, caller, req.ProofFile, req.MinVersion)
+	}
 	if bundle.Is(req.ProofFile) {
 		return jobspec.VerifyChildren(func(each func(*container.File) error) (bundle.Span, error) {
 			return bundle.Verify(req.ProofFile, each)
