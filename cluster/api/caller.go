@@ -29,6 +29,7 @@ type call struct {
 
 	admission *admission
 	large     *ticket // see AdmitLargeAnswer
+	bulk      []byte  // see readBulk
 }
 
 // CallerOf finds the caller of the request that a handler serves.

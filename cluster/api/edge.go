@@ -91,6 +91,9 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	if err != nil {
 		return err
 	}
+	if !rt.manyRequests() {
+		c.readBulk(r)
+	}
 	if s.mux.ServeHTTP(w, r); c.ended != "" {
 		refund()
 	}

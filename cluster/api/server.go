@@ -122,6 +122,7 @@ func New(c Config) (*Server, error) {
 	handlers := append([]connect.HandlerOption{
 		connect.WithConditionalHandlerOptions(options),
 		connect.WithRecover(s.recovered),
+		connect.WithInterceptors(connect.UnaryInterceptorFunc(decodeBulk)),
 		// Witnesses and proofs do not compress, and a body's size is what was counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)

@@ -65,6 +65,7 @@ func (s *Store) write(kind Kind, d Digest, b []byte, replaced *record) error {
 	if err != nil {
 		return err
 	}
+	w.hashed = w.ChunkCount() // The caller has checked the digest of the whole.
 	for i := range w.ChunkCount() {
 		at := i * ChunkBytes
 		if err := w.WriteChunk(i, b[at:at+chunkSize(w.sizeBytes, i)]); err != nil {

@@ -98,7 +98,9 @@ func (rep *Replica) FetchUnderLease(ctx context.Context, leader *api.Client, g *
 		if resp.Size > witnessBytes {
 			return nil, fault.New(fault.CodeTooBig, "the witness has %d bytes, but the limit is %d", resp.Size, witnessBytes)
 		}
-		count = resp.Count
+		if count = resp.Count; b == nil {
+			b = make([]byte, 0, resp.Size)
+		}
 		b = append(b, resp.Data...)
 		if uint64(len(b)) > resp.Size {
 			return nil, fault.New(fault.CodeCorrupt, "the witness is longer than its declared size")

@@ -126,6 +126,7 @@ func (f *fleet) start(s slot, data string, cmd *exec.Cmd) (*instance, error) {
 	defer log.Close()
 	p := &instance{slot: s, data: data, ended: make(chan struct{}), cmd: cmd}
 	p.cmd.Stderr = log
+	p.cmd.Env = append(p.cmd.Environ(), "GOGC=") // The gates measure memory with the program's own setting.
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,98 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+)
+
+// bulkBytes is the size from which a request, and a field of it, is not copied. The connect library reads a body
+// into a buffer that doubles, and protobuf copies each field out of that buffer. Together they would allocate five
+// times the size of a witness.
+const bulkBytes = 1 << 20
+
+// readBulk reads a large protobuf request of a known length into c, and leaves an empty body for connect. The
+// interceptor decodeBulk then fills the message.
+func (c *call) readBulk(r *http.Request) {
+	if r.ContentLength < bulkBytes || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
+		return
+	}
+	var err error
+	c.bulk, err = readDeclared(r.Body, r.ContentLength)
+	r.Body = ended{r.Body, err}
+}
+
+// readDeclared reads size bytes. It allocates the whole size only after a quarter has arrived, so a caller cannot
+// occupy memory by declaring a length.
+func readDeclared(r io.Reader, size int64) ([]byte, error) {
+	var b []byte
+	for _, next := range []int64{size / 256, size / 64, size / 16, size / 4, size} {
+		grown := make([]byte, next)
+		if _, err := io.ReadFull(r, grown[copy(grown, b):]); err == io.EOF {
+			return nil, io.ErrUnexpectedEOF
+		} else if err != nil {
+			return nil, err
+		}
+		b = grown
+	}
+	return b, nil
+}
+
+// ended is a body whose bytes have been read. It repeats the error of that read, or else reads the body's end.
+type ended struct {
+	io.ReadCloser
+	err error
+}
+
+func (e ended) Read(p []byte) (int, error) {
+	if e.err != nil {
+		return 0, e.err
+	}
+	return e.ReadCloser.Read(p)
+}
+
+// decodeBulk fills a request from the body that readBulk has read.
+func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
+	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
+		if m, ok := req.Any().(proto.Message); ok {
+			if err := unmarshalSharing(callOf(ctx).bulk, m); err != nil {
+				return nil, connect.NewError(connect.CodeInvalidArgument, fmt.Errorf("unmarshal message: %w", err))
+			}
+		}
+		return next(ctx, req)
+	}
+}
+
+// unmarshalSharing merges an encoded message into m. The large byte fields of m then share b's memory.
+func unmarshalSharing(b []byte, m proto.Message) error {
+	merge, fields := proto.UnmarshalOptions{Merge: true}, m.ProtoReflect().Descriptor().Fields()
+	merged := 0
+	for at := 0; at < len(b); {
+		number, kind, size := protowire.ConsumeField(b[at:])
+		if size < 0 {
+			return protowire.ParseError(size)
+		}
+		start := at
+		if at += size; size < bulkBytes || kind != protowire.BytesType {
+			continue
+		}
+		field := fields.ByNumber(number)
+		if field == nil || field.Kind() != protoreflect.BytesKind || field.IsList() {
+			continue
+		}
+		if err := merge.Unmarshal(b[merged:start], m); err != nil {
+			return err
+		}
+		_, _, tag := protowire.ConsumeTag(b[start:])
+		value, _ := protowire.ConsumeBytes(b[start+tag : at : at])
+		m.ProtoReflect().Set(field, protoreflect.ValueOfBytes(value))
+		merged = at
+	}
+	return merge.Unmarshal(b[merged:], m)
+}
