@@ -160,7 +160,8 @@ gate-upgrade: ## upgrade a cluster of each release node by node under load, down
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate
 
 gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicted, and that limits are enforced
-	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate
+	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate \
+		node-memory ./cluster/worker/child TestNodeMemoryGate
 
 gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unverified or stuck, and voters must agree
 	@.ci/gate $@ sim ./cluster/test/sim TestSeeds

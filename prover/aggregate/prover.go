@@ -142,7 +142,7 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 // prove returns the encoded proof of a run.
 func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
 	s := l.key.Sys
-	trace := l.Code.Trace(run.Memory, l.logRows, s.FRI.LogBlowup, o.Device.For)
+	trace := l.Code.Trace(run.Memory, l.logRows, o.Device.For)
 	o.Consume = true
 	proof, err := stark.Prove(l.key, &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{run.Public[:]}}, o)
 	if err != nil {

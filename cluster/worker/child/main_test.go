@@ -20,6 +20,7 @@ const (
 	serveVariable = "RPP_TEST_DEVICE_THREADS"
 	plantVariable = "RPP_TEST_DEVICE_PLANT"
 	keysVariable  = "RPP_TEST_DEVICE_KEYS"
+	limitVariable = "RPP_TEST_LIMIT" // the memory limit in bytes
 )
 
 func TestMain(m *testing.M) {
@@ -35,7 +36,9 @@ func TestMain(m *testing.M) {
 		return
 	}
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
-	if err := device.Serve(in, out, device.Options{Threads: threads, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}); err != nil {
+	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
+	o := device.Options{Threads: threads, MemoryLimit: limit, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}
+	if err := device.Serve(in, out, o); err != nil {
 		fmt.Fprintln(os.Stderr, "device:", err)
 	}
 }

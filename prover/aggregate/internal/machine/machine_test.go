@@ -77,7 +77,7 @@ func sample(t *testing.T, bit, asked uint64) (in instance, valid bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	trace := c.Trace(m, sampleLogRows, 0, device.NewCPU(1).For)
+	trace := c.Trace(m, sampleLogRows, device.NewCPU(1).For)
 	t.Cleanup(trace.Put)
 	return instance{Circuit(columns), trace, m[cellBlock]}, valid
 }

@@ -9,16 +9,15 @@ import (
 const traceRows = 64
 
 // Trace returns the main columns of a run in 2^logRows rows, which must have room for the code. The
-// matrix can be extended in place by a factor of 2^logBlowup. The caller puts it back. The function
-// parallel is a device's For.
-func (c *Code) Trace(m Memory, logRows, logBlowup int, parallel func(n int, body func(from, to int))) matrix.Matrix {
+// caller puts the matrix back. The function parallel is a device's For.
+func (c *Code) Trace(m Memory, logRows int, parallel func(n int, body func(from, to int))) matrix.Matrix {
 	asked := map[uint32]int64{}
 	for i := range c.Pack {
 		if o := &c.Pack[i]; o.Role == Ask {
 			asked[o.entry(m)]++
 		}
 	}
-	t := matrix.GetWithin(1<<logRows, 1<<(logRows+logBlowup), Width)
+	t := matrix.Get(1<<logRows, Width)
 	size := min(traceRows, t.Height())
 	node, _ := UnitNode.offsets(0)
 	sponge, _ := UnitSponge.offsets(0)

@@ -1,0 +1,75 @@
+package child
+
+import (
+	"fmt"
+	"testing"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/circuit"
+	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// leafOf proves a sample of a family's default variant on chain 0, and returns its spec and its proof file.
+func leafOf(f *circuit.Family) (*spec.Spec, []byte) {
+	w := must(f.SampleOf(circuit.SampleOptions{Variant: f.Default, Size: must(f.SampleSize(f.Default)), Seed: 1, Chain: new(uint64)}))
+	in, cpu := must(proving.Prepare(f.Name, w.Binary())), proverdevice.NewCPU(2)
+	k := &proving.Keys{VK: must(derive.Verifying(in.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
+	k.PK = must(derive.Proving(k.VK, in.Variant.Circuit(), 0, cpu))
+	defer k.Release()
+	sp, witness, err := in.Spec(k.VK, 0)
+	return sp, must(proving.Make(k, must(sp, err), witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
+}
+
+// TestNodeMemoryGate proves an aggregate of all families. Each node runs in a process whose memory limit is the
+// node's prediction. The lifts and joins share one process, which must therefore evict each key for the next.
+func TestNodeMemoryGate(t *testing.T) {
+	testenv.Gate(t, "gate-memory")
+	families, seal := circuit.Families(), merkle.Poseidon2.String()
+	if !testenv.FullSize(t) {
+		families, seal = families[:1], ""
+	}
+	var inputs []aggregate.JobInput
+	var files [][]byte
+	for i := range families {
+		sp, file := leafOf(&families[i])
+		inputs, files = append(inputs, aggregate.JobInput{Spec: sp}), append(files, file)
+	}
+	set, devices := aggregate.SetOf(0), map[int64]*rig{}
+	for _, j := range must(set.PlanJobs(inputs, seal)).Jobs {
+		limit := proving.Mebibytes(must(set.Cost(j.Spec, 1)).PeakBytes) << 20
+		if devices[limit] == nil {
+			devices[limit] = open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
+		}
+		task := &worker.Task{Spec: j.Spec}
+		for _, place := range j.Children {
+			task.Witness = device.AppendChild(task.Witness, files[place])
+		}
+		result, err := devices[limit].Run(t.Context(), task, nil)
+		if err == nil {
+			_, err = set.VerifyJob(j.Spec, result.ProofFile)
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", j.Spec.Variant, err)
+		}
+		fmt.Printf("node-memory %s peak_mib=%d predicted_mib=%d cpu_seconds=%.2f\n", j.Spec.Variant, result.Usage.PeakBytes>>20, limit>>20, result.Usage.CPU.Seconds())
+		if files = append(files, result.ProofFile); result.Usage.PeakBytes > uint64(limit) {
+			t.Errorf("%s needs more memory than predicted", j.Spec.Variant)
+		}
+	}
+}
