@@ -29,7 +29,12 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 		t.Errorf("the aggregate states %+v", v.Record)
 	}
 
-	items := must(w.set.CheckItems(v, must(EncodeItems(inputs))))
+	listed := must(EncodeItems(inputs))
+	var indented bytes.Buffer
+	if err := json.Indent(&indented, listed, "", "  "); err != nil {
+		t.Fatal(err)
+	}
+	items := must(w.set.CheckItems(v, indented.Bytes()))
 	if len(items) != 5 || !items[1].Linked || items[4].Linked || items[4].Family != "pruning" || items[2].Items != w.lifts[1].Items {
 		t.Errorf("the items are %+v", items)
 	}
@@ -39,6 +44,8 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 		"another leaf":  must(EncodeItems(append(inputsOf(w.segments[1]), inputs[1:]...))),
 		"no items":      must(json.Marshal(itemsFile{Format: itemsFormat})),
 		"not JSON":      file,
+		"more text":     append(slices.Clone(listed), '}'),
+		"a hidden key":  bytes.Replace(listed, []byte(`"public_values"`), []byte(`"public_values":[[1]],"Public_Values"`), 1),
 	} {
 		if _, err := w.set.CheckItems(v, other); !errors.Is(err, ErrItems) {
 			t.Errorf("%s: %v", name, err)
@@ -55,6 +62,29 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 	}
 }
 
+// An adopt keeps the items of its child, so they may have keys that only an earlier set lists.
+func TestItemsOfAnEarlierSet(t *testing.T) {
+	w := smallWorld()
+	withoutLifts := edition{slices.DeleteFunc(slices.Clone(w.set.programs), func(l listing) bool { return l.Leaf != nil })}
+	later, adopted := newSet(w.set.scheme, []edition{{w.set.programs}, withoutLifts}, testChain), *w.lifts[0]
+	adopted.Program, adopted.Set = Adopt.String(), later.Root()
+	if items, err := later.CheckItems(&Verified{File: &adopted}, must(EncodeItems(inputsOf(w.segments[0])))); err != nil || items[0].Family != "state" {
+		t.Errorf("the items are %+v: %v", items, err)
+	}
+}
+
+func TestPlanWithoutNodesVerifiesItsInput(t *testing.T) {
+	w := smallWorld()
+	whole := w.stating(Record{Set: w.set.Root(), Count: 1})
+	plan, bad := must(w.set.Plan([]Input{{Aggregate: whole}})), *whole
+	if !bytes.Equal(must(run(w.prover, plan, []Input{{Aggregate: whole}})), whole.Encode()) {
+		t.Error("the result is not the input")
+	}
+	bad.Proof = damaged(bad.Proof)
+	wantChild(t, "a damaged proof", second(run(w.prover, plan, []Input{{Aggregate: &bad}})), 1, nil)
+	wantChild(t, "another aggregate", second(run(w.prover, plan, []Input{{Aggregate: w.lifts[0]}})), 1, ErrInput)
+}
+
 // A node has the same bytes with another prover, another device and another plan of shards.
 func TestNodeIsAFunctionOfItsChildren(t *testing.T) {
 	w := smallWorld()
@@ -69,9 +99,7 @@ func TestNodeIsAFunctionOfItsChildren(t *testing.T) {
 
 func TestHistoryOutlivesItsSet(t *testing.T) {
 	w := smallWorld()
-	earlier := NewProver(w.set.earlier[0])
-	defer earlier.Release()
-	old := must(earlier.Prove(Witness{Kind: Lift}, [][]byte{w.segments[0].Encode()}, options))
+	old := w.earlier()
 	if v, err := w.set.VerifyNode(old.Encode()); err != nil || !v.Earlier {
 		t.Errorf("a node of the earlier set: %v", err)
 	}

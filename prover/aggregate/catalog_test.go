@@ -81,3 +81,16 @@ func TestCatalog(t *testing.T) {
 		t.Error("catalog.json is out of date; see \"Changing the set\" in docs/circuits/aggregate.md")
 	}
 }
+
+// An adopt verifies the nodes of earlier releases with the machine, the parameters and the record of this
+// release. A change to one of them would end every history, and a new catalog would not show that.
+func TestWhatAdoptsRelyOnIsUnchanged(t *testing.T) {
+	const seed = "ab751b53da74d520781b8d3714d80c00e3599347516ef55a8e295031123cc132" // covers the machine and its parameters
+	if got := Digest(released.inner.system().Seed).String(); got != seed {
+		t.Errorf("the seed of the machine is %s, want %s", got, seed)
+	}
+	want := []string{"transaction", "state", "pruning", "uptime"}
+	if got := ChainFamilies(); !slices.Equal(got[:len(want)], want) {
+		t.Errorf("the chains of a record are %v, but they must begin with %v", got, want)
+	}
+}

@@ -43,6 +43,8 @@ type world struct {
 	// segments are the three segments of one block, and lifts are their lifts.
 	segments []*container.File
 	lifts    []*File
+	// earlier returns the lift of the first segment under the earlier set.
+	earlier func() *File
 }
 
 const (
@@ -59,12 +61,15 @@ func statesAnything() *program.Program {
 	return c.publish(record)
 }
 
-var smallWorld = sync.OnceValue(func() *world {
+var smallScheme = sync.OnceValue(func() *scheme {
 	profile := soundness.Profile{Name: "test", Degree: 5, LogBlowup: 1, NumQueries: 2, QueryPoWBits: 8, MaxLogArity: 3}
-	sc := &scheme{leafProfile: profile, inner: newLayer(profile, merkle.Poseidon2, 12), sealed: map[merkle.Kind]*layer{
+	return &scheme{leafProfile: profile, inner: newLayer(profile, merkle.Poseidon2, 12), sealed: map[merkle.Kind]*layer{
 		merkle.Poseidon2: newLayer(profile, merkle.Poseidon2, 11), merkle.Keccak: newLayer(profile, merkle.Keccak, 11),
 	}}
-	w := &world{prover: new(Prover)}
+})
+
+var smallWorld = sync.OnceValue(func() *world {
+	sc, w := smallScheme(), &world{prover: new(Prover)}
 	keep := func(name string, made *loaded) {
 		must(w.prover.programs.get(name, func() (*loaded, error) { return made, nil }))
 	}
@@ -83,6 +88,11 @@ var smallWorld = sync.OnceValue(func() *world {
 	for _, f := range w.segments {
 		w.lifts = append(w.lifts, must(w.prover.Prove(Witness{Kind: Lift}, [][]byte{f.Encode()}, options)))
 	}
+	w.earlier = sync.OnceValue(func() *File {
+		p := NewProver(w.set.earlier[0])
+		defer p.Release()
+		return must(p.Prove(Witness{Kind: Lift}, [][]byte{w.segments[0].Encode()}, options))
+	})
 	return w
 })
 
@@ -99,8 +109,8 @@ func leaves(s *Set, family, variant string, n int) (files []*container.File) {
 	return files
 }
 
-// proveLeaf proves a witness on the set's chain. If change is not nil, it may spoil the traces or the prover.
-func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Matrix, *stark.Options)) *container.File {
+// proveLeaf proves a witness on the set's chain. If change is not nil, it may spoil the traces.
+func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Matrix)) *container.File {
 	l := s.named("lift/" + family + "/" + w.Variant())
 	k := must(s.scheme.leafKey(l))
 	sys := *k.system
@@ -113,7 +123,7 @@ func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Ma
 	}
 	o := forcing
 	if o.Consume = true; change != nil {
-		change(traces, &o)
+		change(traces)
 	}
 	proof := must(stark.Prove(pk, &stark.Witness{Traces: traces, Publics: publics}, o))
 	return &container.File{

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
@@ -64,7 +65,9 @@ func refuseBadChildren(t *testing.T, p *Prover, w Witness, children [][]byte) {
 		task := must(p.set.prepare(w, children))
 		bad, proof := slices.Clone(children), task.input.leaf.proof
 		if w.Kind == Lift {
-			bad[i] = damaged(bad[i])
+			f := must(container.Decode(bad[i]))
+			f.Proof = damaged(f.Proof)
+			bad[i] = f.Encode()
 		} else {
 			f := must(Decode(bad[i]))
 			f.Proof = damaged(f.Proof)

@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -72,11 +73,9 @@ func (s *Set) CheckItems(v *Verified, items []byte) ([]Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	var file itemsFile
-	d := json.NewDecoder(bytes.NewReader(items))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&file); err != nil || d.More() || file.Format != itemsFormat || len(file.Items) == 0 {
-		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s", ErrItems, itemsFormat)
+	file, ok := decodeItems(items)
+	if !ok {
+		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s; use the file as it was written", ErrItems, itemsFormat)
 	}
 	list := make([]Item, len(file.Items))
 	for i := range list {
@@ -90,6 +89,21 @@ func (s *Set) CheckItems(v *Verified, items []byte) ([]Item, error) {
 	return list, nil
 }
 
+// decodeItems accepts only what EncodeItems writes, apart from white space. The JSON decoder alone would
+// let a repeated key, or a key in capital letters, replace the values that another reader of the file sees.
+func decodeItems(b []byte) (file itemsFile, ok bool) {
+	const leastItemBytes = 2 * len(hexBytes{}) // every item has a digest
+	if len(b) > MaxItemsBytes || bytes.Count(b, []byte("{")) > 1+len(b)/leastItemBytes {
+		return file, false
+	}
+	var compact bytes.Buffer
+	if json.Compact(&compact, b) != nil || json.Unmarshal(b, &file) != nil {
+		return file, false
+	}
+	canonical, err := json.Marshal(file)
+	return file, err == nil && bytes.Equal(canonical, compact.Bytes()) && file.Format == itemsFormat && len(file.Items) > 0
+}
+
 func (s *Set) readItem(it *item) (Item, error) {
 	if it.Publics == nil {
 		if it.Count < 1 || it.Count > MaxLeaves || it.Linked || it.Key != (hexBytes{}) {
@@ -98,8 +112,11 @@ func (s *Set) readItem(it *item) (Item, error) {
 		return Item{Count: it.Count, Items: it.Items}, nil
 	}
 	l := s.liftFor(it.Key)
+	for _, old := range s.earlier { // an adopt keeps the items of its child
+		l = cmp.Or(l, old.liftFor(it.Key))
+	}
 	if l == nil || it.Count != 0 || it.Items != (Digest{}) {
-		return Item{}, fmt.Errorf("a leaf must have a key of the aggregate's set, and neither a count nor items")
+		return Item{}, fmt.Errorf("a leaf must have a key of the aggregate's set or of an earlier set, and neither a count nor items")
 	}
 	publics := make([][]field.Elem, len(it.Publics))
 	for i, table := range it.Publics {

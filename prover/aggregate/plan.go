@@ -180,5 +180,16 @@ func (p *Prover) Run(plan *Plan, read func(input int) ([]byte, error), o stark.O
 		}
 		made[plan.Inputs+i] = f.Encode()
 	}
-	return take(plan.root())
+	root, err := take(plan.root())
+	if err != nil || len(plan.Nodes) > 0 {
+		return root, err
+	}
+	v, err := p.set.VerifyNode(root) // no node has verified the only input
+	if err == nil && v.Record != plan.Record {
+		err = fmt.Errorf("%w: it is not the aggregate that the plan was made for", ErrInput)
+	}
+	if err != nil {
+		return nil, &bundle.ChildError{Child: 1, Err: err}
+	}
+	return root, nil
 }

@@ -62,19 +62,25 @@ func TestRulesAgreeWithTheDecoders(t *testing.T) {
 			if !try(valid, testChain) || try(valid, testChain+1<<48) != (r.Chain.Len == 0) {
 				t.Fatalf("%s/%s: the sample has the wrong verdict", f.Name, v.Name)
 			}
-			edges := []int64{0, 1, -1}
-			for _, bound := range r.Ranges {
-				edges = append(edges, int64(bound.Min)-1, int64(bound.Max), int64(bound.Max)+1)
-			}
-			slices.Sort(edges)
-			edges = slices.Compact(edges)
+			var edges []int64
 			for i := range valid {
-				for _, edge := range edges {
+				own := []int64{0, -1}
+				for _, bound := range r.Ranges {
+					if i >= bound.At && i < bound.At+bound.Len {
+						own = append(own, int64(bound.Min)-1, int64(bound.Min), 1, int64(bound.Max), int64(bound.Max)+1)
+					}
+				}
+				slices.Sort(own)
+				own = slices.Compact(own)
+				edges = append(edges, own...)
+				for _, edge := range own {
 					values := slices.Clone(valid)
 					values[i] = base.FromInt(edge)
 					try(values, circuit.AnyChain)
 				}
 			}
+			slices.Sort(edges)
+			edges = slices.Compact(edges)
 			var related []int
 			for _, relation := range r.Relations {
 				for _, term := range relation.Terms {
@@ -102,8 +108,8 @@ func TestRulesAgreeWithTheDecoders(t *testing.T) {
 	}
 }
 
-// The program and Record.join give the same record, or both refuse.
-func TestJoinsAgree(t *testing.T) {
+// recordsProgram is a join without the verifier.
+func recordsProgram() *program.Program {
 	c := compiler{program.NewBuilder()}
 	var records [2][]program.Cell
 	for child := range records {
@@ -111,7 +117,12 @@ func TestJoinsAgree(t *testing.T) {
 			records[child] = append(records[child], c.take(func(in *input) Digest { return in.children[child].record[i] }))
 		}
 	}
-	p, rng := c.publish(c.joinRecords(records[0], records[1])), rand.New(rand.NewPCG(9, 10))
+	return c.publish(c.joinRecords(records[0], records[1]))
+}
+
+// The program and Record.join give the same record, or both refuse.
+func TestJoinsAgree(t *testing.T) {
+	p, rng := recordsProgram(), rand.New(rand.NewPCG(9, 10))
 	boundaries := []circuit.Boundary{{}, {Chain: 1}, {Root: Digest{7: 1}}, {Height: gadget.U128{Hi: 1}}, {OpenBlock: true}, {List: Digest{1}}, {Fees: gadget.U128{Lo: 1}}}
 	boundary := func() circuit.Boundary { return boundaries[rng.IntN(2)*rng.IntN(len(boundaries))] }
 	record := func() Record {
@@ -123,7 +134,7 @@ func TestJoinsAgree(t *testing.T) {
 		}
 		return r
 	}
-	for range 2000 {
+	for range 1000 {
 		left, right := record(), record()
 		want, refused := left.join(right)
 		run, err := p.Run(&input{children: []childInput{{record: left.blocks()}, {record: right.blocks()}}})

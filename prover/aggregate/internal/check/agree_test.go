@@ -153,8 +153,8 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// agree judges mutants until n have decoded. They change the bytes, the lists or the numbers of a proof.
-func agree(t *testing.T, n int) (proofs int) {
+// agree judges mutants until at least n have decoded. They change the bytes, the lists or the numbers of a proof.
+func agree(t *testing.T, n int) (proofs, mutants int) {
 	list, rng := subjects(t), rand.New(rand.NewPCG(1, 2))
 	for _, s := range list {
 		p := must(s.sys.Codec().Decode(s.proof, codec.MaxProofBytes))
@@ -167,18 +167,17 @@ func agree(t *testing.T, n int) (proofs int) {
 				undo()
 			}
 			if decodes, _ := s.judge(t, mutant); decodes && !slices.Equal(mutant, s.proof) {
-				done++
+				done, mutants = done+1, mutants+1
 			}
 		}
 	}
-	return len(list)
+	return len(list), mutants
 }
 
 func TestMutantsGate(t *testing.T) {
 	testenv.Gate(t, "gate-verifier")
-	n := testenv.Scaled(t, 10_000)
-	proofs := agree(t, n)
-	fmt.Printf("recursive-verifier proofs=%d mutants=%d same_verdict=%t\n", proofs, n, !t.Failed())
+	proofs, mutants := agree(t, testenv.Scaled(t, 10_000))
+	fmt.Printf("recursive-verifier proofs=%d mutants=%d same_verdict=%t\n", proofs, mutants, !t.Failed())
 }
 
 // The recorded transcript draws what the native transcript draws, after any sequence of calls.

@@ -16,12 +16,14 @@ import (
 // of the proof's messages.
 func (q *queries) fold(rest *verifier.Remainder, names *codec.FRIProofOf[field.E], reduced map[int][]program.Value) {
 	b, h := q.b, q.top()
+	b.Section("the tables of one row")
 	for _, v := range reduced[q.params.LogBlowup] { // the quotient of a constant column is zero
 		b.AssertZero(v)
 	}
 	values := slices.Clone(reduced[h])
 	for i, logArity := range rest.Arities {
-		b.Section(fmt.Sprintf("fold %d", i))
+		name := fmt.Sprintf("fold %d", i)
+		b.Section("the rows of " + name)
 		beta, leaves := extValue(rest.Betas[i]), make([]program.Cell, len(values))
 		for k := range values {
 			position, above := q.bitsAt(k, h)[:logArity], q.bitsAt(k, h-logArity)
@@ -35,7 +37,7 @@ func (q *queries) fold(rest *verifier.Remainder, names *codec.FRIProofOf[field.E
 		}
 		h -= logArity
 		q.open(&tree{
-			leaves: map[int][]program.Cell{h: leaves}, cap: digestCells(names.Commits[i]),
+			name: name, leaves: map[int][]program.Cell{h: leaves}, cap: digestCells(names.Commits[i]),
 			siblings: func(p *codec.Proof) []merkle.Digest { return p.FRI.Rounds[i].Siblings },
 		})
 	}

@@ -41,6 +41,7 @@ func integer(r *program.Run, bits []program.Value) (n int) {
 
 // tree is the opening of one Merkle tree.
 type tree struct {
+	name string // for the error of a run that fails
 	// leaves holds, for each log height that has matrices, the digest of each query's row.
 	leaves   map[int][]program.Cell
 	cap      []program.Cell
@@ -65,6 +66,7 @@ func (q *queries) coversTop(t *tree, logHeight int) bool {
 // open walks the whole path of each query, and demands that it ends in the commitment.
 func (q *queries) open(t *tree) {
 	b, h := q.b, slices.Max(slices.Collect(maps.Keys(t.leaves)))
+	b.Section("the siblings of " + t.name)
 	t.used = b.Counter()
 	nodes, end, ends := t.leaves[h], merkle.LogCap(q.params.CapHeight, h), t.cap
 	shared := q.coversTop(t, h)
@@ -82,8 +84,10 @@ func (q *queries) open(t *tree) {
 		nodes = parents
 	}
 	if shared {
+		b.Section("the root of " + t.name)
 		ends = q.takeTop(t, nodes)
 	}
+	b.Section("the paths of " + t.name)
 	list := b.List(ends)
 	for k, node := range nodes {
 		b.AssertEntry(list, q.bitsAt(k, end), node)

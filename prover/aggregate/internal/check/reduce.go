@@ -36,12 +36,12 @@ type reduction struct {
 func (q *queries) reduce(rest *verifier.Remainder) map[int][]program.Value {
 	b, r := q.b, &reduction{queries: q, alpha: extValue(rest.Alpha), exponents: map[int]int{}}
 	for i, round := range rest.Claims {
-		b.Section(fmt.Sprintf("the opening of commitment %d", i))
-		q.checkRows(i, round.Mats)
 		t := &tree{
-			leaves: map[int][]program.Cell{}, cap: digestCells(round.Cap),
+			name: fmt.Sprintf("commitment %d", i), leaves: map[int][]program.Cell{}, cap: digestCells(round.Cap),
 			siblings: func(p *codec.Proof) []merkle.Digest { return p.FRI.Inputs[i].Siblings },
 		}
+		b.Section("the rows of " + t.name)
+		q.checkRows(i, round.Mats)
 		for _, m := range round.Mats {
 			if h := m.LogHeight; t.leaves[h] == nil {
 				rows := q.hashRows(i, round.Mats, h)

@@ -27,6 +27,8 @@ const (
 	cellBlock                 // the prover's choice of a block, which is public and is offered in a list
 	cellAsked                 // a block that must be in the list
 	cellBit
+	cellParent
+	cellSpare   // the prover's choice of a block, which nothing reads
 	cellResults // nothing reads these, so only the constraints bind them
 )
 
@@ -34,6 +36,8 @@ const (
 const (
 	rowOffer = 1
 	rowAsk   = 2
+	rowParts = 3
+	rowSpare = 4
 	rowIdle  = 5
 )
 
@@ -42,6 +46,8 @@ type instance struct {
 	circuit *air.Circuit
 	trace   matrix.Matrix
 	public  Block
+	code    *Code
+	memory  Memory
 }
 
 // sample has an operation in every lane of its first row. It is valid if the bit is 0 or 1 and asked is 0.
@@ -51,10 +57,19 @@ func sample(t *testing.T, bit, asked uint64) (in instance, valid bool) {
 	next := cellResults - 1
 	result := func() Cell { next++; return next }
 	c := &Code{
-		Pack:   []Pack{{X: write(cellBlock)}, rowOffer: {X: read(cellBlock), Role: Offer}, rowAsk: {X: write(cellAsked), Role: Ask, Entries: []Cell{cellBlock}}},
-		Node:   []Node{{Current: cellBlock, Bit: cellBit, Sibling: Port{Cell: cellBlock}, Out: result()}},
+		Pack: []Pack{
+			{X: write(cellBlock)}, rowOffer: {X: read(cellBlock), Role: Offer}, rowAsk: {X: write(cellAsked), Role: Ask, Entries: []Cell{cellBlock}},
+			rowParts: {X: read(cellBlock)}, rowSpare: {X: write(cellSpare)},
+		},
+		Node: []Node{
+			{Current: cellBlock, Bit: cellBit, Sibling: Port{Cell: cellBlock}, Out: result()},
+			{Current: cellExt, Sibling: read(cellBlock), Out: cellParent},
+		},
 		Sponge: []Sponge{{In: [...]Port{read(cellBlock), read(cellExt), read(cellBlock)}, Out: [...]Cell{result(), result(), result()}, Length: 9}},
 		Dot:    []Dot{{Values: [...]Cell{cellBlock, cellBlock}, Alpha: cellExt, Sum: cellExt, Out: result(), Mask: 0xfffb}},
+	}
+	for i := range BlockLen {
+		c.Pack[rowParts].Parts[i] = write(result())
 	}
 	for range UnitALU.Lanes() {
 		c.ALU = append(c.ALU, ALU{A: read(cellExt), B: cellExt, C: cellExt, Out: write(result()), Product: 2, OfA: 3, OfC: 5, Constant: 7})
@@ -72,14 +87,14 @@ func sample(t *testing.T, bit, asked uint64) (in instance, valid bool) {
 	for i := range c.Pack {
 		valid = c.Pack[i].Execute(m) && valid
 	}
-	valid = !slices.Contains([]bool{valid, c.Node[0].Execute(m), c.Sponge[0].Execute(m), c.Dot[0].Execute(m)}, false)
+	valid = !slices.Contains([]bool{valid, c.Node[0].Execute(m), c.Node[1].Execute(m), c.Sponge[0].Execute(m), c.Dot[0].Execute(m)}, false)
 	columns, err := c.Columns(sampleLogRows)
 	if err != nil {
 		t.Fatal(err)
 	}
 	trace := c.Trace(m, sampleLogRows, device.NewCPU(1).For)
 	t.Cleanup(trace.Put)
-	return instance{Circuit(columns), trace, m[cellBlock]}, valid
+	return instance{Circuit(columns), trace, m[cellBlock], c, m}, valid
 }
 
 func (in instance) clone() instance {
@@ -160,6 +175,86 @@ func TestIdleLanesCannotWrite(t *testing.T) {
 	}
 }
 
+// withSpare returns the run in which the spare cell holds a value, under the program as it now stands.
+func (in instance) withSpare(t *testing.T, value Block) instance {
+	t.Helper()
+	columns, err := in.code.Columns(sampleLogRows)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := in.circuit.Tables[0]
+	table.Prep = columns
+	in.circuit = &air.Circuit{Name: tableName, Field: Field, Tables: []air.Table{table}}
+	in = in.clone()
+	at, _ := UnitPack.offsets(0)
+	copy(in.trace.Row(rowSpare)[at:], value[:])
+	return in
+}
+
+// misreadings returns runs that satisfy every constraint, but in which one port disagrees with the bus
+// about one element of a cell. There is such a run for each element of each port.
+func misreadings(t *testing.T) (list []instance) {
+	honest, _ := sample(t, 1, 0)
+	c := honest.code
+	vary := func(cell Cell) {
+		if err := honest.withSpare(t, honest.memory[cell]).check(); err != nil {
+			t.Fatalf("a true copy of cell %d is refused: %v", cell, err)
+		}
+		for i := range BlockLen {
+			value := honest.memory[cell]
+			value[i] = Field.Add(value[i], Field.One())
+			list = append(list, honest.withSpare(t, value))
+		}
+	}
+	node, sponge, dot := &c.Node[0], &c.Sponge[0], &c.Dot[0]
+	readers := []*Cell{
+		&c.Pack[rowAsk].Index, &node.Current, &node.Bit, &c.Node[1].Sibling.Cell,
+		&sponge.In[0].Cell, &sponge.In[1].Cell, &sponge.In[2].Cell, &dot.Values[0], &dot.Values[1], &dot.Alpha, &dot.Sum,
+	}
+	for i := range UnitALU.Lanes() {
+		readers = append(readers, &c.ALU[i].A.Cell, &c.ALU[i].B, &c.ALU[i].C)
+	}
+	for _, reader := range readers { // is told to read the spare cell, but keeps its old value
+		cell := *reader
+		*reader = cellSpare
+		vary(cell)
+		*reader = cell
+	}
+	for cell := cellResults; int(cell) < c.Cells; cell++ { // is read by the operation that otherwise writes the spare cell
+		c.Pack[rowSpare].X = Port{cell, Read}
+		vary(cell)
+	}
+	at, _ := UnitPack.offsets(0)
+	for i := range BlockLen { // the answer of a list
+		in := honest.clone()
+		in.trace.Row(rowAsk)[at+i] = 0
+		list = append(list, in)
+	}
+	// Every result is read through the block port of the pack unit, which therefore needs no runs of its own.
+	if messages := len(honest.circuit.Tables[0].Lookups); len(list) != (messages-1)*BlockLen {
+		t.Fatalf("%d runs for %d messages", len(list), messages)
+	}
+	return list
+}
+
+func TestBusBindsEveryPort(t *testing.T) {
+	for i, in := range misreadings(t) {
+		if _, ok := errors.AsType[*air.BalanceError](in.check()); !ok {
+			t.Errorf("element %d of port %d: %v", i%BlockLen, i/BlockLen, in.check())
+		}
+	}
+
+	// An entry cannot be asked for under another index than its own.
+	in, _ := sample(t, 1, 0)
+	in.code.Pack[rowAsk].Index = cellBit
+	in = in.withSpare(t, Block{})
+	at, _ := UnitPack.offsets(0)
+	in.trace.Row(rowAsk)[at+packIndex] = Field.One()
+	if _, ok := errors.AsType[*air.BalanceError](in.check()); !ok || in.judge(t) == nil {
+		t.Errorf("an entry under another index: %v", in.check())
+	}
+}
+
 // miscompute returns the honest run, except that the column which constraint k defines is wrong in the
 // first row, and every later column follows from it. It reports false if k defines no column.
 func miscompute(honest instance, k int) (instance, bool) {
@@ -226,7 +321,7 @@ func forgeries(t *testing.T) []instance {
 }
 
 // TestMachineGate shows that the removal of each constraint is noticed: for each there is a false run
-// that only this constraint refuses. It also forces these runs into proofs.
+// that only this constraint refuses. It also forces these runs, and those that misread the bus, into proofs.
 func TestMachineGate(t *testing.T) {
 	testenv.Gate(t, "gate-circuits")
 	list, forced := forgeries(t), 0
@@ -252,5 +347,12 @@ func TestMachineGate(t *testing.T) {
 	if k := slices.Index(noticed, false); k >= 0 {
 		t.Errorf("no forgery needs constraint %d", k)
 	}
-	fmt.Printf("machine constraints=%d removals_noticed=%d forced_and_refused=%d\n", len(noticed), len(list), forced)
+	misread := misreadings(t)
+	for i := 0; i < len(misread); i += testenv.Scale(t) {
+		if forced++; misread[i].judge(t) == nil {
+			t.Errorf("the verifier accepts a misreading of port %d", i/BlockLen)
+		}
+	}
+	removals := len(slices.DeleteFunc(slices.Clone(noticed), func(n bool) bool { return !n }))
+	fmt.Printf("machine constraints=%d removals_noticed=%d misreadings=%d forced_and_refused=%d\n", len(noticed), removals, len(misread), forced)
 }
