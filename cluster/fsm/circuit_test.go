@@ -129,6 +129,7 @@ func TestCircuitCommands(t *testing.T) {
 		{name: "fetched", given: []Command{put(), job(), release(0, d(9), 0, 1)}, when: fetched(0), then: is(0, Released, func(j *Job) bool { return j.Fetched })},
 		{name: "fetched before the release", given: []Command{put(), job(), fetched(0)}, when: release(0, d(9), 0, 1), then: is(0, Released, (*Job).AwaitsFetch)},
 		{name: "wanted again after the fetch", given: []Command{put(), job(), release(0, d(9), 0, 1), fetched(0)}, when: again, then: is(0, Released, (*Job).AwaitsFetch)},
+		{name: "repeated after the fetch", given: []Command{put(), job(), release(0, d(9), 0, 1), fetched(0)}, when: job(), then: is(0, Released, (*Job).AwaitsFetch)},
 		{name: "revive without the circuit", given: []Command{put(), job(), fail(0), drop("a")}, when: job(), want: fault.CodeNoCircuit},
 		{name: "frozen", given: []Command{put(), job(), freeze()}, when: release(0, d(9), 0, 1), want: fault.CodeFrozen},
 		{name: "no rotation", given: []Command{freeze()}, when: &RotateKeys{Family: RegisteredFamily, Epoch: 2}, want: fault.CodeNoEntry},

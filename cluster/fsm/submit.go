@@ -61,6 +61,9 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 	}
 	// A repeated submit finds its job whatever has been closed since.
 	if c.repeats(old) {
+		if old.Fetched { // The tenant wants the proof again, so the job must protect its circuit again.
+			old = c.enter(t, id, old, nil)
+		}
 		t.result.Job, t.result.Existing = old.clone(), true
 		return nil
 	}

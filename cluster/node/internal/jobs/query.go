@@ -285,7 +285,7 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 			}
 		})
 		if !found {
-			return fault.New(fault.CodeNoJob, "the retention period of job %s has ended", job.ID)
+			return fault.New(fault.CodeNoJob, "job %s has expired or has been removed", job.ID)
 		}
 	}
 }

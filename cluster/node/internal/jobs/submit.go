@@ -86,11 +86,12 @@ func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest, family st
 }
 
 // Submitted returns the job that an identical earlier call created, or nil. A retry therefore gets the same
-// response even if the cluster has become full.
+// response even if the cluster has become full. A job that is marked as fetched is not returned, because a new
+// submission must clear that mark.
 func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key string) (*fsm.Job, error) {
 	find := func() (found *fsm.Job) {
 		js.Machine.View(func(s *fsm.State) {
-			if j, ok := s.Job(id); ok && (j.Live() || j.State == fsm.Released) && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool {
+			if j, ok := s.Job(id); ok && (j.Live() || j.State == fsm.Released) && !j.Fetched && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool {
 				return x.Tenant == tenant && x.Key == key && x.Interest == fsm.Active
 			}) {
 				found = j
