@@ -49,7 +49,9 @@ func TestConsoleGate(t *testing.T) {
 	if err != nil {
 		testenv.SkipMissing(t, "chromium is not installed, and CHROMIUM names no browser")
 	}
-	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{"Job/List": Answer(crowdList)}}
+	door := Door{Name: "operator", Status: crowd, Calls: map[string]Call{
+		"Job/List": Answer(crowdList), "Aggregate/List": Answer(crowdAggregations), "Aggregate/Get": Answer(crowdAggregation), "Aggregate/ListHistories": Answer(crowdHistories),
+	}}
 	WithHistory(crowdHistory)(&door)
 	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
 	t.Cleanup(simulated.Close)
@@ -72,8 +74,8 @@ func TestConsoleGate(t *testing.T) {
 	size := compressedKB(t)
 	fmt.Printf("console views=%d faults=%d leader_ms=%d kb=%d first_paint_ms=%.0f update_ms=%.1f idle_core_percent=%.2f first_paint_ratio=%.2f update_ratio=%.2f idle_ratio=%.2f\n",
 		views, faults, leader, size, paint.measured, update.measured, idle.measured, paint.ratio(), update.ratio(), idle.ratio())
-	if views != 8 || faults > 0 || size >= sizeLimitKB {
-		t.Errorf("want 8 views, no fault, and less than %d KB", sizeLimitKB)
+	if views != 10 || faults > 0 || size >= sizeLimitKB {
+		t.Errorf("want 10 views, no fault, and less than %d KB", sizeLimitKB)
 	}
 	inTime := leader <= leaderLimitMS && paint.ratio() <= paintLimit && update.ratio() <= updateLimit && idle.ratio() <= idleLimit
 	if testenv.FullSize(t) && !inTime {

@@ -18,6 +18,7 @@ export async function open(address: string): Promise<Page> {
 }
 
 export const drawn = (page: Page) => page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
+export const sees = (page: Page, text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor();
 export const go = (page: Page, view: string) => page.getByRole("link", { name: view, exact: true }).press("Enter");
 
 /** What is out of sight is not drawn, so the window grows to the page. */

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { browser, desk, drawn, go, open, shot } from "./browser.mjs";
 import { ticks } from "./cluster.mjs";
+import { openTree } from "./trees.mjs";
 
 // Every cost is measured together with a reference in the same run. The gate limits their ratio.
 
@@ -64,9 +65,9 @@ export async function underLoad(address: string) {
   let count = 0;
   tools.on("Network.eventSourceMessageReceived", () => count++);
   await tools.send("Network.enable");
-  for (const view of ["Now", "Cluster", "Jobs", "Capacity"]) {
+  for (const view of ["Now", "Cluster", "Jobs", "Capacity", ...(full ? ["Aggregation"] : [])]) {
     await page.setViewportSize(desk);
-    await go(page, view);
+    await (view === "Aggregation" ? openTree(page, 1024) : go(page, view));
     await sleep(full ? 3e3 : 500);
     const [before, from] = [await spent(), count];
     await sleep(full ? 10e3 : 2e3);

@@ -5,14 +5,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, shot } from "./browser.mjs";
+import { browser, confirm, drawn, faults, go, inspect, judge, open, seen, sees, shot } from "./browser.mjs";
 import { idleUse, underLoad } from "./budgets.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
+import { checkTrees } from "./trees.mjs";
 
 const markup = `<img src=x onerror="document.title='owned'">`;
 const consoleOf = async (...flags: string[]) => open((await start("console", "--no-browser", ...flags)).said.address!);
 const pageOf = (node: string) => `http://${nodes.get(node)!.said.http}/`;
-const sees = (page: Page, text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor();
 const figure = (page: Page) => page.locator(".figures dd").first();
 const cardOf = (page: Page, node: string) => page.getByRole("listitem", { name: node, exact: true });
 
@@ -39,6 +39,7 @@ async function download(page: Page, button: string): Promise<string> {
 }
 
 const costs = await underLoad(process.env.SIMULATED!);
+await checkTrees(process.env.SIMULATED!);
 await found();
 operator("validator", "proofs", "preload", "--wait");
 
@@ -73,13 +74,18 @@ const damaged = witness("pruning", 4);
 writeFileSync(damaged, readFileSync(damaged, "utf8").replace(/("parent": ?")[0-9a-fx]+/, `$1${"f".repeat(64)}`));
 await dropFile(acme, damaged, "");
 await sees(acme, /parent.*invalid digest/);
-await drop(acme, witness("consensus", 2), "height-903627");
+const second = await drop(acme, witness("consensus", 2), "height-903627");
 await figure(acme).getByText("released").waitFor();
 await sees(acme, /bits of proven security/);
 await inspect(acme, "job", ".gantt");
 const { spans } = JSON.parse(run("validator", "proofs", "get", own, "--timeline", "--json", "--as", "acme")).timeline as { spans: Record<string, string>[] };
 const total = (kind: string) => spans.filter((s) => s.kind === kind).reduce((sum, s) => sum + +s.duration_us!, 0);
 assert.ok(total("lease") > 0 && total("step") >= total("lease"), `steps account for ${total("step")} of ${total("lease")} µs`);
+
+// The cluster proves an aggregation while the operator's views are checked.
+const aggregate = (...args: string[]) => /\w{64}/.exec(run("validator", "proofs", "aggregate", ...args, "--retry", "--json", "--as", "acme"))![0];
+await go(acme, aggregate(own, second, "--history", "votes").slice(0, 12));
+await acme.locator(".tree").waitFor();
 
 // An operator sees all, and acts.
 const op = await consoleOf("--data", "voter-1");
@@ -94,6 +100,36 @@ assert.equal(await op.locator("tbody tr").count(), 1);
 await go(op, "Capacity");
 await op.locator("canvas").first().waitFor();
 await inspect(op, "capacity", ".figures");
+
+// The open tree has followed the cluster. Its links lead to the nodes' jobs, and from there to their children and back.
+await acme.locator('.tree > li > [data-state="released"]').waitFor();
+await figure(acme).getByText("released").waitFor();
+assert.deepEqual(await acme.locator(".tree a").allTextContents(), ["join of inputs 1 to 2", "lift of input 1", "input 1", "lift of input 2", "input 2"]);
+assert.match(await acme.locator(".entry").first().innerText(), /worker-\d\s+[\d.]+ m?s$/);
+assert.match(run("verify", await download(acme, "download aggregate")), /^verified an aggregate of 2 proofs/);
+await inspect(acme, "aggregation", ".entry");
+await go(acme, "join of inputs 1 to 2");
+await sees(acme, /bits of proven security/);
+const children = acme.locator(".card", { has: acme.getByRole("heading", { name: "Children" }) });
+await children.getByText("aggregate/lift/consensus/").nth(1).waitFor();
+await acme.locator(".gantt").waitFor();
+await shot(acme, "job-of-node");
+await children.getByRole("link").last().press("Enter");
+await go(acme, second.slice(0, 12));
+await sees(acme, "height-903627");
+await go(acme, "Aggregations");
+await acme.getByRole("row", { name: /^votes acme 2 / }).waitFor();
+await inspect(acme, "aggregations", "tbody td");
+assert.match(run("verify", await download(acme, "Download")), /^verified an aggregate of 2 proofs/);
+await go(op, "Aggregations");
+await op.getByRole("button", { name: "Remove…" }).click();
+assert.match(await op.locator("dialog pre").innerText(), /^rpp-node validator histories remove votes --tenant acme /);
+await op.getByLabel("Type votes").fill("votes");
+await op.getByRole("button", { name: "Remove votes permanently" }).click();
+await sees(acme, "There is no history.");
+await op.keyboard.press("Escape");
+await op.getByLabel("Tenant").fill("rival");
+await sees(op, "No aggregation matches.");
 
 // A tenant sees its own circuits with their jobs. Names stay text, and another tenant's circuit is not found.
 operator("cluster", "circuits", "enable");
@@ -167,9 +203,13 @@ await confirm(auditor, "Approve");
 await auditor.close();
 await confirm(op, "Lift");
 
-// A job is cancelled, its worker quarantined.
+// An aggregation is cancelled, and then its input. The worker is quarantined.
 execFileSync("pkill", ["-STOP", "-P", String(nodes.get("worker-2")!.child.pid)]); // its device, so that the job lasts
-await drop(acme, witness("pruning", 3), "");
+const stuck = await drop(acme, witness("pruning", 3), "");
+await go(acme, aggregate(stuck).slice(0, 12));
+await confirm(acme, "Cancel aggregation");
+await acme.locator('.entry[data-state="unstarted"]').waitFor();
+await go(acme, "input 1");
 await confirm(acme, "Cancel job");
 await figure(acme).getByText("cancelled").waitFor();
 await acme.close();

@@ -4,6 +4,8 @@ import type { Calls } from "./contracts";
 import { moment } from "./format";
 import { led, type Live, may, useLive } from "./live";
 import { Mark, Trouble } from "./parts";
+import { Aggregation } from "./views/aggregation";
+import { Aggregations } from "./views/aggregations";
 import { Audit } from "./views/audit";
 import { Capacity } from "./views/capacity";
 import { Circuit } from "./views/circuit";
@@ -19,6 +21,8 @@ const views: { path: string; title: string; needs: keyof Calls; detail?: boolean
   { path: "cluster", title: "Cluster", needs: "Console/Viewer", View: Cluster },
   { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs },
   { path: "job", title: "Job", needs: "Job/Get", detail: true, View: Job },
+  { path: "aggregations", title: "Aggregations", needs: "Aggregate/List", View: Aggregations },
+  { path: "aggregation", title: "Aggregation", needs: "Aggregate/Get", detail: true, View: Aggregation },
   { path: "circuits", title: "Circuits", needs: "Circuit/List", View: Circuits },
   { path: "circuit", title: "Circuit", needs: "Circuit/Get", detail: true, View: Circuit },
   { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },

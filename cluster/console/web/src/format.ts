@@ -1,4 +1,4 @@
-import type { Job, JobState } from "./contracts";
+import type { Aggregation, Job, JobState } from "./contracts";
 
 export const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 const pairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
@@ -14,6 +14,9 @@ export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => Str
 export const brief = (text: string) => text.replace(/\b([0-9a-f]{16})[0-9a-f]{48}\b/g, "$1…");
 export const percent = (share: number) => `${Math.round(100 * share)} %`;
 export const stateName = (state: JobState) => state.slice("JOB_STATE_".length).toLowerCase();
+/** The reverse of stateName. An empty name stands for any state. */
+export const stateOf = (name: string) => `JOB_STATE_${name.toUpperCase() || "UNSPECIFIED"}` as JobState;
+export const progressOf = (a: Aggregation) => (a.held ? "paused" : stateName(a.state));
 export const unfinished = (state: JobState) => /ACCEPTED|RUNNING|ASSEMBLED/.test(state);
 
 export function duration(ms: number): string {
@@ -51,8 +54,8 @@ export const clock = (ms: string | number, nowMs: string) => moment(ms).replace(
 export const person = (text: string) =>
   text.replace(/rpp:\/\/[a-z0-9-]+\/([a-z]+)\/([0-9a-f]{16})[0-9a-f]*(?:\?tenant=([\w.-]+))?/g, (_, role, id, tenant) => (tenant ? `${role} of ${tenant} (${id})` : `${role}-${id}`));
 
-/** The time from a job's acceptance to its end, or until now. */
-export const lasted = (job: Job, nowMs: string) => duration(Math.max((+job.finishedMs || +nowMs) - +job.acceptedMs, 0));
+/** The time from the acceptance of a job or an aggregation to its end, or until now. */
+export const lasted = (job: Pick<Job, "acceptedMs" | "finishedMs">, nowMs: string) => duration(Math.max((+job.finishedMs || +nowMs) - +job.acceptedMs, 0));
 
 /** The median time from acceptance to release. It is empty if no job was released. */
 export function typicalDuration(jobs: Job[]): string {

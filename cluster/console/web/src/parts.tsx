@@ -14,6 +14,7 @@ const tones: Record<string, string> = Object.fromEntries(
   Object.entries({
     good: "healthy alive ready released",
     busy: "note accepted running assembled fetching",
+    none: "waiting expired unstarted",
     bad: "unhealthy dead failed quarantined corrupt frozen",
   }).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone])),
 );
@@ -58,18 +59,37 @@ export function CircuitLink({ tenant, fingerprint, name }: { tenant: string; fin
   return <a class={name ? "" : "id"} href={`#circuit/${tenant}/${text}`}>{name ? visible(name) : text.slice(0, 12)}</a>;
 }
 
-/** The circuit of a job. A built-in circuit breaks after the family, if it must break. */
+/** A built-in circuit, or the program of a node. The name breaks only after a slash. */
+export const Program = ({ family, variant }: { family?: string; variant?: string }) => (
+  <span>{`${family}/${variant}`.split(/(?<=\/)/).map((part) => <><span class="whole">{part}</span><wbr /></>)}</span>
+);
+
+/** The circuit of a job. */
 export const Circuit = ({ of }: { of?: Spec | null }) =>
   of?.family === "registered" ? (
     <><CircuitLink tenant={of.tenant} fingerprint={of.keyFingerprint} />{of.attached && <span class="quiet"> attached</span>}</>
   ) : (
-    <><span class="whole">{of?.family}/</span><wbr /><span class="whole">{of?.variant}</span></>
+    <Program family={of?.family} variant={of?.variant} />
   );
 
-export function JobLink({ id }: { id: string }) {
+function Link({ view, id }: { view: string; id: string }) {
   const text = hex(id);
-  return <a class="id" href={`#job/${text}`}>{text.slice(0, 12)}</a>;
+  return <a class="id" href={`#${view}/${text}`}>{text.slice(0, 12)}</a>;
 }
+
+export const JobLink = ({ id }: { id: string }) => <Link view="job" id={id} />;
+export const AggregationLink = ({ id }: { id: string }) => <Link view="aggregation" id={id} />;
+
+export const pageRows = 20;
+
+/** Turns the pages of a list of count rows. A list that fits on one page has no buttons. */
+export const Pages = ({ first, count, set }: { first: number; count: number; set: (first: number) => void }) =>
+  first || count > pageRows ? (
+    <div class="row">
+      <button disabled={!first} onClick={() => set(first - pageRows)}>Previous</button>
+      <button disabled={first + pageRows >= count} onClick={() => set(first + pageRows)}>Next</button>
+    </div>
+  ) : null;
 
 interface FieldProps {
   label: string;

@@ -53,8 +53,11 @@ func (v *viewer) statement(ctx context.Context, req *rppv1.GetRequest) (*console
 		return nil, err
 	}
 	s := resp.Msg.GetJob().GetSpec()
-	if s.GetFamily() == spec.Registered {
+	switch s.GetFamily() {
+	case spec.Registered:
 		return &consolev1.Statement{Values: formatRegistered(s), ProvenBits: resp.Msg.Job.ProvenBits}, nil
+	case spec.Aggregate:
+		return &consolev1.Statement{Values: formatNode(s), ProvenBits: resp.Msg.Job.ProvenBits}, nil
 	}
 	cost, err := v.costs.Cost(&spec.Spec{Family: s.GetFamily(), Variant: s.GetVariant(), Profile: s.GetProfile(), Hash: s.GetHash()}, 1)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/field"
+	"rpp-node/prover/spec"
 )
 
 // formatPublics says in a sentence what a spec states, and then gives its public values by their names,
@@ -53,4 +54,17 @@ func formatRegistered(s *rppv1.Spec) []*consolev1.Value {
 		{Name: "field", Value: s.Field},
 		{Name: "rows of each table", Value: strings.Join(heights, ", ")},
 	}
+}
+
+// formatNode describes the spec of a node of an aggregation, and then gives the values of its record.
+func formatNode(s *rppv1.Spec) []*consolev1.Value {
+	summary := "The proofs below this node are valid, and each linked proof begins where the previous proof of its family ends."
+	if s.Variant == spec.Import {
+		summary += " The aggregate was made elsewhere and imported."
+	}
+	list := []*consolev1.Value{{Name: "Summary", Value: summary}}
+	for _, v := range s.Statement {
+		list = append(list, &consolev1.Value{Name: v.Name, Value: v.Value})
+	}
+	return list
 }

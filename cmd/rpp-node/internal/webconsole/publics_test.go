@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
 	"rpp-node/prover/field"
+	"rpp-node/prover/spec"
 )
 
 // Every family has its words, and no other reads its witness: a dropped file is known by that.
@@ -53,6 +54,15 @@ func TestRegisteredSpecIsDescribed(t *testing.T) {
 	for _, want := range []string{"tenant acme", "circuit fingerprint: abcd", "rows of each table: 2^3, 2^10"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing from:\n%s", want, text)
+		}
+	}
+}
+
+func TestNodeIsDescribed(t *testing.T) {
+	for program, imported := range map[string]bool{"join": false, spec.Import: true} {
+		got := formatNode(&rppv1.Spec{Variant: program, Statement: []*rppv1.NamedValue{{Name: "count", Value: "5"}}})
+		if len(got) != 2 || strings.Contains(got[0].Value, "imported") != imported || got[1].Name != "count" || got[1].Value != "5" {
+			t.Errorf("%s: %v", program, got)
 		}
 	}
 }

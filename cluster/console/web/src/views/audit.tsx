@@ -22,14 +22,19 @@ function Approvals({ live }: { live: Live }) {
   );
 }
 
+const links = (jobs: string[]) => jobs.map((job) => <> <JobLink id={job} /></>);
+
 function Incidents({ live }: { live: Live }) {
   const { answer, problem } = useCall("Incident/ListIncidents", {}, live.status.commitIndex);
   return (
     <Card title="Incidents" wide>
       <Trouble problem={problem} />
       <Table heads={["Incident", "Family", "Reason", "Invalid proofs", "State"]} none="No incident has been recorded."
-        rows={answer?.incidents.map(({ id, family, reason, suspects, proofs, checkedMs, liftedMs }) => [
-          id, family, reason, +checkedMs ? <>{suspects.length} of {proofs}{suspects.map((job) => <> <JobLink id={job} /></>)}</> : "not checked yet", +liftedMs ? `lifted ${moment(liftedMs)}` : <>
+        rows={answer?.incidents.map(({ id, family, reason, suspects, aggregates, proofs, checkedMs, liftedMs }) => [
+          id, family, reason, <div>
+            {+checkedMs ? <>{suspects.length} of {proofs}{links(suspects)}</> : "not checked yet"}
+            {aggregates.length > 0 && <details><summary>Aggregates in doubt: {aggregates.length}</summary>{links(aggregates)}</details>}
+          </div>, +liftedMs ? `lifted ${moment(liftedMs)}` : <>
             <Mark is="frozen" /> <Act live={live} label="Lift" name="Incident/Lift" request={{ id }} command={["incident", "lift", id]}
               effect={`The cluster resumes ${family} jobs, unless another incident also freezes this family. If dual control is on, this action needs approval.`} />
           </>])} />

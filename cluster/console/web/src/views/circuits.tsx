@@ -3,9 +3,8 @@ import { useCall } from "../client";
 import type { CircuitSettings } from "../contracts";
 import { bits, hex, moment, typicalDuration } from "../format";
 import { jobStamp, type Live } from "../live";
-import { Card, CircuitLink, Field, Table, Trouble } from "../parts";
+import { Card, CircuitLink, Field, Pages, pageRows, Table, Trouble } from "../parts";
 
-const pageRows = 20;
 // The tables, bits and durations come from this many of the newest jobs.
 const recentJobs = 100;
 
@@ -40,10 +39,7 @@ export function Circuits({ live }: { live: Live }) {
             `${c.liveJobs} unfinished, ${c.finishedJobs} ended`, typicalDuration(own), moment(c.lastUsedMs),
           ];
         })} />
-      <div class="row">
-        <button disabled={!first} onClick={() => setFirst(first - pageRows)}>Previous</button>
-        <button disabled={first + pageRows >= (found?.length ?? 0)} onClick={() => setFirst(first + pageRows)}>Next</button>
-      </div>
+      <Pages first={first} count={found?.length ?? 0} set={setFirst} />
       <p class="quiet">Tables, bits and durations come from the {recentJobs} newest jobs of all listed circuits. {answer?.settings && policy(answer.settings)}</p>
     </Card>
   );

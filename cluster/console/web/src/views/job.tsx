@@ -1,11 +1,16 @@
 import { useState } from "preact/hooks";
 import { Act } from "../act";
-import { call, problemOf, useCall } from "../client";
+import { useCall } from "../client";
 import type { Problem } from "../contracts";
-import { bits, bytesOf, fromHex, lasted, moment, size, stateName, unfinished } from "../format";
+import { Download } from "../download";
+import { bits, fromHex, lasted, moment, size, stateName, unfinished } from "../format";
 import { jobStamp, type Live } from "../live";
 import { Card, Circuit, Facts, Mark, Trouble } from "../parts";
 import { Gantt } from "./gantt";
+import { Children, Uses } from "./relatives";
+
+const withdrawal = "This withdraws your request. The job is cancelled unless another tenant has requested the same proof.";
+const cancellation = "This cancels the job for every tenant that has requested it.";
 
 export function Job({ live, id: text }: { live: Live; id: string }) {
   const id = fromHex(text);
@@ -13,15 +18,9 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
   const job = answer?.job;
   const statement = useCall("Console/Statement", !!job && { id }, job?.state);
   const [failed, setFailed] = useState<Problem>();
-  const save = (name: "Console/Proof" | "Console/Trace", ending: string) => () =>
-    call(name, { id }).then(({ data }) => {
-      const href = URL.createObjectURL(new Blob([bytesOf(data)]));
-      Object.assign(document.createElement("a"), { href, download: text.slice(0, 12) + ending }).click();
-      setTimeout(() => URL.revokeObjectURL(href), 60e3);
-      setFailed(undefined);
-    }, (error) => setFailed(problemOf(error)));
   if (!job) return <Trouble problem={problem} />;
-  const registered = job.spec?.family === "registered";
+  const registered = job.spec?.family === "registered", node = job.spec?.family === "aggregate";
+  const saved = { live, id, failed: setFailed }, stem = text.slice(0, 12);
   return (
     <>
       <Facts large of={[
@@ -32,14 +31,16 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       ]} />
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
       <div class="row wide">
-        {job.state === "JOB_STATE_RELEASED" && <button class="primary" onClick={save("Console/Proof", ".proof")}>Verify and download proof</button>}
-        {answer.timeline && <button onClick={save("Console/Trace", ".trace.json")}>Download trace</button>}
+        {job.state === "JOB_STATE_RELEASED" && <Download {...saved} primary label="Verify and download proof" name="Console/Proof" file={stem + (node ? ".aggregate" : ".proof")} />}
+        {answer.timeline && <Download {...saved} label="Download trace" name="Console/Trace" file={`${stem}.trace.json`} />}
         {unfinished(job.state) && (
           <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["validator", "proofs", "cancel", text]}
-            effect={live.viewer.tenant ? "This withdraws your request. The job is cancelled unless another tenant has requested the same proof." : "This cancels the job for every tenant that has requested it."} />
+            effect={`${live.viewer.tenant ? withdrawal : cancellation} An aggregation fails if one of its jobs is cancelled.`} />
         )}
       </div>
       <Card title="Timeline" wide><Gantt spans={answer.timeline?.spans ?? []} /></Card>
+      {!!job.spec?.children.length && <Children live={live} ids={job.spec.children} />}
+      <Uses live={live} job={job} />
       <Card title="What the proof states">
         <Trouble problem={statement.problem} />
         <Facts of={statement.answer?.values.map((v) => [v.name, v.value]) ?? []} />
@@ -48,7 +49,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         <Facts of={[
           ["Job", text], ["Accepted", moment(job.acceptedMs)], ["Scheduler", job.decision], ["Device", job.device],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
-          ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
+          node ? ["Merkle hash", job.spec?.hash] : ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
           ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],
           ["Bits", registered ? bits(job) : ""],
         ]} />

@@ -1,7 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useCall } from "../client";
-import type { JobState } from "../contracts";
-import { brief, fromHex, hex, lasted, moment, stateName, unfinished, visible } from "../format";
+import { brief, fromHex, hex, lasted, moment, stateName, stateOf, unfinished, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
 import { Card, Circuit, Field, JobLink, Mark, Table, Trouble } from "../parts";
 import { Submit } from "./submit";
@@ -24,7 +23,7 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
   });
   const { answer, problem } = useCall("Job/List", {
     search: filter.search.trim(), family: filter.family, tenant: filter.tenant.trim().toLowerCase(), limit, page: pages.at(-1),
-    circuitFingerprint: fromHex(filter.circuit), state: `JOB_STATE_${filter.state.toUpperCase() || "UNSPECIFIED"}` as JobState,
+    circuitFingerprint: fromHex(filter.circuit), state: stateOf(filter.state),
   }, jobStamp(live));
   const before = useRef(answer);
   useEffect(() => {
@@ -43,7 +42,7 @@ export function Jobs({ live, id }: { live: Live; id: string }) {
     <search class="row filters">
       <Field label="Job or idempotency key" {...bind("search")} />
       <Field label="State" options={states} empty="any" {...bind("state")} />
-      <Field label="Family" options={live.viewer.families} empty="any" {...bind("family")} />
+      <Field label="Family" options={[...live.viewer.families, "aggregate"]} empty="any" {...bind("family")} />
       {Object.keys(labels).length > 0 && <Field label="Circuit" options={Object.keys(labels)} labels={labels} empty="any" {...bind("circuit")} />}
       {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
     </search>

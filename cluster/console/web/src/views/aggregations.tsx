@@ -1,0 +1,71 @@
+import { useState } from "preact/hooks";
+import { Act } from "../act";
+import { useCall } from "../client";
+import type { Aggregation, Problem } from "../contracts";
+import { Download } from "../download";
+import { hex, lasted, moment, progressOf, stateOf } from "../format";
+import type { Live } from "../live";
+import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Table, Trouble } from "../parts";
+
+// The API lists at most this many aggregations.
+const mostListed = 1000;
+
+export const AggregationTable = ({ of, nowMs, none }: { of?: Aggregation[]; nowMs: string; none: string }) => (
+  <Table heads={["Aggregation", "State", "Inputs released", "Nodes released", "Duration", "History", "Tenant", "Accepted"]} none={none}
+    rows={of?.map((a) => [
+      <><AggregationLink id={a.id} />{a.seal && <span class="quiet"> sealed</span>}</>, <Mark is={progressOf(a)} />,
+      `${a.inputsReleased} of ${a.inputs}`, `${a.nodesReleased} of ${a.nodes}`, lasted(a, nowMs), a.history, a.tenant, moment(a.acceptedMs),
+    ])} />
+);
+
+function Histories({ live, tenant }: { live: Live; tenant: string }) {
+  const [first, setFirst] = useState(0);
+  const [failed, setFailed] = useState<Problem>();
+  const { answer, problem } = useCall("Aggregate/ListHistories", { tenant }, live.status.commitIndex);
+  return (
+    <Card title="Histories" wide>
+      <Trouble problem={failed ?? problem} />
+      <Table heads={["History", "Tenant", "Proofs covered", "Head", "Updated", "Actions"]} none="There is no history. A history is a named aggregate that grows with each aggregation."
+        rows={answer?.histories.slice(first, first + pageRows).map((h) => [
+          h.name, h.tenant, h.leaves,
+          <>{h.head ? <JobLink id={h.head.id} /> : "none yet"}{h.appending && <p>appending <AggregationLink id={h.appending} /></p>}</>, moment(h.updatedMs),
+          <div class="row">
+            {h.head && <Download live={live} label="Download" name="Console/Proof" id={h.head.id} file={`${hex(h.head.id).slice(0, 12)}.aggregate`} failed={setFailed} />}
+            <Act live={live} label="Remove" destroys={h.name} name="Aggregate/RemoveHistory" request={{ tenant: h.tenant, name: h.name }}
+              command={["validator", "histories", "remove", h.name, ...(live.viewer.tenant ? [] : ["--tenant", h.tenant])]}
+              effect="The head of the history will then expire like any other job. Download the head first if you want to keep it." />
+          </div>,
+        ])} />
+      <Pages first={first} count={answer?.histories.length ?? 0} set={setFirst} />
+    </Card>
+  );
+}
+
+export function Aggregations({ live }: { live: Live }) {
+  const [filter, setFilter] = useState({ state: "", tenant: "" });
+  const [first, setFirst] = useState(0);
+  const bind = (name: keyof typeof filter) => ({
+    value: filter[name],
+    set: (value: string) => {
+      setFilter({ ...filter, [name]: value });
+      setFirst(0);
+    },
+  });
+  const tenant = filter.tenant.trim().toLowerCase();
+  const { answer, problem } = useCall("Aggregate/List", { tenant, state: stateOf(filter.state), limit: first + pageRows }, live.status.commitIndex);
+  return (
+    <>
+      <Card title="Aggregations, newest first" wide>
+        <search class="row filters">
+          <Field label="State" options={["running", "released", "failed", "cancelled"]} empty="any" {...bind("state")} />
+          {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
+        </search>
+        <Trouble problem={problem} />
+        <AggregationTable of={answer?.aggregations.slice(first)} nowMs={live.status.nowMs}
+          none={filter.state || tenant ? "No aggregation matches." : "There is no aggregation. An aggregation turns the proofs of many jobs into one proof."} />
+        <Pages first={first} count={answer ? Math.min(answer.total, mostListed) : first && mostListed} set={setFirst} />
+      </Card>
+      <Histories key={tenant} live={live} tenant={tenant} />
+    </>
+  );
+}

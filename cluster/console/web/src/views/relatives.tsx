@@ -1,0 +1,27 @@
+import { useCall } from "../client";
+import type { Job } from "../contracts";
+import { lasted, stateName } from "../format";
+import { type Live, may } from "../live";
+import { Card, Circuit, JobLink, Mark, pageRows, Table } from "../parts";
+import { AggregationTable } from "./aggregations";
+
+/** The one or two jobs whose proofs a node of an aggregation verifies. */
+export function Children({ live, ids }: { live: Live; ids: string[] }) {
+  const answers = [useCall("Job/Get", { id: ids[0] }), useCall("Job/Get", ids.length > 1 && { id: ids[1] })];
+  return (
+    <Card title="Children" wide>
+      <Table heads={["Job", "State", "Circuit", "Device", "Duration"]} none=""
+        rows={ids.map((id, i) => {
+          const { answer, problem } = answers[i]!, job = answer?.job;
+          if (!job) return [<JobLink id={id} />, problem?.code.startsWith("C401") ? <Mark is="expired" /> : problem?.message, "", "", ""];
+          return [<JobLink id={id} />, <Mark is={stateName(job.state)} />, <Circuit of={job.spec} />, job.device, lasted(job, live.status.nowMs)];
+        })} />
+    </Card>
+  );
+}
+
+/** The newest aggregations that have a job as an input or as a node. */
+export function Uses({ live, job }: { live: Live; job: Job }) {
+  const found = useCall("Aggregate/List", may(live, "Aggregate/List") && { job: job.id, limit: pageRows }, live.status.commitIndex).answer?.aggregations;
+  return found?.length ? <Card title="Aggregations that contain this job" wide><AggregationTable of={found} nowMs={live.status.nowMs} none="" /></Card> : null;
+}
