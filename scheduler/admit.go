@@ -31,15 +31,22 @@ type Verdict struct {
 // can hold it, counts are within bounds, and the work before it, at the measured rates,
 // leaves it a bearable wait. Refusing beyond that keeps the promise to those inside.
 func (s *Scheduler) Admit(now time.Time, a Ask) Verdict {
+	v := s.Consider(now, a)
+	if v.OK {
+		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsLimit)
+		v.Reservation = s.reservations.add(s, a)
+		s.counters.Admitted++
+	}
+	return v
+}
+
+// Consider is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
+func (s *Scheduler) Consider(now time.Time, a Ask) Verdict {
 	s.advance(now)
 	s.reservations.purge(s)
 	a.Class = min(a.Class, classCount-1)
-	a.Cells = min(max(a.Cells, 1), cellsLimit)
 	v := s.verdict(a)
-	if v.OK {
-		v.Reservation = s.reservations.add(s, a)
-		s.counters.Admitted++
-	} else {
+	if !v.OK {
 		s.counters.Refused++
 		s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("tenant %s, %s: %s", clip(a.Tenant), kind(a.RateKey, a.Class), v.Reason)})
 	}

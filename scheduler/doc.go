@@ -33,6 +33,7 @@
 //   - Keep each reported proof, by digest, until the job is assembled with another proof or ends. A
 //     repeated proof is compared before it is assembled.
 //   - Follow each admission with JobAccepted, which carries the reservation, or with Release.
+//   - Admit an aggregation with Consider, and keep its WorkAhead up to date until it has ended.
 //   - Take the names of workers, devices and builds from the authenticated session.
 //
 // # Invariants

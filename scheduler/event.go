@@ -11,7 +11,8 @@ type Job struct {
 	Tenant string
 	Spec   [32]byte
 	// RateKey groups jobs that run at one speed in cells a second:
-	// family/variant/profile/hash, or registered/field/hash for a tenant's own circuit.
+	// family/variant/profile/hash, registered/field/hash for a tenant's own circuit, or aggregate/kind
+	// for the node of an aggregation.
 	RateKey     string
 	Class       Class
 	Cells       uint64
@@ -27,6 +28,9 @@ type Job struct {
 	// Level is what a worker's release must have to know the job's circuit.
 	Level    uint32
 	Accepted time.Time
+	// OrderedAt replaces Accepted in the order of the queue, unless it is zero. The node of an
+	// aggregation has the age of that aggregation.
+	OrderedAt time.Time
 	// Revived counts how often the job was taken up again after its end.
 	Revived uint32
 }
@@ -83,6 +87,16 @@ type Event interface{ event() }
 type JobAccepted struct {
 	Job         Job
 	Reservation uint64
+}
+
+// WorkAhead says how many cells of an admitted aggregation have not become jobs yet. They count as the
+// tenant's backlog. A later event with the same ID replaces this event, and zero cells end it.
+type WorkAhead struct {
+	ID      [32]byte
+	Tenant  string
+	RateKey string
+	Class   Class
+	Cells   uint64
 }
 
 // CallerSeen says that the caller of an attached job is present, and can send the witness.
@@ -237,6 +251,7 @@ type Drain struct {
 type Tick struct{}
 
 func (JobAccepted) event()       {}
+func (WorkAhead) event()         {}
 func (CallerSeen) event()        {}
 func (JobCancelled) event()      {}
 func (JobFinished) event()       {}

@@ -65,6 +65,9 @@ func checkAll(s *Scheduler) {
 	for _, r := range s.reservations.live {
 		work[r.class][r.rate] += r.cells
 	}
+	for _, e := range s.ahead {
+		work[e.Class][s.rates.index(e.RateKey)] += e.Cells
+	}
 	for c := range work {
 		for rate, cells := range s.work[c] {
 			must(cells == work[c][rate], "class %d rate %d: %d cells of work, counted %d", c, rate, cells, work[c][rate])

@@ -182,9 +182,12 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		}
 		s.forget(old, "the job was started again after it had ended")
 	}
+	if spec.OrderedAt.IsZero() {
+		spec.OrderedAt = spec.Accepted
+	}
 	j := &job{
 		Job: spec, wanted: 1, more: asked != nil && asked.more,
-		key:    spec.Accepted.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
+		key:    spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rate:   s.rates.index(spec.RateKey),
 		flowAt: -1, classAt: -1, caller: caller{heapAt: -1},
 	}

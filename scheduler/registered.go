@@ -8,6 +8,9 @@ import (
 // registeredFamily is the first name in the rate key of a tenant's own circuit.
 const registeredFamily = "registered"
 
+// aggregateFamily is the first name in the rate key of the node of an aggregation.
+const aggregateFamily = "aggregate"
+
 type workKey struct {
 	class Class
 	rate  int
@@ -18,15 +21,15 @@ type tenantWorkKey struct {
 	workKey
 }
 
-// registeredWork counts the unproved cells of tenants' own circuits. They are a part of Scheduler.work.
+// registeredWork counts the unproved cells of tenants' own circuits and aggregations. They are a part of Scheduler.work.
 type registeredWork struct {
 	all      map[workKey]uint64
 	byTenant map[tenantWorkKey]uint64
 }
 
-// account adds or takes away unproved work, if it is of a registered circuit.
+// account adds or takes away unproved work, if it is of a registered circuit or an aggregation.
 func (w *registeredWork) account(rateKey, tenant string, k workKey, cells uint64, add bool) {
-	if family, _, _ := strings.Cut(rateKey, "/"); family != registeredFamily {
+	if family, _, _ := strings.Cut(rateKey, "/"); family != registeredFamily && family != aggregateFamily {
 		return
 	}
 	if w.all == nil {
@@ -44,8 +47,8 @@ func (w *registeredWork) account(rateKey, tenant string, k workKey, cells uint64
 	}
 }
 
-// backlogFor is backlog without the registered circuits of other tenants. A tenant chooses what such
-// a job costs, so one job could otherwise make the cluster refuse everybody else.
+// backlogFor is backlog without the registered circuits and aggregations of other tenants. A tenant
+// chooses what these cost, so one request could otherwise make the cluster refuse everybody else.
 func (s *Scheduler) backlogFor(tenant string, c Class) time.Duration {
 	var total time.Duration
 	for i := range int(c) + 1 {

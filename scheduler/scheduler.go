@@ -38,6 +38,7 @@ type Scheduler struct {
 	rates      rates
 	work       [classCount][]uint64 // cells not yet proved, by class and rate key
 	registered registeredWork
+	ahead      map[[32]byte]WorkAhead // also a part of work
 	// queuedCells are those that wait for a device, by rate key.
 	queuedCells []uint64
 
@@ -79,6 +80,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		quarantine:   newQuarantine(),
 		disputes:     map[JobID]*dispute{},
 		reservations: newReservations(),
+		ahead:        map[[32]byte]WorkAhead{},
 	}
 	s.expiries = heap[*lease]{less: (*lease).expiresBefore, at: func(l *lease) *int { return &l.heapAt }}
 	s.callers = heap[*job]{less: (*job).checkedBefore, at: func(j *job) *int { return &j.caller.heapAt }}
@@ -117,6 +119,8 @@ func (s *Scheduler) handle(e Event) {
 	switch e := e.(type) {
 	case JobAccepted:
 		s.accepted(e)
+	case WorkAhead:
+		s.workAhead(e)
 	case CallerSeen:
 		s.callerSeen(e.Job)
 	case JobCancelled:

@@ -17,6 +17,7 @@ import (
 // OutboundOnly and Shelve.
 type Config struct {
 	Name         string
+	ChainID      uint64
 	Now          func() time.Time
 	Log          *slog.Logger
 	Raft         Raft

@@ -4,7 +4,8 @@
 //
 // Every voter has a Leader, which is active only while its node is the Raft leader. Each term
 // starts from only the replicated state and the workers' announcements. The node creates and runs
-// the Leader. The API calls Submit for a job, Session for each worker's stream, and View for status.
+// the Leader. The API calls Submit for a job, Aggregate for an aggregation, Session for each
+// worker's stream, and View for status.
 //
 // The goroutine that calls Run is the event loop. Only that goroutine accesses a term's state;
 // other goroutines send it functions to run. A term starts one goroutine for each request to a

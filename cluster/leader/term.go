@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/usage"
+	"rpp-node/prover/aggregate"
 )
 
 // term is one node's time as the leader. Term, streams and usage belong to the loop.
@@ -32,7 +33,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: c.Name, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
 		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since, OutboundOnly: c.OutboundOnly,
-		Seams: leaderstate.Seams{Scheduler: t.record},
+		AggregateSet: aggregate.SetOf(c.ChainID).ID(), Seams: leaderstate.Seams{Scheduler: t.record},
 	}, number)
 	return t
 }
@@ -90,6 +91,11 @@ func (t *term) perform() time.Duration {
 			t.workers.Go(func() {
 				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job)
 				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
+			})
+		case leaderstate.Plan:
+			t.workers.Go(func() {
+				tree, err := planTree(aggregate.SetOf(t.cfg.ChainID), e.Layout, e.Specs)
+				t.do(t.ctx, func(t *term) { t.Planned(e, tree, err) })
 			})
 		case leaderstate.Shelve:
 			if t.cfg.Shelve != nil {

@@ -36,7 +36,7 @@ const (
 // Job is what was asked for and, if it has an Outcome, what came of it.
 type Job struct {
 	AtMS        int64  `json:"at_ms"` // when it was first asked for
-	Key         string `json:"key"`   // family/variant/profile/hash, or registered/field/hash
+	Key         string `json:"key"`   // family/variant/profile/hash, registered/field/hash or aggregate/kind
 	Class       string `json:"class"`
 	Tenant      uint32 `json:"tenant"`
 	Cells       uint64 `json:"cells"`

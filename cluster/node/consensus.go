@@ -114,7 +114,7 @@ func (n *Node) openLeader() error {
 		return nil
 	}
 	n.leader = leader.New(leader.Config{
-		Name: s.Name, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
+		Name: s.Name, ChainID: s.ChainID, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
 		Reference: &devices.Reference{
 			Self: s, Machine: n.machine, Catalog: p.catalog, Replica: n.replica, Slots: fairqueue.New(1),
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,

@@ -1,13 +1,23 @@
 package leaderstate
 
 import (
+	"strings"
+
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/spec"
 )
 
+// joinRateKey stands for all nodes of an aggregation that have not been submitted yet.
+const joinRateKey = fsm.AggregateFamily + "/join"
+
 // rateKey groups the jobs that run at one speed. The jobs of all registered circuits with the same field
-// and hash suite are one group, so a new circuit needs no calibration and adds no key.
+// and hash suite are one group, so a new circuit needs no calibration and adds no key. The nodes of
+// aggregations have one group for each kind of program.
 func rateKey(p *fsm.Statement) string {
+	if p.IsAggregate() {
+		kind, _, _ := strings.Cut(p.Variant, "/")
+		return fsm.AggregateFamily + "/" + kind
+	}
 	if !p.IsRegistered() {
 		return p.VariantID.String()
 	}

@@ -70,7 +70,7 @@ var orders = map[scheduler.Order]internalv1.Order{
 
 // joined reads a worker's Hello. The devices' names must be the worker's own.
 func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
-	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion, 1), Draining: h.Draining, Shares: h.Shares}
+	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, Shares: h.Shares}
 	resident := slices.Concat(h.Resident, h.Helping)
 	if len(h.Devices) > maxDevices || len(resident) > maxResident {
 		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, but the limits are %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)
@@ -180,11 +180,11 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 
 // schedulerJob is what the scheduler must know of a job.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
-	profile, _ := soundness.ProfileByName(j.Profile) // one that is unknown has one shard
+	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile, such as that of a node, has one shard
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
 		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
-		Accepted: time.UnixMilli(j.AcceptedMS), Revived: j.Revived,
+		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.Revived,
 		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
 	}
 	if c := t.circuitOf(j); c.Tenant != "" {
@@ -197,11 +197,14 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 }
 
 // level is what a worker's release must know to prove a job of that key.
-func (t *Term) level(k fsm.VariantID) uint32 {
-	if t.cfg.Since == nil {
-		return 0
+func (t *Term) level(k fsm.VariantID) (level uint32) {
+	if t.cfg.Since != nil {
+		level = t.cfg.Since(k)
 	}
-	return t.cfg.Since(k)
+	if k.IsAggregate() {
+		level |= scheduler.LevelAggregates
+	}
+	return level
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

@@ -1,7 +1,7 @@
 // Package leaderstate contains the leader's logic for one Raft term, as a state machine without I/O.
 // It owns the scheduler, answers workers, asks the voters to verify finished proofs, and proposes the
-// results to the log. The methods of Term are its inputs, and Effects returns the actions that the
-// caller must perform.
+// results to the log. It also submits each node of an aggregation when the node's children are released.
+// The methods of Term are its inputs, and Effects returns the actions that the caller must perform.
 //
 // cluster/leader runs it on a real node, and cluster/test/sim runs it in simulated time.
 //

@@ -50,6 +50,13 @@ type Audit struct {
 	of  *audit
 }
 
+// Plan has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
+type Plan struct {
+	Layout *fsm.Layout
+	Specs  [][]byte
+	of     *aggregation
+}
+
 // Shelve stores the timeline of a job that has ended.
 type Shelve struct {
 	Job      *fsm.Job
@@ -57,6 +64,7 @@ type Shelve struct {
 }
 
 func (Audit) effect()     {}
+func (Plan) effect()      {}
 func (Shelve) effect()    {}
 func (Send) effect()      {}
 func (Close) effect()     {}

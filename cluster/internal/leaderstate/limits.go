@@ -19,6 +19,8 @@ const (
 	feedersMax = 16
 	// auditsMax spoiled proofs may wait for the reference.
 	auditsMax = 4
+	// liveNodesMax bounds the live nodes of one aggregation, in place of the limits on live jobs.
+	liveNodesMax = 64
 	// arrivalsCount proofs of one job are kept at most while it is disputed.
 	arrivalsCount = 4
 	// OutgoingCount messages may wait for a worker's connection. One that is slower is

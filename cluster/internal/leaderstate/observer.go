@@ -12,8 +12,8 @@ type Observer interface {
 	Part(p Part)
 	// Granted tells how long a job waited for its first device.
 	Granted(class string, waited time.Duration)
-	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness". The job
-	// is nil if it is gone.
+	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness", or the
+	// released "child" of a node. The job is nil if it is gone.
 	Refused(what string, j *fsm.Job)
 }
 

@@ -1,6 +1,9 @@
 package leaderstate
 
 import (
+	"fmt"
+
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/scheduler"
 )
@@ -55,10 +58,7 @@ func (t *Term) perform(a scheduler.Action) {
 func (t *Term) performProposal(a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Fail:
-		if a.Code == scheduler.CodeInvalidWitness {
-			t.refusedInput("witness", fsm.JobID(a.Job))
-		}
-		t.propose(&fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason})
+		t.failJob(a)
 	case scheduler.QuarantineSpec:
 		t.propose(&fsm.QuarantineSpec{Tenant: a.Tenant, Spec: a.Spec, Reason: a.Reason})
 	case scheduler.CloseIntake:
@@ -68,4 +68,19 @@ func (t *Term) performProposal(a scheduler.Action) {
 	case scheduler.QuarantineNode:
 		t.propose(&fsm.QuarantineNode{Node: t.nodeOf(a.Worker), Reason: a.Reason})
 	}
+}
+
+// failJob proposes the scheduler's verdict on a job. The input of a node or an import has been verified, so
+// if the job finds that input invalid, neither its tenant nor a device is at fault.
+func (t *Term) failJob(a scheduler.Fail) {
+	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
+	if a.Code == scheduler.CodeInvalidWitness {
+		what := "witness"
+		if j := t.job(c.Job); j != nil && j.IsAggregate() {
+			what, c.Code = "child", fault.CodeVerifiersDisagree
+			c.Reason = fsm.ClipReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
+		}
+		t.refusedInput(what, c.Job)
+	}
+	t.propose(c)
 }

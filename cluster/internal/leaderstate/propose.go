@@ -29,7 +29,7 @@ func (t *Term) Proposed(p Propose, err error) {
 		t.settled(p.Command)
 	case errors.As(err, &answer) && answer.Kind != fault.Unavailable:
 		t.cfg.Log.Warn("command refused", "error", err)
-		t.refused(p.Command)
+		t.refused(p.Command, answer)
 	default:
 		p.Pause = proposePause
 		t.do(p)
@@ -39,6 +39,9 @@ func (t *Term) Proposed(p Propose, err error) {
 // settled looks at what a command has left over. A spec that is quarantined for one tenant
 // may be wanted by another, for whom its job goes on; for the scheduler it has ended.
 func (t *Term) settled(c fsm.Command) {
+	if n, ok := c.(*fsm.SubmitNode); ok {
+		t.nodeAnswered(n, nil)
+	}
 	q, ok := c.(*fsm.QuarantineSpec)
 	if !ok {
 		return
@@ -55,7 +58,10 @@ func (t *Term) settled(c fsm.Command) {
 
 // refused undoes what stood on a command that the state machine did not accept: a release
 // is judged anew a while later, when voters may have changed or a family been unfrozen.
-func (t *Term) refused(c fsm.Command) {
+func (t *Term) refused(c fsm.Command, answer *fault.Error) {
+	if n, ok := c.(*fsm.SubmitNode); ok {
+		t.nodeAnswered(n, answer)
+	}
 	if q, ok := c.(*fsm.QuarantineSpec); ok { // the list is full; the job ends in any case
 		t.propose(&fsm.FailJob{Job: fsm.JobID(q.Spec), Code: fault.CodeQuarantined, Reason: q.Reason})
 		return

@@ -13,6 +13,7 @@ import (
 type Scheduler interface {
 	Step(now time.Time, e scheduler.Event) []scheduler.Action
 	Admit(now time.Time, a scheduler.Ask) scheduler.Verdict
+	Consider(now time.Time, a scheduler.Ask) scheduler.Verdict
 	Holds(memory uint64, level uint32) bool
 	Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict
 	Release(reservation uint64)

@@ -1,6 +1,7 @@
 package leaderstate
 
 import (
+	"bytes"
 	"errors"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ type Session struct {
 	worker  scheduler.WorkerID
 	node    fsm.NodeID
 	version string
+	set     []byte // of the aggregation programs that the worker has
 	hello   scheduler.WorkerJoined
 	slow    slowRates
 	// resident is what Hello names, until the scheduler has said which of it counts; directives
@@ -41,7 +43,7 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{worker: e.Worker, node: node, version: h.Version, hello: e, resident: map[scheduler.Fence]*part{}}
+	s := &Session{worker: e.Worker, node: node, version: h.Version, set: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
 	s.slow = slowRatesOf(h.Devices)
 	said := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
@@ -117,6 +119,9 @@ func (t *Term) Join(s *Session) {
 	e := s.hello
 	s.heard, e.OutboundOnly = t.cfg.Now(), t.outboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.veterans[s.worker] != s.node
+	if bytes.Equal(s.set, t.cfg.AggregateSet[:]) {
+		e.Level |= scheduler.LevelAggregates
+	}
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.epochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})

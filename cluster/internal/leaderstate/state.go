@@ -18,6 +18,7 @@ func (t *Term) begin() {
 	t.readMembers()
 	t.frozen = t.readFrozen()
 	t.readJobs()
+	t.readAggregations()
 }
 
 // Changed follows one change of the replicated state.
@@ -27,6 +28,9 @@ func (t *Term) Changed(e fsm.Event) {
 		t.begin()
 	case fsm.JobChanged:
 		t.readJob(e.Job)
+		t.wakeAggregations(e.Job)
+	case fsm.AggregationChanged:
+		t.due[e.Aggregation] = true
 	case fsm.JobForgotten:
 		t.over(e.Job, nil)
 	case fsm.QuarantineChanged:
@@ -35,6 +39,7 @@ func (t *Term) Changed(e fsm.Event) {
 		if now := t.readFrozen(); !maps.Equal(now, t.frozen) {
 			t.frozen = now
 			t.readJobs()
+			t.readAggregations()
 		}
 	case fsm.MembersChanged:
 		t.readMembers()

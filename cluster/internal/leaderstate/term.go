@@ -28,6 +28,9 @@ type Config struct {
 	Seams Seams
 	// OutboundOnly says whether other nodes cannot connect to a worker. Nil means that they can.
 	OutboundOnly func(fsm.NodeID) bool
+	// AggregateSet is the set of aggregation programs that this release has. An aggregation of another
+	// set fails, and a worker with another set gets no nodes.
+	AggregateSet fsm.Digest
 }
 
 // Term is one node's time as the leader.
@@ -52,6 +55,9 @@ type Term struct {
 	callers    map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
 	auditing   int                        // of which the reference has not answered
 
+	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
+	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
+
 	reservations map[fsm.JobID]uint64
 	members      map[scheduler.WorkerID]fsm.NodeID
 	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
@@ -72,7 +78,7 @@ func New(cfg Config, number uint64) *Term {
 		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
 		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
-		callers: map[fsm.JobID][]fsm.NodeID{},
+		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
 	}
 	t.begin()
 	t.veterans = t.members
@@ -90,6 +96,7 @@ func (t *Term) Tick() {
 
 // Effects takes what is to be done, in order, and says when a Tick is due.
 func (t *Term) Effects() (list []Effect, tick time.Duration) {
+	t.aggregate()
 	t.ask()
 	list, t.effects, tick = t.effects, nil, tickMost
 	for _, at := range []time.Time{t.wake, t.asking} {

@@ -16,7 +16,9 @@ func (rep *Replica) Referenced() map[artifact.Digest]artifact.Kind {
 		s.References(func(k fsm.ArtifactKind, d fsm.Digest) {
 			switch k {
 			case fsm.WitnessArtifact, fsm.CircuitArtifact: // see circuit.go
-				set[artifact.Digest(d)] = artifact.Witness
+				if set[artifact.Digest(d)] != artifact.Proof { // the witness of an import can be another job's proof
+					set[artifact.Digest(d)] = artifact.Witness
+				}
 			case fsm.ProofArtifact:
 				set[artifact.Digest(d)] = artifact.Proof
 			default:
@@ -76,7 +78,7 @@ func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
 	switch {
 	case j == nil:
 		return true
-	case j.Live() && !j.Attached:
+	case j.Live() && j.HasWitness():
 		return rep.repair(ctx, artifact.Witness, j.WitnessDigest)
 	case j.Release != nil:
 		return rep.repair(ctx, artifact.Proof, j.Release.ProofDigest)

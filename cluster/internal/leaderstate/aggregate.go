@@ -1,0 +1,183 @@
+package leaderstate
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
+
+// aggregation is what a term keeps of a live aggregation. Its progress is only in the replicated state.
+type aggregation struct {
+	id          fsm.AggregationID
+	acceptIndex uint64
+	tree        *Tree              // nil while it is being planned, and after its failure has been proposed
+	jobs        map[fsm.JobID]bool // all inputs and nodes of the tree
+	proposing   map[uint32]bool    // the nodes whose commands have not been answered
+	ahead       uint64             // the cells that the scheduler expects
+}
+
+// AdmitAggregation asks whether an aggregation may be proposed now. Its nodes are not asked about again.
+func (t *Term) AdmitAggregation(l *fsm.Layout, tree *Tree) error {
+	if len(tree.Nodes) == 0 {
+		return nil
+	}
+	ask := scheduler.Ask{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.level(tree.Nodes[0].VariantID)}
+	for _, n := range tree.Nodes {
+		ask.MemoryBytes = max(ask.MemoryBytes, n.MemoryBytes)
+	}
+	return refusal(t.scheduler.Consider(t.cfg.Now(), ask))
+}
+
+// readAggregations makes the term's aggregations those of the state, whatever was missed.
+func (t *Term) readAggregations() {
+	t.cfg.State.View(func(s *fsm.State) {
+		for _, a := range s.LiveAggregations() {
+			t.due[a.ID] = true
+		}
+	})
+	for id := range t.aggregations {
+		t.due[id] = true
+	}
+}
+
+// wakeAggregations notes that a job has changed, so that its parents may be ready.
+func (t *Term) wakeAggregations(job fsm.JobID) {
+	for id, g := range t.aggregations {
+		if g.jobs[job] {
+			t.due[id] = true
+		}
+	}
+}
+
+// aggregate looks at each aggregation for which something has changed.
+func (t *Term) aggregate() {
+	if len(t.due) == 0 {
+		return
+	}
+	due := slices.SortedFunc(maps.Keys(t.due), func(a, b fsm.AggregationID) int { return bytes.Compare(a[:], b[:]) })
+	clear(t.due)
+	for _, id := range due {
+		var a *fsm.Aggregation
+		t.cfg.State.View(func(s *fsm.State) { a, _ = s.Aggregation(id) })
+		g := t.aggregations[id]
+		if g != nil && (a == nil || !a.Live() || a.AcceptIndex != g.acceptIndex) {
+			delete(t.aggregations, id)
+			t.step(scheduler.WorkAhead{ID: id})
+			g = nil
+		}
+		if g == nil {
+			t.beginAggregation(id)
+		} else if g.tree != nil {
+			t.submitReady(g)
+		}
+	}
+}
+
+// beginAggregation asks for the tree of an aggregation, if it is live.
+func (t *Term) beginAggregation(id fsm.AggregationID) {
+	var p Plan
+	t.cfg.State.View(func(s *fsm.State) {
+		if a, ok := s.Aggregation(id); ok && a.Live() {
+			p = Plan{&a.Layout, s.InputSpecs(&a.Layout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
+		}
+	})
+	if p.of == nil {
+		return
+	}
+	t.aggregations[id] = p.of
+	if p.Layout.Set != t.cfg.AggregateSet {
+		t.failAggregation(p.of, fault.New(fault.CodeAggregateSet, "the aggregation uses set %s, but leader %s has set %s", p.Layout.Set, t.cfg.Name, t.cfg.AggregateSet))
+		return
+	}
+	t.do(p)
+}
+
+// Planned takes the tree of an aggregation, or why there is none.
+func (t *Term) Planned(p Plan, tree *Tree, err error) {
+	g := p.of
+	switch {
+	case t.aggregations[g.id] != g: // it has ended
+	case err != nil:
+		t.failAggregation(g, fault.Of(err))
+	case tree.Root != p.Layout.Root || len(tree.Nodes) != len(p.Layout.Nodes):
+		t.failAggregation(g, fault.New(fault.CodeAggregateSet, "leader %s plans another tree than the leader that accepted the aggregation", t.cfg.Name))
+	default:
+		g.tree, g.jobs, t.due[g.id] = tree, map[fsm.JobID]bool{}, true
+		for _, in := range p.Layout.Inputs {
+			g.jobs[in.Job] = true
+		}
+		for _, n := range tree.Nodes {
+			g.jobs[fsm.JobIDOf(n.Spec)] = true
+		}
+	}
+}
+
+// submitReady proposes the nodes whose children are released, from left to right, as long as the
+// aggregation has fewer than liveNodesMax live nodes. It tells the scheduler what work is still to come.
+func (t *Term) submitReady(g *aggregation) {
+	var ready []uint32
+	work := scheduler.WorkAhead{ID: g.id, RateKey: joinRateKey}
+	t.cfg.State.View(func(s *fsm.State) {
+		a, ok := s.Aggregation(g.id)
+		if !ok || !a.Live() || a.AcceptIndex != g.acceptIndex || s.AggregationHeld(a) != nil {
+			return
+		}
+		work.Tenant, work.Class = a.Tenant, scheduler.Class(a.Class)
+		room := liveNodesMax - s.Progress(a).NodesLive - len(g.proposing)
+		for i, job := range a.Jobs {
+			if job == (fsm.JobID{}) {
+				work.Cells += g.tree.Nodes[i].Cells
+			}
+			if len(ready) < room && !g.proposing[uint32(i)] && s.Ready(a, i) {
+				ready = append(ready, uint32(i))
+			}
+		}
+	})
+	for _, i := range ready {
+		g.proposing[i] = true
+		n := &g.tree.Nodes[i]
+		t.propose(&fsm.SubmitNode{Aggregation: g.id, AcceptIndex: g.acceptIndex, Node: i, Statement: n.Statement, Demand: n.Demand})
+	}
+	if work.Cells != g.ahead {
+		g.ahead = work.Cells
+		t.step(work)
+	}
+}
+
+// nodeAnswered takes the answer of the state machine to a node, which is nil if it has accepted the node.
+func (t *Term) nodeAnswered(c *fsm.SubmitNode, refusal *fault.Error) {
+	g := t.aggregations[c.Aggregation]
+	if g == nil || g.acceptIndex != c.AcceptIndex || g.tree == nil {
+		return
+	}
+	delete(g.proposing, c.Node)
+	t.due[g.id] = true
+	if refusal != nil && refusal.Code != fault.CodeFrozen && refusal.Code != fault.CodeFinal {
+		t.failAggregation(g, fault.New(refusal.Code, "node %d was refused: %s", c.Node+1, refusal.Message))
+	}
+}
+
+func (t *Term) failAggregation(g *aggregation, why *fault.Error) {
+	g.tree = nil
+	t.cfg.Log.Warn("aggregation failed", "aggregation", g.id, "error", why)
+	t.propose(&fsm.FailAggregation{ID: g.id, AcceptIndex: g.acceptIndex, Code: why.Code, Reason: fsm.ClipReason(why.Message)})
+}
+
+// orderedAt returns when the oldest live aggregation that has a node was accepted. It is zero for other jobs.
+func (t *Term) orderedAt(j *fsm.Job) (at time.Time) {
+	if !j.IsNode() {
+		return at
+	}
+	t.cfg.State.View(func(s *fsm.State) {
+		live := s.LiveAggregations()
+		if i := slices.IndexFunc(live, func(a *fsm.Aggregation) bool { return slices.Contains(a.Jobs, j.ID) }); i >= 0 {
+			at = time.UnixMilli(live[i].AcceptedMS)
+		}
+	})
+	return at
+}

@@ -1,0 +1,26 @@
+package leaderstate
+
+import "rpp-node/cluster/fsm"
+
+// Tree is the plan of an aggregation, with the job of each node. It follows from the aggregation's
+// request and the specs of its inputs, so every leader with the same set plans the same tree.
+type Tree struct {
+	Nodes  []TreeNode // each node after its children
+	Root   fsm.JobID
+	Leaves uint32
+}
+
+// TreeNode is a node of a Tree.
+type TreeNode struct {
+	fsm.Node
+	fsm.Statement
+	fsm.Demand
+}
+
+// Fill enters the shape of the tree into the layout that it was planned for.
+func (t *Tree) Fill(l *fsm.Layout) {
+	l.Root, l.Leaves, l.Nodes = t.Root, t.Leaves, make([]fsm.Node, len(t.Nodes))
+	for i, n := range t.Nodes {
+		l.Nodes[i] = n.Node
+	}
+}

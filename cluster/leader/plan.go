@@ -1,0 +1,63 @@
+package leader
+
+import (
+	"errors"
+	"runtime"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/bundle"
+	"rpp-node/prover/spec"
+)
+
+var nodeKinds = map[aggregate.Kind]fsm.NodeKind{
+	aggregate.Lift: fsm.Lift, aggregate.Join: fsm.Join, aggregate.Adopt: fsm.Adopt, aggregate.Seal: fsm.Seal,
+}
+
+// planTree plans an aggregation from the specs of its inputs. An error names the input that is at fault.
+func planTree(set *aggregate.Set, l *fsm.Layout, specs [][]byte) (*leaderstate.Tree, error) {
+	inputs := make([]aggregate.JobInput, len(specs))
+	for i, encoded := range specs {
+		sp, err := spec.Decode(encoded)
+		if err != nil {
+			return nil, fault.New(fault.CodeAggregateInput, "%s: %w", l.NamePlace(i, l.Inputs[i].Job), err)
+		}
+		inputs[i] = aggregate.JobInput{Spec: sp, Loose: l.Inputs[i].Loose}
+	}
+	plan, err := set.PlanJobs(inputs, l.Seal)
+	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
+		why := fault.Of(jobspec.AggregateError(bad.Err))
+		return nil, fault.New(why.Code, "%s: %s", l.NamePlace(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
+	} else if err != nil {
+		return nil, jobspec.AggregateError(err)
+	}
+	tree := &leaderstate.Tree{Root: fsm.JobID(plan.Root), Leaves: plan.Record.Count}
+	for _, job := range plan.Jobs {
+		n, err := planNode(set, job, l.Class)
+		if err != nil {
+			return nil, jobspec.AggregateError(err)
+		}
+		tree.Nodes = append(tree.Nodes, n)
+	}
+	return tree, nil
+}
+
+func planNode(set *aggregate.Set, job aggregate.Job, class uint8) (leaderstate.TreeNode, error) {
+	sp := job.Spec
+	cost, err := set.Cost(sp, runtime.GOMAXPROCS(0))
+	n := leaderstate.TreeNode{
+		Node: fsm.Node{Kind: nodeKinds[job.Kind]},
+		Statement: fsm.Statement{
+			Spec: sp.Encode(), Fingerprint: sp.Fingerprint,
+			VariantID: fsm.VariantID{Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash},
+		},
+		Demand: fsm.Demand{Class: class, Cells: cost.Cells, MemoryBytes: uint64(cost.PeakBytes)},
+	}
+	for _, place := range job.Children {
+		n.Children = append(n.Children, uint16(place))
+	}
+	return n, err
+}
