@@ -17,15 +17,17 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
   const [text = "", start] = path.split("/");
   const id = fromHex(text), { nowMs, commitIndex } = live.status;
   const { answer, problem } = useCall("Aggregate/Get", { id }, commitIndex);
-  const a = answer?.aggregation;
-  const stamp = a && (unfinished(a.state) ? Math.floor(+nowMs / 1e3 / Math.ceil(a.inputs / inputsPerSecond)) : `${a.state} ${a.inputsReleased}`);
+  const a = answer?.aggregation, released = a?.state === "JOB_STATE_RELEASED";
+  // The inputs of a failed or cancelled aggregation can still be running.
+  const stamp = a && !released && Math.floor(+nowMs / 1e3 / Math.ceil(a.inputs / inputsPerSecond));
   const whole = useCall("Aggregate/Get", !!a && { id, tree: true }, stamp);
-  const all = useMemo(() => whole.answer && layOut(whole.answer.tree, whole.answer.aggregation!), [whole.answer]);
-  const [failed, setFailed] = useState<Problem>();
-  if (!a) return <Trouble problem={problem} />;
-  const released = a.state === "JOB_STATE_RELEASED";
   // The address keeps the subtree, so that the browser's Back button returns to it from a job.
   const moved = (place: number) => history.replaceState(null, "", `#aggregation/${text}/${place}`);
+  const diagram = useMemo(() => whole.answer && (
+    <Diagram all={layOut(whole.answer.tree, whole.answer.aggregation!)} start={Number(start)} moved={moved} nowMs={nowMs} />
+  ), [whole.answer]);
+  const [failed, setFailed] = useState<Problem>();
+  if (!a) return <Trouble problem={problem} />;
   return (
     <>
       <Facts large of={[
@@ -44,7 +46,7 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
             effect="This cancels the aggregation and its unfinished nodes, but not its inputs. If the same request is repeated, it continues from the finished nodes." />
         )}
       </div>
-      {all && <Diagram all={all} start={Number(start)} moved={moved} nowMs={nowMs} />}
+      {diagram}
       <Card title="Request and result" wide>
         <Facts of={[
           ["Aggregation", text], ["Tenant", a.tenant], ["Accepted", moment(a.acceptedMs)], ["Proofs covered", a.leaves], ["History", a.history],
