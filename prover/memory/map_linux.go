@@ -103,6 +103,11 @@ func unmapRegion(r region) {
 	}
 }
 
+// discard gives back the pages of a mapping's end, which nobody will use again.
+func discard(end []uint32) {
+	_ = syscall.Madvise(bytes(end), syscall.MADV_DONTNEED) // otherwise they go with the mapping
+}
+
 const populateWrite = 23 // MADV_POPULATE_WRITE
 
 // populate has the system bring in all pages that lie within b, which is about to be

@@ -9,6 +9,8 @@ func hugePages() bool { return false }
 
 func unmapRegion(region) {}
 
+func discard([]uint32) {}
+
 func populate([]byte) error { return nil }
 
 func mapSize(n int) int { return 4 * n }

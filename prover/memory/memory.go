@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,6 +41,7 @@ func Pages() string {
 type region struct {
 	words []uint32
 	raw   []byte // what the system gave
+	asked int    // words that its user has asked for
 	ready int    // words whose pages have been brought in
 	// shared words at its start belong to a file (GetShared). Such a region is never used again.
 	shared int
@@ -87,12 +89,11 @@ func get(n int) (b []uint32, used bool) {
 	defer pool.Unlock()
 	r, used := takeFree(n)
 	if !used {
-		if pool.mapped+Size(n) > pool.kept {
-			trim()
-		}
+		trim(pool.kept - Size(n))
 		r = mapRegion(n)
 		pool.add(r)
 	}
+	r.asked = n
 	pool.used[unsafe.SliceData(r.words)] = r
 	return r.words[:n:n], used
 }
@@ -136,6 +137,9 @@ func Size(n int) int64 {
 	return int64(mapSize(n))
 }
 
+// InHeap reports whether Get(n) takes its words from the Go heap, because they are too few for a mapping.
+func InHeap(n int) bool { return n < minWords }
+
 // takeFree takes the waiting buffer that wastes least, if one wastes at most a quarter.
 func takeFree(n int) (region, bool) {
 	best := -1
@@ -148,9 +152,7 @@ func takeFree(n int) (region, bool) {
 		return region{}, false
 	}
 	r := pool.free[best]
-	last := len(pool.free) - 1
-	pool.free[best] = pool.free[last]
-	pool.free = pool.free[:last]
+	pool.free = slices.Delete(pool.free, best, best+1)
 	return r, true
 }
 
@@ -173,7 +175,7 @@ func Put(b []uint32) {
 func Trim() {
 	pool.Lock()
 	defer pool.Unlock()
-	trim()
+	trim(0)
 }
 
 // Keep lets buffers wait as long as no more than so many bytes are mapped; 0 at first. A process that
@@ -184,22 +186,49 @@ func Keep(bytes int64) {
 	pool.kept = bytes
 }
 
-// Shed is Trim, unless Keep allows what is mapped.
+// Shed gives waiting buffers back until Keep allows what is mapped.
 func Shed() {
 	pool.Lock()
 	defer pool.Unlock()
-	if pool.mapped > pool.kept {
-		trim()
+	trim(pool.kept)
+}
+
+// trim gives memory back until at most so many bytes are mapped, or all that is left has been asked for.
+func trim(bytes int64) {
+	if pool.mapped <= bytes {
+		return
+	}
+	for i, r := range slices.Backward(pool.free) {
+		if r.shared > 0 {
+			unmapFree(i)
+		}
+	}
+	// The smallest buffer that is enough leaves the most pages for the next proof.
+	slices.SortFunc(pool.free, func(a, b region) int { return len(a.words) - len(b.words) })
+	for pool.mapped > bytes && len(pool.free) > 0 {
+		enough := slices.IndexFunc(pool.free, func(r region) bool { return pool.mapped-r.size() <= bytes })
+		if enough < 0 {
+			enough = len(pool.free) - 1
+		}
+		unmapFree(enough)
+	}
+	// A buffer that is used again may be longer than its new user needs.
+	for first, r := range pool.used {
+		if n := mapSize(r.asked) / 4; pool.mapped > bytes && n < len(r.words) {
+			discard(r.words[n:])
+			pool.mapped -= r.size() - Size(r.asked)
+			r.words, r.ready = r.words[:n], min(r.ready, n)
+			pool.used[first] = r
+		}
 	}
 }
 
-func trim() {
-	for _, r := range pool.free {
-		pool.mapped -= r.size()
-		freeShared(r)
-		unmapRegion(r)
-	}
-	pool.free = nil
+func unmapFree(i int) {
+	r := pool.free[i]
+	pool.free = slices.Delete(pool.free, i, i+1)
+	pool.mapped -= r.size()
+	freeShared(r)
+	unmapRegion(r)
 }
 
 // Mapped is the number of bytes mapped now, and the most there were at once.

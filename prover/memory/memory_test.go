@@ -63,6 +63,36 @@ func TestKeep(t *testing.T) {
 	want("trimmed", 0)
 }
 
+// TestKeepIsABound: no more is given back than Keep demands, and the unused end of a buffer goes last.
+func TestKeepIsABound(t *testing.T) {
+	Trim()
+	defer Trim()
+	defer Keep(0)
+	start, _ := Mapped()
+	want := func(when string, units int64) {
+		t.Helper()
+		if now, _ := Mapped(); now != start+units*Size(minWords) {
+			t.Errorf("%s: %d bytes mapped, want %d", when, now-start, units*Size(minWords))
+		}
+	}
+	Keep(start + 13*Size(minWords))
+	for _, units := range []int{10, 2, 1} {
+		Put(Get(units * minWords))
+	}
+	Keep(start + 11*Size(minWords))
+	Shed()
+	want("the buffer of 2 units has gone", 11)
+	reused := Get(8 * minWords)
+	defer Put(reused)
+	reused[len(reused)-1] = 7
+	want("8 units lie in the buffer of 10", 11)
+	defer Put(Get(3 * minWords))
+	want("only what is asked for is left", 11)
+	if reused[len(reused)-1] != 7 {
+		t.Error("the shortened buffer has lost its last word")
+	}
+}
+
 // cap1 is the size of the mapping for n words.
 func cap1(n int) int {
 	r := mapRegion(n)

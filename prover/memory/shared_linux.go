@@ -17,9 +17,7 @@ func GetShared(fd int, offset int64, n, capacity int) []uint32 {
 	}
 	pool.Lock()
 	defer pool.Unlock()
-	if pool.mapped+Size(capacity) > pool.kept {
-		trim()
-	}
+	trim(pool.kept - Size(capacity))
 	// The file may lie on huge pages. Those are mapped whole only at an address that is congruent
 	// to the offset.
 	r := region{raw: mapBytes(mapSize(capacity) + hugePage)}
@@ -36,7 +34,7 @@ func GetShared(fd int, offset int64, n, capacity int) []uint32 {
 		return nil
 	}
 	r.shared = mapSize(n) / 4
-	r.ready = r.shared
+	r.asked, r.ready = capacity, r.shared
 	pool.add(r)
 	pool.used[first] = r
 	return r.words[:n:capacity]

@@ -61,18 +61,19 @@ func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frug
 	if frugal {
 		f = shapes.FrugalFootprint(st.LogHeights, workers)
 	}
-	var periodic int64
+	var periods, extended int64 // of the periodic columns
 	for i, columns := range st.Periodic {
 		longest := 0
 		for _, column := range columns {
 			longest = max(longest, len(column))
 		}
 		period := int64(field.WordBytes * len(columns) * longest)
-		periodic = max(periodic, period+period<<s.Layout.Tables[i].LogChunks)
+		periods, extended = max(periods, period), max(extended, period<<s.Layout.Tables[i].LogChunks)
 	}
 	// The proof exists as values and as bytes, and the bytes are copied as they grow.
 	const proofCopies = 4
-	f.Peak += periodic + proofCopies*s.LeastProofBytes(st.LogHeights)
+	heap := periods + proofCopies*s.LeastProofBytes(st.LogHeights)
+	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap, f.Buffers+extended, f.Heap+heap
 	return f
 }
 

@@ -2,6 +2,7 @@ package proving
 
 import (
 	"maps"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"slices"
@@ -75,12 +76,17 @@ func (o *Options) admitFootprint(f stark.Footprint) (begin func(stark.Stage), er
 // prover makes room for a proof with the given footprint, and returns the options of the prover.
 func (o *Options) prover(f stark.Footprint) (stark.Options, error) {
 	keep, err := o.admitFootprint(f)
+	return o.admitted(keep), err
+}
+
+// admitted returns the options of the prover. keep is the function that admitting the proof has returned.
+func (o *Options) admitted(keep func(stark.Stage)) stark.Options {
 	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: func(s stark.Stage) {
 		keep(s)
 		if o.Begin != nil {
 			o.Begin(s)
 		}
-	}}, err
+	}}
 }
 
 // PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
@@ -174,8 +180,10 @@ func kept(f stark.Footprint, limit, heap int64) int64 {
 }
 
 // liveHeap is what the last collection found in use.
-func liveHeap() int64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+func liveHeap() int64 { return runtimeBytes("/gc/heap/live:bytes") }
+
+func runtimeBytes(metric string) int64 {
+	sample := []metrics.Sample{{Name: metric}}
 	metrics.Read(sample)
 	return int64(sample[0].Value.Uint64())
 }
@@ -202,4 +210,40 @@ func admitRoomy(f stark.Footprint, limit int64) (begin func(stark.Stage), err er
 	releaseOnce()
 	debug.SetGCPercent(max(tight, roomyPercent))
 	return func(stark.Stage) {}, nil
+}
+
+// keptBuffers is how much stays mapped under admitPredicted. The spare third saves a small proof most of its page faults.
+func keptBuffers(f stark.Footprint) int64 {
+	const mostSpareBytes = 64 << 20
+	return f.Buffers + min(f.Buffers/3, mostSpareBytes)
+}
+
+// KeptPeak is the memory of a process that proves an Order alone with Options.KeepMemory. The footprint is that of the proof.
+func KeptPeak(f stark.Footprint) int64 { return f.Peak + f.Excess + keptBuffers(f) - f.Buffers }
+
+// admitPredicted is admitRoomy for a process that stays within KeptPeak(f), however high its limit is. Of that
+// memory, a mapped file takes so many bytes.
+func admitPredicted(f stark.Footprint, file, limit int64) (begin func(stark.Stage)) {
+	const (
+		lateBytes     = 8 << 20  // the heap passes its limit by this much before the collector catches up
+		overheadBytes = 12 << 20 // the runtime's own structures, and enough garbage between two collections
+	)
+	memory.Keep(keptBuffers(f))
+	memory.Shed()
+	releaseOnce()
+	debug.SetGCPercent(max(tightPercent(), roomyPercent))
+	runtime.GC()
+	// The keys of other circuits and a waiting job are not in the prediction, and no collection frees them.
+	outside := keptBuffers(f) + file + runningBytes + lateBytes
+	heap := min(max(KeptPeak(f)-outside, liveHeap()+f.Heap+overheadBytes), limit-outside)
+	debug.SetMemoryLimit(heap)
+	if runtimeBytes("/memory/classes/total:bytes")-runtimeBytes("/memory/classes/heap/released:bytes") > heap {
+		debug.FreeOSMemory()
+	}
+	return func(s stark.Stage) {
+		// The large arrays of the stage before are garbage now. The next ones would be allocated before the collector sees that.
+		if s == stark.StageCommit || s == stark.StageReduce {
+			runtime.GC()
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime/debug"
 
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
@@ -93,6 +94,9 @@ func (r *Order) verified(attempt func(Options) ([]byte, error), o Options) (proo
 			panic(cause)
 		}
 	}()
+	if o.KeepMemory && o.MemoryLimit != 0 { // the attempt limits the heap, which must not slow other work down
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	}
 	proof, err = attempt(o)
 	switch {
 	case err == nil:
@@ -120,16 +124,26 @@ func (r *Order) read(o *Options) ([]matrix.Matrix, error) {
 	return traces, nil
 }
 
-// alone proves as local mode does.
-func (r *Order) alone(o Options) ([]byte, error) {
+// admitAlone chooses the mode of a proof without helpers, makes room for it, and returns the options of the prover.
+func (r *Order) admitAlone(o *Options) (stark.Options, error) {
 	var f stark.Footprint
 	f, o.Frugal = ChooseMode(r.Key.Sys, r.Statement, o.Device.Workers(), r.OtherBytes, o.MemoryLimit)
+	var file int64
 	if r.Spec.Attached { // the traces file is a mapping, so the heap must leave room for it
-		for stage := range f.Mapped {
-			f.Mapped[stage] += r.Traces.Size
-		}
+		file = r.Traces.Size
 	}
-	how, err := o.prover(f)
+	if o.KeepMemory && !o.Frugal && KeptPeak(f) <= o.MemoryLimit {
+		return o.admitted(admitPredicted(f, file, o.MemoryLimit)), nil
+	}
+	for stage := range f.Mapped {
+		f.Mapped[stage] += file
+	}
+	return o.prover(f)
+}
+
+// alone proves as local mode does.
+func (r *Order) alone(o Options) ([]byte, error) {
+	how, err := r.admitAlone(&o)
 	if err != nil {
 		return nil, err
 	}

@@ -79,11 +79,12 @@ const (
 	slackBytes = 24 << 20
 )
 
-// peakBytes is the memory of a process that proves a job alone: in the normal mode, and in the mode that needs least.
+// peakBytes is the memory of a process that proves a job alone: if it keeps buffers for the next job, and in the
+// mode that needs least.
 func peakBytes(s *system.System, in *outline, workers int) (normal, least int64) {
 	other := otherBytes(s, in, workers)
-	normal = proving.CustomFootprint(s, in.statement, workers, false).Peak + other
-	return normal, min(normal, proving.CustomFootprint(s, in.statement, workers, true).Peak+other)
+	f := proving.CustomFootprint(s, in.statement, workers, false)
+	return proving.KeptPeak(f) + other, min(f.Peak, proving.CustomFootprint(s, in.statement, workers, true).Peak) + other
 }
 
 // otherBytes is the memory that a job needs beside proving.CustomFootprint.
@@ -95,14 +96,23 @@ func otherBytes(s *system.System, in *outline, workers int) int64 {
 	const statementCopies, proofCopies = 16, 4
 	// The values arrive as bytes and are decoded.
 	const valuesCopies = 2
-	vectors := 0
+	vectors, weights := 0, int64(0)
 	for i := range s.Circuit.Tables {
-		vectors = max(vectors, liveVectors(s, &s.Circuit.Tables[i]))
+		vectors, weights = max(vectors, liveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
 	}
 	heights := in.statement.LogHeights
 	return slackBytes + witnesses + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
-		operationBytes*operations(s) + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
+		operationBytes*operations(s) + weights + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
+}
+
+// weightBytes is the memory of the factors by which the quotient folds a table's constraints. Each chunk has its own, in a
+// slice that may have grown to twice their length.
+func weightBytes(s *system.System, table int) int64 {
+	const sumConstraints = 3 // of the lookups' running sum
+	l := &s.Layout.Tables[table]
+	outputs := len(s.Circuit.Tables[table].Constraints) + s.Ext.D*(len(l.Columns)+sumConstraints)
+	return 2 * field.WordBytes * int64(s.Ext.D*outputs) << l.LogChunks
 }
 
 // liveVectors estimates how many values of one row an evaluator of a table holds at once.

@@ -70,7 +70,7 @@ func (k *Key) Bytes() int64 { return keyBytes(k.custom.Sys) }
 // Release gives back what the key holds outside the Go heap.
 func (k *Key) Release() { k.custom.Release() }
 
-// PeakBytes is the memory with which a job needs no frugal mode on a device with that many workers.
+// PeakBytes is the most memory that a job takes on a device with that many workers.
 // It is 0 if the witness cannot be read.
 func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 	s := k.custom.Sys

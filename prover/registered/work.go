@@ -12,24 +12,29 @@ import (
 )
 
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
-// calibrated. They are a least-squares fit to the CPU times of 60 random circuits from cluster/test/prediction, which took
-// 0.8 to 1.4 times as long as the fit says.
+// calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
+// device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
 const (
 	// cellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
 	cellCost = 100
 	// leastCost is what a job costs however small it is.
 	leastCost = cellCost << 16
 
-	traceCellCost  = 14  // reading, checking and interpolating a cell of a trace
-	maskedCellCost = 4.4 // drawing the mask for a cell of a hiding proof
-	extendCost     = 4.6 // extending and opening one committed cell
-	matrixRowCost  = 107 // one committed row of a matrix, however narrow the matrix is
+	// The costs of cells include the page faults of their buffers.
+	traceCellCost  = 11  // reading, checking and interpolating a cell of a trace
+	maskedCellCost = 17  // drawing the mask for a cell of a hiding proof, and copying the cell
+	extendCost     = 7.3 // extending and opening one committed cell
+	widenCost      = 8.5 // extending one cell again, for a quotient with more chunks than the blow-up
+	matrixRowCost  = 56  // one committed row of a matrix, however narrow the matrix is
 	proofByteCost  = 86  // opening, encoding and verifying one byte of the proof
 
+	// fractionCost is for each message in each row of a trace, times the square of the extension's degree.
+	fractionCost = 5.4
+
 	// For each row of the quotient:
-	quotientRowCost = 77   // times the degree of the extension
-	nodeCost        = 0.25 // for each node and each constraint
-	messageCost     = 1.3  // for each message of a lookup, times the square of the extension's degree
+	quotientRowCost = 36   // times the degree of the extension
+	nodeCost        = 0.44 // for each node and each constraint
+	messageCost     = 0.4  // for each message of a lookup, times the square of the extension's degree
 	fieldCost       = 0.25 // for each field of a message, times the degree of the extension
 
 	// compileCost is for each operation. The first job of a circuit on a device pays it.
@@ -60,12 +65,14 @@ func Cells(s *system.System, logHeights []int) uint64 {
 func tableCost(s *system.System, table, logHeight int) float64 {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
 	row := quotientRowCost*d + nodeCost*float64(len(t.Nodes)+len(t.Constraints)) + extendCost*float64(t.Periodic)
+	traceRow := traceCellCost * float64(t.Width)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
+			traceRow += fractionCost * d * d
 			row += messageCost*d*d + fieldCost*d*float64(len(message.Fields))
 		}
 	}
-	return math.Ldexp(traceCellCost*float64(t.Width), logHeight) + math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
+	return math.Ldexp(traceRow, logHeight) + math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
 }
 
 // commitmentsCost is the cost of extending and hashing all matrices. It includes the preprocessed columns, which the
@@ -75,11 +82,10 @@ func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost floa
 		var leafWidths [64]int // by log height; the matrices of one height share their leaves
 		for _, m := range r.Mats {
 			logRows := m.LogHeight + s.FRI.LogBlowup
-			logExtended := logRows
-			if r.Kind != system.Quotient {
-				logExtended = logHeights[m.Table] + s.LogExtension(m.Table)
+			cost += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
+			if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
+				cost += math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
 			}
-			cost += math.Ldexp(extendCost*float64(m.Width), logExtended) + math.Ldexp(matrixRowCost, logRows)
 			if s.Hides() {
 				cost += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
 			}

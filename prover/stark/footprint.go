@@ -18,6 +18,11 @@ type Footprint struct {
 	Peak   int64           // of the whole process, resident
 	Stage  Stage           // when
 	Mapped map[Stage]int64 // the most that lies outside the Go heap, by stage
+
+	// A process that keeps its memory from one proof to the next holds the maxima of all stages at once.
+	Buffers int64 // the most that prover/memory maps at once, including room that is not yet written
+	Heap    int64 // the most that the proof holds in the Go heap, without its key and the constants of transforms
+	Excess  int64 // what such a process needs beyond Peak
 }
 
 // The memory of a process beside what it proves: at first with the program, all that a node is
@@ -74,6 +79,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	// The key's extension and traces without room are the caller's, in the heap.
 	var heapHeld int64
 	var lasting int64 // of the heap, what stays to the end and so leaves no garbage
+	var cached int64  // the most that the key and the constants take of the heap
 	at := func(stage Stage, outside, heap int64) {
 		// While constants beyond the bound are made, none to all of those that they replace wait
 		// for the collector: the middle.
@@ -83,6 +89,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			f.Peak, f.Stage = total, stage
 		}
 		f.Mapped[stage] = max(f.Mapped[stage], outside)
+		f.Buffers, f.Heap, cached = max(f.Buffers, outside), max(f.Heap, lasting+heap), max(cached, heapHeld+constants)
 	}
 	size := func(mats []system.Mat, extra int) (bytes int64) {
 		for _, m := range mats {
@@ -111,8 +118,15 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	// Matrices are extended one after another, each with its own scratch memory, narrow ones
 	// side by side (device.Extend): into a buffer beside their values, or where these lie.
 	var held, again int64 // again: scratch memory for the next coset, in every later stage
+	var small int64       // of what is held, the buffers that are too small for a mapping
 	extend := func(stage Stage, mats []system.Mat, inPlace bool) {
 		var narrow []int64 // scratch memory
+		var widest int64   // the most scratch memory of any other matrix
+		// The masks of one matrix, and the unmasked columns of all, exist beside the room for all extensions.
+		var masks, sources int64
+		if s.Hides() && stage != StageTrace {
+			sources = unmasked(mats)
+		}
 		for i, m := range mats {
 			b := b
 			if frugal && stage == StageTrace && m.LogHeight+b > shard.DefaultPlan().CrownLog(s.FRI.CapHeight) {
@@ -131,6 +145,12 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 				learn(m.LogHeight-1, true, 1+m.Chunk)
 				learn(m.LogHeight-1, false, 1+m.Chunk)
 			}
+			if s.Hides() {
+				masks = max(masks, memory.Size((s.Ext.D+s.Hiding().RandomCodewords)<<m.LogHeight))
+			}
+			if memory.InHeap(m.Width << (m.LogHeight + b)) {
+				small += size(mats[i:i+1], b)
+			}
 			held += size(mats[i:i+1], b)
 			if inPlace {
 				held -= size(mats[i:i+1], 0)
@@ -140,6 +160,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 				narrow = append(narrow, int64(ntt.ScratchBytes(m.Width, m.LogHeight, b, 1)))
 				continue
 			}
+			widest = max(widest, scratch)
 			at(stage, held+scratch, 0)
 		}
 		slices.Sort(narrow)
@@ -148,6 +169,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			scratch += bytes
 		}
 		at(stage, held+scratch, 0)
+		f.Buffers = max(f.Buffers, held+sources+masks+max(widest, scratch))
 	}
 	rounds := map[system.RoundKind][]system.Mat{}
 	for _, r := range s.Rounds(logHeights) {
@@ -183,14 +205,22 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		held += treeOf(perm)
 	}
 	var values, longest int64 // quotient values; all codewords
-	var wider int64           // the most rows that are made for a quotient with more chunks than the blow-up
+	var wider int64           // the most that is mapped for a quotient with more chunks than the blow-up
 	top := 0
 	words := map[int]bool{}
 	for i, h := range logHeights {
 		values += elementBytes << (h + s.Layout.Tables[i].LogChunks)
 		if log := s.LogExtension(i); log > s.LogCosets() {
-			columns := main[i].Width + s.Circuit.Tables[i].PrepWidth + s.Layout.Tables[i].Width()*s.Ext.D + s.RandomColumns(system.Permutation)
-			wider = max(wider, memory.Size(columns<<(h+log)))
+			var rows, scratch int64
+			for _, m := range slices.Concat(main, perm, rounds[system.Preprocessed]) {
+				if m.Table == i {
+					rows += memory.Size(m.Width << (h + log))
+					scratch = max(scratch, int64(ntt.ScratchBytes(m.Width, m.LogHeight, h+log-m.LogHeight, workers)))
+					learn(m.LogHeight, true, -1) // the first committed coset
+					learn(h+log, false, 0)
+				}
+			}
+			wider = max(wider, rows+scratch)
 		}
 		h += s.LogMasking()
 		top = max(top, h)
@@ -229,6 +259,8 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		held += treeBytes(log, logShards)
 	}
 	at(StageFold, held, 0)
+	f.Heap += small
+	f.Excess = max(0, processBytes+f.Buffers+(f.Heap+cached)*garbageNumerator/garbageDenominator-f.Peak)
 	return f
 }
 

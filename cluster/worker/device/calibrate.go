@@ -43,14 +43,15 @@ func (s *server) calibrate(c *Calibrate) error {
 }
 
 // measureRegistered gives the speed for users' circuits. It needs no proof of its own, because the work of the samples
-// that this process has proved can be counted in the same way as that of a user's circuit.
+// that this process has proved can be counted in the same way as that of a user's circuit. The fastest sample counts:
+// each is timed for only a few hundredths of a second, so other activity of the machine can multiply its time.
 func (s *server) measureRegistered() (Usage, error) {
-	if s.sampled.Cells == 0 {
+	if s.fastest.Cells == 0 {
 		if usage, err := s.measure(circuit.Families()[0].Name); err != nil {
 			return usage, err
 		}
 	}
-	return s.sampled, nil
+	return s.fastest, nil
 }
 
 func (s *server) measure(sample string) (Usage, error) {
@@ -105,9 +106,16 @@ func (s *server) measure(sample string) (Usage, error) {
 	usage.Wall += grind
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
-	s.sampled.Cells += registered.Cells(&withGrinding, logHeights)
-	s.sampled.Wall += usage.Wall
+	s.fastest = faster(s.fastest, Usage{Wall: usage.Wall, Cells: registered.Cells(&withGrinding, logHeights)})
 	return usage, err
+}
+
+// faster returns the usage that has more cells per second. A usage without cells counts as the slower one.
+func faster(a, b Usage) Usage {
+	if a.Cells == 0 || float64(b.Cells)*float64(a.Wall) > float64(a.Cells)*float64(b.Wall) {
+		return b
+	}
+	return a
 }
 
 // grindSample is how many witnesses each worker tries at a time for meanGrind.

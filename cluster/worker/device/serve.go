@@ -98,8 +98,8 @@ type server struct {
 	costs proving.Predictor
 	warm  bool  // it has proved a sample
 	wrong error // with a sample: every task is answered with it, for the leader to hear
-	// sampled sums the time of all samples, and their work as registered.Cells counts it.
-	sampled Usage
+	// fastest is the time of the fastest sample, and its work as registered.Cells counts it.
+	fastest Usage
 
 	seat    proving.Seat
 	seatOf  spec.ID    // zero while it is empty
@@ -173,6 +173,12 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 	o := s.options(begin)
 	if sp.IsRegistered() {
 		o.Device = s.circuitCPU()
+		o.Begin = func(stage stark.Stage) {
+			if stage == stark.StagePrepare { // the buffers of a larger job before this one have just been given back
+				resetPeak()
+			}
+			begin(stage)
+		}
 	}
 	if s.o.MemoryLimit > 0 {
 		s.makeRoom(k.PeakBytes(t.Witness, o.Device.Workers()), 1)

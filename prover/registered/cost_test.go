@@ -1,0 +1,79 @@
+package registered
+
+import (
+	"runtime/debug"
+	"testing"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// watchedCPU notes the memory after each extension, when the scratch buffers are still mapped.
+type watchedCPU struct {
+	*device.CPU
+	mapped int64
+}
+
+func (w *watchedCPU) Extend(f *field.Field, list []device.Extension) {
+	w.CPU.Extend(f, list)
+	now, _ := memory.Mapped()
+	w.mapped = max(w.mapped, now)
+}
+
+func TestMemoryStaysWithinPrediction(t *testing.T) {
+	const logRows, width = 14, 24
+	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	defer memory.Trim()
+	defer memory.Keep(0)
+	for name, change := range map[string]func(*scene){
+		"as many chunks as the blow-up": func(*scene) {},
+		"more chunks than the blow-up":  func(sc *scene) { sc.tables[0].LogChunks = 3 },
+		"hiding":                        func(sc *scene) { sc.hide(); sc.fri.LogBlowup = 1 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			sc := newScene(logRows)
+			sc.hash, sc.tables[0].Width = merkle.Keccak, width
+			sc.protocol = system.DefaultProtocol(sc.hash, sc.fri)
+			sc.protocol.Format = system.Format08
+			change(sc)
+			wide := matrix.New(1<<logRows, width)
+			for r := range wide.Height() {
+				copy(wide.Row(r), sc.traces[0].Row(r))
+			}
+			sc.traces[0] = wide
+			task := sc.blobs().accept(t)
+			st, cpu := task.job.Statement, &watchedCPU{CPU: device.NewCPU(1)}
+
+			memory.Keep(0)
+			memory.Trim()
+			others, _ := memory.Mapped()
+			traces := must(must(readWitness(task.sys, task.witness)).traces.Read(task.sys, st.LogHeights, cpu.For))
+			must(task.key.custom.ProveWithSeed(st, traces, &sc.seed, stark.Options{Device: cpu, Plan: options().Plan}))
+			if got, buffers := cpu.mapped-others, proving.CustomFootprint(task.sys, st, 1, false).Buffers; got > buffers || got < buffers/2 {
+				t.Errorf("%d bytes were mapped, but %d were predicted", got, buffers)
+			}
+
+			// A device's limit is far above the prediction, and a larger job has left a buffer behind.
+			predicted, before := task.key.PeakBytes(task.witness, 1), debug.SetMemoryLimit(-1)
+			memory.Keep(1 << 40)
+			memory.Put(memory.Get(int(predicted / field.WordBytes)))
+			o := options()
+			o.Device, o.KeepMemory, o.MemoryLimit = cpu.CPU, true, 1<<40
+			o.Begin = func(stage stark.Stage) {
+				if mapped, _ := memory.Mapped(); debug.SetMemoryLimit(-1) > predicted-mapped {
+					t.Errorf("%s: %d bytes are mapped and the heap may take %d, but %d were predicted", stage, mapped, debug.SetMemoryLimit(-1), predicted)
+				}
+			}
+			must(task.key.Make(task.spec, task.witness, o))
+			if after := debug.SetMemoryLimit(-1); after != before {
+				t.Errorf("the limit of the heap is %d after the job, want %d", after, before)
+			}
+		})
+	}
+}
