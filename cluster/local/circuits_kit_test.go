@@ -6,16 +6,19 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
@@ -222,4 +225,29 @@ func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest 
 	}
 	backup.Size = uint64(len(backup.Data))
 	return backup
+}
+
+// restore replaces the replicated state with a backup.
+func (w *world) restore(ctx context.Context, t *testing.T, backup *rppv1.RestoreRequest) {
+	t.Helper()
+	poll.Until(ctx, t, "the restore", time.Minute, func() error { // an election may come in between
+		restore := w.op.Cluster.Restore(ctx)
+		if err := restore.Send(backup); err != nil && !errors.Is(err, io.EOF) {
+			return err
+		}
+		return errorOf(restore.CloseAndReceive())
+	})
+}
+
+// recheck has the voters verify the proofs of an incident again, and returns the incident with the result.
+func (w *world) recheck(ctx context.Context, t *testing.T, id string) (checked *rppv1.Incident) {
+	t.Helper()
+	stream := must(w.op.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id})))(t)
+	for stream.Receive() {
+		checked = stream.Msg().Incident
+	}
+	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return checked
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -232,14 +231,9 @@ func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 func (c *circuitWorld) incident(ctx context.Context, t *testing.T) {
 	incident := must(c.op.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "registered", Reason: "a test", SinceMs: 1})))(t).Msg.Incident
 	wantCode(t, "a job during an incident", errorOf(c.acme.SubmitCircuit(ctx, c.all[0].job(t, 100))), fault.CodeFrozen)
-	stream := must(c.op.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: incident.Id})))(t)
-	var checked *rppv1.Incident
-	for stream.Receive() {
-		checked = stream.Msg().Incident
-	}
 	// The second tenant's proof was removed with its circuit.
-	if err := errors.Join(stream.Err(), stream.Close()); err != nil || int(checked.GetProofs()) != len(c.all)+2 || checked.Unchecked != 0 || len(checked.Suspects) != 0 {
-		t.Errorf("the recheck: %v, %v", checked, err)
+	if checked := c.recheck(ctx, t, incident.Id); int(checked.GetProofs()) != len(c.all)+2 || checked.Unchecked != 0 || len(checked.Suspects) != 0 {
+		t.Errorf("the recheck: %v", checked)
 	}
 	must(c.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: incident.Id})))(t)
 }
@@ -255,13 +249,7 @@ func (c *circuitWorld) removeAndRestore(ctx context.Context, t *testing.T) {
 		t.Errorf("a job of a removed circuit, which the client registers again: %v", err)
 	}
 
-	poll.Until(ctx, t, "the restore", time.Minute, func() error { // an election may come in between
-		restore := c.op.Cluster.Restore(ctx)
-		if err := restore.Send(backup); err != nil && !errors.Is(err, io.EOF) {
-			return err
-		}
-		return errorOf(restore.CloseAndReceive())
-	})
+	c.restore(ctx, t, backup)
 	if n := len(circuitsOf(ctx, t, c.acme)); n != len(c.all) {
 		t.Fatalf("%d circuits after the restore, want %d", n, len(c.all))
 	}

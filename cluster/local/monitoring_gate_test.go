@@ -107,7 +107,7 @@ func newWatched(t *testing.T) *watched {
 		targets = append(targets, w.Node(name).APIAddress())
 	}
 	w.prometheus = startPrometheus(w.ctx, t, filepath.Join(dir, "prometheus"), targets)
-	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted")
+	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted", "RppVerifiersDisagree")
 	return w
 }
 

@@ -97,11 +97,12 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 	return p
 }
 
-// harness exports the metrics of a node that has accepted a tampered proof. Here no voter lies,
-// as it would have to for that; in the tests of package node one does.
+// harness exports the metrics of a node that has accepted a tampered proof and has seen the verifiers
+// disagree. A healthy cluster causes neither; the tests of package node and TestAggregates cause them.
 func harness(t *testing.T) string {
 	m := metrics.New(metrics.Options{})
 	m.TamperAccepted()
+	m.VerifiersDisagreed()
 	registry := client.NewRegistry()
 	registry.MustRegister(m)
 	s := httptest.NewServer(promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))

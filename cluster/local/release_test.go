@@ -104,6 +104,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			}
 			w.goesOn(ctx, t)
 			w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
+			w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)
 			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
@@ -121,6 +122,7 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			}
 			w.goesOn(ctx, t)
 			w.refusesCircuits(ctx, t, fault.CodeCircuitsOff)
+			w.refusesAggregates(ctx, t, fault.CodeNoJob, fault.CodeAggregateInput)
 			for _, node := range w.Names()[:3] { // one by one, from its own disk
 				if err := w.Stop(node); err != nil {
 					t.Fatal(err)

@@ -45,24 +45,25 @@ var (
 	// its quorum, any other witness, a key, a proof file, what a worker made.
 	tampers = set{"vrf", "quorum", "witness", "key", "proof", "worker"}
 
-	jobStates    = set{"accepted", "released", "failed", "cancelled", "quarantined", "revived"}
-	leaseEvents  = set{"grant", "adoption", "steal", "steal-abandoned", "hedge", "expiry", "suspicion", "dispute", "split", "recall", "device-quarantined", "spec-quarantined", "feed", "feed-failed", "caller-absent"}
-	receipts     = set{"signed", "rejected", "unavailable"}
-	liveness     = set{"alive", "suspect", "dead", "left"}
-	crashes      = set{"crashed", "out-of-memory", "time-limit"}
-	certificates = set{"node", "issuer", "root"}
-	cpuRoles     = set{"voter", "worker", "device"}
-	gpus         = set{"0", "1", "2", "3", "4", "5", "6", "7"}
+	jobStates         = set{"accepted", "released", "failed", "cancelled", "quarantined", "revived"}
+	leaseEvents       = set{"grant", "adoption", "steal", "steal-abandoned", "hedge", "expiry", "suspicion", "dispute", "split", "recall", "device-quarantined", "spec-quarantined", "feed", "feed-failed", "caller-absent"}
+	aggregationStates = set{"accepted", "released", "failed", "cancelled"}
+	receipts          = set{"signed", "rejected", "unavailable"}
+	liveness          = set{"alive", "suspect", "dead", "left"}
+	crashes           = set{"crashed", "out-of-memory", "time-limit"}
+	certificates      = set{"node", "issuer", "root"}
+	cpuRoles          = set{"voter", "worker", "device"}
+	gpus              = set{"0", "1", "2", "3", "4", "5", "6", "7"}
 )
 
-// familyLabels lists the names of all circuit families, and the one name that all registered circuits
-// share. It adds the reserved names, because earlier releases export series for them too.
+// familyLabels lists the names of all circuit families, the one name that all registered circuits share,
+// and the name of the nodes of aggregations. It adds the reserved names, because earlier releases export series for them too.
 func familyLabels() set {
 	var s set
 	for _, f := range circuit.Families() {
 		s = append(s, f.Name)
 	}
-	return append(append(s, spec.Registered), ReservedFamilies()...)
+	return append(append(s, spec.Registered, spec.Aggregate), ReservedFamilies()...)
 }
 
 // ReservedFamilies lists the values of the label "proof" that no family has. Their series stay at zero.

@@ -34,7 +34,8 @@ type Metrics struct {
 	stores  stores
 	request request
 
-	assessment assessment
+	assessment   assessment
+	aggregations aggregations
 
 	certificates *prometheus.GaugeVec
 }
@@ -54,6 +55,7 @@ func New(o Options) *Metrics {
 	m.stores = m.newStores()
 	m.request = m.newRequest()
 	m.assessment = m.newAssessment(o.Causes)
+	m.aggregations = m.newAggregations()
 	m.certificates = m.gauges("rpp_cluster_certificate_end_seconds",
 		"Expiry time of a certificate that this node needs, in Unix seconds. The label value issuer means the intermediate CA.", "certificate")
 	m.gauges("rpp_build_info", "Always 1. The labels identify the running build.", "version", "revision", "kernels").

@@ -79,6 +79,8 @@ func touch(m *Metrics) {
 	m.SetCertificateEnd("node", at)
 	m.Requested("/a/B", "ok", time.Second)
 	m.SetBodies(12)
+	m.SetAggregations("accepted", 2)
+	m.VerifiersDisagreed()
 	m.SetNodeHealth(1)
 	m.SetClusterHealth(2, map[string]int{"no-device": 2})
 	m.SetFrozen("state", true)
@@ -277,6 +279,7 @@ func TestLabelsAreClosed(t *testing.T) {
 		m.SetClusterHealth(1, map[string]int{s: 1})
 		m.SetFrozen(s, true)
 		m.SubmissionRefused(s)
+		m.SetAggregations(s, 1)
 	}
 	for name, f := range gathered(t, m) {
 		others := 0
@@ -342,7 +345,7 @@ const preface = "# Metrics\n" +
 	"\n" +
 	"Each label has a fixed set of values, and any other value is counted as `other`. Tenants, jobs and nodes are never labels.\n" +
 	"\n" +
-	"- `proof` is a circuit family. All registered circuits share the value `registered`.\n" +
+	"- `proof` is a circuit family. All registered circuits share the value `registered`, and all nodes of aggregations share `aggregate`.\n" +
 	"- `backend` is always `plonky3`.\n" +
 	"- `reason` is the verifier's error code in the metrics of verification.\n" +
 	"- `code` is `ok` or an [error code](api.md#errors) in the metrics of requests.\n" +

@@ -14,6 +14,7 @@
 //	devices                    the CPUs and GPUs that prove
 //	access, members, keyring   tokens and approvals, membership, and the gossip key
 //	keyservice, jobs           proving keys and jobs
+//	circuits, aggregates       tenants' own circuits, and the aggregation of proofs
 //	incidents, backups         incident response, backup and restore
 //	expiry, capacity           deletion of expired data, and the recorded load
 //	status, reports, reporting health, and each node's report to the leader

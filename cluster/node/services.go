@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/internal/history"
 	"rpp-node/cluster/internal/retention"
 	"rpp-node/cluster/node/internal/access"
+	"rpp-node/cluster/node/internal/aggregates"
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/capacity"
 	"rpp-node/cluster/node/internal/circuits"
@@ -26,24 +27,25 @@ import (
 // services has the parts that answer API calls. A worker has them too, but the API server forwards
 // the calls that need a voter.
 type services struct {
-	reports   *reports.Table
-	authority *pki.Authority
-	access    *access.Control
-	members   *members.Manager
-	admission *members.Admission
-	keyring   *keyring.Rotator
-	keys      *keyservice.Service
-	jobs      *jobs.Service
-	circuits  *circuits.Service
-	fetches   *circuits.Fetches
-	incidents *incidents.Service
-	backups   *backups.Service
-	load      *capacity.Recorder
-	expiry    *expiry.Collector
-	health    *status.Local
-	status    *status.Cluster
-	reporter  *reporting.Reporter
-	responder *reporting.Responder
+	reports    *reports.Table
+	authority  *pki.Authority
+	access     *access.Control
+	members    *members.Manager
+	admission  *members.Admission
+	keyring    *keyring.Rotator
+	keys       *keyservice.Service
+	jobs       *jobs.Service
+	circuits   *circuits.Service
+	aggregates *aggregates.Service
+	fetches    *circuits.Fetches
+	incidents  *incidents.Service
+	backups    *backups.Service
+	load       *capacity.Recorder
+	expiry     *expiry.Collector
+	health     *status.Local
+	status     *status.Cluster
+	reporter   *reporting.Reporter
+	responder  *reporting.Responder
 }
 
 func (n *Node) openServices() error {
@@ -99,6 +101,9 @@ func (n *Node) wireJobs() {
 	s.circuits = &circuits.Service{
 		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
 		Now: n.self.Now,
+	}
+	s.aggregates = &aggregates.Service{
+		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs, Recorder: n.recorder,
 	}
 	s.incidents = &incidents.Service{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Stores: n.stores, Telemetry: n.telemetry,

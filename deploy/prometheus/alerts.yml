@@ -23,6 +23,17 @@ groups:
           summary: "a tampered proof was accepted"
           description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
           runbook_url: docs/runbook.md#tamper-acceptance
+      - alert: RppVerifiersDisagree
+        expr: |
+          increase(rpp_cluster_verifier_disagreements_total[15m]) > 0
+          or
+          (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)
+        labels:
+          severity: critical
+        annotations:
+          summary: "an aggregation refused a released proof"
+          description: "A node of an aggregation refused a proof that the voters had verified. The log of {{ $labels.instance }} names the job."
+          runbook_url: docs/runbook.md#the-verifiers-disagree
       - alert: RppProverFailing
         expr: |
           max(rpp_runtime_proof_generation_last_error_ms) > max(rpp_runtime_proof_generation_last_success_ms)

@@ -46,10 +46,17 @@ func Alerts(p Pace) []Alert {
 	return list
 }
 
+// hasCounted selects the series of a counter that have grown within a window. The second part catches a counter that
+// had counted before it was first scraped.
+func hasCounted(counter, window string) string {
+	return "increase(" + counter + "[" + window + "]) > 0\n" +
+		"or\n" +
+		"(" + counter + " > 0 unless " + counter + " offset " + window + ")"
+}
+
 // proofAlerts are those of prover and verifier.
 func proofAlerts(p Pace) []Alert {
-	const accepted = "rpp_runtime_proof_generation_tamper_unexpected_total"
-	tamper := p.window(15 * time.Minute)
+	recently := p.window(15 * time.Minute)
 	return []Alert{
 		{
 			Name: "RppProvingSlow", Severity: Warning, For: 2 * time.Minute, Section: "latency-spike",
@@ -58,13 +65,16 @@ func proofAlerts(p Pace) []Alert {
 			Description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms.",
 		},
 		{
-			// The second part catches a counter that had counted before it was first scraped.
 			Name: "RppTamperedProofAccepted", Severity: Critical, Section: "tamper-acceptance",
-			Expr: "increase(" + accepted + "[" + tamper + "]) > 0\n" +
-				"or\n" +
-				"(" + accepted + " > 0 unless " + accepted + " offset " + tamper + ")",
+			Expr:        hasCounted("rpp_runtime_proof_generation_tamper_unexpected_total", recently),
 			Summary:     "a tampered proof was accepted",
 			Description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known.",
+		},
+		{
+			Name: "RppVerifiersDisagree", Severity: Critical, Section: "the-verifiers-disagree",
+			Expr:        hasCounted("rpp_cluster_verifier_disagreements_total", recently),
+			Summary:     "an aggregation refused a released proof",
+			Description: "A node of an aggregation refused a proof that the voters had verified. The log of {{ $labels.instance }} names the job.",
 		},
 		{
 			Name: "RppProverFailing", Severity: Critical, For: 2 * time.Minute, Section: "prover-failures",

@@ -104,6 +104,8 @@ func clusterBoard() Board {
 				Queries: line("max by (state) (rate(rpp_cluster_jobs_total["+interval+"]))", "{{state}}")},
 			{Title: "Waiting jobs", Unit: "short", Queries: []Query{
 				{"max by (class) (rpp_cluster_queue_jobs)", "{{class}}"}, {"max(rpp_cluster_running_jobs)", "on a device"}}},
+			{Title: "Aggregations", Unit: "short", Description: "By state. A finished aggregation is counted until it expires.",
+				Queries: line("max by (state) (rpp_cluster_aggregations)", "{{state}}")},
 			{Title: "Queue wait, p95", Unit: "s", Queries: line(quantile("0.95", "rpp_cluster_queue_wait_seconds", "", interval, "class"), "{{class}}")},
 			{Title: "Scheduler decisions", Unit: "ops", Queries: line(rate("rpp_cluster_lease_events_total", "", "event"), "{{event}}")},
 			{Title: "Nodes", Unit: "short", Description: "By the liveness that gossip reports.", Queries: line("max by (liveness) (rpp_cluster_gossip_members)", "{{liveness}}")},

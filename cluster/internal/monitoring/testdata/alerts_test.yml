@@ -77,6 +77,28 @@ tests:
       - eval_time: 40m
         alertname: RppTamperedProofAccepted
         exp_alerts: []
+  # One disagreement is enough, at once.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_verifier_disagreements_total{instance="a"}'
+        values: '0x20 1x100'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: RppVerifiersDisagree
+        exp_alerts: []
+      - eval_time: 5m15s
+        alertname: RppVerifiersDisagree
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              instance: a
+            exp_annotations:
+              summary: "an aggregation refused a released proof"
+              description: "A node of an aggregation refused a proof that the voters had verified. The log of a names the job."
+              runbook_url: docs/runbook.md#the-verifiers-disagree
+      - eval_time: 25m
+        alertname: RppVerifiersDisagree
+        exp_alerts: []
   # A failure after the last success; another node succeeds four minutes later.
   - interval: 15s
     input_series:

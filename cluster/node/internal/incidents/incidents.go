@@ -62,7 +62,7 @@ func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.C
 	if found != nil && found.SinceMS == 0 {
 		found.SinceMS = req.SinceMs // the state has no start time for a family that is only frozen
 	}
-	return &rppv1.ContainResponse{Incident: incidentMessage(found)}, err
+	return &rppv1.ContainResponse{Incident: svc.message(found)}, err
 }
 
 func stamp(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
@@ -100,7 +100,7 @@ func (svc *Service) ListIncidents(ctx context.Context, _ api.Caller, _ *rppv1.Li
 	}
 	resp := &rppv1.ListIncidentsResponse{}
 	for _, x := range svc.all() {
-		resp.Incidents = append(resp.Incidents, incidentMessage(x))
+		resp.Incidents = append(resp.Incidents, svc.message(x))
 	}
 	return resp, nil
 }
@@ -132,10 +132,10 @@ func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.Lift
 		after = before
 		after.LiftedBy, after.LiftedMS = commit.Actor(caller), svc.Self.Now().UnixMilli()
 	}
-	return &rppv1.LiftResponse{Incident: incidentMessage(after)}, nil
+	return &rppv1.LiftResponse{Incident: svc.message(after)}, nil
 }
 
-func incidentMessage(i *fsm.Incident) *rppv1.Incident {
+func (svc *Service) message(i *fsm.Incident) *rppv1.Incident {
 	if i == nil {
 		return nil
 	}
@@ -145,6 +145,9 @@ func incidentMessage(i *fsm.Incident) *rppv1.Incident {
 	}
 	for _, id := range i.Suspects {
 		m.Suspects = append(m.Suspects, id[:])
+	}
+	if i.LiftedMS == 0 {
+		svc.Machine.View(func(s *fsm.State) { m.Aggregates = aggregatesInDoubt(s, i) })
 	}
 	return m
 }

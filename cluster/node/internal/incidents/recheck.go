@@ -46,7 +46,7 @@ func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.R
 		incident.Check, incident.CheckedMS = check, svc.Self.Now().UnixMilli()
 	}
 	total := uint32(len(jobs))
-	return send(&rppv1.RecheckResponse{Done: total, Total: total, Incident: incidentMessage(incident)})
+	return send(&rppv1.RecheckResponse{Done: total, Total: total, Incident: svc.message(incident)})
 }
 
 // verdict is the result of rechecking one released proof.

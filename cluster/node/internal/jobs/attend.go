@@ -22,13 +22,13 @@ func (js *Service) Attend(ctx context.Context, caller api.Caller, req *rppv1.Att
 	if err != nil {
 		return nil, err
 	}
-	return &rppv1.AttendResponse{Job: js.jobMessage(ctx, job), AgainMs: again.Milliseconds()}, nil
+	return &rppv1.AttendResponse{Job: js.Message(ctx, job), AgainMs: again.Milliseconds()}, nil
 }
 
-// submittedMessage is jobMessage for the response to Submit, which also counts as a call of Attend.
+// submittedMessage is Message for the response to Submit, which also counts as a call of Attend.
 func (js *Service) submittedMessage(ctx context.Context, caller api.Caller, job *fsm.Job) *rppv1.Job {
 	if job.Attached {
 		_, _ = js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID)) // the job is accepted, and the caller attends it at the next leader
 	}
-	return js.jobMessage(ctx, job)
+	return js.Message(ctx, job)
 }

@@ -24,7 +24,7 @@ func (js *Service) GetBundle(ctx context.Context, _ api.Caller, req *rppv1.GetBu
 		if err != nil {
 			return nil, err
 		}
-		stated, resp.Children = append(stated, s), append(resp.Children, js.jobMessage(ctx, job))
+		stated, resp.Children = append(stated, s), append(resp.Children, js.Message(ctx, job))
 		if open := resp.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(resp.State); open && job.State != fsm.Released {
 			resp.State = rppv1.JobState(job.State)
 		}
@@ -58,6 +58,9 @@ func (js *Service) jobStatement(id []byte) (job *fsm.Job, s bundle.Statement, er
 	}
 	if job.IsRegistered() {
 		return nil, s, fault.New(fault.CodeField, "job %x is for a registered circuit, so it cannot be part of a bundle", id)
+	}
+	if job.IsAggregate() {
+		return nil, s, fault.New(fault.CodeField, "job %x is a node of an aggregation, so it cannot be part of a bundle", id)
 	}
 	asked, err := spec.Decode(job.Spec)
 	if err != nil {

@@ -13,13 +13,11 @@ import (
 	"rpp-node/scheduler"
 )
 
-// jobMessage converts a job to its API message. On the leader, it adds the scheduler's information to the
+// Message converts a job to its API message. On the leader, it adds the scheduler's information to the
 // replicated record.
-func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
-	m := &rppv1.Job{
-		Id: j.ID[:], State: rppv1.JobState(j.State), Code: string(j.Code), Reason: j.Reason,
-		AcceptedMs: j.AcceptedMS, FinishedMs: j.FinishedMS, WitnessBytes: j.WitnessBytes, Revived: j.Revived, KeyEpoch: j.Epoch,
-	}
+func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
+	m := js.StateMessage(ctx, j)
+	m.Code, m.Reason, m.WitnessBytes, m.Revived, m.KeyEpoch = string(j.Code), j.Reason, j.WitnessBytes, j.Revived, j.Epoch
 	if j.Code != "" {
 		m.Remedy = fault.New(j.Code, "").Remedy
 	}
@@ -32,11 +30,6 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	m.ProvenBits, m.ConjecturedBits = bits.Proven, bits.Conjectured
 	if r := j.Release; r != nil {
 		m.ProofDigest, m.ProofBytes = r.ProofDigest[:], r.ProofBytes
-		js.Machine.View(func(s *fsm.State) {
-			if by, ok := s.Member(r.Assembler); ok {
-				m.Device = by.Name
-			}
-		})
 		for _, receipt := range r.Receipts {
 			m.Receipts = append(m.Receipts, &rppv1.Receipt{Voter: receipt.Voter[:], Signature: receipt.Signature[:], Build: receipt.Build})
 		}
@@ -48,15 +41,31 @@ func (js *Service) jobMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader
 	}
 	if j.Live() && js.Leader != nil {
-		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
-			running(m, v)
-		}
 		if j.Attached {
 			m.Feed = js.Leader.Feed(ctx, j.ID)
 		}
 		var why *fault.Error
 		if js.Machine.View(func(s *fsm.State) { why = s.Held(j) }); why != nil {
 			m.Decision = "held: " + why.Message
+		}
+	}
+	return m
+}
+
+// StateMessage is the part of Message that says where a job stands: its ID, state, times and device, and the
+// scheduler's information if the job is unfinished.
+func (js *Service) StateMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
+	m := &rppv1.Job{Id: j.ID[:], State: rppv1.JobState(j.State), AcceptedMs: j.AcceptedMS, FinishedMs: j.FinishedMS}
+	if j.Release != nil {
+		js.Machine.View(func(s *fsm.State) {
+			if by, ok := s.Member(j.Release.Assembler); ok {
+				m.Device = by.Name
+			}
+		})
+	}
+	if j.Live() && js.Leader != nil {
+		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
+			running(m, v)
 		}
 	}
 	return m

@@ -107,7 +107,7 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 	if err != nil {
 		return nil, err
 	}
-	resp := &rppv1.GetResponse{Job: js.jobMessage(ctx, job)}
+	resp := &rppv1.GetResponse{Job: js.Message(ctx, job)}
 	resp.Job.Subscriptions = subscriptions(job, req.Tenant)
 	if req.Timeline {
 		resp.Timeline = js.timelineOf(ctx, job)
@@ -139,7 +139,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	})
 	resp := &rppv1.ListResponse{}
 	for _, job := range list {
-		m := js.jobMessage(ctx, job)
+		m := js.Message(ctx, job)
 		m.Subscriptions = subscriptions(job, req.Tenant)
 		if req.State == 0 || m.State == req.State {
 			resp.Jobs = append(resp.Jobs, m)
@@ -186,7 +186,7 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 		job = result.Job
 		js.Recorder.Record(caller, "job.cancel", job.ID.String(), "tenant", tenant)
 	}
-	return &rppv1.CancelResponse{Job: js.jobMessage(ctx, job)}, nil
+	return &rppv1.CancelResponse{Job: js.Message(ctx, job)}, nil
 }
 
 // largeProofBytes is the size above which fetching the proof of a registered circuit counts as a large call.
@@ -254,7 +254,7 @@ func (js *Service) Watch(ctx context.Context, _ api.Caller, req *rppv1.WatchRequ
 	}
 	var last progress
 	for sequence := uint64(1); ; {
-		m := js.jobMessage(ctx, job)
+		m := js.Message(ctx, job)
 		if now := (progress{m.State, m.Device, m.Decision, m.Attempts, m.Revived, m.Feed.GetSequence()}); sequence == 1 || now != last {
 			last = now
 			if err := send(&rppv1.WatchResponse{Job: m, Sequence: sequence}); err != nil {

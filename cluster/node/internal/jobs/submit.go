@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -53,6 +54,11 @@ func (js *Service) Submit(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	if err := js.follows(req.Follows, o.spec); err != nil {
 		return nil, err
 	}
+	return js.submitOrder(ctx, caller, req, o, began)
+}
+
+// submitOrder accepts a resolved submission, unless an identical earlier call has done so.
+func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv1.SubmitRequest, o *order, began time.Time) (*rppv1.SubmitResponse, error) {
 	id := fsm.JobID(o.spec.ID())
 	if job, err := js.Submitted(ctx, id, req.Tenant, cmp.Or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err

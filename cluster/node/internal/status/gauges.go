@@ -31,7 +31,7 @@ func (cl *Cluster) refreshHealth(m *metrics.Metrics) {
 		}
 	}
 	m.SetClusterHealth(int(h.Level), byCause)
-	for _, family := range append(Families(), fsm.RegisteredFamily) {
+	for _, family := range append(Families(), fsm.RegisteredFamily, fsm.AggregateFamily) {
 		m.SetFrozen(family, frozen[family])
 	}
 }
@@ -75,7 +75,16 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		return
 	}
 	var jobs fsm.Totals
-	cl.Machine.View(func(s *fsm.State) { jobs = s.Counters().Totals })
+	aggregations := map[fsm.JobState]int{fsm.Accepted: 0, fsm.Released: 0, fsm.Failed: 0, fsm.Cancelled: 0}
+	cl.Machine.View(func(s *fsm.State) {
+		jobs = s.Counters().Totals
+		for _, a := range s.Aggregations("") {
+			aggregations[a.State]++
+		}
+	})
+	for state, count := range aggregations {
+		m.SetAggregations(state.String(), count)
+	}
 	for state, total := range map[string]uint64{
 		"accepted": jobs.Accepted, "revived": jobs.Revived, "released": jobs.Released, "failed": jobs.Failed,
 		"cancelled": jobs.Cancelled, "quarantined": jobs.Quarantined,

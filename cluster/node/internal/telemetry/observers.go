@@ -45,6 +45,11 @@ func (o LeaderObserver) Refused(what string, j *fsm.Job) {
 		o.tel.Refused(what, "", why)
 		return
 	}
+	if what == "child" {
+		o.tel.Metrics.VerifiersDisagreed()
+		o.tel.Self.Log.Error("a node of an aggregation refused a proof that the voters had verified", "target", "plonky3", "job", j.ID)
+		return
+	}
 	if what == "witness" {
 		what = WitnessTamper(j.Family, nil) // its VRF proofs were valid when it was submitted
 	}

@@ -104,6 +104,9 @@ func (c *incidentContainCmd) print(e *cli.Env, i *rppv1.Incident, suspects []*rp
 	if i.Unchecked > 0 {
 		fmt.Fprintf(e.Out, "%d proofs could not be verified: no voter has them or was able to verify them\n", i.Unchecked)
 	}
+	for _, id := range i.Aggregates {
+		fmt.Fprintf(e.Out, "the aggregate of job %x may depend on these proofs\n", id)
+	}
 	if len(suspects) == 0 {
 		return nil
 	}

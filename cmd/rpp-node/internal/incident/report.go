@@ -26,6 +26,9 @@ func report(i *rppv1.Incident, jobs []*rppv1.Job, from, until int64) []byte {
 	for _, id := range i.Suspects {
 		say("\nInvalid proof: job `%x`", id)
 	}
+	for _, id := range i.Aggregates {
+		say("\nAggregate that may depend on a suspect proof: job `%x`", id)
+	}
 	say("\n## Performance\n\nThe table covers the family's jobs from %s to %s. Latency is measured from acceptance to release.\n", output.Timestamp(from), output.Timestamp(until))
 	say("| accepted | released | p50 ms | p95 ms | failed |\n|---|---|---|---|---|")
 	end := until + 1
