@@ -12,7 +12,7 @@ import (
 
 // TestAttachedSeeds is TestCircuitSeeds with attached jobs.
 func TestAttachedSeeds(t *testing.T) {
-	runMode(t, cmp.Or(*countFlag, 30), Seams{Circuits: true, Attached: true}, "-sim.attached", seenAttachedReleased, hitsCount)
+	runMode(t, cmp.Or(*countFlag, 30), Seams{Circuits: true, Attached: true}, "-sim.attached", seenAttachedReleased, seenAggregationReleased)
 }
 
 // TestOracleNoticesBugsOfAttachedJobs removes one mechanism at a time.

@@ -36,7 +36,7 @@ func (w *world) stuck() (n int) {
 			w.violate("job %x was asked for after the faults, and is %s: %s", j.ID[:4], j.State, j.Reason)
 		}
 	}
-	return n
+	return n + w.stuckAggregations(v.state)
 }
 
 // checkAll holds all voters against each other and against what clients were told.
@@ -67,7 +67,7 @@ func (w *world) checkAll() (lost int) {
 	}
 	w.checkProofs()
 	w.checkNotStored()
-	return lost
+	return lost + w.lostAggregations()
 }
 
 // checkProofs says that every released proof and every registered circuit can still be read.

@@ -35,6 +35,8 @@ type spec struct {
 	witness       []byte
 	witnessDigest fsm.Digest
 	circuit       *circuit // nil for a built-in family
+	children      []*spec  // of a node
+	unliftable    bool     // a node refuses its proof, although the voters accept it
 }
 
 const family = "pruning"

@@ -13,6 +13,7 @@
 //   - processes that pause or die, and workers that are replaced;
 //   - devices that are slow, return wrong results or crash;
 //   - clients that retry, and that register circuits which are evicted, removed or expire;
+//   - clients that aggregate jobs, append to histories and cancel, with a planner that only pairs job IDs;
 //   - callers of attached jobs that vanish, return, or feed slowly or wrongly.
 //
 // A run has two phases. The first phase injects a mix of faults that the seed selects. It never

@@ -105,6 +105,9 @@ func (w *world) probe() {
 		w.requests = append(w.requests, q)
 		w.client.after(time.Duration(i)*time.Second, func() { w.submit(q) })
 	}
+	if w.probing = w.seams.Aggregates; w.probing {
+		w.probeAggregates(w.requests[len(w.requests)-3:])
+	}
 }
 
 // faultFree is how long the core would have taken for all that is there, one after the other
@@ -119,7 +122,7 @@ func (w *world) faultFree() time.Duration {
 			}
 		}
 	}
-	d := 2*time.Second + w.config.HoldOff + w.config.Lease + w.config.RestMax + clientTimeout + w.attachedTime()
+	d := 2*time.Second + w.config.HoldOff + w.config.Lease + w.config.RestMax + clientTimeout + w.attachedTime() + w.aggregatesTime(slowest)
 	for _, s := range w.specs {
 		took := time.Duration(float64(s.demand.Cells) / slowest * float64(time.Second))
 		switch s.kind {
@@ -142,7 +145,7 @@ func (w *world) quiet() bool {
 		}
 	}
 	v := w.leading()
-	return v != nil && v.state.Counters().Live == 0
+	return v != nil && v.state.Counters().Live == 0 && !w.aggregating(v.state)
 }
 
 // level says that every voter has applied the same entries.

@@ -93,6 +93,19 @@ const (
 	seenCallerLost
 	seenCallerAbsent
 	seenCallerReturned
+
+	// Only runs with Seams.Aggregates meet the following.
+	seenAggregationReleased
+	seenAggregationFailed
+	seenAggregationInherited
+	seenNodeReused
+	seenDisagreement
+	seenHeadAdvanced
+	seenHistoryBusy
+	seenRepeatedAppend
+	seenHistoryRemoved
+	seenJobForgotten
+	seenPinned
 	hitsCount
 
 	faultsCount = seenElection // what comes before is injected
@@ -129,6 +142,13 @@ var hitNames = [hitsCount]string{
 	seenAttachedReleased: "proofs of attached jobs", seenReleasedAlone: "attached jobs released without their caller", seenSecondFeed: "jobs fed twice",
 	seenFedInherited: "fed parts announced to a new leader", seenFeedBroken: "feeds broken", seenFeedFailed: "failed feeds reported",
 	seenCallerLost: "callers lost", seenCallerAbsent: "jobs failed for an absent caller", seenCallerReturned: "jobs submitted again by a returned caller",
+
+	seenAggregationReleased: "aggregations released", seenAggregationFailed: "aggregations failed or cancelled",
+	seenAggregationInherited: "nodes submitted by a later leader", seenNodeReused: "released nodes reused",
+	seenDisagreement: "children refused by a node", seenHeadAdvanced: "heads advanced",
+	seenHistoryBusy: "appends refused for a busy history", seenRepeatedAppend: "released appends repeated",
+	seenHistoryRemoved: "histories removed", seenJobForgotten: "jobs forgotten",
+	seenPinned: "needed jobs kept beyond the retention",
 }
 
 func (h hit) String() string { return hitNames[h] }

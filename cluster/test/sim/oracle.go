@@ -29,10 +29,12 @@ type oracle struct {
 	lied    map[string]bool // devices, as helpers
 
 	circuits []fsm.Circuit // after the newest entry
-	// fetched has the jobs whose proofs their tenants have, and forgotten has the jobs that went with their circuits.
+	// fetched has the jobs whose proofs their tenants have, and forgotten has the jobs that went with their circuits or expired.
 	fetched, forgotten map[fsm.JobID]bool
 
 	feeds map[fsm.JobID]int // complete feeds of attached jobs
+
+	aggregates aggregatesSeen
 
 	duplicated, unverified, diverged int
 }
@@ -83,6 +85,7 @@ func newOracle(w *world) *oracle {
 		w: w, entries: map[uint64]uint64{}, digests: map[uint64]fsm.Digest{}, really: map[fsm.JobID]uint8{}, feeds: map[fsm.JobID]int{},
 		first: map[fsm.JobID]uint64{}, lives: map[uint64]uint64{}, terms: map[*term]*watch{}, lied: map[string]bool{},
 		fetched: map[fsm.JobID]bool{}, forgotten: map[fsm.JobID]bool{},
+		aggregates: aggregatesSeen{forgotten: map[fsm.AggregationID]bool{}, live: map[fsm.AggregationID]*liveAggregation{}},
 	}
 }
 
@@ -126,6 +129,9 @@ func (o *oracle) applied(v *voter, index uint64, e entry, c fsm.Command, r fsm.R
 	}
 	if o.w.seams.Circuits {
 		o.checkCircuits(v, c, r)
+	}
+	if o.w.seams.Aggregates {
+		o.checkAggregates(v, e.term, c, r)
 	}
 	o.judge(v, index, e, c, r)
 }
@@ -239,6 +245,7 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	if c := o.w.spec(fsm.JobID(g.Job)).circuit; c != nil && !bytes.Equal(g.CircuitValuesDigest, c.blobs.ValuesDigest[:]) {
 		o.w.violate("%s gets a job without the digest of its circuit's values", w.name)
 	}
+	o.checkNodeGrant(w, g)
 	for _, p := range w.books.Parts() {
 		if w.ended[p] != 0 && p.Crew == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
 			o.reportedAgain(w, p, g.Fence.Term)

@@ -26,6 +26,8 @@ type Seams struct {
 	AckEarly bool
 	// MayRead is leaderstate.Term's, with the live jobs.
 	MayRead func(t *leaderstate.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error
+	// Plan changes the tree of an aggregation before it is proposed.
+	Plan func(*fsm.Layout)
 
 	// Basic leaves out what drawFleet draws. The corpus has seeds that were found without it.
 	Basic bool
@@ -33,6 +35,8 @@ type Seams struct {
 	Circuits bool
 	// Attached, with Circuits, makes most of those jobs attached, with callers that vanish and return.
 	Attached bool
+	// Aggregates, without Circuits, adds tenants who aggregate their jobs and keep histories.
+	Aggregates bool
 }
 
 func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {

@@ -24,11 +24,12 @@ const (
 )
 
 var (
-	seedFlag     = flag.Uint64("sim.seed", 0, "the seed that TestSeed runs; with -v it is traced")
-	circuitsFlag = flag.Bool("sim.circuits", false, "TestSeed runs with registered circuits")
-	attachedFlag = flag.Bool("sim.attached", false, "TestSeed runs with registered circuits and attached jobs")
-	fromFlag     = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
-	countFlag    = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
+	seedFlag       = flag.Uint64("sim.seed", 0, "the seed that TestSeed runs; with -v it is traced")
+	circuitsFlag   = flag.Bool("sim.circuits", false, "TestSeed runs with registered circuits")
+	attachedFlag   = flag.Bool("sim.attached", false, "TestSeed runs with registered circuits and attached jobs")
+	aggregatesFlag = flag.Bool("sim.aggregates", false, "TestSeed runs with aggregations and histories")
+	fromFlag       = flag.Uint64("sim.from", 0, "the first seed that TestSeeds runs")
+	countFlag      = flag.Uint64("sim.count", 0, "how many it runs, if not as many as usual")
 )
 
 // TestSeed repeats one run.
@@ -37,7 +38,7 @@ func TestSeed(t *testing.T) {
 	if testing.Verbose() && flag.Lookup("test.run").Value.String() != "" { // not when all tests run
 		trace = os.Stdout
 	}
-	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag}, trace)
+	o := Run(*seedFlag, Seams{Circuits: *circuitsFlag || *attachedFlag, Attached: *attachedFlag, Aggregates: *aggregatesFlag}, trace)
 	t.Logf("seed %d: %s, %d events in %v", *seedFlag, &o, o.Events, o.Simulated)
 	for _, v := range o.Violations {
 		t.Error(v)
@@ -47,11 +48,12 @@ func TestSeed(t *testing.T) {
 func TestSameSeedSameRun(t *testing.T) {
 	for seed := range uint64(5) {
 		var a, b bytes.Buffer
-		first, second := Run(seed, Seams{}, &a), Run(seed, Seams{}, &b)
+		seams := Seams{Aggregates: seed%2 == 1}
+		first, second := Run(seed, seams, &a), Run(seed, seams, &b)
 		if first.Hash != second.Hash || !bytes.Equal(a.Bytes(), b.Bytes()) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		if other := Run(seed+1, Seams{}, nil); other.Hash == first.Hash {
+		if other := Run(seed+1, seams, nil); other.Hash == first.Hash {
 			t.Errorf("seeds %d and %d are the same run", seed, seed+1)
 		}
 	}
@@ -164,6 +166,7 @@ func TestSeeds(t *testing.T) {
 	}
 	if testenv.InGate() {
 		runMode(t, n/10, Seams{Circuits: true, Attached: true}, "-sim.attached", 0, 0)
+		runMode(t, n/10, Seams{Aggregates: true}, "-sim.aggregates", 0, 0)
 	}
 	t.Logf("%d seeds met: %s", n, met(s.total.Hits))
 	fmt.Printf("sim seeds=%d faults=%d lost=%d duplicated=%d unverified=%d stuck=%d diverged=%d\n",

@@ -28,8 +28,9 @@ type swarm struct {
 	unanswered float64 // the share of the leader's proposals whose outcome it does not learn
 	finalised  bool    // the newest version of the log is in force, instead of the first
 
-	age         time.Duration // of the cluster when the run begins
-	oldCircuits []*circuit    // registered when the cluster was founded
+	age         time.Duration      // of the cluster when the run begins
+	oldCircuits []*circuit         // registered when the cluster was founded
+	limits      *fsm.Configuration // nil for the defaults
 }
 
 // populate draws the cluster.
@@ -87,6 +88,9 @@ func (w *world) populate() {
 	}
 	if w.seams.Attached {
 		w.drawAttached()
+	}
+	if w.seams.Aggregates {
+		w.drawAggregates()
 	}
 	log := w.founding()
 	for _, v := range w.voters {
@@ -147,6 +151,9 @@ func (w *world) founding() (log []entry) {
 			now = epoch
 			add(&fsm.Expire{}) // the clock leaps with the second command
 			add(&fsm.Expire{})
+		}
+		if w.swarm.limits != nil {
+			add(&fsm.Configure{Configuration: *w.swarm.limits})
 		}
 		add(&fsm.CreatePoolToken{ID: poolToken, Pool: "spot", Limit: 1000, ExpiresMS: epoch.AddDate(0, 0, 7).UnixMilli()})
 	}

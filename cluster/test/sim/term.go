@@ -34,7 +34,7 @@ func newTerm(v *voter, number uint64) *term {
 	w.tracef("%s begins term %d", v.name, number)
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: v.name, Now: v.wall, Log: silent, State: v, Voters: func() []fsm.NodeID { return w.voterIDs },
-		Scheduler: w.config, Heartbeat: time.Second,
+		Scheduler: w.config, Heartbeat: time.Second, AggregateSet: aggregateSet,
 		Seams: leaderstate.Seams{Gather: w.seams.Gather, Scheduler: func(s *scheduler.Scheduler) leaderstate.Scheduler { return w.oracle.began(t, w.seams.scheduler(s)) }},
 	}, number)
 	t.soon(t.Tick)
@@ -80,6 +80,8 @@ func (t *term) perform(e leaderstate.Effect) {
 		t.v.after(e.Pause, func() { t.propose(e) })
 	case leaderstate.Audit:
 		t.v.after(t.w.between(time.Second, 3*time.Second), func() { t.input(func() { t.Audited(e, journal(true, true, 0), nil) }) })
+	case leaderstate.Plan:
+		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.Planned(e, t.w.planTree(e.Layout), nil) }) })
 	case leaderstate.Reference:
 		t.reference(e)
 	}

@@ -25,6 +25,8 @@ type worker struct {
 	nosy   bool // claims jobs that it does not have
 	gone   bool // is never started again
 
+	outdated bool // it has another set of aggregation programs than the voters
+
 	books     *workerstate.Books
 	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
 	arrivals  map[*workerstate.Part]*arrival      // of attached parts
@@ -52,6 +54,9 @@ func (w *worker) open() {
 	}
 	w.start()
 	c := workerstate.Config{Build: w.build, Shares: true, Log: silent, Now: w.wall, Cost: w.w.cost}
+	if !w.outdated {
+		c.AggregateSet = aggregateSet[:]
+	}
 	for _, s := range w.slots {
 		c.Devices = append(c.Devices, workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory})
 	}

@@ -47,6 +47,8 @@ type world struct {
 	specs         []*spec
 	byID          map[fsm.JobID]*spec
 	requests      []*request
+	orders        []*order
+	probing       bool          // the orders of the probe are still to be placed
 	noise         float64       // of how long devices take
 	proofTransfer time.Duration // at most, of sending a proof
 

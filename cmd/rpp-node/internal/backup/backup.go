@@ -42,7 +42,8 @@ type Cmd struct {
 
 func (c *Cmd) Help() string {
 	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
-		"proofs. It contains the tenants' registered circuits, unencrypted. With --proofs, it also contains the " +
+		"proofs. It contains the tenants' registered circuits, unencrypted. It contains the heads of histories, and " +
+		"the proofs that unfinished aggregations need. With --proofs, it also contains all other " +
 		"proofs. It never contains witnesses or private keys. The " +
 		"command checks the backup's digest before it writes the file.\n\nIf every voter is lost, 'rpp-node " +
 		"recover' rebuilds the cluster from a backup, root.sealed and its passphrase.\n\nExamples:\n  rpp-node " +
@@ -56,7 +57,7 @@ type backupResult struct {
 	Digest   string `json:"digest"`
 	Index    uint64 `json:"index,omitempty"`
 	Jobs     uint32 `json:"jobs,omitempty"`
-	Proofs   *int   `json:"proofs,omitempty"` // taken along, with --proofs
+	Proofs   *int   `json:"proofs,omitempty"` // taken along, with --proofs or for aggregations
 	Lacks    *int   `json:"proofs_missing,omitempty"`
 	Returned int    `json:"proofs_restored,omitempty"` // that the cluster no longer had
 	Lost     uint32 `json:"jobs_lost,omitempty"`
@@ -74,13 +75,13 @@ func (c *Cmd) Run(e *cli.Env) error {
 		}
 		r := backupResult{File: c.Out, Bytes: len(b), Digest: hex.EncodeToString(digest)}
 		if err != nil { // the cluster runs a newer version
-			fmt.Fprintf(e.Err, "warning: this program cannot read the state, so the backup contains no registered circuits: %v\n", err)
+			fmt.Fprintf(e.Err, "warning: this program cannot read the state, so the backup contains no registered circuits and no heads of histories: %v\n", err)
 		}
 		withArtifacts := func(w io.Writer) error { return c.withArtifacts(ctx, e, to, w, b, s, &r) }
 		switch {
 		case s != nil && len(s.Circuits("")) > 0: // a tenant's circuit can be a secret
 			err = fileio.WritePrivate(c.Out, withArtifacts)
-		case c.Proofs:
+		case c.Proofs || s != nil && len(s.NeededProofs()) > 0:
 			err = fileio.WriteStream(c.Out, withArtifacts)
 		default:
 			err = fileio.Write(c.Out, b)
@@ -92,7 +93,7 @@ func (c *Cmd) Run(e *cli.Env) error {
 			return output.WriteJSON(e.Out, &r)
 		}
 		fmt.Fprintf(e.Out, "wrote %s: %d bytes, digest %s\n", r.File, r.Bytes, r.Digest)
-		if c.Proofs {
+		if r.Proofs != nil {
 			fmt.Fprintf(e.Out, "the backup contains %d proofs", *r.Proofs)
 			if *r.Lacks > 0 {
 				fmt.Fprintf(e.Out, "; %d more were unavailable", *r.Lacks)
@@ -116,7 +117,7 @@ func stateOf(b []byte) (*fsm.State, error) {
 	return s, nil
 }
 
-// withArtifacts writes a backup and, behind it, its registered circuits and, with --proofs, its released proofs.
+// withArtifacts writes a backup and, behind it, its registered circuits and its proofs.
 func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, s *fsm.State, r *backupResult) error {
 	if _, err := w.Write(state); err != nil {
 		return err
@@ -128,7 +129,8 @@ func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller
 	if err := c.addCircuits(ctx, e, from, out, s, r); err != nil {
 		return err
 	}
-	if !c.Proofs {
+	jobs := c.jobsWithProofs(s)
+	if !c.Proofs && len(jobs) == 0 {
 		return out.Close()
 	}
 	r.Proofs, r.Lacks = new(int), new(int)
@@ -137,26 +139,35 @@ func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller
 		progress = terminal.NewNotes(e.Err)
 	}
 	defer progress.Clear()
-	for page := uint64(0); ; {
-		jobs, next := s.Jobs(fsm.Filter{State: fsm.Released}, page, 0)
-		for _, j := range jobs {
-			proof, err := from.FetchFile(ctx, j.ID[:], j.Release.ProofDigest[:])
-			if err != nil {
-				if k := fault.Of(api.FromError(err)).Kind; k != fault.NotFound && k != fault.Corrupt && k != fault.Rejected {
-					return err
-				}
-				*r.Lacks++ // forgotten meanwhile, lost on every voter, or no proof
-				continue
-			}
-			if err := out.Add(proof); err != nil {
+	for _, j := range jobs {
+		proof, err := from.FetchFile(ctx, j.ID[:], j.Release.ProofDigest[:])
+		if err != nil {
+			if k := fault.Of(api.FromError(err)).Kind; k != fault.NotFound && k != fault.Corrupt && k != fault.Rejected {
 				return err
 			}
-			*r.Proofs++
-			r.Bytes += len(proof)
-			progress.Say(fmt.Sprintf("%d proofs", *r.Proofs))
+			*r.Lacks++ // forgotten meanwhile, lost on every voter, or no proof
+			continue
 		}
-		if page = next; page == 0 {
-			return out.Close()
+		if err := out.Add(proof); err != nil {
+			return err
+		}
+		*r.Proofs++
+		r.Bytes += len(proof)
+		progress.Say(fmt.Sprintf("%d proofs", *r.Proofs))
+	}
+	return out.Close()
+}
+
+// jobsWithProofs lists the jobs whose proofs go into the backup. Without --proofs, these are the jobs that
+// unfinished aggregations and histories need.
+func (c *Cmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
+	if !c.Proofs {
+		return s.NeededProofs()
+	}
+	for page := uint64(0); ; {
+		jobs, next := s.Jobs(fsm.Filter{State: fsm.Released}, page, 0)
+		if all, page = append(all, jobs...), next; page == 0 {
+			return all
 		}
 	}
 }

@@ -108,7 +108,7 @@ func (k *Kind) check(at string) error {
 	times := map[string]Typed{}
 	for _, name := range slices.Sorted(maps.Keys(k.Time)) {
 		t, family := k.Time[name], folded(name)
-		if _, err := circuit.ByName(family); err != nil && family != spec.Registered {
+		if _, err := circuit.ByName(family); err != nil && family != spec.Registered && family != spec.Aggregate {
 			return &config.Error{Key: at + "time", Why: plaintext.Cut(err.Error())}
 		}
 		if _, twice := times[family]; twice || t == (Typed{}) {
