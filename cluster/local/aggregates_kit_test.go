@@ -67,6 +67,7 @@ func startAggregateWorld(t *testing.T) (context.Context, *aggregateWorld) {
 		o.Adapt = func(name string, c *config.Config) {
 			adapt(name, c)
 			c.Store.KeepProofs = config.Duration(keepProofs)
+			c.Cluster.SecurityFloor = 0 // so that a job can have a development profile
 		}
 		o.Device = func(ctx context.Context, node string, index int) (worker.Device, error) {
 			d, err := open(ctx, node, index)

@@ -140,7 +140,7 @@ func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 		{`the hash "keccak"`, job(&rppv1.SubmitRequest{Family: "pruning", Witness: a.witnesses[1], Hash: "keccak"}), fault.CodeAggregateInput},
 		{"development profile", job(&rppv1.SubmitRequest{Family: "pruning", Witness: a.witnesses[1], Profile: "fast"}), fault.CodeAggregateInput},
 		{"superseded circuit version 1", job(&rppv1.SubmitRequest{Family: "transaction", Witness: superseded}), fault.CodeAggregateInput},
-		{"user's circuit", must(a.acme.SubmitCircuit(ctx, goldens(t)[0].CircuitRequest))(t).Job.Id, fault.CodeAggregateInput},
+		{"registered circuit", must(a.acme.SubmitCircuit(ctx, goldens(t)[0].CircuitRequest))(t).Job.Id, fault.CodeAggregateInput},
 	} {
 		_, err := submitAggregation(ctx, a.acme, aggregationOf(a.leaves[0], c.input))
 		if !fault.Is(err, c.code) || !strings.HasPrefix(fault.Of(err).Message, fmt.Sprintf("input 2 (job %x): ", c.input)) || !strings.Contains(err.Error(), c.says) {
