@@ -34,7 +34,7 @@ install: ## install the program, manual pages, shell completion and systemd unit
 	@.ci/build
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
-demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed, then aggregate the proofs; DEMO_STAY=1 keeps the cluster running
+demo: ## prove every family and a user's circuit on a local cluster while a worker and the leader are killed, and have the cluster aggregate the proofs; DEMO_STAY=1 keeps the cluster running
 	@.ci/build
 	@bin/rpp-node demo --aggregate $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
@@ -142,7 +142,7 @@ generate-check: ## fail if a generated file differs from the output of its gener
 # Each gate is a target gate-NAME in the list GATES. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-tenants gate-attached gate-prediction
+GATES := gate-upgrade gate-verifier gate-circuits gate-cluster gate-years gate-memory gate-throughput gate-capacity gate-slow gate-sim gate-bubble gate-process gate-shards gate-gpu gate-console gate-runbook gate-monitoring gate-fleet gate-tenants gate-attached gate-aggregate-cluster gate-prediction
 SCALE ?= 1
 export SCALE
 
@@ -199,6 +199,9 @@ gate-fleet: ## let 2,000 workers join with one token and disappear; no job may b
 
 gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller (needs 20 GiB)
 	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate
+
+gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a killed leader, compare the bytes, and time the 100th block of a history
+	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
 
 gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits
 	@.ci/gate $@ tenants ./cluster/local TestTenantsGate

@@ -18,6 +18,7 @@ steps=(
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
   'aggregate=make gate-aggregate'
+  'demo=make demo'
   'kubernetes=make gate-kubernetes'
   'release=make release-check'
 )

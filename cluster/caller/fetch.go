@@ -17,10 +17,14 @@ import (
 // FetchProof downloads the proof of a released job without trusting the cluster. It checks that the file has the
 // released digest, that the job's spec matches the job's ID, and that the proof verifies against the spec. Each
 // verifying key is derived locally, once per Caller. The definition of a registered circuit is downloaded, and checked
-// against the fingerprint in the spec.
+// against the fingerprint in the spec. The proof of a node of an aggregation is an aggregate file.
 func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error) {
-	if job.GetSpec().GetFamily() == spec.Registered {
+	switch job.GetSpec().GetFamily() {
+	case spec.Registered:
 		return c.fetchRegistered(ctx, job)
+	case spec.Aggregate:
+		file, _, err := c.fetchNode(ctx, job)
+		return file, err
 	}
 	b, err := c.FetchFile(ctx, job.Id, job.ProofDigest)
 	if err != nil {

@@ -29,16 +29,16 @@ func (c *Caller) RegisterCircuit(ctx context.Context, circuit *Circuit, tenant, 
 		Tenant: tenant, Name: name, Body: circuit.body, Values: circuit.values,
 	}))
 	if fault.Is(err, fault.CodeVersion) {
-		return nil, errOlderRelease()
+		return nil, errOlderRelease("registered circuits")
 	} else if err != nil {
 		return nil, err
 	}
 	return resp.Msg, nil
 }
 
-// errOlderRelease explains why a voter does not know the calls for circuits.
-func errOlderRelease() error {
-	return fault.New(fault.CodeNotFinalised, "a voter runs a release that does not support registered circuits")
+// errOlderRelease explains why a voter does not know the calls of a feature.
+func errOlderRelease(feature string) error {
+	return fault.New(fault.CodeNotFinalised, "a voter runs a release that does not support %s", feature)
 }
 
 // SubmitCircuit combines NewCircuitJob and Submit for a stored job. It refuses an attached job, which makes no
@@ -73,7 +73,7 @@ func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name s
 		resp, err := c.submit(ctx, req)
 		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
 			if _, asked := c.Circuits.Get(ctx, connect.NewRequest(get)); fault.Is(asked, fault.CodeVersion) {
-				return nil, errOlderRelease()
+				return nil, errOlderRelease("registered circuits")
 			}
 		}
 		if missing = fault.Is(err, fault.CodeNoCircuit); !missing || try == registerTries {

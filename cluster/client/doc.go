@@ -12,6 +12,11 @@
 // The voters store traces of up to 64 MiB. Larger traces, and those of a hiding circuit, are attached:
 // ProveCircuit sends them straight to the worker, and the job fails if the program ends before that.
 //
+// The cluster can turn the proofs of many jobs into one proof, and append them to a named history:
+//
+//	id, err := c.Submit(ctx, client.Request{Family: "state", Witness: block})
+//	file, err := c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: id}}, History: "main"})
+//
 // The client retries a call while the cluster has no leader or is overloaded, and tries other
 // nodes if a node does not respond. It stops when the context ends. Retries are safe, because
 // submitting the same request twice creates only one job.

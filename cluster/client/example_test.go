@@ -34,3 +34,36 @@ func Example() {
 	fmt.Println("a valid proof of the family", proved.Family)
 	// Output: a valid proof of the family pruning
 }
+
+// A validator appends each block to a history, which is one proof of all blocks so far.
+func ExampleClient_Aggregate() {
+	c, err := client.Open("me")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer c.Close()
+	witness, err := os.ReadFile("block.json")
+	if err != nil {
+		log.Fatal(err)
+	}
+	ctx := context.Background()
+	job, err := c.Submit(ctx, client.Request{Family: "pruning", Witness: witness})
+	if err != nil {
+		log.Fatal(err)
+	}
+	// The job does not have to be finished.
+	if _, err := c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: job}}, History: "main"}); err != nil {
+		log.Fatal(err)
+	}
+	// Later, any program of the tenant can fetch the history.
+	file, _, err := c.FetchHistory(ctx, "main")
+	if err != nil {
+		log.Fatal(err)
+	}
+	history, err := proof.VerifyAggregate(file, 0)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("blocks in the history:", history.Count)
+	// Output: blocks in the history: 1
+}

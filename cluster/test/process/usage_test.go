@@ -51,7 +51,9 @@ func (p *process) usage() (u usage, err error) {
 }
 
 // children are the processes that this one has started and that run: its devices.
-func (p *process) children() []int {
+func (p *process) children() []int { return childrenOf(p.life().cmd.Process.Pid) }
+
+func childrenOf(process int) []int {
 	var list []int
 	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
 	for _, file := range stats {
@@ -62,7 +64,7 @@ func (p *process) children() []int {
 		// The name, in parentheses, may hold anything.
 		fields := strings.Fields(string(b[strings.LastIndexByte(string(b), ')')+1:]))
 		parent, err := strconv.Atoi(fields[1])
-		if err != nil || parent != p.life().cmd.Process.Pid || fields[0] == "Z" {
+		if err != nil || parent != process || fields[0] == "Z" {
 			continue
 		}
 		if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); err == nil {

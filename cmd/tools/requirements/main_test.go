@@ -23,7 +23,7 @@ func TestEveryRowIsShown(t *testing.T) {
 			}
 		}
 	}
-	if next != 90 {
+	if next != 93 {
 		t.Errorf("the last row is %d", next-1)
 	}
 }

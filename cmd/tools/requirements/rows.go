@@ -47,7 +47,7 @@ var parts = []part{
 		{25, "Pruning: the kept data and the removed data together equal the original data", []string{"prover/circuit/pruning/pruningtest.TestEveryLieIsCaught"}, ""},
 		{26, "Uptime: no gap exceeds the limit, and the number of hours is exact", []string{"prover/circuit/uptime/uptimetest.TestEveryLieIsCaught"}, ""},
 		{27, "Consensus: more than two thirds of the voting power voted for this block, and each vote counts once", []string{"prover/circuit/consensus/consensustest.TestEveryLieIsCaught"}, ""},
-		{28, "The cluster makes identity proofs and recursive proofs", nil, "there is no identity family, and recursive proofs are made only without a cluster"},
+		{28, "The cluster makes identity proofs and recursive proofs", nil, "there is no identity family. The cluster does make recursive proofs: see the requirements 90 to 92"},
 		{29, "The program states that the proofs of the built-in families are succinct, but do not hide the witness", []string{"cmd/rpp-node/testdata/script/usage.txt"}, ""},
 		{30, "A proof can be verified offline, on any machine", []string{"prover/proof.TestVerifyRefuses", "cmd/rpp-node/testdata/script/verify_key.txt"}, ""},
 		{31, "A witness always gives the same proof, regardless of the machine and the number of workers", []string{"prover/proving.TestMakeIsDeterministic", "prover/stark.TestShards"}, ""},
@@ -121,5 +121,10 @@ var parts = []part{
 		{87, "A cluster proves a user's own circuit from files, and the proof equals that of the user's machine", []string{"cmd/rpp-node.TestClusterCircuitsGuide", "cmd/rpp-node/testdata/script/proofs.txt"}, ""},
 		{88, "An operator decides whether a cluster takes users' circuits, and sets their security floor", []string{"cmd/rpp-node/testdata/script/proofs.txt"}, ""},
 		{89, "A Rust program proves in a cluster when `RPP_AS` is set, and on its own machine if the cluster makes no proof", []string{"make test-rust"}, ""},
+	}},
+	{"Aggregation", []row{
+		{90, "A cluster turns the proofs of many jobs into one proof, which equals that of `rpp-node aggregate`", []string{"cmd/rpp-node/testdata/script/aggregations.txt", "make gate-aggregate-cluster"}, ""},
+		{91, "During an aggregation, a lost worker costs only the nodes that it ran, and a lost leader costs none", []string{"make gate-aggregate-cluster"}, ""},
+		{92, "The cost of appending a block to a history does not grow with the length of the history", []string{"make gate-aggregate-cluster"}, ""},
 	}},
 }

@@ -31,7 +31,7 @@ type Cmd struct {
 
 func (c *Cmd) Help() string {
 	return "Turns any number of proofs of the built-in families into one proof, which 'rpp-node verify' checks. Each proof of a " +
-		"family that has a chain, such as state, must begin where the previous proof of that family ends.\n\nExamples:\n" +
+		"family that has a chain, such as state, must begin where the previous proof of that family ends. To have a cluster do the work, use 'rpp-node validator proofs aggregate'.\n\nExamples:\n" +
 		"  rpp-node aggregate block.bundle -o block.aggregate --chain-id 7\n" +
 		"  rpp-node aggregate history.aggregate next.proof votes.proof -o longer.aggregate --chain-id 7\n" +
 		"  rpp-node aggregate history.aggregate --seal --hash keccak -o small.aggregate --chain-id 7\n" +
@@ -46,7 +46,7 @@ type made struct {
 }
 
 func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
-	job := Job{Set: aggregate.NewSet(c.ChainID), Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
+	job := &job{Set: aggregate.NewSet(c.ChainID), Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
 	if !c.Seal {
 		if err := cli.RefuseFlags(ctx, "this flag needs --seal", "hash"); err != nil {
 			return err
@@ -81,7 +81,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if r.Result, err = Verify(job.Set, file); err != nil {
 		return err
 	}
-	if err := c.write(&job, r.Verified.File, file); err != nil {
+	if err := c.write(job, r.Verified.File, file); err != nil {
 		return err
 	}
 	e.Log.Info("aggregated", "leaves", r.Count, "nodes", nodes, "chain_id", c.ChainID, "ms", r.ProveMS, "bytes", len(file))
@@ -93,7 +93,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 }
 
 // write writes the aggregate, and the other files that the flags ask for.
-func (c *Cmd) write(job *Job, f *aggregate.File, file []byte) error {
+func (c *Cmd) write(job *job, f *aggregate.File, file []byte) error {
 	if err := fileio.Write(c.Out, file); err != nil {
 		return err
 	}

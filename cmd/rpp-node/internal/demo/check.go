@@ -34,8 +34,9 @@ type demoResult struct {
 	Seconds   float64              `json:"seconds"`
 	Killed    []string             `json:"killed"`
 	Leader    string               `json:"leader"`
-	Released  uint64               `json:"released"`
+	Released  uint64               `json:"released"` // without the nodes of the aggregate
 	Jobs      []demoOutcome        `json:"jobs"`
+	Nodes     uint64               `json:"aggregate_nodes,omitempty"`
 	Aggregate *aggregatecmd.Result `json:"aggregate,omitempty"`
 }
 
@@ -61,25 +62,23 @@ type demoOutcome struct {
 
 func (o *demoOutcome) sound() bool { return o.Rejection == "" && o.Equal }
 
-// check fetches every proof, verifies it, and makes it again in this process.
-func (d *demo) check(ctx context.Context, threadsWanted int) (*demoResult, error) {
+// check fetches every proof, verifies it, and makes it again in this process. It records the outcomes in r.
+func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) error {
 	dev, err := cli.CPU(threadsWanted)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r := &demoResult{Killed: d.victims}
 	keys := map[string]*proving.Keys{}
 	judge := proving.NewVerifier(soundness.DefaultFloor)
 	for i, j := range d.jobs {
 		d.say(fmt.Sprintf("checking proof %d of %d", i+1, len(d.jobs)))
 		fetched, err := d.as.FetchProof(ctx, j.job)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		j.proof = fetched
 		o, err := d.compare(j, fetched, keys, judge, dev)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		r.Jobs = append(r.Jobs, *o)
 	}
@@ -87,17 +86,18 @@ func (d *demo) check(ctx context.Context, threadsWanted int) (*demoResult, error
 	for err == nil && s.Leader == "" { // checking takes every core: the voters may be at an election
 		select {
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return ctx.Err()
 		case <-time.After(100 * time.Millisecond):
 		}
 		s, err = remote.ClusterStatus(ctx, d.as)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r.Leader, r.Released, r.Seconds = s.Leader, s.Queue.GetReleased(), time.Since(d.began).Seconds()
+	r.Nodes = uint64(d.aggregation.GetNodes())
+	r.Leader, r.Released, r.Seconds = s.Leader, s.Queue.GetReleased()-r.Nodes, time.Since(d.began).Seconds()
 	r.verify()
-	return r, nil
+	return nil
 }
 
 // verify says whether every proof was released once and is as it should be.
@@ -189,8 +189,8 @@ func (r *demoResult) table(e *cli.Env) error {
 		" %s; %s is now the leader; every proof verifies and is byte for byte %s: %.1f s\n",
 		len(r.Jobs), r.Released, r.Killed[0], r.Killed[1], r.Leader, r.Verdict, r.Seconds)
 	if a := r.Aggregate; a != nil {
-		fmt.Fprintf(e.Out, "one aggregate of %d bytes replaces the %s of the built-in families; it verifies in %.1f ms, with %.2f bits proven\n",
-			a.FileBytes, a.Proofs(), a.VerifyMS, a.Bits)
+		fmt.Fprintf(e.Out, "in %d more jobs, the cluster turned the %s of the built-in families into one aggregate of %d bytes; it verifies in %.1f ms, with %.2f bits proven\n",
+			r.Nodes, a.Proofs(), a.FileBytes, a.VerifyMS, a.Bits)
 	}
 	_, err := fmt.Fprintln(e.Out, "next: 'rpp-node dev' runs a cluster like this one and shows how to call it; README.md explains how to set up your own cluster")
 	return err

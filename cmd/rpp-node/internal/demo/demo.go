@@ -34,7 +34,7 @@ type Cmd struct {
 	Jobs      int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
 	Threads   int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Local     bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
-	Aggregate bool   `help:"Finally turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
+	Aggregate bool   `help:"Also have the cluster turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
 	Stay      bool   `help:"Keep the cluster and its web console running after the demo, until you press Ctrl-C."`
 	JSON      bool   `help:"Print the results as JSON."`
 }
@@ -91,6 +91,8 @@ type demo struct {
 	began   time.Time
 	dir     string // for the cluster and the files of the user's circuit
 
+	aggregation *rppv1.Aggregation // as it was accepted; nil without --aggregate
+
 	mu       sync.Mutex
 	jobs     []*demoJob // fields that watchers write are guarded by mu
 	released int
@@ -106,7 +108,6 @@ type demoJob struct {
 	id      []byte
 	job     *rppv1.Job // as it ended
 	device  string     // that it was last seen on
-	proof   []byte     // once it has been fetched
 }
 
 func (c *Cmd) run(open context.Context, e *cli.Env, dir string) (err error) {
@@ -155,14 +156,22 @@ func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
 	if err := d.submitCircuit(ctx, c.Seed); err != nil {
 		return nil, err
 	}
+	if c.Aggregate {
+		if err := d.submitAggregation(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if err := d.survive(ctx); err != nil {
 		return nil, err
 	}
-	r, err := d.check(ctx, c.Threads)
-	if err == nil && c.Aggregate && r.Verdict == demoRight {
-		r.Aggregate, err = d.aggregate(c.Threads)
+	r := &demoResult{Killed: d.victims}
+	if c.Aggregate {
+		var err error
+		if r.Aggregate, err = d.awaitAggregate(ctx); err != nil {
+			return nil, err
+		}
 	}
-	return r, err
+	return r, d.check(ctx, r, c.Threads)
 }
 
 // say shows what happens, and when.

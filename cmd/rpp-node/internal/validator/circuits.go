@@ -82,7 +82,7 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 		}
 		t := output.NewTable(e.Out, "CIRCUIT", "TENANT", "SIZE", "JOBS", "ENDED", "LAST USED", "NAME")
 		for _, r := range resp.Msg.Circuits {
-			t.Row(output.Cell{Long: hex.EncodeToString(r.Fingerprint), Short: output.ShortHex(r.Fingerprint)}, r.Tenant,
+			t.Row(idCell(r.Fingerprint), r.Tenant,
 				output.Bytes(r.BodyBytes+r.ValuesBytes), r.LiveJobs, r.FinishedJobs, output.Timestamp(r.LastUsedMs), r.Name)
 		}
 		if err := t.Flush(); err != nil {
@@ -109,7 +109,7 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) (found *rp
 	}
 	digits := strings.ToLower(f.Circuit)
 	for _, r := range resp.Msg.Circuits {
-		switch byDigits := len(digits) >= jobDigitsLeast && strings.HasPrefix(hex.EncodeToString(r.Fingerprint), digits); {
+		switch byDigits := len(digits) >= idDigitsLeast && strings.HasPrefix(hex.EncodeToString(r.Fingerprint), digits); {
 		case !byDigits && r.Name != f.Circuit:
 		case found != nil:
 			return nil, exit.UsageError(fmt.Errorf("%s names several circuits, such as %x of tenant %s and %x of tenant %s; pass a whole fingerprint, or --tenant",

@@ -21,20 +21,22 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/container"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/spec"
 )
 
 // proofsCmd is a validator's business with proofs.
 type proofsCmd struct {
-	Submit  proofsSubmitCmd  `cmd:"" help:"Submit a job that proves a witness, or the traces of your own circuit."`
-	Get     proofsGetCmd     `cmd:"" help:"Show the state and details of a job."`
-	Watch   proofsWatchCmd   `cmd:"" help:"Print each change of a job's state until the job ends."`
-	List    proofsListCmd    `cmd:"" help:"List jobs, newest first."`
-	Cancel  proofsCancelCmd  `cmd:"" help:"Cancel your request for a proof."`
-	Fetch   proofsFetchCmd   `cmd:"" help:"Download the released proof of a job."`
-	Verify  proofsVerifyCmd  `cmd:"" help:"Ask a node to verify a proof file or a bundle. The exit code is 1 if the node rejects it."`
-	Preload proofsPreloadCmd `cmd:"" help:"Load the keys of all or some circuit families onto every node in advance."`
+	Submit    proofsSubmitCmd    `cmd:"" help:"Submit a job that proves a witness, or the traces of your own circuit."`
+	Aggregate proofsAggregateCmd `cmd:"" help:"Have the cluster turn the proofs of several jobs into one proof."`
+	Get       proofsGetCmd       `cmd:"" help:"Show the state and details of a job."`
+	Watch     proofsWatchCmd     `cmd:"" help:"Print each change of a job's state until the job ends."`
+	List      proofsListCmd      `cmd:"" help:"List jobs, newest first."`
+	Cancel    proofsCancelCmd    `cmd:"" help:"Cancel your request for a proof."`
+	Fetch     proofsFetchCmd     `cmd:"" help:"Download the released proof of a job."`
+	Verify    proofsVerifyCmd    `cmd:"" help:"Ask a node to verify a proof file, a bundle or an aggregate. The exit code is 1 if the node rejects it."`
+	Preload   proofsPreloadCmd   `cmd:"" help:"Load the keys of all or some circuit families onto every node in advance."`
 }
 
 // jobFlags name a job.
@@ -44,25 +46,15 @@ type jobFlags struct {
 	Tenant string `help:"With --idempotency-key, for operators and auditors: the tenant that submitted the job." placeholder:"TENANT"`
 }
 
-// Identifiers of jobs, and how many jobs are looked through for one that is cut.
-const (
-	jobDigits      = 64
-	jobDigitsLeast = 8
-	jobsSearched   = 20_000
-)
-
 // check refuses what names no job, before anybody is asked.
 func (j *jobFlags) check() error {
-	j.Job = strings.ToLower(strings.Trim(strings.TrimSpace(j.Job), ".…"))
-	switch n := len(j.Job); {
+	switch j.Job = cleanID(j.Job); {
 	case (j.Job == "") == (j.Key == ""):
 		return exit.UsageError(fmt.Errorf("specify a job, by its ID or with --idempotency-key"))
 	case j.Job == "":
 		return nil
-	case n < jobDigitsLeast || n > jobDigits || strings.Trim(j.Job, "0123456789abcdef") != "":
-		return exit.UsageError(fmt.Errorf("job %s: the ID must have %d hexadecimal digits, or at least the first %d", plaintext.Quote(j.Job), jobDigits, jobDigitsLeast))
 	}
-	return nil
+	return cleanIDs("job", []string{j.Job})
 }
 
 // id finds the identifier; it is nil if the job is named by its key.
@@ -70,27 +62,11 @@ func (j *jobFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) 
 	if err := j.check(); err != nil || j.Job == "" {
 		return nil, err
 	}
-	if len(j.Job) == jobDigits {
-		return hex.DecodeString(j.Job)
-	}
-	jobs, err := (&proofsListCmd{Limit: jobsSearched}).list(ctx, from)
+	ids, err := jobIDs(ctx, from, []string{j.Job})
 	if err != nil {
 		return nil, err
 	}
-	var found []byte
-	for _, job := range jobs {
-		switch {
-		case !strings.HasPrefix(hex.EncodeToString(job.Id), j.Job):
-		case found != nil:
-			return nil, exit.UsageError(fmt.Errorf("job %s: several job IDs start with these digits, such as %x and %x", j.Job, found, job.Id))
-		default:
-			found = job.Id
-		}
-	}
-	if found == nil {
-		return nil, fault.New(fault.CodeNoJob, "no job ID starts with %s", j.Job)
-	}
-	return found, nil
+	return ids[0], nil
 }
 
 // get finds the job.
@@ -112,6 +88,11 @@ func (j *jobFlags) get(ctx context.Context, from *caller.Caller) (*rppv1.Job, er
 // StateName is a job's state in words.
 func StateName(s rppv1.JobState) string { return output.EnumName(s.Descriptor(), s.Number()) }
 
+// stateNamed is the inverse of StateName. An empty name gives the unspecified state.
+func stateNamed(name string) rppv1.JobState {
+	return rppv1.JobState(rppv1.JobState_value["JOB_STATE_"+strings.ToUpper(name)])
+}
+
 // JobError is why a job that has ended has no proof.
 func JobError(j *rppv1.Job) error {
 	switch {
@@ -120,7 +101,12 @@ func JobError(j *rppv1.Job) error {
 	case j.State == rppv1.JobState_JOB_STATE_CANCELLED:
 		return fmt.Errorf("%w: job %x was cancelled", exit.ErrRejected, j.Id)
 	}
-	f := &fault.Error{Kind: fault.KindOf(fault.Code(j.Code)), Code: fault.Code(j.Code), Message: fmt.Sprintf("job %x is %s: %s", j.Id, StateName(j.State), j.Reason), Remedy: remedyOf(j)}
+	return failure(fault.Code(j.Code), fmt.Sprintf("job %x is %s: %s", j.Id, StateName(j.State), j.Reason), remedyOf(j))
+}
+
+// failure is the error of a job or an aggregation that has failed. A newer cluster may use a code that is unknown here.
+func failure(code fault.Code, message, remedy string) error {
+	f := &fault.Error{Kind: fault.KindOf(code), Code: code, Message: message, Remedy: remedy}
 	if f.Kind == 0 {
 		f.Kind = fault.Internal
 	}
@@ -133,7 +119,13 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	fmt.Fprintf(w, "%x\n", j.Id)
 	t := output.NewTable(w)
 	t.Row("  state", StateName(j.State))
-	if isRegistered(j) {
+	switch {
+	case isNode(j):
+		t.Row("  of", fmt.Sprintf("%s/%s, %s tree, chain %d", s.Family, s.Variant, s.Hash, s.ChainId))
+		for _, child := range s.Children {
+			t.Row("  child", hex.EncodeToString(child))
+		}
+	case isRegistered(j):
 		t.Row("  of", fmt.Sprintf("a registered circuit of tenant %s, %s, %s trees", s.Tenant, s.Field, s.Hash))
 		t.Row("  circuit", fmt.Sprintf("%x", s.KeyFingerprint))
 		t.Row("  statement", fmt.Sprintf("%x", s.StatementDigest))
@@ -141,7 +133,7 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 		if s.Attached {
 			t.Row("  traces", "attached: the caller sends them to the worker")
 		}
-	} else {
+	default:
 		t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
 	}
 	if s.GetVersion() != 0 {
@@ -153,11 +145,10 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	if bits := security(j); bits != "" {
 		t.Row("  security", bits)
 	}
-	t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
-	t.Row("  accepted", output.Timestamp(j.AcceptedMs))
-	if j.FinishedMs != 0 {
-		t.Row("  finished", fmt.Sprintf("%s (after %s)", output.Timestamp(j.FinishedMs), time.Duration(j.FinishedMs-j.AcceptedMs)*time.Millisecond))
+	if !isNode(j) || s.Variant == spec.Import {
+		t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
 	}
+	printTimes(t, j.AcceptedMs, j.FinishedMs)
 	t.Row("  attempts", fmt.Sprintf("%d, revived %d times", j.Attempts, j.Revived))
 	if j.Device != "" {
 		t.Row("  device", j.Device)
@@ -180,6 +171,17 @@ func printJob(w io.Writer, j *rppv1.Job) error {
 	fmt.Fprintln(w, "public values")
 	return offline.PrintStatement(w, values)
 }
+
+// printTimes adds when a job or an aggregation was accepted, and when it finished.
+func printTimes(t *output.Table, acceptedMS, finishedMS int64) {
+	t.Row("  accepted", output.Timestamp(acceptedMS))
+	if finishedMS != 0 {
+		t.Row("  finished", fmt.Sprintf("%s (after %s)", output.Timestamp(finishedMS), time.Duration(finishedMS-acceptedMS)*time.Millisecond))
+	}
+}
+
+// isNode reports whether a job is a node of an aggregation, or an imported aggregate.
+func isNode(j *rppv1.Job) bool { return j.GetSpec().GetFamily() == spec.Aggregate }
 
 type proofsGetCmd struct {
 	remote.Flags
@@ -213,7 +215,7 @@ type proofsListCmd struct {
 	remote.Flags
 	Tenant string `help:"List only the jobs of this tenant. Default: all jobs that you are allowed to see."`
 	State  string `help:"List only jobs in this state: accepted, running, assembled, released, failed, cancelled or quarantined. Default: all states." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
-	Family string `help:"List only the jobs of this circuit family; the jobs of tenants' own circuits have the family registered. Default: all families."`
+	Family string `help:"List only the jobs of this circuit family; the jobs of tenants' own circuits have the family registered, and the nodes of aggregations have the family aggregate. Default: all families."`
 	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
 }
 
@@ -243,14 +245,14 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 			if j.ProofBytes > 0 {
 				size = output.Bytes(j.ProofBytes)
 			}
-			t.Row(output.Cell{Long: hex.EncodeToString(j.Id), Short: output.ShortHex(j.Id)}, j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size, shortSecurity(j))
+			t.Row(idCell(j.Id), j.GetSpec().GetFamily(), StateName(j.State), output.Timestamp(j.AcceptedMs), j.Attempts, j.Device, size, shortSecurity(j))
 		}
 		return t.Flush()
 	})
 }
 
 func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1.Job, error) {
-	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: rppv1.JobState(rppv1.JobState_value["JOB_STATE_"+strings.ToUpper(c.State)])}
+	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State)}
 	var jobs []*rppv1.Job
 	for {
 		req.Limit = uint32(min(c.Limit-len(jobs), api.ListCountMax))
@@ -305,7 +307,7 @@ type proofsFetchCmd struct {
 }
 
 func (c *proofsFetchCmd) Help() string {
-	return "The proof is verified before it is written.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me\n" +
+	return "The proof is verified before it is written. The proof of a node of an aggregation is an aggregate file.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me\n" +
 		"  rpp-node validator proofs fetch 9f2c... --circuit mine.circuit --bare -o mine.proof --as me"
 }
 
@@ -346,14 +348,28 @@ func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, circui
 		return 0, err
 	}
 	if bare {
-		f, err := container.Decode(b)
-		if err != nil {
+		if b, err = bareProof(b); err != nil {
 			return 0, err
 		}
-		b = f.Proof
 	}
 	if err := fileio.Write(file, b); err != nil {
 		return 0, fmt.Errorf("the proof is released and can be fetched again: %w", err)
 	}
 	return len(b), nil
+}
+
+// bareProof returns the proof in a proof file or an aggregate file, in Plonky3's encoding.
+func bareProof(file []byte) ([]byte, error) {
+	if aggregate.Is(file) {
+		f, err := aggregate.Decode(file)
+		if err != nil {
+			return nil, err
+		}
+		return f.Proof, nil
+	}
+	f, err := container.Decode(file)
+	if err != nil {
+		return nil, err
+	}
+	return f.Proof, nil
 }

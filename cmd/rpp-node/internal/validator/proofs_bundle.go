@@ -16,7 +16,6 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -27,9 +26,6 @@ import (
 
 // runBundle is submit for a chain of witnesses.
 func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
-	if n := len(c.Children); c.Witness != "" || n < 1 || n > bundle.MaxChildren {
-		return exit.UsageError(fmt.Errorf("--bundle: got %d files, but it requires 1 to %d files and cannot be used with --witness", n, bundle.MaxChildren))
-	}
 	to, err := c.OpenWith(true)
 	if err != nil {
 		return err
@@ -37,12 +33,10 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	defer to.Close()
 	n := terminal.NewNotes(e.Err)
 	defer n.Clear()
-	n.Say(fmt.Sprintf("checking %d witnesses", len(c.Children)))
-	variants, witnesses, err := loadChain(c.Family, c.Children)
+	variants, witnesses, err := c.loadBundle(n)
 	if err != nil {
-		return c.nameChild(err)
+		return err
 	}
-	c.Family = variants[0].Family
 	ctx, stop := cli.SignalContext()
 	defer stop()
 	chain, err := c.proveBundle(ctx, n, to, witnesses)
@@ -66,6 +60,17 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	}
 	_, err = fmt.Fprintf(e.Out, "bundle of %d is %s: from %x to %x\n", len(chain.Children), StateName(chain.State), chain.Before, chain.After)
 	return err
+}
+
+// loadBundle reads the witnesses of the arguments, and sets the family.
+func (c *proofsSubmitCmd) loadBundle(n *terminal.Notes) ([]*circuit.Variant, [][]byte, error) {
+	n.Say(fmt.Sprintf("checking %d witnesses", len(c.Children)))
+	variants, witnesses, err := loadChain(c.Family, c.Children)
+	if err != nil {
+		return nil, nil, c.nameChild(err)
+	}
+	c.Family = variants[0].Family
+	return variants, witnesses, nil
 }
 
 // nameChild says which file an error is about.
@@ -104,18 +109,23 @@ func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, err
 	return variants, witnesses, err
 }
 
-func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+// submitBundle submits a chain of witnesses, and returns the IDs of their jobs.
+func (c *proofsSubmitCmd) submitBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
 	count := len(witnesses)
-	submitting, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(count)*c.Timeout)
 	defer cancel()
-	ids, err := to.SubmitBundle(submitting, c.request(to, nil), witnesses, func(k int) { n.Say(fmt.Sprintf("%d of %d accepted", k, count)) })
+	return to.SubmitBundle(ctx, c.request(to, nil), witnesses, func(k int) { n.Say(fmt.Sprintf("%d of %d accepted", k, count)) })
+}
+
+func (c *proofsSubmitCmd) proveBundle(ctx context.Context, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+	ids, err := c.submitBundle(ctx, n, to, witnesses)
 	if err != nil {
 		return nil, err
 	}
 	if c.Wait || c.Out != "" {
 		file, err := to.FetchBundle(ctx, ids, func(child int, id [32]byte) (*rppv1.Job, error) {
 			job, err := to.Watch(ctx, id, func(j *rppv1.Job) error {
-				n.Say(fmt.Sprintf("child %d of %d, %s", child, count, jobNote(j)))
+				n.Say(fmt.Sprintf("child %d of %d, %s", child, len(ids), jobNote(j)))
 				return nil
 			})
 			if err != nil {

@@ -25,7 +25,7 @@ import (
 // runCircuit is submit for a user's own circuit.
 func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	const why = "this flag is for the built-in families and cannot be used with --circuit"
-	err := cmp.Or(cli.RefuseFlags(line, why, "family", "witness", "bundle", "profile", "hash", "chain-id"), cli.RequireFlags(line, "statement", "traces"))
+	err := cmp.Or(cli.RefuseFlags(line, why, "family", "witness", "bundle", "profile", "hash", "chain-id", "aggregate"), cli.RequireFlags(line, "statement", "traces"))
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,10 @@ func remedyOf(j *rppv1.Job) string {
 
 // security says how many bits of security a job's proof has. It is empty if the node did not say.
 func security(j *rppv1.Job) string {
-	if j.ConjecturedBits == 0 && !isRegistered(j) {
+	switch {
+	case isNode(j) && j.ProvenBits > 0:
+		return soundness.FormatBits(j.ProvenBits) + " bits proven, by the weakest key that the set allows"
+	case j.ConjecturedBits == 0 && !isRegistered(j):
 		return ""
 	}
 	return fmt.Sprintf("%s bits proven, %s conjectured", soundness.FormatBits(j.ProvenBits), soundness.FormatBits(j.ConjecturedBits))
@@ -114,8 +117,11 @@ func ownSecurity(j *rppv1.Job) string {
 
 // shortSecurity is the proven and the conjectured bits, for a column.
 func shortSecurity(j *rppv1.Job) string {
-	if security(j) == "" {
+	switch {
+	case security(j) == "":
 		return ""
+	case isNode(j):
+		return fmt.Sprint(int(j.ProvenBits))
 	}
 	return fmt.Sprintf("%d/%d", int(j.ProvenBits), int(j.ConjecturedBits))
 }

@@ -21,6 +21,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/bundle"
 	"rpp-node/prover/plaintext"
 )
 
@@ -38,6 +39,10 @@ type proofsSubmitCmd struct {
 	Retry    bool     `help:"If the cluster is overloaded or has no device for the job, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait     bool     `help:"Wait until the proof is released."`
 	Out      string   `short:"o" help:"Proof file to write. Implies --wait." placeholder:"FILE" type:"output"`
+
+	Aggregate bool   `help:"Have the cluster turn the proof, or all proofs of the bundle, into one aggregate. --wait and --out then apply to the aggregate. See 'rpp-node validator proofs aggregate'."`
+	History   string `help:"With --aggregate: append to the history with this name, which is created if it does not exist." placeholder:"NAME"`
+	Seal      bool   `help:"With --aggregate: add a last step that halves the size. A sealed aggregate cannot be extended."`
 
 	Circuit   string `help:"Definition file of your own circuit, to prove instead of a built-in family. The circuit is registered at its first use." placeholder:"FILE" type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." placeholder:"FILE" type:"path"`
@@ -57,37 +62,56 @@ func (c *proofsSubmitCmd) Help() string {
 		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--wait -o block.proof --as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
 		"--idempotency-key block-17 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
-		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
+		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --family state --bundle segment-*.bin --aggregate " +
+		"--history main -o main.aggregate --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
 		"--traces mine.traces -o mine.proof --as me"
 }
 
 func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
+	if !c.Aggregate {
+		if err := cli.RefuseFlags(line, "this flag needs --aggregate", "history", "seal"); err != nil {
+			return err
+		}
+	}
 	if c.Circuit != "" {
 		return c.runCircuit(e, line)
 	}
 	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare", "attach", "store"); err != nil {
 		return err
 	}
-	switch {
+	switch n := len(c.Children); {
+	case c.Bundle && (c.Witness != "" || n < 1 || n > bundle.MaxChildren):
+		return exit.UsageError(fmt.Errorf("--bundle: got %d files, but it requires 1 to %d files and cannot be used with --witness", n, bundle.MaxChildren))
+	case !c.Bundle && n > 0:
+		return exit.UsageError(fmt.Errorf("unexpected argument %s: pass one witness with --witness, or several with --bundle", plaintext.Quote(c.Children[0])))
+	case !c.Bundle && c.Witness == "":
+		return exit.UsageError(errors.New("missing flags: --witness=FILE"))
+	case c.Aggregate:
+		return c.runAggregate(e)
 	case c.Bundle:
 		return c.runBundle(e)
-	case len(c.Children) > 0:
-		return exit.UsageError(fmt.Errorf("unexpected argument %s: pass one witness with --witness, or several with --bundle", plaintext.Quote(c.Children[0])))
-	case c.Witness == "":
-		return exit.UsageError(errors.New("missing flags: --witness=FILE"))
 	}
-	family, witness, err := offline.ReadWitness(c.Family, c.Witness)
-	if errors.Is(err, exit.ErrRejected) { // The cluster would answer with this code.
-		return fault.New(fault.CodeWitness, "%s", err)
-	} else if err != nil {
+	witness, err := c.readWitness()
+	if err != nil {
 		return err
 	}
-	c.Family = family
 	return c.open(e, terminal.NewNotes(e.Err), func(to *caller.Caller) (submission, error) {
 		return submission{watch: to.Watch, submit: func(ctx context.Context) (*rppv1.SubmitResponse, error) {
 			return to.Submit(ctx, c.request(to, witness))
 		}}, nil
 	})
+}
+
+// readWitness reads the file of --witness, and sets the family if the file names it.
+func (c *proofsSubmitCmd) readWitness() ([]byte, error) {
+	family, witness, err := offline.ReadWitness(c.Family, c.Witness)
+	if errors.Is(err, exit.ErrRejected) { // The cluster would answer with this code.
+		return nil, fault.New(fault.CodeWitness, "%s", err)
+	} else if err != nil {
+		return nil, err
+	}
+	c.Family = family
+	return witness, nil
 }
 
 // submission hands one job to a cluster, and follows it there.
@@ -160,13 +184,17 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 
 // goesOn says what an interruption leaves to be done: the cluster has the job.
 func (c *proofsSubmitCmd) goesOn(id []byte) error {
-	out := c.Out
-	if out == "" || out == "-" {
-		out = "FILE"
-	}
 	return cli.InterruptError(fmt.Sprintf("interrupted; job %x continues. Once it is released, fetch its proof:\n  rpp-node validator proofs watch "+
 		"%x%s\n  rpp-node validator proofs fetch %x -o %s%s",
-		id, id, c.ShellArgs(), id, cli.ShellQuote(out), c.ShellArgs()))
+		id, id, c.ShellArgs(), id, suggestedFile(c.Out), c.ShellArgs()))
+}
+
+// suggestedFile is the output file in a suggested command.
+func suggestedFile(out string) string {
+	if out == "" || out == "-" {
+		return "FILE"
+	}
+	return cli.ShellQuote(out)
 }
 
 // finish shows a job that has ended and fetches its proof.

@@ -24,12 +24,13 @@ import (
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/spec"
 )
 
-// proofsVerifyCmd has a node verify a proof file or a bundle.
+// proofsVerifyCmd has a node verify a proof file, a bundle or an aggregate.
 type proofsVerifyCmd struct {
 	remote.Flags
-	Proof      string `arg:"" help:"Proof file or bundle file to verify." type:"path"`
+	Proof      string `arg:"" help:"Proof file, bundle file or aggregate file to verify." type:"path"`
 	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N. The cluster's own minimum always applies too. Default: only the cluster's minimum."`
 
 	keys derive.Keeper
@@ -89,7 +90,7 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byt
 		return nil, err
 	}
 	r, s := resp.Msg, resp.Msg.Spec
-	if !r.Accepted || s.GetVersion() != 0 {
+	if !r.Accepted || s.GetVersion() != 0 || s.GetFamily() == spec.Aggregate {
 		return r, nil
 	}
 	// A node of an earlier release neither names the version nor knows the minimum.
@@ -134,6 +135,10 @@ func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
 
 func printVerdict(w io.Writer, lead string, r *rppv1.VerifiedChild) error {
 	s, bits := r.Spec, soundness.FormatBits(r.ProvenBits)
-	fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %s bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
+	if s.Family == spec.Aggregate {
+		fmt.Fprintf(w, "%s an aggregate (%s), chain %d: %.1f ms, %s bits proven\n", lead, s.Variant, s.ChainId, r.VerifyMs, bits)
+	} else {
+		fmt.Fprintf(w, "%s %s/%s %s, %s tree, chain %d: %.1f ms, %s bits proven\ncircuit version %d\n", lead, s.Family, s.Variant, s.Profile, s.Hash, s.ChainId, r.VerifyMs, bits, s.Version)
+	}
 	return offline.PrintStatement(w, offline.StatementOf(s))
 }

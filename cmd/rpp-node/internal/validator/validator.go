@@ -17,10 +17,12 @@ import (
 
 // Cmd is what a validator does with a cluster.
 type Cmd struct {
-	Proofs   proofsCmd   `cmd:"" help:"Submit proving jobs, follow them and download their proofs."`
-	Circuits circuitsCmd `cmd:"" help:"Register, list and remove your own circuits in the cluster."`
-	VRF      vrfCmd      `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
-	Health   healthCmd   `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
+	Proofs       proofsCmd       `cmd:"" help:"Submit proving jobs, follow them and download their proofs."`
+	Aggregations aggregationsCmd `cmd:"" help:"Follow, list, cancel and download aggregations, which turn many proofs into one proof."`
+	Histories    historiesCmd    `cmd:"" help:"List, download and remove histories, which are named aggregates that grow."`
+	Circuits     circuitsCmd     `cmd:"" help:"Register, list and remove your own circuits in the cluster."`
+	VRF          vrfCmd          `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
+	Health       healthCmd       `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
 }
 
 // healthCmd is made for probes.

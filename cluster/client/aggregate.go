@@ -1,0 +1,118 @@
+package client
+
+import (
+	"context"
+	"fmt"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+)
+
+// Input is a job that enters an aggregate: a job of a built-in family with the default profile and hash, the Root
+// of an unsealed aggregation, or an import. The job does not have to be finished.
+type Input struct {
+	Job ID
+	// Loose means that the proof does not have to begin where the previous proof of its family ends.
+	Loose bool
+}
+
+// AggregateRequest describes one proof that the proofs of some jobs are valid.
+type AggregateRequest struct {
+	// Inputs are from 1 to 1,024 jobs of the client's tenant, in order.
+	Inputs []Input
+	// History is an optional name. The history's head becomes the first input, and the result becomes its head.
+	// The first request creates the history. While one request appends to a history, other requests for that
+	// history are refused with fault.CodeHistoryBusy.
+	History string
+	// Seal is empty, or names the hash of a last step that halves the size: "poseidon2" or "keccak". A sealed
+	// aggregate cannot be an input, so a request cannot have both a history and a seal.
+	Seal string
+}
+
+// Aggregation identifies a submitted AggregateRequest. A program can store it, and fetch the result after a restart.
+type Aggregation struct {
+	ID ID
+	// Root is the job whose proof is the result. It can be an input once the aggregation has been released.
+	Root ID
+}
+
+// SubmitAggregation submits an aggregation, and does not wait for its inputs. Once it succeeds, the aggregation
+// survives the loss of any minority of the voters. It checks that Root follows from this exact request. Repeating a
+// request returns the same aggregation, restarts it if it has failed, and does not append to a history twice.
+// If that aggregation is released and can no longer be checked, because an input has expired or an upgrade has changed
+// the set, the error has the code fault.CodeFinal. The append has then taken place.
+func (c *Client) SubmitAggregation(ctx context.Context, r AggregateRequest) (Aggregation, error) {
+	req := &rppv1.SubmitAggregationRequest{History: r.History, Seal: r.Seal}
+	for _, in := range r.Inputs {
+		req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: in.Job[:], Loose: in.Loose})
+	}
+	a, err := c.caller.SubmitAggregation(ctx, req)
+	if err != nil {
+		return Aggregation{}, err
+	}
+	return Aggregation{ID: ID(a.Aggregation.Id), Root: ID(a.Aggregation.Root)}, nil
+}
+
+// WatchAggregation calls see when the aggregation has changed, and returns the aggregation when it has ended:
+// released, failed or cancelled. The function see may be nil. If it returns an error, WatchAggregation stops.
+func (c *Client) WatchAggregation(ctx context.Context, id ID, see func(*rppv1.Aggregation) error) (*rppv1.Aggregation, error) {
+	if see == nil {
+		see = func(*rppv1.Aggregation) error { return nil }
+	}
+	return c.caller.WatchAggregation(ctx, id[:], see)
+}
+
+// FetchAggregate waits until the aggregation has ended, then downloads, verifies and returns its aggregate file.
+// If the aggregation ended without a result, the error is an [*Unaggregated].
+func (c *Client) FetchAggregate(ctx context.Context, a Aggregation) ([]byte, error) {
+	ended, err := c.WatchAggregation(ctx, a.ID, nil)
+	if err != nil {
+		return nil, err
+	}
+	if ended.State != rppv1.JobState_JOB_STATE_RELEASED {
+		return nil, &Unaggregated{ended}
+	}
+	return c.caller.FetchAggregate(ctx, a.Root[:])
+}
+
+// Aggregate submits an aggregation, waits for it and returns its verified aggregate file. It combines
+// SubmitAggregation and FetchAggregate. The function proof.VerifyAggregate tells what the file states.
+func (c *Client) Aggregate(ctx context.Context, r AggregateRequest) ([]byte, error) {
+	a, err := c.SubmitAggregation(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return c.FetchAggregate(ctx, a)
+}
+
+// Import turns an unsealed aggregate file that was made elsewhere into a job, which can be an Input at once.
+func (c *Client) Import(ctx context.Context, aggregateFile []byte) (ID, error) {
+	job, err := c.caller.ImportAggregate(ctx, "", aggregateFile)
+	if err != nil {
+		return ID{}, err
+	}
+	return ID(job.Id), nil
+}
+
+// FetchHistory downloads and verifies the head of a history. It also returns the head's job, which can be the
+// input of a seal. The cluster says which job is the head, so check where the aggregate's chains start and end.
+func (c *Client) FetchHistory(ctx context.Context, name string) (file []byte, head ID, err error) {
+	h, err := c.caller.HistoryWithHead(ctx, "", name)
+	if err != nil {
+		return nil, ID{}, err
+	}
+	if file, err = c.caller.FetchAggregate(ctx, h.Head.Id); err != nil {
+		return nil, ID{}, err
+	}
+	return file, ID(h.Head.Id), nil
+}
+
+// Unaggregated is the error for an aggregation that failed or was cancelled.
+type Unaggregated struct{ Aggregation *rppv1.Aggregation }
+
+func (u *Unaggregated) Error() string {
+	a := u.Aggregation
+	if a.State == rppv1.JobState_JOB_STATE_CANCELLED {
+		return fmt.Sprintf("aggregation %.8x was cancelled", a.Id)
+	}
+	return fmt.Sprintf("aggregation %.8x has no result: %s: %s", a.Id, a.Code, a.Reason)
+}

@@ -1,0 +1,153 @@
+package validator
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+
+	"connectrpc.com/connect"
+	"github.com/alecthomas/kong"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/offline"
+	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
+)
+
+// historiesCmd manages a tenant's histories. 'proofs aggregate --history' creates and extends them.
+type historiesCmd struct {
+	List   historiesListCmd   `cmd:"" help:"List the histories."`
+	Get    historiesGetCmd    `cmd:"" help:"Show the head of a history, and what it states."`
+	Fetch  historiesFetchCmd  `cmd:"" help:"Download the aggregate of a whole history."`
+	Remove historiesRemoveCmd `cmd:"" help:"Remove a history."`
+}
+
+// historyFlags name a history.
+type historyFlags struct {
+	remote.Flags
+	Name   string `arg:"" help:"Name of the history."`
+	Tenant string `help:"For operators and auditors: the tenant that owns the history." placeholder:"TENANT"`
+}
+
+type historiesListCmd struct {
+	remote.Flags
+	Tenant string `help:"List only the histories of this tenant. Default: all histories that you are allowed to see."`
+}
+
+func (c *historiesListCmd) Help() string {
+	return "HEAD is the job whose proof covers the whole history. APPENDING is the unfinished aggregation that extends it, if there " +
+		"is one.\n\nExample:\n  rpp-node validator histories list --as me"
+}
+
+func (c *historiesListCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		resp, err := to.Aggregates.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{Tenant: c.Tenant}))
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+		}
+		t := output.NewTable(e.Out, "NAME", "TENANT", "PROOFS", "UPDATED", "HEAD", "APPENDING")
+		for _, h := range resp.Msg.Histories {
+			t.Row(h.Name, h.Tenant, h.Leaves, output.Timestamp(h.UpdatedMs), idCell(h.Head.GetId()), idCell(h.Appending))
+		}
+		return t.Flush()
+	})
+}
+
+type historiesGetCmd struct{ historyFlags }
+
+func (c *historiesGetCmd) Help() string {
+	return "The command shows the cluster's answer. To verify the statement, use 'rpp-node validator histories fetch'.\n\nExample:\n" +
+		"  rpp-node validator histories get main --as me"
+}
+
+func (c *historiesGetCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		resp, err := to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+		}
+		h := resp.Msg.History
+		t := output.NewTable(e.Out)
+		t.Row("history", h.GetName())
+		t.Row("  tenant", h.GetTenant())
+		t.Row("  proofs", h.GetLeaves())
+		t.Row("  updated", output.Timestamp(h.GetUpdatedMs()))
+		if len(h.GetAppending()) > 0 {
+			t.Row("  appending", fmt.Sprintf("aggregation %x", h.Appending))
+		}
+		if h.GetHead() == nil {
+			return t.Flush()
+		}
+		t.Row("  head job", hex.EncodeToString(h.Head.Id))
+		if err := t.Flush(); err != nil {
+			return err
+		}
+		fmt.Fprintln(e.Out, "statement")
+		return offline.PrintStatement(e.Out, offline.StatementOf(h.Head.Spec))
+	})
+}
+
+type historiesFetchCmd struct {
+	historyFlags
+	sealFlags
+	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output"`
+}
+
+func (c *historiesFetchCmd) Help() string {
+	return "The aggregate is verified before it is written, and the command prints what it states. Compare its first and last roots with " +
+		"your own records. With --seal, the cluster proves one more step, and the history itself stays unsealed.\n\nExamples:\n" +
+		"  rpp-node validator histories fetch main -o main.aggregate --as me\n" +
+		"  rpp-node validator histories fetch main --seal --hash keccak -o small.aggregate --as me"
+}
+
+func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
+	seal, err := c.seal(line)
+	if err != nil {
+		return err
+	}
+	return runAggregation(e, &c.Flags, true, func(ctx context.Context, r *aggregationRun) error {
+		asking, cancel := context.WithTimeout(ctx, c.Timeout)
+		defer cancel()
+		h, err := r.to.HistoryWithHead(asking, c.Tenant, c.Name)
+		if err != nil {
+			return err
+		}
+		if r.out = c.Out; seal != "" {
+			return r.submit(ctx, &rppv1.SubmitAggregationRequest{Tenant: c.Tenant, Seal: seal, Inputs: []*rppv1.AggregationInput{{Job: h.Head.Id}}})
+		}
+		stated, err := r.fetch(ctx, h.Head.Id)
+		switch {
+		case err != nil:
+			return err
+		case c.JSON:
+			return output.WriteJSON(e.Out, &aggregationResult{Aggregate: stated})
+		}
+		return r.printWritten(stated)
+	})
+}
+
+type historiesRemoveCmd struct{ historyFlags }
+
+func (c *historiesRemoveCmd) Help() string {
+	return "The command is refused while an aggregation appends to the history. The head then expires like any other job, so fetch the " +
+		"history first if you may need it.\n\nExample:\n  rpp-node validator histories remove main --as me"
+}
+
+func (c *historiesRemoveCmd) Run(e *cli.Env) error {
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		resp, err := to.Aggregates.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "history %s is removed", plaintext.Quote(c.Name))
+	})
+}
