@@ -328,6 +328,8 @@ func TestAggregationsAreBounded(t *testing.T) {
 	large.Set[1]++
 	l.refuse(t, large.submit(), fault.CodeAggregateQuota, "tenant b")
 
+	spared := numbered("a", 0, 1)
+	l.accept(t, spared.cancel())
 	for _, a := range l.s.Aggregations("b") {
 		l.accept(t, &CancelAggregation{Tenant: "b", ID: a.ID})
 	}
@@ -336,8 +338,8 @@ func TestAggregationsAreBounded(t *testing.T) {
 		large.Set = DigestOf(fmt.Append(nil, "finished", i))
 		l.accept(t, large.submit(), large.cancel())
 	}
-	if _, kept := l.s.Aggregation(oldest); kept || len(l.s.LiveAggregations()) != MaxTenantAggregations || CheckInvariants(l.s) != nil {
-		t.Errorf("the oldest finished aggregation is kept: %v; %v", kept, CheckInvariants(l.s))
+	if _, kept := l.s.Aggregation(oldest); kept || l.s.aggregations[spared.ID()] == nil || CheckInvariants(l.s) != nil {
+		t.Errorf("tenant b keeps its old aggregation (%v), or has displaced that of tenant a; %v", kept, CheckInvariants(l.s))
 	}
 }
 
@@ -379,5 +381,5 @@ func TestRestoredAggregations(t *testing.T) {
 	l.wantJobs(t, Cancelled, live.job(1))
 	l.wantAggregation(t, appended, Released)
 	l.leaves(t, "a", 5)
-	l.refuse(t, planFor("a", "h", appended.Root, 5).submit(), fault.CodeChildFailed, "the head of the history")
+	l.refuse(t, planFor("a", "h", appended.Root, 5).submit(), fault.CodeChildFailed, "remove the history")
 }

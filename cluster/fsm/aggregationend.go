@@ -150,20 +150,34 @@ func (t *change) abandonNode(j *Job, tenant string) {
 	}
 }
 
-// trimAggregations forgets the finished aggregations that exceed the limits, oldest first.
+// trimAggregations forgets the finished aggregations that exceed the limits. The tenant that takes the
+// largest part of the exceeded limit loses its oldest aggregation, so no tenant can displace all others.
 func (t *change) trimAggregations() {
-	finished, places := make([]*Aggregation, 0, len(t.aggregations)), 0
-	for _, a := range t.aggregations {
-		if !a.Live() {
-			finished, places = append(finished, a), places+a.Places()
+	for {
+		var count, places int
+		for _, a := range t.aggregations {
+			if !a.Live() {
+				count, places = count+1, places+a.Places()
+			}
 		}
-	}
-	for count := len(finished); count > maxFinishedAggregations || places > maxFinishedPlaces; count-- {
-		oldest := slices.MinFunc(finished, func(a, b *Aggregation) int {
-			return cmp.Or(cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
-		})
-		finished, places = slices.DeleteFunc(finished, func(a *Aggregation) bool { return a == oldest }), places-oldest.Places()
-		t.forgetAggregation(oldest)
+		if count <= maxFinishedAggregations && places <= maxFinishedPlaces {
+			return
+		}
+		taken := map[string]int{}
+		var finished []*Aggregation
+		for _, a := range t.aggregations {
+			if a.Live() {
+				continue
+			}
+			if finished = append(finished, a); count > maxFinishedAggregations {
+				taken[a.Tenant]++
+			} else {
+				taken[a.Tenant] += a.Places()
+			}
+		}
+		t.forgetAggregation(slices.MinFunc(finished, func(a, b *Aggregation) int {
+			return cmp.Or(cmp.Compare(taken[b.Tenant], taken[a.Tenant]), cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
+		}))
 	}
 }
 

@@ -96,7 +96,11 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 		case j.IsRegistered():
 			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.NamePlace(i, in.Job))
 		case !j.Live() && j.State != Released:
-			return nil, fault.New(fault.CodeChildFailed, "%s", l.blame(i, j))
+			err := fault.New(fault.CodeChildFailed, "%s", l.blame(i, j))
+			if i == 0 && l.OntoHead { // its proof was lost in a restore
+				err.Remedy = "remove the history, and start it again from a file of its head ('--onto FILE') or from its first proofs"
+			}
+			return nil, err
 		}
 		inputs[i] = j
 	}

@@ -146,6 +146,7 @@ func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller
 				return err
 			}
 			*r.Lacks++ // forgotten meanwhile, lost on every voter, or no proof
+			warnOfHeads(e.Err, s, j.ID)
 			continue
 		}
 		if err := out.Add(proof); err != nil {
@@ -156,6 +157,15 @@ func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller
 		progress.Say(fmt.Sprintf("%d proofs", *r.Proofs))
 	}
 	return out.Close()
+}
+
+// warnOfHeads names the histories whose head is a job that the backup lacks.
+func warnOfHeads(w io.Writer, s *fsm.State, lacking fsm.JobID) {
+	for _, h := range s.Histories("") {
+		if h.Head == lacking {
+			fmt.Fprintf(w, "warning: the head of history %q of tenant %q is unavailable, so this backup cannot restore that history\n", h.Name, h.Tenant)
+		}
+	}
 }
 
 // jobsWithProofs lists the jobs whose proofs go into the backup. Without --proofs, these are the jobs that

@@ -3,6 +3,7 @@ package backup
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/cluster/fsm"
@@ -29,5 +30,12 @@ func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 	}
 	if all := (&Cmd{Proofs: true}).jobsWithProofs(s); len(all) != 3 {
 		t.Errorf("a backup with all proofs has %d proofs, want 3", len(all))
+	}
+	var warnings strings.Builder
+	for _, id := range got {
+		warnOfHeads(&warnings, s, id)
+	}
+	if text := warnings.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, `history "größe" of tenant "zeta"`) {
+		t.Errorf("the warnings for both proofs are %q", text)
 	}
 }
