@@ -3,7 +3,7 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import type { Aggregation, Problem } from "../contracts";
 import { Download } from "../download";
-import { hex, lasted, moment, progressOf, stateOf } from "../format";
+import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import type { Live } from "../live";
 import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Table, Trouble } from "../parts";
 
@@ -14,7 +14,7 @@ export const AggregationTable = ({ of, nowMs, none }: { of?: Aggregation[]; nowM
   <Table heads={["Aggregation", "State", "Inputs released", "Nodes released", "Duration", "History", "Tenant", "Accepted"]} none={none}
     rows={of?.map((a) => [
       <><AggregationLink id={a.id} />{a.seal && <span class="quiet"> sealed</span>}</>, <Mark is={progressOf(a)} />,
-      `${a.inputsReleased} of ${a.inputs}`, `${a.nodesReleased} of ${a.nodes}`, lasted(a, nowMs), a.history, a.tenant, moment(a.acceptedMs),
+      `${a.inputsReleased} of ${a.inputs}`, `${a.nodesReleased} of ${a.nodes}`, lasted(a, nowMs), a.history, a.tenant, clock(a.acceptedMs, nowMs),
     ])} />
 );
 
@@ -28,7 +28,7 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
       <Table heads={["History", "Tenant", "Proofs covered", "Head", "Updated", "Actions"]} none="There is no history. A history is a named aggregate that grows with each aggregation."
         rows={answer?.histories.slice(first, first + pageRows).map((h) => [
           h.name, h.tenant, h.leaves,
-          <>{h.head ? <JobLink id={h.head.id} /> : "none yet"}{h.appending && <p>appending <AggregationLink id={h.appending} /></p>}</>, moment(h.updatedMs),
+          <>{h.head ? <JobLink id={h.head.id} /> : "none yet"}{h.appending && <p>appending <AggregationLink id={h.appending} /></p>}</>, clock(h.updatedMs, live.status.nowMs),
           <div class="row">
             {h.head && <Download live={live} label="Download" name="Console/Proof" id={h.head.id} file={`${hex(h.head.id).slice(0, 12)}.aggregate`} failed={setFailed} />}
             <Act live={live} label="Remove" destroys={h.name} name="Aggregate/RemoveHistory" request={{ tenant: h.tenant, name: h.name }}
