@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
@@ -28,7 +29,8 @@ func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, fil
 		ver.Telemetry.Refused("proof", spec.Aggregate, resp.Reason)
 		return resp, nil
 	}
-	if v.Earlier { // only an earlier set can allow a superseded circuit version
+	// The cluster's minimum matters only if the aggregate's set, or a set that it can adopt, has a superseded circuit.
+	if v.CheckMinVersion(circuit.NewestVersion()) != nil {
 		minimum, err := ver.minVersion(ctx)
 		if err != nil {
 			return nil, err
