@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -146,6 +148,7 @@ func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 		if !fault.Is(err, c.code) || !strings.HasPrefix(fault.Of(err).Message, fmt.Sprintf("input 2 (job %x): ", c.input)) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%v, want %s for input 2 with the words %q", err, c.code, c.says)
 		}
+		must(watch(ctx, a.acme, c.input))(t) // a later step needs all jobs to have ended
 	}
 	if list := must(a.acme.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{})))(t).Msg; list.Total != 1 {
 		t.Errorf("a refused aggregation is listed: %v", list)
@@ -285,6 +288,7 @@ func (a *aggregateWorld) incident(ctx context.Context, t *testing.T) {
 
 func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	head := a.history(ctx, t, "chain").Head.Id
+	leafProof := fsm.DigestOf(a.fetch(ctx, t, a.leaves[0]))
 	a.ahead.Store(int64(2 * keepProofs))
 	poll.Until(ctx, t, "all other jobs expire", time.Minute, func() error {
 		resp, err := a.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
@@ -294,14 +298,16 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 		return err
 	})
 	wantCode(t, "an expired aggregation", errorOf(a.acme.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: a.first.Id}))), fault.CodeNoAggregation)
-	collected := a.log.count("artifacts collected")
-	a.ahead.Add(int64(keepProofs))
-	poll.Until(ctx, t, "the voters delete the expired proofs", time.Minute, func() error {
-		if a.log.count("artifacts collected") < collected+3 {
-			return errors.New("a voter has not collected")
-		}
-		return nil
-	})
+	a.ahead.Add(int64(keepProofs)) // so that the next collection is due at once
+	for _, name := range a.names[:3] {
+		voter := a.callAt(t, filepath.Join(a.opt.Dir, name), a.Node(name).APIAddress())
+		poll.Until(ctx, t, name+" deletes the proof of an expired leaf", 5*time.Minute, func() error {
+			if _, err := voter.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: leafProof[:]})); !fault.Is(err, fault.CodeNotFound) {
+				return fmt.Errorf("it still has the proof (%v)", err)
+			}
+			return nil
+		})
+	}
 
 	backup := a.backup(ctx, t)
 	must(a.acme.Aggregates.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Name: "chain"})))(t)

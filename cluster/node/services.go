@@ -106,7 +106,7 @@ func (n *Node) wireJobs() {
 		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs, Recorder: n.recorder,
 	}
 	s.incidents = &incidents.Service{
-		Self: n.self, Machine: n.machine, Leader: n.leader, Stores: n.stores, Telemetry: n.telemetry,
+		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry,
 		Access: s.access, Commit: n.commit, Receipts: n.proofs.receipts, Recorder: n.recorder, Replica: n.replica, View: n.view,
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
-	"rpp-node/store/artifact"
 )
 
 // Access is the part of access.Control that this package uses.
@@ -33,7 +32,7 @@ type Recorder interface {
 
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
-	Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error
+	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }
 
 // View is the part of view.View that this package uses.

@@ -14,7 +14,6 @@ import (
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/self"
-	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
 )
 
@@ -23,7 +22,6 @@ type Service struct {
 	Self      *self.Self
 	Machine   *fsm.Machine
 	Leader    *leader.Leader
-	Stores    *storage.Stores
 	Telemetry *telemetry.Telemetry
 	Access    Access
 	Commit    Committer

@@ -11,7 +11,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
-	"rpp-node/store/artifact"
 )
 
 // recheckJobs limits how many proofs are rechecked concurrently, because the voters have other work.
@@ -109,12 +108,7 @@ func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*
 func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 	v := verdict{job: j}
 	d := j.Release.ProofDigest
-	file, err := svc.Stores.Artifacts.Get(artifact.Digest(d))
-	if errors.Is(err, artifact.ErrNotFound) || errors.Is(err, artifact.ErrCorrupt) {
-		if err = svc.Replica.Fetch(ctx, artifact.Proof, d); err == nil {
-			file, err = svc.Stores.Artifacts.Get(artifact.Digest(d))
-		}
-	}
+	file, err := svc.Replica.Proof(ctx, d)
 	if err != nil {
 		svc.Self.Log.Warn("cannot recheck a released proof because its file is unavailable", "target", "plonky3", "family", j.Family, "job", j.ID, "epoch", j.Epoch, "error", err)
 		return v

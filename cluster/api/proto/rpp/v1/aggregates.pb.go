@@ -510,7 +510,7 @@ type SubmitAggregationRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty means the caller's own tenant. Only operators may name another tenant.
 	Tenant string `protobuf:"bytes,1,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	// From 1 to 1,024 jobs of the tenant, in order. The head of the history counts towards this limit.
+	// From 1 to 1,024 jobs of the tenant, in order. The head of the history does not count towards this limit.
 	Inputs []*AggregationInput `protobuf:"bytes,2,rep,name=inputs,proto3" json:"inputs,omitempty"`
 	// The Merkle hash of a seal: poseidon2 or keccak. Empty means that the result is not sealed.
 	Seal string `protobuf:"bytes,3,opt,name=seal,proto3" json:"seal,omitempty"`
