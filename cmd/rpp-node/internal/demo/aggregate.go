@@ -11,30 +11,24 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// submitAggregation asks the cluster for one sealed aggregate of the jobs of the built-in families, which are
-// still unfinished. The samples are unrelated, so they are not linked.
-func (d *demo) submitAggregation(ctx context.Context) error {
+// aggregate restarts the killed worker, and has the cluster make one sealed aggregate of the proofs of the built-in
+// families. The samples are unrelated, so they are not linked. It also returns the number of nodes.
+func (d *demo) aggregate(ctx context.Context) (*aggregatecmd.Result, uint64, error) {
 	req := &rppv1.SubmitAggregationRequest{Seal: merkle.Poseidon2.String()}
 	for _, j := range d.jobs {
 		if j.own == nil {
 			req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: j.id, Loose: true})
 		}
 	}
-	d.say(fmt.Sprintf("submitting an aggregation of %d jobs", len(req.Inputs)))
-	accepted, err := d.as.SubmitAggregation(ctx, req)
-	if err == nil {
-		d.aggregation = accepted.Aggregation
-	}
-	return err
-}
-
-// awaitAggregate restarts the killed worker, waits for the aggregation, and verifies its result.
-func (d *demo) awaitAggregate(ctx context.Context) (*aggregatecmd.Result, error) {
-	d.say(fmt.Sprintf("restarting %s, to help with the aggregation", d.victims[0]))
+	d.say(fmt.Sprintf("restarting %s, and submitting an aggregation of %d jobs", d.victims[0], len(req.Inputs)))
 	if err := d.cluster.Restart(ctx, d.victims[0]); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	ended, err := d.as.WatchAggregation(ctx, d.aggregation.Id, func(now *rppv1.Aggregation) error {
+	accepted, err := d.as.SubmitAggregation(ctx, req)
+	if err != nil {
+		return nil, 0, err
+	}
+	ended, err := d.as.WatchAggregation(ctx, accepted.Aggregation.Id, func(now *rppv1.Aggregation) error {
 		d.say(validator.AggregationNote(now))
 		return nil
 	})
@@ -42,11 +36,12 @@ func (d *demo) awaitAggregate(ctx context.Context) (*aggregatecmd.Result, error)
 		err = validator.AggregationError(ended)
 	}
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	file, err := d.as.FetchAggregate(ctx, d.aggregation.Root)
+	file, err := d.as.FetchAggregate(ctx, accepted.Aggregation.Root)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return aggregatecmd.Verify(aggregate.SetOf(d.as.Membership.ChainID), file)
+	stated, err := aggregatecmd.Verify(aggregate.SetOf(d.as.Membership.ChainID), file)
+	return stated, uint64(ended.Nodes), err
 }

@@ -94,7 +94,6 @@ func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) erro
 	if err != nil {
 		return err
 	}
-	r.Nodes = uint64(d.aggregation.GetNodes())
 	r.Leader, r.Released, r.Seconds = s.Leader, s.Queue.GetReleased()-r.Nodes, time.Since(d.began).Seconds()
 	r.verify()
 	return nil

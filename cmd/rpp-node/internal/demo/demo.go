@@ -34,7 +34,7 @@ type Cmd struct {
 	Jobs      int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
 	Threads   int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Local     bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
-	Aggregate bool   `help:"Also have the cluster turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
+	Aggregate bool   `help:"Finally have the cluster turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
 	Stay      bool   `help:"Keep the cluster and its web console running after the demo, until you press Ctrl-C."`
 	JSON      bool   `help:"Print the results as JSON."`
 }
@@ -90,8 +90,6 @@ type demo struct {
 	notes   *terminal.Notes
 	began   time.Time
 	dir     string // for the cluster and the files of the user's circuit
-
-	aggregation *rppv1.Aggregation // as it was accepted; nil without --aggregate
 
 	mu       sync.Mutex
 	jobs     []*demoJob // fields that watchers write are guarded by mu
@@ -156,18 +154,13 @@ func (d *demo) play(ctx context.Context, c *Cmd) (*demoResult, error) {
 	if err := d.submitCircuit(ctx, c.Seed); err != nil {
 		return nil, err
 	}
-	if c.Aggregate {
-		if err := d.submitAggregation(ctx); err != nil {
-			return nil, err
-		}
-	}
 	if err := d.survive(ctx); err != nil {
 		return nil, err
 	}
 	r := &demoResult{Killed: d.victims}
 	if c.Aggregate {
 		var err error
-		if r.Aggregate, err = d.awaitAggregate(ctx); err != nil {
+		if r.Aggregate, r.Nodes, err = d.aggregate(ctx); err != nil {
 			return nil, err
 		}
 	}
