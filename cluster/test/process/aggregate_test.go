@@ -70,10 +70,12 @@ func TestAggregateGate(t *testing.T) {
 	}
 	half := g.killWorker(leaves[:count/2])
 	whole := g.killLeader(leaves, half)
-	g.compareWithLocal(leaves, whole)
-	if testenv.FullSize(t) {
-		g.timeHistory()
+	if !testenv.FullSize(t) {
+		g.compareWithLocal(leaves[:count/2], half)
+		return
 	}
+	g.compareWithLocal(leaves, whole)
+	g.timeHistory()
 }
 
 // startWorker starts the worker, which joins at its first start.

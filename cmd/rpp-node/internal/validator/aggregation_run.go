@@ -27,6 +27,7 @@ type aggregationRun struct {
 	to    *caller.Caller
 
 	wait          bool
+	newJobs       int    // that the command has submitted as inputs
 	out, itemsOut string // the files to write, if they are not empty
 }
 
@@ -53,11 +54,15 @@ func runAggregation(e *cli.Env, f *remote.Flags, patient bool, do func(context.C
 
 // submit submits an aggregation, and follows it as far as the flags ask.
 func (r *aggregationRun) submit(ctx context.Context, req *rppv1.SubmitAggregationRequest) error {
-	submitting, cancel := context.WithTimeout(ctx, r.Timeout)
+	// A busy cluster may admit the aggregation only when it has proved some of the new jobs.
+	submitting, cancel := context.WithTimeout(ctx, time.Duration(1+r.newJobs)*r.Timeout)
 	defer cancel()
 	accepted, err := r.to.SubmitAggregation(submitting, req)
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted; the cluster may have accepted the aggregation, and running the same command again finds it")
+	}
+	if err != nil && r.newJobs > 0 {
+		return fmt.Errorf("the jobs were accepted, and running the same command again finds them; the aggregation: %w", err)
 	}
 	if err != nil {
 		return err

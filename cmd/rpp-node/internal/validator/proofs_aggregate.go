@@ -158,7 +158,7 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		req.Inputs, r.wait, r.out = markLoose(ids, nil), c.Wait, c.Out
+		req.Inputs, r.newJobs, r.wait, r.out = markLoose(ids, nil), len(ids), c.Wait, c.Out
 		return r.submit(ctx, req)
 	})
 }
