@@ -223,7 +223,7 @@ var codes = map[Code]struct {
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
 
-	CodeAggregateInput: {Rejected, "prove the input again as the message says, or leave it out"},
+	CodeAggregateInput: {Rejected, "leave the input out, or replace it with a proof that an aggregate accepts"},
 
 	CodeQueueFull:    {Exhausted, "wait and submit again"},
 	CodeTenantQuota:  {Exhausted, "wait for this tenant's jobs to finish, or ask an operator for a larger quota"},

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/alecthomas/kong"
+
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/circuit"
@@ -48,7 +50,7 @@ func TestVerifyRefusesForgedKeys(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				err := c.verifyFamily(e)
+				err := c.verifyFamily(e, new(kong.Context))
 				if code, exitCode := exit.Classify(err); err == nil || exitCode != exit.Rejected && code != "E209-verifying-key" && code != "E204-no-such-circuit" {
 					t.Errorf("%s/%s, another %s: %s, exit %d: %v", f.Name, v.Name, k.Part, code, exitCode, err)
 				} else if k.Part == lies[0].Part && code != "E104-key-mismatch" {
