@@ -13,7 +13,7 @@ import (
 // plan, and shows the intervals that the plan was decided on.
 func curve(c capacity.Curve, count int, target float64) Section {
 	s := Section{
-		Title: "Gain from each additional " + c.Kind + " gains", Text: []string{"An additional device still lowers p95 at the end of the curve."},
+		Title: "Gain from each additional " + c.Kind, Text: []string{"An additional device still lowers p95 at the end of the curve."},
 		Heads: []string{"count", "p95 of " + c.Class, "gain each", "refused", "busy", "cost per hour", "times", "note"},
 	}
 	if c.Knee != nil {
