@@ -18,7 +18,7 @@ type patch struct{ file, from, to string }
 // that are none.
 var faults = []patch{
 	{"prover/proving/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
-	{"cluster/worker/device/serve.go", "usage.Cells = made.Cells", "usage.Cells = made.Cells\n\tmade.File.Proof[len(made.File.Proof)/2] ^= 1"},
+	{"cluster/worker/device/prover.go", "return proof{made.File.Encode(),", "made.File.Proof[len(made.File.Proof)/2] ^= 1\n\treturn proof{made.File.Encode(),"},
 	{"prover/proving/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
