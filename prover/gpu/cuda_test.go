@@ -15,12 +15,11 @@ import (
 
 // hostDialect makes C of the kernels.
 const hostDialect = `typedef unsigned uint; typedef unsigned long ulong; uint place[2];
-#define KERNEL void
-#define GLOBAL
-#define CONSTANT const
-#define ITEM place[0]
-#define COLUMN place[1]
-#define LOWER(p, v) (*(p) = least(*(p), v))
+#define __kernel
+#define __global
+#define __constant const
+#define get_global_id(d) place[d]
+#define atomic_min(p, v) (*(p) = least(*(p), v))
 `
 
 // The CUDA driver's calls, against testdata/libcuda.c. No PTX is executed.

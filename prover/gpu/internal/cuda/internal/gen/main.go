@@ -12,7 +12,8 @@ import (
 
 const clang = "clang-15"
 
-var flags = strings.Fields(`-DNV --target=nvptx64-nvidia-cuda -march=sm_75 -Xclang -target-feature -Xclang +ptx64
+// The target sm_60 is the Pascal generation (P100). A driver compiles the PTX for every later GPU.
+var flags = strings.Fields(`-DNV --target=nvptx64-nvidia-cuda -march=sm_60 -Xclang -target-feature -Xclang +ptx64
 	-x cl -cl-std=CL1.2 -O3 -Wall -Wno-unused-function -Werror -fno-verbose-asm -S -o - -`)
 
 func main() {
