@@ -79,6 +79,8 @@ type GPUDevice struct {
 	ECC         bool    `json:"ecc"`
 	Tasks       uint64  `json:"tasks"`
 	Fallbacks   uint64  `json:"fallbacks"`
+	UUID        string  `json:"uuid"`
+	PCI         string  `json:"pci_address"`
 }
 
 // Recovery is something that put itself right.

@@ -30,7 +30,7 @@ func (c *deviceCmd) Run(*env) error {
 	card := ""
 	if c.GPU {
 		all, err := gpu.List()
-		cards := gpus.Cards(all)
+		cards := gpus.Cards(all, err == nil)
 		if len(cards) == 0 {
 			return fmt.Errorf("consensus.use_gpu: %w", cmp.Or(err, gpu.ErrAbsent))
 		}

@@ -3,6 +3,7 @@ package gpu
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,14 +14,17 @@ import (
 	"rpp-node/prover/gpu/internal/source"
 )
 
-// Info is what a device is.
+// Info describes a device.
 type Info = driver.Info
 
 // Built says whether this program can use GPUs at all.
 const Built = driver.Dynamic
 
-// ErrAbsent is wrapped by the error for a device that this machine does not have.
+// ErrAbsent is wrapped by the error for a device that this machine does not have, or cannot use.
 var ErrAbsent = errors.New("no GPU")
+
+// errNoDevice is wrapped by the error for a driver that works, but has no device.
+var errNoDevice = errors.New("has no device")
 
 var drivers = map[string]struct {
 	list func() ([]Info, error)
@@ -39,10 +43,17 @@ func parse(name string) (api string, index int, ok bool) {
 	return api, int(n), known && (!numbered || err == nil)
 }
 
-// Name is the one spelling of a GPU's name, whether or not the machine has it; "" for what is none.
+// typedUUID matches the UUID of a GPU or of a MIG instance, in lower case.
+var typedUUID = regexp.MustCompile(`^(?:gpu|mig)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
+
+// Name returns the standard spelling of a GPU's name or UUID, whether or not the machine has that GPU.
+// It returns "" for anything else.
 func Name(typed string) string {
 	if api, index, ok := parse(typed); ok {
 		return fmt.Sprint(api, ":", index)
+	}
+	if m := typedUUID.FindStringSubmatch(strings.ToLower(strings.TrimSpace(typed))); m != nil {
+		return "GPU-" + m[1]
 	}
 	return ""
 }
@@ -52,7 +63,7 @@ func listOf(api string) ([]Info, error) {
 	if err != nil {
 		return nil, err
 	} else if len(list) == 0 {
-		return nil, fmt.Errorf("%s has no device", api)
+		return nil, fmt.Errorf("%s %w", api, errNoDevice)
 	}
 	for i := range list {
 		list[i].Name = fmt.Sprint(api, ":", i)
@@ -60,35 +71,82 @@ func listOf(api string) ([]Info, error) {
 	return list, nil
 }
 
-// List finds the devices of this machine, or says in one line why there is none. A card that CUDA has is
-// not listed for OpenCL too. It loads the drivers into this process.
+// List finds the devices of this machine, and loads the drivers into this process. If there is no device, the
+// error says why in one line. Otherwise the error, if any, is that of a driver that is installed but has
+// failed, and the list has the devices of the other driver. A card that CUDA can use is not listed for OpenCL.
 func List() ([]Info, error) {
 	first, noCUDA := listOf("cuda")
 	second, noOpenCL := listOf("opencl")
 	if noCUDA != nil && noOpenCL != nil {
 		return nil, fmt.Errorf("%w: %v; %v", ErrAbsent, noCUDA, noOpenCL)
 	}
-	return append(first, slices.DeleteFunc(second, func(i Info) bool { return i.NVIDIA && noCUDA == nil })...), nil
+	second = slices.DeleteFunc(second, func(i Info) bool {
+		return i.NVIDIA && noCUDA == nil && !slices.ContainsFunc(first, func(c Info) bool {
+			return c.Unsupported != "" && (i.UUID == "" || i.UUID == c.UUID)
+		})
+	})
+	return append(first, second...), errors.Join(failure(noCUDA), failure(noOpenCL))
 }
 
-// Open opens a device by its name. Kernels are compiled when they are first needed.
+// failure returns the error of a driver, unless it only says that the driver or its devices are absent.
+func failure(err error) error {
+	if errors.Is(err, driver.ErrNotInstalled) || errors.Is(err, errNoDevice) {
+		return nil
+	}
+	return err
+}
+
+// find looks a device up by its name or UUID. A UUID means the CUDA device if CUDA can use the card.
+func find(name string) (Info, error) {
+	if api, index, ok := parse(name); ok {
+		list, err := listOf(api)
+		if err != nil {
+			return Info{}, fmt.Errorf("%w: %v", ErrAbsent, err)
+		} else if index >= len(list) {
+			return Info{}, fmt.Errorf("%w is named %s; the last available GPU is %s", ErrAbsent, Name(name), list[len(list)-1].Name)
+		}
+		return list[index], nil
+	}
+	uuid := Name(name)
+	if uuid == "" {
+		return Info{}, fmt.Errorf("%w is named %q; use a name such as cuda:0 or opencl:0, or a UUID that 'gpu list' shows", ErrAbsent, name)
+	}
+	absent := fmt.Errorf("%w has the UUID %s", ErrAbsent, uuid)
+	for _, api := range []string{"cuda", "opencl"} {
+		list, err := listOf(api)
+		if failure(err) != nil {
+			absent = fmt.Errorf("%w; %v", absent, err)
+		}
+		for _, i := range list {
+			if i.UUID == uuid && i.Unsupported == "" {
+				return i, nil
+			} else if i.UUID == uuid {
+				absent = unsupported(i)
+			}
+		}
+	}
+	return Info{}, absent
+}
+
+func unsupported(i Info) error {
+	return fmt.Errorf("%w can be used as %s (%s): %s", ErrAbsent, i.Name, i.Model, i.Unsupported)
+}
+
+// Open opens a device by its name or UUID. Kernels are compiled when they are first needed.
 func Open(name string) (*Device, error) {
-	api, index, ok := parse(name)
-	if !ok {
-		return nil, fmt.Errorf("%w is named %q; use a name such as cuda:0 or opencl:0", ErrAbsent, name)
-	}
-	list, err := listOf(api)
+	info, err := find(name)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
-	} else if index >= len(list) {
-		return nil, fmt.Errorf("%w is named %s; the last available GPU is %s", ErrAbsent, Name(name), list[len(list)-1].Name)
+		return nil, err
+	} else if info.Unsupported != "" {
+		return nil, unsupported(info)
 	}
+	api, index, _ := parse(info.Name)
 	d, err := drivers[api].open(index)
 	if err != nil {
 		return nil, err
 	}
 	return &Device{
-		Info: list[index], driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
+		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
 		pool: pool{live: map[driver.Buffer]int{}, idle: map[int][]driver.Buffer{}},
 	}, nil
 }

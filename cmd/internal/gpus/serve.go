@@ -18,16 +18,6 @@ func Open(name string) (*gpu.Device, error) {
 	return gpu.Open(name)
 }
 
-// Cards names those devices that are worth using unasked: an emulation is slower than the processor's own kernels.
-func Cards(all []gpu.Info) (names []string) {
-	for _, i := range all {
-		if !i.Emulated {
-			names = append(names, i.Name)
-		}
-	}
-	return names
-}
-
 // Serve is device.Serve on standard input and output, with the GPU of that name if there is one. A GPU
 // gives known answers first.
 func Serve(name string, o device.Options) error {

@@ -28,29 +28,37 @@ type gpuList struct {
 func (c *gpuListCmd) Help() string { return "Example:\n  rpp-node gpu list" }
 
 func (c *gpuListCmd) Run(e *cli.Env) error {
-	found, none := gpu.List()
+	found, problem := gpu.List()
 	r := gpuList{Devices: append([]gpu.Info{}, found...)}
-	if none != nil {
-		r.Reason = none.Error()
+	if problem != nil {
+		r.Reason = problem.Error()
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
-	} else if none != nil {
+	} else if len(found) == 0 {
 		_, err := fmt.Fprintln(e.Out, r.Reason)
 		return err
 	}
-	t := output.NewTable(e.Out, "NAME", "MEMORY", "ECC", "MODEL")
+	t := output.NewTable(e.Out, "NAME", "MEMORY", "ECC", "PCI ADDRESS", "UUID", "MODEL")
 	for _, i := range found {
-		if i.Emulated {
-			i.Model += " (runs on the CPU, for tests only)"
+		switch {
+		case i.Unsupported != "":
+			i.Model += " (cannot be used: " + i.Unsupported + ")"
+		case i.Emulated:
+			i.Model += " (not a GPU, for tests only)"
+		case i.Integrated:
+			i.Model += " (integrated)"
 		}
-		t.Row(i.Name, output.Bytes(uint64(i.MemoryBytes)), i.ECC, i.Model)
+		t.Row(i.Name, output.Bytes(uint64(i.MemoryBytes)), i.ECC, i.PCI, i.UUID, i.Model)
+	}
+	if problem != nil {
+		defer fmt.Fprintln(e.Err, "warning: a driver has failed, so its GPUs are missing from this list:", problem)
 	}
 	return t.Flush()
 }
 
 type gpuCheckCmd struct {
-	Name string `arg:"" help:"Name of the GPU, as shown by 'gpu list', such as cuda:0."`
+	Name string `arg:"" help:"Name or UUID of the GPU, as shown by 'gpu list', such as cuda:0."`
 	JSON bool   `help:"Print the result as JSON."`
 }
 

@@ -30,7 +30,7 @@ func ChooseGPUs(d *config.Devices, flag string) error {
 	}
 	for i, typed := range d.GPUs {
 		if d.GPUs[i] = gpu.Name(typed); d.GPUs[i] == "" || slices.Contains(d.GPUs[:i], d.GPUs[i]) {
-			return exit.UsageError(fmt.Errorf("devices.gpus: %.40q is invalid or repeated; expected names such as cuda:0 or opencl:1, each listed once", typed))
+			return exit.UsageError(fmt.Errorf("devices.gpus: %.48q is invalid or repeated; expected UUIDs or names such as cuda:0 or opencl:1, each listed once", typed))
 		}
 	}
 	return nil
@@ -60,27 +60,55 @@ func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 	}
 	names, reasons := d.GPUs, []string(nil)
 	if len(names) == 0 {
-		var found gpuList
-		if err := askGPUs(&found, "list"); err != nil {
-			found.Reason = err.Error()
-		}
-		if names = gpus.Cards(found.Devices); len(names) == 0 {
-			reasons = append(reasons, cmp.Or(found.Reason, "no GPU was found"))
-		}
+		names, reasons = discover()
 	}
 	for _, name := range names {
 		log.Info("checking a GPU", "gpu", name)
-		var i gpu.Info
-		if err := askGPUs(&i, "check", name); err != nil {
+		i, err := CheckGPU(name)
+		if err != nil {
 			reasons = append(reasons, name+": "+err.Error())
 			continue
 		}
+		if slices.ContainsFunc(cards, func(c gpu.Info) bool { return gpus.Same(c, i) }) {
+			log.Warn("devices.gpus names a GPU twice; it is used once", "gpu", name)
+			continue
+		}
+		log.Info("a GPU has passed its check", "gpu", i.Name, "uuid", i.UUID, "pci_address", i.PCI, "model", i.Model)
 		cards = append(cards, i)
-		about.Devices = append(about.Devices, health.GPUDevice{Kind: i.Name, Model: i.Model, MemoryBytes: i.MemoryBytes, ECC: i.ECC})
+		about.Devices = append(about.Devices, health.GPUDevice{Kind: i.Name, Model: i.Model, MemoryBytes: i.MemoryBytes, ECC: i.ECC, UUID: i.UUID, PCI: i.PCI})
 	}
 	if about.Enabled, about.Reason = len(cards) > 0, strings.Join(reasons, "; "); about.Reason != "" {
 		about.Missing = about.Reason
 		log.Warn("the node is running without a GPU that it is configured to use", "reason", about.Reason)
 	}
 	return cards, about
+}
+
+// CheckGPU runs the self-test of a GPU in a process of its own, and describes the GPU.
+func CheckGPU(name string) (i gpu.Info, err error) {
+	err = askGPUs(&i, "check", name)
+	return i, err
+}
+
+// discover names the GPUs to use when the configuration lists none, and says why any may be missing.
+func discover() (names, reasons []string) {
+	var found gpuList
+	if err := askGPUs(&found, "list"); err != nil {
+		found.Reason = err.Error()
+	}
+	if found.Reason != "" {
+		reasons = append(reasons, found.Reason)
+	}
+	if names = gpus.Cards(found.Devices, found.Reason == ""); len(names) > 0 {
+		return names, reasons
+	}
+	for _, i := range found.Devices {
+		if i.Unsupported != "" {
+			reasons = append(reasons, i.Name+": "+i.Unsupported)
+		}
+	}
+	if len(reasons) == 0 {
+		reasons = []string{"no GPU was found"}
+	}
+	return nil, reasons
 }

@@ -13,9 +13,6 @@ type (
 	status int32
 )
 
-// attributeECC is CU_DEVICE_ATTRIBUTE_ECC_ENABLED of cuda.h.
-const attributeECC = 32
-
 var cu struct {
 	init        func(flags uint32) status
 	errorName   func(s status, name **byte) status

@@ -23,23 +23,6 @@ func ptx(name, text string) (string, error) {
 	return string(b), err
 }
 
-// List says what devices there are.
-func List() (list []driver.Info, err error) {
-	if err := load(); err != nil {
-		return nil, err
-	}
-	var count, d, ecc int32
-	s := cu.count(&count)
-	for i := range count {
-		var name [256]byte
-		var bytes int64
-		s = cmp.Or(s, cu.device(&d, i))
-		s = cmp.Or(s, cu.name(&name[0], int32(len(name)), d), cu.memory(&bytes, d), cu.attribute(&ecc, attributeECC, d))
-		list = append(list, driver.Info{Model: driver.Text(name[:]), MemoryBytes: bytes, ECC: ecc != 0, NVIDIA: true})
-	}
-	return list, s.err("querying a device")
-}
-
 type session struct {
 	device  int32
 	context handle

@@ -5,17 +5,6 @@ import (
 	"strings"
 )
 
-// Info is what a device is.
-type Info struct {
-	Name        string `json:"name"` // such as cuda:0
-	Model       string `json:"model"`
-	MemoryBytes int64  `json:"memory_bytes"`
-	ECC         bool   `json:"ecc"`
-	Emulated    bool   `json:"emulated"`               // on the processor
-	BufferBytes int64  `json:"buffer_bytes,omitempty"` // of the largest, if the driver has a limit
-	NVIDIA      bool   `json:"-"`
-}
-
 // Handles of a driver.
 type (
 	Buffer  uintptr

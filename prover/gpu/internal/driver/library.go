@@ -20,7 +20,7 @@ func Bind(library string, functions map[string]any) error {
 	defer runtime.UnlockOSThread()
 	lib, err := purego.Dlopen(library, purego.RTLD_NOW|purego.RTLD_LOCAL)
 	if err != nil && strings.HasPrefix(err.Error(), library+": cannot open") {
-		return fmt.Errorf("%s is not installed", library)
+		return fmt.Errorf("%s is %w", library, ErrNotInstalled)
 	} else if err != nil {
 		return err
 	}

@@ -16,22 +16,11 @@ type (
 
 // Numbers of the specification's header, cl.h.
 const (
-	typeCPU = 1 << 1
-	typeAll = 0xffffffff
-
-	deviceType       = 0x1000
-	deviceVendor     = 0x1001
-	deviceMaxAlloc   = 0x1010
-	deviceMemory     = 0x101f
-	deviceCorrection = 0x1024
-	deviceName       = 0x102b
-	buildLog         = 0x1183
+	buildLog = 0x1183
 
 	readWrite = 1
 	blocking  = 1
 )
-
-const vendorNVIDIA = 0x10de
 
 var cl struct {
 	platforms  func(room uint32, ids *handle, count *uint32) status

@@ -9,45 +9,6 @@ import (
 	"rpp-node/prover/gpu/internal/source"
 )
 
-// most bounds platforms, and the devices of each.
-const most = 64
-
-// devices are those of all platforms. One that has none says so by an error.
-func devices() (all []handle) {
-	var platforms, ids [most]handle
-	var count uint32
-	cl.platforms(most, &platforms[0], &count)
-	for _, p := range platforms[:min(count, most)] {
-		if cl.devices(p, typeAll, most, &ids[0], &count) == 0 {
-			all = append(all, ids[:min(count, most)]...)
-		}
-	}
-	return all
-}
-
-// List says what devices there are.
-func List() (list []driver.Info, err error) {
-	if err := load(); err != nil {
-		return nil, err
-	}
-	for _, id := range devices() {
-		ask := func(what uint32, room int, value pointer) {
-			err = cmp.Or(err, cl.deviceInfo(id, what, room, value, nil).err("querying a device"))
-		}
-		number := func(what uint32) (v int64) {
-			ask(what, 8, pointer(&v))
-			return v
-		}
-		var name [1024]byte
-		ask(deviceName, len(name), pointer(&name))
-		list = append(list, driver.Info{
-			Model: driver.Text(name[:]), MemoryBytes: number(deviceMemory), BufferBytes: number(deviceMaxAlloc),
-			ECC: number(deviceCorrection) != 0, Emulated: number(deviceType)&typeCPU != 0, NVIDIA: number(deviceVendor) == vendorNVIDIA,
-		})
-	}
-	return list, err
-}
-
 type session struct {
 	device, context, queue handle
 	programs, kernels      []handle

@@ -2552,7 +2552,15 @@ type DeviceOffer struct {
 	VariantRates map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// The device's process cannot be killed, so the device accepts no work. It is still listed, because names
 	// are checked by position. It reports one byte of memory, so that an older leader finds no job that fits.
-	Stuck         bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
+	Stuck bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
+	// The features of users' circuits that the device's own hardware runs, as bits of prover/gpu/support. An older
+	// worker sends 0.
+	Supports uint64 `protobuf:"varint,8,opt,name=supports,proto3" json:"supports,omitempty"`
+	// The UUID of the device's GPU, if its driver reports one. The devices of one worker that have the same GPU kind,
+	// such as cuda:0, are slots of one GPU.
+	Uuid string `protobuf:"bytes,9,opt,name=uuid,proto3" json:"uuid,omitempty"`
+	// The GPU has failed, so the device proves on the CPU. The rates are then those of the CPU.
+	SetAside      bool `protobuf:"varint,10,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2632,6 +2640,27 @@ func (x *DeviceOffer) GetVariantRates() map[string]float64 {
 func (x *DeviceOffer) GetStuck() bool {
 	if x != nil {
 		return x.Stuck
+	}
+	return false
+}
+
+func (x *DeviceOffer) GetSupports() uint64 {
+	if x != nil {
+		return x.Supports
+	}
+	return 0
+}
+
+func (x *DeviceOffer) GetUuid() string {
+	if x != nil {
+		return x.Uuid
+	}
+	return ""
+}
+
+func (x *DeviceOffer) GetSetAside() bool {
+	if x != nil {
+		return x.SetAside
 	}
 	return false
 }
@@ -4334,7 +4363,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
 	"\tfragments\x18\t \x01(\bR\tfragments\x12#\n" +
 	"\raggregate_set\x18\n" +
-	" \x01(\fR\faggregateSet\"\x97\x03\n" +
+	" \x01(\fR\faggregateSet\"\xe4\x03\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -4342,7 +4371,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\fmemory_bytes\x18\x04 \x01(\x04R\vmemoryBytes\x12=\n" +
 	"\x05rates\x18\x05 \x03(\v2'.rpp.internal.v1.DeviceOffer.RatesEntryR\x05rates\x12S\n" +
 	"\rvariant_rates\x18\x06 \x03(\v2..rpp.internal.v1.DeviceOffer.VariantRatesEntryR\fvariantRates\x12\x14\n" +
-	"\x05stuck\x18\a \x01(\bR\x05stuck\x1a8\n" +
+	"\x05stuck\x18\a \x01(\bR\x05stuck\x12\x1a\n" +
+	"\bsupports\x18\b \x01(\x04R\bsupports\x12\x12\n" +
+	"\x04uuid\x18\t \x01(\tR\x04uuid\x12\x1b\n" +
+	"\tset_aside\x18\n" +
+	" \x01(\bR\bsetAside\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +

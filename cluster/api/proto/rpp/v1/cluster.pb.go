@@ -1499,7 +1499,9 @@ type Device struct {
 	// The predicted remaining time of the running part.
 	LeftMs int64 `protobuf:"varint,11,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`
 	// Why the scheduler gives the device no work, such as "draining" or "silent". Empty if it gets work or pauses only briefly.
-	Standing      string `protobuf:"bytes,12,opt,name=standing,proto3" json:"standing,omitempty"`
+	Standing string `protobuf:"bytes,12,opt,name=standing,proto3" json:"standing,omitempty"`
+	// The UUID of the device's GPU, if it has one and is connected to the leader. The slots of one GPU have the same UUID.
+	Uuid          string `protobuf:"bytes,13,opt,name=uuid,proto3" json:"uuid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1614,6 +1616,13 @@ func (x *Device) GetLeftMs() int64 {
 func (x *Device) GetStanding() string {
 	if x != nil {
 		return x.Standing
+	}
+	return ""
+}
+
+func (x *Device) GetUuid() string {
+	if x != nil {
+		return x.Uuid
 	}
 	return ""
 }
@@ -4261,7 +4270,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\bfindings\x18\x16 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x12\n" +
 	"\x04pool\x18\x1e \x01(\tR\x04pool\x12\x18\n" +
 	"\asession\x18\x1f \x01(\bR\asession\x12#\n" +
-	"\routbound_only\x18  \x01(\bR\foutboundOnly\"\x85\x04\n" +
+	"\routbound_only\x18  \x01(\bR\foutboundOnly\"\x99\x04\n" +
 	"\x06Device\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -4275,7 +4284,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x0fsustained_rates\x18\n" +
 	" \x03(\v2\".rpp.v1.Device.SustainedRatesEntryR\x0esustainedRates\x12\x17\n" +
 	"\aleft_ms\x18\v \x01(\x03R\x06leftMs\x12\x1a\n" +
-	"\bstanding\x18\f \x01(\tR\bstanding\x1a8\n" +
+	"\bstanding\x18\f \x01(\tR\bstanding\x12\x12\n" +
+	"\x04uuid\x18\r \x01(\tR\x04uuid\x1a8\n" +
 	"\n" +
 	"RatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +

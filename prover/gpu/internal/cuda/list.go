@@ -1,0 +1,81 @@
+package cuda
+
+import (
+	"cmp"
+	"fmt"
+	"sync"
+
+	"rpp-node/prover/gpu/internal/driver"
+)
+
+// Values of CUdevice_attribute in cuda.h.
+const (
+	attributeIntegrated = 18
+	attributeECC        = 32
+	attributePCIBus     = 33
+	attributePCIDevice  = 34
+	attributePCIDomain  = 50
+	attributeMajor      = 75
+	attributeMinor      = 76
+)
+
+// minMajor is the major compute capability of the architecture that the PTX targets.
+const minMajor = 6
+
+// loadUUID returns the function that reads the UUID of a device, or nil if the library has none. Only the second
+// version, which came with CUDA 11.4, gives each MIG instance a UUID of its own.
+var loadUUID = sync.OnceValue(func() (read func(uuid *[16]byte, d int32) status) {
+	for _, name := range []string{"cuDeviceGetUuid_v2", "cuDeviceGetUuid"} {
+		if driver.Bind("libcuda.so.1", map[string]any{name: &read}) == nil {
+			break
+		}
+	}
+	return read
+})
+
+// List describes the devices in the order of their ordinals.
+func List() (list []driver.Info, err error) {
+	if err := load(); err != nil {
+		return nil, err
+	}
+	var count int32
+	if err := cu.count(&count).err("counting the devices"); err != nil {
+		return nil, err
+	}
+	for ordinal := range count {
+		i, s := describe(ordinal)
+		if s != 0 {
+			return nil, s.err(fmt.Sprint("querying device ", ordinal))
+		}
+		list = append(list, i)
+	}
+	return list, nil
+}
+
+func describe(ordinal int32) (i driver.Info, s status) {
+	var d int32
+	if s = cu.device(&d, ordinal); s != 0 {
+		return i, s
+	}
+	var name [256]byte
+	var bytes int64
+	s = cmp.Or(cu.name(&name[0], int32(len(name)), d), cu.memory(&bytes, d))
+	attribute := func(what int32) uint32 {
+		var value int32
+		s = cmp.Or(s, cu.attribute(&value, what, d))
+		return uint32(value)
+	}
+	i = driver.Info{
+		Model: driver.Text(name[:]), MemoryBytes: bytes, NVIDIA: true,
+		ECC: attribute(attributeECC) != 0, Integrated: attribute(attributeIntegrated) != 0,
+		PCI: driver.PCI(attribute(attributePCIDomain), attribute(attributePCIBus), attribute(attributePCIDevice), 0),
+	}
+	if major, minor := attribute(attributeMajor), attribute(attributeMinor); major > 0 && major < minMajor {
+		i.Unsupported = fmt.Sprintf("its compute capability is %d.%d, but the CUDA kernels need %d.0 or later", major, minor, minMajor)
+	}
+	var uuid [16]byte
+	if read := loadUUID(); read != nil && read(&uuid, d) == 0 {
+		i.UUID = driver.UUID(uuid)
+	}
+	return i, s
+}
