@@ -16,11 +16,17 @@ var ErrUnsolvable = errors.New("challenger: no field element solves the proof of
 
 // Grind implements Transcript.
 func (t *Live) Grind(label string, bits int, workers int) field.Elem {
+	return t.GrindOn(label, bits, goroutines(workers))
+}
+
+// GrindOn is Grind on the caller's workers. each calls body over ranges that cover [0, n), perhaps
+// concurrently, and returns when all calls have.
+func (t *Live) GrindOn(label string, bits int, each func(n int, body func(from, to int))) field.Elem {
 	if bits == 0 {
 		return 0
 	}
 	f := t.x.Base
-	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), workers)
+	found := smallest(t.awaitingWitness(), bits, 0, uint64(f.Modulus()), each)
 	if found == uint64(f.Modulus()) {
 		panic(ErrUnsolvable) // see MaxPoWBits
 	}
@@ -29,15 +35,31 @@ func (t *Live) Grind(label string, bits int, workers int) field.Elem {
 	return w
 }
 
-// smallest is the smallest witness in [begin, end), or end. Workers take chunks in ascending order
-// and stop once no smaller witness can turn up, so that their number does not matter.
-func smallest(s source, bits int, begin, end uint64, workers int) uint64 {
+// goroutines returns a loop that gives an equal range to each of so many goroutines, at least one.
+func goroutines(workers int) func(n int, body func(from, to int)) {
+	return func(n int, body func(from, to int)) {
+		var wg sync.WaitGroup
+		parts := max(1, min(workers, n))
+		for k := range parts {
+			wg.Go(func() { body(k*n/parts, (k+1)*n/parts) })
+		}
+		wg.Wait()
+	}
+}
+
+// smallest is the smallest witness in [begin, end), or end. An index of the loop stands for one chunk,
+// but not for a certain one: workers take chunks in ascending order, and stop once no smaller witness
+// can turn up. The result therefore does not depend on the workers.
+func smallest(s source, bits int, begin, end uint64, each func(n int, body func(from, to int))) uint64 {
 	var next, best atomic.Uint64
 	next.Store(begin)
 	best.Store(end)
-	search := func() {
+	search := func(a, b int) {
+		if next.Load() >= best.Load() {
+			return
+		}
 		first := s.search(bits)
-		for {
+		for range b - a {
 			from := next.Add(grindChunk) - grindChunk
 			if from >= best.Load() {
 				return
@@ -46,14 +68,13 @@ func smallest(s source, bits int, begin, end uint64, workers int) uint64 {
 			if !ok {
 				continue
 			}
-			for b := best.Load(); w < b && !best.CompareAndSwap(b, w); b = best.Load() {
+			for known := best.Load(); w < known && !best.CompareAndSwap(known, w); known = best.Load() {
 			}
 		}
 	}
-	var wg sync.WaitGroup
-	for range max(1, workers) {
-		wg.Go(search)
+	// One loop tries twice as many witnesses as are needed on average.
+	for next.Load() < best.Load() {
+		each(int(max(1, uint64(2)<<bits/grindChunk)), search)
 	}
-	wg.Wait()
 	return best.Load()
 }

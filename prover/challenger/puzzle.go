@@ -34,7 +34,7 @@ func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, worke
 	if bits < 1 || bits > MaxBits || from > to || to > f.Modulus() || !s.resume(p) {
 		return 0, ErrPuzzle
 	}
-	return uint32(smallest(s, bits, uint64(from), uint64(to), workers)), nil
+	return uint32(smallest(s, bits, uint64(from), uint64(to), goroutines(workers))), nil
 }
 
 // State is for searches on other devices: the words of the sponge before the permutation that takes a

@@ -1,22 +1,39 @@
 package device
 
 import (
-	"sync"
-	"sync/atomic"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
 )
 
 // CPU runs the active kernel set of prover/kernels.
-type CPU struct{ workers int }
+type CPU struct {
+	workers  int
+	team     *team    // nil for one or two workers
+	recorder Recorder // nil unless NewRecorded made the CPU
+}
 
 // NewCPU returns a CPU with that many workers, at least one.
-func NewCPU(workers int) *CPU { return &CPU{max(1, workers)} }
+func NewCPU(workers int) *CPU {
+	c := &CPU{workers: max(1, workers)}
+	if workers > 2 {
+		c.team = newTeam(workers)
+	}
+	return c
+}
+
+// Recorder runs the tasks of a parallel loop in place of a CPU's workers, to measure them.
+type Recorder interface {
+	// Run calls task for 0 to n-1 and returns when all calls have. A task may call Run again.
+	Run(n int, task func(i int))
+}
+
+// NewRecorded returns a CPU that divides its work as NewCPU(workers) does, but has r run the tasks.
+func NewRecorded(workers int, r Recorder) *CPU { return &CPU{workers: max(1, workers), recorder: r} }
 
 // Name implements Device.
 func (c *CPU) Name() string { return CPUName(kernels.Active()) }
@@ -27,63 +44,70 @@ func CPUName(s kernels.Set) string { return "cpu-" + s.String() }
 // Workers implements Device.
 func (c *CPU) Workers() int { return c.workers }
 
-// lanes is a multiple of what the kernels do at once: ranges of it leave no tails.
-const lanes = 64
-
-// For implements Device. Ranges are handed out as workers become free, and get shorter towards the
-// end, where the others wait for the last.
+// For implements Device. The body may call For again. Every index has a range of its own if n is less
+// than 16 times the number of workers.
 func (c *CPU) For(n int, body func(from, to int)) {
-	workers := min(c.workers, n)
-	if workers <= 1 {
-		if n > 0 {
-			body(0, n)
-		}
-		return
+	switch workers := min(c.workers, n); {
+	case workers <= 1:
+		tree.Sequential(n, body)
+	case c.recorder != nil:
+		newLoop(n, workers, body).record(c.recorder)
+	case c.team != nil:
+		c.team.run(newLoop(n, workers, body))
+	default:
+		newLoop(n, workers, body).spawn()
 	}
-	longest, shortest := max(1, n/(8*workers)), max(1, n/(128*workers))
-	shortest = max(shortest, min(longest, lanes))
-	var next atomic.Int64
-	var wg sync.WaitGroup
-	for range workers {
-		wg.Go(func() {
-			for {
-				grain := max(shortest, min(longest, (n-int(next.Load()))/(2*workers)))
-				if grain > lanes {
-					grain -= grain % lanes
-				}
-				from := int(next.Add(int64(grain))) - grain
-				if from >= n {
-					return
-				}
-				body(from, min(from+grain, n))
-			}
-		})
-	}
-	wg.Wait()
 }
 
-// Extend implements Device.
-func (c *CPU) Extend(f *field.Field, list []Extension) {
-	extend := func(e *Extension, each ntt.For) {
-		log := ntt.Log(e.Values.Height())
-		ntt.ExtendTo(f, each, e.Rows.Values, e.Values.Values, e.Rows.Width, log, ntt.Log(e.Rows.Height())-log, e.Order, e.From, e.Shift)
+// Each calls do for 0 to n-1, where every call has loops of its own. A CPU with more than two workers
+// runs the calls concurrently, so that small loops fill the gaps of large ones. Other devices run them
+// in order.
+func Each(dev Device, n int, do func(i int)) {
+	each := tree.Sequential
+	if c, ok := dev.(*CPU); ok && c.workers > 2 {
+		each = c.For
 	}
-	var narrow []*Extension
-	for i := range list {
-		if e := &list[i]; SideBySide(e.Rows.Width, c.workers) {
-			narrow = append(narrow, e)
-		} else {
-			extend(e, c.For)
-		}
-	}
-	c.For(len(narrow), func(from, to int) {
-		for _, e := range narrow[from:to] {
-			extend(e, tree.Sequential)
+	each(n, func(from, to int) {
+		for i := from; i < to; i++ {
+			do(i)
 		}
 	})
 }
 
-// SideBySide reports whether so many workers extend matrices of that many columns one each.
+// Extend implements Device.
+func (c *CPU) Extend(f *field.Field, list []Extension) {
+	var together []*Extension
+	for i := range list {
+		if e := &list[i]; SideBySide(e.Rows.Width, c.workers) || c.inBlocks(e) {
+			together = append(together, e)
+		} else {
+			c.extend(f, e)
+		}
+	}
+	c.For(len(together), func(from, to int) {
+		for _, e := range together[from:to] {
+			c.extend(f, e)
+		}
+	})
+}
+
+func (c *CPU) inBlocks(e *Extension) bool {
+	return ntt.InBlocks(e.Rows.Width, ntt.Log(e.Values.Height()), c.workers)
+}
+
+func (c *CPU) extend(f *field.Field, e *Extension) {
+	width, log := e.Rows.Width, ntt.Log(e.Values.Height())
+	logBlowup := ntt.Log(e.Rows.Height()) - log
+	if !c.inBlocks(e) {
+		ntt.ExtendTo(f, c.For, e.Rows.Values, e.Values.Values, width, log, logBlowup, e.Order, e.From, e.Shift)
+		return
+	}
+	memory.ReadyOn(c.For, field.Words(e.Rows.Values))
+	ntt.ExtendInBlocks(f, c.For, ntt.Cosets(e.Rows.Values, width, log, logBlowup), e.Values.Values, width, log, e.Order, e.From, e.Shift)
+}
+
+// SideBySide reports whether matrices of that many columns are extended at the same time, because one
+// has too few panels for so many workers.
 func SideBySide(width, workers int) bool { return ntt.Panels(width) < workers }
 
 // Interpolate implements Device.

@@ -3,5 +3,6 @@
 // workers. GPUs use a different interface, shard.Accelerator.
 //
 // The packages prover/shard and prover/stark and key derivation use this package. A call may start
-// goroutines, which end before it returns. Only one job at a time may use a Device.
+// goroutines. Their work is done when it returns, and they end a fraction of a millisecond later unless
+// another call needs them. Only one job at a time may use a Device.
 package device

@@ -103,7 +103,7 @@ func get(n int) (b []uint32, used bool) {
 // calls it: they share the work.
 func Ready(b []uint32) {
 	for len(b) >= minWords {
-		from, to := claim(b)
+		from, to := claim(b, readyWords)
 		if from == to {
 			return
 		}
@@ -111,15 +111,29 @@ func Ready(b []uint32) {
 	}
 }
 
-// claim takes the next words of b whose pages nobody has brought in.
-func claim(b []uint32) (from, to int) {
+// ReadyOn is Ready for one caller who has many workers. each calls body over ranges that cover [0, n),
+// perhaps concurrently.
+func ReadyOn(each func(n int, body func(from, to int)), b []uint32) {
+	const piece = 2 << 20 / 4 // the words of a huge page
+	if len(b) < minWords {
+		return
+	}
+	from, to := claim(b, len(b))
+	each((to+piece-1)/piece-from/piece, func(first, last int) {
+		at := from / piece * piece
+		_ = populate(bytes(b[max(from, at+first*piece):min(to, at+last*piece)])) // otherwise their use brings them in
+	})
+}
+
+// claim takes up to so many of the next words of b whose pages nobody has brought in.
+func claim(b []uint32, most int) (from, to int) {
 	pool.Lock()
 	defer pool.Unlock()
 	r, ok := pool.used[unsafe.SliceData(b)]
 	if !ok || r.ready >= len(b) {
 		return 0, 0
 	}
-	from, to = r.ready, min(r.ready+readyWords, len(b))
+	from, to = r.ready, min(r.ready+most, len(b))
 	r.ready = to
 	pool.used[unsafe.SliceData(b)] = r
 	return from, to

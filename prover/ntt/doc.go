@@ -15,7 +15,7 @@
 //	        (rows in any order)      (in a buffer, by cosets)
 //
 // Memory is therefore read once and written once, Extend works in place, and panels are independent
-// of each other.
+// of each other. Where a matrix has too few panels for the workers, ExtendInBlocks divides its rows as well.
 //
 // In the buffer, an NTT descends the factor tree of X^N - h^N (type tree), with one twiddle factor
 // for each block of rows. The coset shift then costs nothing, and the values are produced in

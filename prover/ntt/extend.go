@@ -21,11 +21,7 @@ func Extend(f *field.Field, each For, values []field.Elem, width, log, logBlowup
 func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, logBlowup int, in Order, from, shift field.Elem) {
 	if in == Reversed && givenCoset(f, log, logBlowup, from, shift) >= 0 {
 		memory.Ready(field.Words(dst))
-		cosets := make([][]field.Elem, 1<<logBlowup)
-		for k := range cosets {
-			cosets[k] = dst[k*width<<log:][:width<<log]
-		}
-		ExtendCosets(f, each, cosets, values, width, log, in, from, shift)
+		ExtendCosets(f, each, Cosets(dst, width, log, logBlowup), values, width, log, in, from, shift)
 		return
 	}
 	inverse, forward := extensionTrees(f, log, logBlowup, from, shift)
@@ -34,6 +30,15 @@ func ExtendTo(f *field.Field, each For, dst, values []field.Elem, width, log, lo
 		w.interpolate(view{values, at, width}, in, inverse, last, view{})
 		w.cosets(view{dst, at, width}, forward, logBlowup)
 	})
+}
+
+// Cosets divides the rows of an extension into its cosets, each of 2^log rows of the given width.
+func Cosets(rows []field.Elem, width, log, logBlowup int) [][]field.Elem {
+	cosets := make([][]field.Elem, 1<<logBlowup)
+	for k := range cosets {
+		cosets[k] = rows[k*width<<log:][:width<<log]
+	}
+	return cosets
 }
 
 // extensionTrees returns the factor trees of an extension. The forward tree is larger by the blow-up,
@@ -61,19 +66,9 @@ func givenCoset(f *field.Field, log, logBlowup int, from, shift field.Elem) int 
 // ExtendCosets is ExtendTo for a part of the rows: cosets[k] receives rows [k·|H|, (k+1)·|H|),
 // unless it is nil. Their number is the blow-up.
 func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []field.Elem, width, log int, in Order, from, shift field.Elem) {
-	var wanted []int
-	given := givenCoset(f, log, Log(len(cosets)), from, shift)
-	for k := range cosets {
-		switch {
-		case cosets[k] == nil:
-		case k != given || in != Reversed:
-			wanted = append(wanted, k)
-		case width > 0 && &cosets[k][0] != &values[0]:
-			memory.Ready(field.Words(cosets[k]))
-			copy(cosets[k], values[:width<<log])
-		}
-	}
-	if wanted == nil {
+	wanted, given := missingCosets(f, cosets, values, log, in, from, shift)
+	memory.Ready(field.Words(given))
+	if copy(given, values[:width<<log]); wanted == nil {
 		return
 	}
 	inverse, forward := extensionTrees(f, log, Log(len(cosets)), from, shift)
@@ -89,6 +84,22 @@ func ExtendCosets(f *field.Field, each For, cosets [][]field.Elem, values []fiel
 			w.evaluate(view{cosets[k], at, width}, forward, len(cosets)+k, by)
 		}
 	})
+}
+
+// missingCosets returns the cosets of an extension that must be computed, and the one that must
+// receive a copy of the values, if there is one.
+func missingCosets(f *field.Field, cosets [][]field.Elem, values []field.Elem, log int, in Order, from, shift field.Elem) (wanted []int, given []field.Elem) {
+	same := givenCoset(f, log, Log(len(cosets)), from, shift)
+	for k, rows := range cosets {
+		switch {
+		case len(rows) == 0:
+		case k != same || in != Reversed:
+			wanted = append(wanted, k)
+		case &rows[0] != &values[0]:
+			given = rows
+		}
+	}
+	return wanted, given
 }
 
 // Interpolate sets dst to the coefficients, lowest first, of the polynomials whose values

@@ -58,7 +58,7 @@ func buffers(logBlowup int) int { return min(2, 1<<logBlowup) }
 
 // ScratchBytes is the memory for buffers in use while a matrix of that many columns, with
 // 2^log coefficients each, is extended or evaluated on 2^(log+logBlowup) points.
-// Interpolate uses as much as for logBlowup 0.
+// Interpolate uses as much as for logBlowup 0. For ExtendInBlocks, see BlockBytes.
 func ScratchBytes(width, log, logBlowup, workers int) int {
 	return min(workers, Panels(width)) * buffers(logBlowup) * bufferColumns(width) * 4 << log
 }
@@ -68,6 +68,7 @@ func ScratchBytes(width, log, logBlowup, workers int) int {
 type worker struct {
 	set     *kernelSet
 	log     int
+	root    int   // the node of the inverse tree whose subtree it interpolates
 	radices []int // log2 of the passes' radices, from the root down
 	left    []int // log2 of the rows of a block, by pass
 	inside  int   // columns of the panel
@@ -88,7 +89,7 @@ type view struct {
 }
 
 func newWorker(f *field.Field, log int, store []field.Elem, buffers int) *worker {
-	w := &worker{set: active(), log: log}
+	w := &worker{set: active(), log: log, root: 1}
 	n := len(store) / buffers
 	w.coeffs, w.values = store[:n], store[(buffers-1)*n:]
 	w.radices = radices(log, w.set.radix)

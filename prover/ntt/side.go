@@ -36,7 +36,7 @@ func (w *worker) onTheSide(i, row, rows int, dst view) kernel {
 		p.later, p.laterStep, p.ahead = w.next.address(at), w.next.stride, copyAhead*w.next.stride
 		p.staged = w.stage().address(at)
 		return w.set.forwardStage
-	case w.set.forwardFetch != nil && w.whole() && (i == last-1 || i == last):
+	case w.set.forwardFetch != nil && w.whole() && w.columns <= lane && (i == last-1 || i == last):
 		p.later, p.laterStep = dst.address(row+(i-last+1)*rows/2), dst.stride
 		return w.set.forwardFetch
 	}

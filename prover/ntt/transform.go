@@ -22,7 +22,7 @@ func (w *worker) interpolate(src view, in Order, nodes, last []twiddle, dst view
 			w.gather(src)
 			passes--
 		}
-		w.join(0, passes, 1, 1, 0, src)
+		w.join(0, passes, w.root, 1, 0, src)
 		if dst.matrix != nil && w.whole() {
 			w.joinLast(last, dst)
 			return
@@ -55,7 +55,7 @@ func (w *worker) gather(src view) {
 	rest := w.log - r
 	p.dst, p.dstStep, p.dstGap = w.coeffs, c<<r, c
 	p.srcStep, p.srcGap = src.stride, src.stride<<rest
-	p.run, p.node, p.nodeStep = c, 1<<rest, 1
+	p.run, p.node, p.nodeStep = c, w.root<<rest, 1
 	p.ahead = gatherAhead * src.stride
 	for at := 0; at < 1<<rest; at += gatherBlocks {
 		p.src = src.matrix[src.at+at*src.stride:]

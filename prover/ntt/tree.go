@@ -126,12 +126,17 @@ const scaledAt = 1 << maxRadix
 // scale. Every coefficient meets the scale once: where its first product of the pass is,
 // or, if it has none, by itself.
 func lastNodes(f *field.Field, log int, nodes []twiddle) []twiddle {
+	return lastNodesBelow(f, log, nodes, 1)
+}
+
+// lastNodesBelow is lastNodes for the subtree of log levels that begins at a node.
+func lastNodesBelow(f *field.Field, log int, nodes []twiddle, root int) []twiddle {
 	t := make([]twiddle, 2*scaledAt)
 	scale := f.Inv(f.FromUint(1 << log))
 	t[scaledAt] = newTwiddle(f, scale)
-	for n := 1; n < min(scaledAt, len(nodes)); n++ {
-		t[n] = nodes[n]
-		t[scaledAt+n] = newTwiddle(f, f.Mul(f.FromUint(uint64(nodes[n].w)), scale))
+	for n := 1; n < min(scaledAt, 1<<log); n++ {
+		t[n] = nodes[n+(root-1)<<Log(n)]
+		t[scaledAt+n] = newTwiddle(f, f.Mul(f.FromUint(uint64(t[n].w)), scale))
 	}
 	return t
 }

@@ -67,7 +67,7 @@ func mostProofBytes(s *system.System, logHeights []int) int64 {
 
 // What a device holds beside the matrices of a proof.
 const (
-	// plannedWorkers is the number of threads for which Prepare predicts the memory. A device
+	// plannedWorkers is the most threads for which Prepare predicts the memory. A device
 	// checks its limit with its own number.
 	plannedWorkers = 32
 	// operationBytes is the most that one operation takes while it is compiled, and
@@ -83,8 +83,25 @@ const (
 // mode that needs least.
 func peakBytes(s *system.System, in *outline, workers int) (normal, least int64) {
 	other := otherBytes(s, in, workers)
+	normal, least = proverBytes(s, in, workers)
+	return normal + other, least + other
+}
+
+// plannedBytes is the most that peakBytes gives for up to plannedWorkers. Fewer workers can need more
+// memory, because many workers extend a matrix in small blocks.
+func plannedBytes(s *system.System, in *outline) (normal, least int64) {
+	other := otherBytes(s, in, plannedWorkers)
+	for workers := 1; workers <= plannedWorkers; workers++ {
+		n, l := proverBytes(s, in, workers)
+		normal, least = max(normal, n+other), max(least, l+other)
+	}
+	return normal, least
+}
+
+// proverBytes is peakBytes without otherBytes.
+func proverBytes(s *system.System, in *outline, workers int) (normal, least int64) {
 	f := proving.CustomFootprint(s, in.statement, workers, false)
-	return proving.KeptPeak(f) + other, min(f.Peak, proving.CustomFootprint(s, in.statement, workers, true).Peak) + other
+	return proving.KeptPeak(f), min(f.Peak, proving.CustomFootprint(s, in.statement, workers, true).Peak)
 }
 
 // otherBytes is the memory that a job needs beside proving.CustomFootprint.

@@ -72,7 +72,7 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	if err := sp.Check(); err != nil {
 		return nil, Job{}, err
 	}
-	normal, frugal := peakBytes(s, in, plannedWorkers)
+	normal, frugal := plannedBytes(s, in)
 	cost := proving.Cost{Cells: Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
 	return sp, Job{Statement: st, Cost: cost, ConjecturedBits: report.Conjectured.Bits(), FrugalBytes: frugal, WitnessBytes: in.witnessBytes}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet"
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
@@ -24,16 +25,29 @@ func (p *ParticipantOf[T]) Terminals() []*T { return p.terminals }
 func (p *ParticipantOf[T]) makeLookups() error {
 	s := p.job.Sys
 	p.terminals = make([]*T, len(s.Circuit.Tables))
+	var tables []int
 	for i := range s.Circuit.Tables {
-		if s.Layout.Tables[i].Width() == 0 {
-			continue
+		if s.Layout.Tables[i].Width() > 0 {
+			tables = append(tables, i)
 		}
-		columns, terminal, err := p.permutation(i)
-		if err != nil {
-			return fmt.Errorf("%w: table %q", err, s.Circuit.Tables[i].Name)
+	}
+	p.lookups = make([]matrix.Matrix, len(tables))
+	errs := make([]error, len(tables))
+	table := func(k int) {
+		var terminal T
+		p.lookups[k], terminal, errs[k] = p.permutation(tables[k])
+		p.terminals[tables[k]] = &terminal
+	}
+	if p.away == nil {
+		device.Each(p.dev, len(tables), table)
+	}
+	for k, i := range tables {
+		if p.away != nil { // an accelerator takes one call at a time
+			table(k)
 		}
-		p.lookups = append(p.lookups, columns)
-		p.terminals[i] = &terminal
+		if errs[k] != nil {
+			return fmt.Errorf("%w: table %q", errs[k], s.Circuit.Tables[i].Name)
+		}
 	}
 	return nil
 }
@@ -67,30 +81,56 @@ func (p *ParticipantOf[T]) permutation(i int) (matrix.Matrix, T, error) {
 	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.periodicMatrix(i)
 	var failed atomic.Bool
-	p.dev.For((1<<log+fractionRows-1)/fractionRows, func(from, to int) {
-		w := &fractionWorker[T]{p: p, table: i, program: e.Program, machine: e.Program.NewMachine(e.Publics), columns: columns, periodic: periodic}
-		if !w.rows(from*fractionRows, min(to*fractionRows, 1<<log)) {
-			failed.Store(true)
+	sums := make([]T, (1<<log+fractionRows-1)/fractionRows) // of each block of rows
+	block := func(b int) matrix.Matrix { return columns.Rows(b*fractionRows, min((b+1)*fractionRows, 1<<log)) }
+	machines := spare[*packet.Machine]{make: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
+	p.dev.For(len(sums), func(from, to int) {
+		w := &fractionWorker[T]{p: p, table: i, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
+		defer machines.put(w.machine)
+		for b := from; b < to; b++ {
+			if !w.rows(b*fractionRows, b*fractionRows+block(b).Height()) {
+				failed.Store(true)
+				return
+			}
+			sums[b] = runningSum(x, block(b))
 		}
 	})
 	if failed.Load() {
 		columns.Put()
 		return matrix.Matrix{}, x.Zero(), ErrDenominator
 	}
-	// Column 0 holds each row's sum so far, and becomes the sum of the rows before.
-	var acc T
-	for r := range 1 << log {
-		var sum T
-		row := columns.Row(r)[:d]
-		copy(field.Parts(&sum), row)
-		copy(row, field.Parts(&acc))
-		acc = x.Add(acc, sum)
+	var total T
+	for b, sum := range sums {
+		sums[b], total = total, x.Add(total, sum)
 	}
-	return columns, acc, nil
+	const together = 16 // blocks, because little is left to do for each
+	p.dev.For((len(sums)+together-1)/together, func(from, to int) {
+		for b := max(1, from*together); b < min(to*together, len(sums)); b++ {
+			rows, before := block(b), field.Parts(&sums[b])[:d]
+			for at := 0; at < len(rows.Values); at += rows.Width {
+				for k, v := range before {
+					rows.Values[at+k] = x.Base.Add(rows.Values[at+k], v)
+				}
+			}
+		}
+	})
+	return columns, total, nil
+}
+
+// runningSum replaces the element in column 0 of each row by the sum of those in the rows before, and
+// returns the sum of all.
+func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (total T) {
+	sum := field.Parts(&total)[:x.D]
+	for at := 0; at < len(rows.Values); at += rows.Width {
+		for k, v := range rows.Values[at:][:x.D] {
+			rows.Values[at+k], sum[k] = sum[k], x.Base.Add(sum[k], v)
+		}
+	}
+	return total
 }
 
 // fractionRows is a multiple of every packet's size.
-const fractionRows = 1 << 10
+const fractionRows = 1 << 8
 
 // fractionWorker fills the fraction columns of one table, and each row's sum of them in
 // column 0. It belongs to one goroutine.

@@ -1,8 +1,6 @@
 package shard
 
 import (
-	"sync"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
@@ -83,39 +81,38 @@ func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 		}
 		weights = append(weights, w)
 	}
-	var mu sync.Mutex
-	var idle []*field.RowSumOf[T] // in the end all of them, one for each worker
-	take := func() *field.RowSumOf[T] {
-		mu.Lock()
-		defer mu.Unlock()
-		if len(idle) == 0 {
-			return x.NewRowSum(m.Width, len(weights))
-		}
-		part := idle[len(idle)-1]
-		idle = idle[:len(idle)-1]
-		return part
-	}
+	parts := spare[*field.RowSumOf[T]]{make: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
 	o.each((n+openRows-1)/openRows, func(a, b int) {
-		part := take()
+		part := parts.take()
 		lo, hi := a*openRows, min(b*openRows, n)
 		w := make([][]T, len(weights))
 		for k := range weights {
 			w[k] = weights[k][lo:hi]
 		}
 		part.Add(rows.Values[lo*m.Width:hi*m.Width], m.Width, w)
-		mu.Lock()
-		defer mu.Unlock()
-		idle = append(idle, part)
+		parts.put(part)
 	})
-	total := idle[0]
-	for _, part := range idle[1:] {
-		total.Merge(part)
-	}
+	total := o.merge(parts.idle)
 	out := make([][]T, len(weights))
 	for k := range out {
 		out[k] = total.Sum(k)
 	}
 	return out
+}
+
+// merge adds up the sums of all workers, in groups that are added up at the same time.
+func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
+	const group = 8
+	for step := 1; step < len(parts); step *= group {
+		o.each((len(parts)+step*group-1)/(step*group), func(a, b int) {
+			for first := a * step * group; first < b*step*group; first += step * group {
+				for i := first + step; i < min(first+step*group, len(parts)); i += step {
+					parts[first].Merge(parts[i])
+				}
+			}
+		})
+	}
+	return parts[0]
 }
 
 // openRows rows are the least that a worker takes at a time.

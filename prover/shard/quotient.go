@@ -1,8 +1,6 @@
 package shard
 
 import (
-	"sync"
-
 	"rpp-node/prover/air"
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/field"
@@ -30,15 +28,16 @@ func (p *ParticipantOf[T]) Quotient(table, from, to int) []T {
 	defer q.close()
 	q.prefetch(from, to)
 	out := make([]T, to-from)
-	one := q.worker()
+	workers := spare[*quotientWorker[T]]{make: q.newWorker}
+	one := workers.take()
 	size := min(one.size, to-from)
-	q.release(one)
+	workers.put(one)
 	p.dev.For((to-from)/size, func(first, last int) {
-		w := q.worker()
+		w := workers.take()
 		for b := first; b < last; b++ {
 			w.packet(from+b*size, out[b*size:(b+1)*size])
 		}
-		q.release(w)
+		workers.put(w)
 	})
 	return out
 }
@@ -54,9 +53,6 @@ type quotientJob[T field.Element] struct {
 	perm     *source[T]
 	prep     *source[T]
 	periodic periodicRows
-
-	mu   sync.Mutex
-	idle []*quotientWorker[T]
 }
 
 func (p *ParticipantOf[T]) newQuotient(table int) *quotientJob[T] {
@@ -141,15 +137,7 @@ const selectorRows = 512
 // selectorOps are the selectors, in the order of their numbers.
 var selectorOps = [...]air.Op{air.OpFirst, air.OpLast, air.OpTrans}
 
-// worker returns an idle worker, or a new one.
-func (q *quotientJob[T]) worker() *quotientWorker[T] {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if n := len(q.idle); n > 0 {
-		w := q.idle[n-1]
-		q.idle = q.idle[:n-1]
-		return w
-	}
+func (q *quotientJob[T]) newWorker() *quotientWorker[T] {
 	m := q.prog.NewMachine(q.values)
 	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRows, 1<<q.domain.logTrace)}
 	w.size = min(m.Lanes(), w.rows)
@@ -162,12 +150,6 @@ func (q *quotientJob[T]) worker() *quotientWorker[T] {
 		}
 	}
 	return w
-}
-
-func (q *quotientJob[T]) release(w *quotientWorker[T]) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.idle = append(q.idle, w)
 }
 
 // packet computes the quotient on committed rows [from, from+len(out)): an aligned power

@@ -70,7 +70,7 @@ func (p *ParticipantOf[T]) reducer(seen *SeenOf[T], h, shard int) *ReducerOf[T] 
 }
 
 // extendedFrom is how many columns for each worker make it cheaper to extend a codeword than to
-// reduce more rows: the extension is one panel, and so the work of one.
+// reduce more rows: the extension is one panel, and so the work of one, unless it is made in blocks.
 const extendedFrom = 48
 
 // ExtendsCodeword reports whether the reduced openings of traces of one log height are extended from
@@ -83,6 +83,9 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 				columns += m.Width
 			}
 		}
+	}
+	if ntt.InBlocks(field.MaxDegree, logHeight, workers) {
+		workers = 2 // blocks take up to twice the work
 	}
 	return columns >= extendedFrom*workers
 }
@@ -110,7 +113,7 @@ func (p *ParticipantOf[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int
 	for k := range len(word) / n {
 		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
-	ntt.ExtendCosets(f, p.dev.For, cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
+	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
 	memory.Shed()      // the transform's buffers, before the trees of folding need more
 	if p.part.Frugal { // its claims are its own, and other rows would cost it a transform
 		return true

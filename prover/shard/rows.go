@@ -194,6 +194,15 @@ func (p *ParticipantOf[T]) extendMatrix(k system.RoundKind, mat int, shards []in
 	}
 	coeffs.Put()
 	if cosets != nil {
-		ntt.ExtendCosets(f, p.dev.For, cosets, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From, e.Shift)
+		p.extendCosets(cosets, e.Values.Values, m.Width, m.LogHeight, e.Order, e.From, e.Shift)
 	}
+}
+
+// extendCosets is ntt.ExtendCosets on the workers of the device.
+func (p *ParticipantOf[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
+	extend := ntt.ExtendCosets
+	if ntt.InBlocks(width, log, p.dev.Workers()) {
+		extend = ntt.ExtendInBlocks
+	}
+	extend(p.job.Sys.Ext.Base, p.dev.For, cosets, values, width, log, in, from, shift)
 }

@@ -79,7 +79,7 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 		// Draw the bus challenges, and commit to the LogUp permutation traces (§10).
 		c.begin(StageLookup)
 		if protocol.Format == system.Format08 {
-			p.LookupPoW = new(c.t.Grind("lookup-pow", protocol.LookupPoWBits, c.dev.Workers()))
+			p.LookupPoW = new(c.grindHere("lookup-pow", protocol.LookupPoWBits))
 		}
 		c.seen.Lookups = s.Lookup(c.t)
 		if err := c.commit(system.Permutation); err != nil {
@@ -114,7 +114,7 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 		s.Random(c.t, p.Random)
 	}
 	if protocol.Format == system.Format08 {
-		p.OODPoW = c.t.Grind("ood-pow", protocol.OODPoWBits, c.dev.Workers())
+		p.OODPoW = c.grindHere("ood-pow", protocol.OODPoWBits)
 	}
 	c.seen.Zeta = s.OutOfDomain(c.t)
 	// Evaluate every committed polynomial at ζ, and at the next row where needed (§9, §10).

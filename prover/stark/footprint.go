@@ -80,16 +80,24 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	var heapHeld int64
 	var lasting int64 // of the heap, what stays to the end and so leaves no garbage
 	var cached int64  // the most that the key and the constants take of the heap
+	threads := k.threadBytes(logHeights, workers)
+	// scratchOf is the mapped memory of an extension. One in blocks has none, and is part of threads.
+	scratchOf := func(width, log, logBlowup int) int64 {
+		if ntt.InBlocks(width, log, workers) {
+			return 0
+		}
+		return int64(ntt.ScratchBytes(width, log, logBlowup, workers))
+	}
 	at := func(stage Stage, outside, heap int64) {
 		// While constants beyond the bound are made, none to all of those that they replace wait
 		// for the collector: the middle.
 		constants := min(learnt, ntt.MaxConstantBytes+largest/2)
-		total := processBytes + outside + lasting + (heapHeld+heap+constants)*garbageNumerator/garbageDenominator
+		total := processBytes + threads + outside + lasting + (heapHeld+heap+constants)*garbageNumerator/garbageDenominator
 		if total > f.Peak {
 			f.Peak, f.Stage = total, stage
 		}
 		f.Mapped[stage] = max(f.Mapped[stage], outside)
-		f.Buffers, f.Heap, cached = max(f.Buffers, outside), max(f.Heap, lasting+heap), max(cached, heapHeld+constants)
+		f.Buffers, f.Heap, cached = max(f.Buffers, outside), max(f.Heap, threads+lasting+heap), max(cached, heapHeld+constants)
 	}
 	size := func(mats []system.Mat, extra int) (bytes int64) {
 		for _, m := range mats {
@@ -120,7 +128,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	var held, again int64 // again: scratch memory for the next coset, in every later stage
 	var small int64       // of what is held, the buffers that are too small for a mapping
 	extend := func(stage Stage, mats []system.Mat, inPlace bool) {
-		var narrow []int64 // scratch memory
+		var narrow []int64 // scratch memory, by panel
 		var widest int64   // the most scratch memory of any other matrix
 		// The masks of one matrix, and the unmasked columns of all, exist beside the room for all extensions.
 		var masks, sources int64
@@ -133,7 +141,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 				for c := range 1 << b {
 					learn(m.LogHeight, false, -1-c)
 				}
-				b, again = 0, max(again, int64(ntt.ScratchBytes(m.Width, m.LogHeight, 0, workers)))
+				b, again = 0, max(again, scratchOf(m.Width, m.LogHeight, 0))
 			}
 			if stage == StageCommit {
 				learn(m.LogHeight, true, 1+m.Chunk)
@@ -155,9 +163,10 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			if inPlace {
 				held -= size(mats[i:i+1], 0)
 			}
-			scratch := int64(ntt.ScratchBytes(m.Width, m.LogHeight, b, workers))
+			scratch := scratchOf(m.Width, m.LogHeight, b)
 			if device.SideBySide(m.Width, workers) {
-				narrow = append(narrow, int64(ntt.ScratchBytes(m.Width, m.LogHeight, b, 1)))
+				panels := ntt.Panels(m.Width) // each has a worker
+				narrow = append(narrow, slices.Repeat([]int64{scratch / int64(max(1, panels))}, panels)...)
 				continue
 			}
 			widest = max(widest, scratch)
@@ -215,7 +224,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 			for _, m := range slices.Concat(main, perm, rounds[system.Preprocessed]) {
 				if m.Table == i {
 					rows += memory.Size(m.Width << (h + log))
-					scratch = max(scratch, int64(ntt.ScratchBytes(m.Width, m.LogHeight, h+log-m.LogHeight, workers)))
+					scratch = max(scratch, scratchOf(m.Width, m.LogHeight, h+log-m.LogHeight))
 					learn(m.LogHeight, true, -1) // the first committed coset
 					learn(h+log, false, 0)
 				}
@@ -243,7 +252,7 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 		if frugal { // from whichever coset is held, into one at a time
 			learn(top+b, false, 0)
 		}
-		at(StageReduce, held+int64(ntt.ScratchBytes(stride, top, max(b-1, 0), 1)), longest)
+		at(StageReduce, held+scratchOf(stride, top, max(b-1, 0)), longest)
 	}
 	// The codewords of all rounds, and their rows as committed to, unless these are the same.
 	a := min(s.FRI.MaxLogArity, max(top, 1))
@@ -262,6 +271,26 @@ func (k *Key) footprint(logHeights []int, workers int, consume, mapped, frugal b
 	f.Heap += small
 	f.Excess = max(0, processBytes+f.Buffers+(f.Heap+cached)*garbageNumerator/garbageDenominator-f.Peak)
 	return f
+}
+
+// threadBytes is what the workers hold in the Go heap, beyond the two that processBytes covers.
+func (k *Key) threadBytes(logHeights []int, workers int) int64 {
+	const (
+		stackBytes = 256 << 10 // with the thread's own, and the caches of the allocator
+		// A column takes two sums of 64 bits for each coefficient of an opened value, or else the
+		// registers of a packet of rows.
+		columnBytes = 256
+	)
+	var columns, blocks int
+	for _, r := range k.Sys.Rounds(logHeights) {
+		for _, m := range r.Mats {
+			columns = max(columns, m.Width)
+			if ntt.InBlocks(min(m.Width, field.MaxDegree), m.LogHeight, workers) {
+				blocks = max(blocks, ntt.BlockBytes(m.LogHeight))
+			}
+		}
+	}
+	return int64(max(0, workers-2))*int64(stackBytes+columns*columnBytes) + int64(workers*blocks)
 }
 
 // treeBytes is what the subtrees of all shards keep of a tree with 2^logLeaves leaves.

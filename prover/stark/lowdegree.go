@@ -28,7 +28,7 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 	messages.Claims(c.t, opened)
 	var batchPoW field.Elem
 	if messages.V08 {
-		batchPoW = c.t.Grind("batch-pow", messages.BatchPoWBits, c.dev.Workers())
+		batchPoW = c.grindHere("batch-pow", messages.BatchPoWBits)
 	}
 	alpha := messages.Alpha(c.t, j.Arities, j.LogMax())
 	// Combine the openings into one codeword for each height (docs/protocol.md §7, reduced openings).
@@ -68,13 +68,21 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 // every false result is noticed: whoever does not trust the participants verifies the proof.
 var ErrResult = errors.New("stark: the result of a shard is wrong")
 
+// grindHere finds a proof of work on the conductor's device.
+func (c *conductor[T]) grindHere(label string, bits int) field.Elem {
+	if live, ok := c.t.(*challenger.Live); ok {
+		return live.GrindOn(label, bits, c.dev.For)
+	}
+	return c.t.Grind(label, bits, c.dev.Workers())
+}
+
 // grind finds the proof of work before the queries, with the shards if they have other devices.
 func (c *conductor[T]) grind() (field.Elem, error) {
 	const label = "query-pow"
 	j, bits := c.job, c.job.Sys.FRI.QueryPoWBits
 	live, ok := c.t.(*challenger.Live)
 	if !ok || !c.shared || bits == 0 {
-		return c.t.Grind(label, bits, c.dev.Workers()), nil
+		return c.grindHere(label, bits), nil
 	}
 	for batch := range j.Batches() {
 		results, err := c.step(true, shard.StepOf[T]{Kind: shard.Grind, Puzzle: live.Puzzle(), Batch: batch})
@@ -168,7 +176,7 @@ func (f *folding[T]) round(a int) error {
 	f.rounds = append(f.rounds, r)
 	f.proof.Commits = append(f.proof.Commits, r.cap())
 	f.t.ObserveCap("fri-commit", r.cap())
-	f.proof.CommitPoW = append(f.proof.CommitPoW, f.t.Grind("commit-pow", j.Sys.FRI.CommitPoWBits, f.dev.Workers()))
+	f.proof.CommitPoW = append(f.proof.CommitPoW, f.grindHere("commit-pow", j.Sys.FRI.CommitPoWBits))
 	beta := challenger.Draw[T](f.t, "beta")
 	f.cur -= a
 	input := f.words[f.cur] // after a round of the shards, one in the crown: then it was their last

@@ -117,6 +117,7 @@ var purityExceptions = []exception{
 	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
 	{"prover/testenv", "os", "reads GATE and SCALE for tests; testOnly keeps it out of the product"},
+	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
 
@@ -126,6 +127,8 @@ var purityExceptions = []exception{
 var timeImporters = []exception{
 	{"prover/internal/crew", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
+	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
+	{"prover/span/threadclock", "time", "is the clock that commands and tests pass to the recorder of work and span"},
 }
 
 // testOnly packages may be imported by tests and by each other, never by the

@@ -69,19 +69,12 @@ func BuildSalted(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.M
 	}
 	width := t.width >> dropped
 	take := t.reserve(width, stop)
-	layer := take(width)
-	loop(width, func(from, to int) { t.private().fromRows(layer[from:to], dropped, from) })
-	t.layers = append(t.layers, layer)
-	for width > stop {
-		width /= 2
-		below := layer
-		layer = take(width)
-		if width <= narrow {
-			t.private().up(layer, below, width, 0)
-		} else {
-			loop(width, func(from, to int) { t.private().up(layer[from:to], below[2*from:2*to], width, from) })
-		}
-		t.layers = append(t.layers, layer)
+	for w := width; len(t.layers) == 0 || w >= stop; w /= 2 {
+		t.layers = append(t.layers, take(w))
+	}
+	wholeBatches(loop, width, func(from, to int) { t.private().fromRows(t.layers[0][from:to], dropped, from) })
+	for k := 1; k < len(t.layers); {
+		k += t.grow(loop, k)
 	}
 	if dropped == 0 {
 		t.base, t.mats, t.salter = nil, nil, nil // nothing will be hashed again
@@ -89,8 +82,57 @@ func BuildSalted(s merkle.Suite, loop For, base []merkle.Digest, mats []matrix.M
 	return t
 }
 
-// narrow levels cost less than waking a second core.
-const narrow = 64
+const (
+	// narrow levels cost less than waking a second core.
+	narrow = 64
+	// batch nodes fill the lanes of the widest kernels.
+	batch = 16
+	// fusedLevels without rows are made by one loop. A task then has enough work to be worth handing out.
+	fusedLevels = 4
+)
+
+// wholeBatches runs a loop whose ranges begin at multiples of batch, however finely it cuts.
+func wholeBatches(loop For, n int, body func(from, to int)) {
+	loop(n, func(from, to int) {
+		from, to = (from+batch-1)&^(batch-1), min(n, (to+batch-1)&^(batch-1))
+		if from < to {
+			body(from, to)
+		}
+	})
+}
+
+// grow makes layer k and perhaps some after it, and returns their number.
+func (t *Tree) grow(loop For, k int) (made int) {
+	up := func(t *Tree, layers [][]merkle.Digest, from, to int) {
+		t.up(layers[1][from:to], layers[0][2*from:2*to], len(layers[1]), from)
+	}
+	layers, width := t.layers[k-1:], len(t.layers[k])
+	if width <= narrow {
+		up(t.private(), layers, 0, width)
+		return 1
+	}
+	if t.hasRows(width) {
+		wholeBatches(loop, width, func(from, to int) { up(t.private(), layers, from, to) })
+		return 1
+	}
+	for made < fusedLevels && made+1 < len(layers) && !t.hasRows(width>>made) {
+		made++
+	}
+	const first = batch << (fusedLevels - 1) // nodes of the first level in a task
+	loop(width/first, func(from, to int) {
+		for task := from; task < to; task++ {
+			for i := range made {
+				up(t, layers[i:], task*first>>i, (task+1)*first>>i)
+			}
+		}
+	})
+	return made
+}
+
+// hasRows reports whether a matrix is hashed into the level of the given width.
+func (t *Tree) hasRows(width int) bool {
+	return slices.ContainsFunc(t.mats, func(m matrix.Matrix) bool { return m.Height() == width })
+}
 
 // reserve takes a buffer for all levels from width down to stop and returns a function
 // that hands them out.
@@ -161,7 +203,7 @@ func (t *Tree) up(dst, nodes []merkle.Digest, width, from int) {
 // inject hashes the rows of the matrices that are as high as a level is wide into its
 // nodes, from `from` on.
 func (t *Tree) inject(nodes []merkle.Digest, width, from int) {
-	if !slices.ContainsFunc(t.mats, func(m matrix.Matrix) bool { return m.Height() == width }) {
+	if !t.hasRows(width) {
 		return
 	}
 	var leaves [narrow]merkle.Digest

@@ -1,0 +1,166 @@
+package ntt
+
+import (
+	"sync"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/memory"
+)
+
+const (
+	// blockWorkers is the fewest workers for which a matrix is extended in blocks.
+	blockWorkers = 8
+	// A block has 2^logBlockRows rows, unless that gives fewer than 2^minTopLog or more than 2^maxTopLog blocks.
+	logBlockRows, minTopLog, maxTopLog = 10, 3, 8
+	// minBlockedLog is the log of the fewest rows that are divided into blocks.
+	minBlockedLog = 10
+	// stripColumns words of every block are transformed together by the top layers.
+	stripColumns = 4 * lane
+	// taskWords is about how many words a task copies or transforms at least.
+	taskWords = 16 << 10
+)
+
+// InBlocks reports whether ExtendInBlocks is faster than ExtendCosets on so many workers, for a matrix
+// of 2^log rows: it has too few panels to keep them busy.
+func InBlocks(width, log, workers int) bool {
+	return workers >= blockWorkers && log >= minBlockedLog && width > 0 && Panels(width) < 2*workers
+}
+
+// topLog is the log of the number of blocks of 2^log rows.
+func topLog(log int) int { return min(max(log-logBlockRows, minTopLog), maxTopLog) }
+
+// BlockBytes is the memory that each worker of ExtendInBlocks takes from the Go heap.
+func BlockBytes(log int) int {
+	top := topLog(log)
+	return field.WordBytes * max(panelColumns<<(log-top), 2*stripColumns<<top)
+}
+
+// ExtendInBlocks is ExtendCosets in many small tasks, for a matrix for which InBlocks can be true. It
+// needs no buffer of a panel's height, but passes over the matrix three times.
+//
+// The top layers of the factor tree combine rows that lie in different blocks, and the subtree below
+// each of their leaves works within one block. So the first loop interpolates each block by itself.
+// The second loop regards each block as one long row, and runs the top layers of the inverse transform
+// and of every coset's forward transform. The third loop evaluates each block of each coset.
+func ExtendInBlocks(f *field.Field, each For, cosets [][]field.Elem, values []field.Elem, width, log int, in Order, from, shift field.Elem) {
+	wanted, given := missingCosets(f, cosets, values, log, in, from, shift)
+	memory.ReadyOn(each, field.Words(given))
+	each((len(given)+taskWords-1)/taskWords, func(a, b int) {
+		copy(given[a*taskWords:min(b*taskWords, len(given))], values[a*taskWords:])
+	})
+	if wanted == nil {
+		return
+	}
+	for _, k := range wanted {
+		memory.ReadyOn(each, field.Words(cosets[k]))
+	}
+	e := &blocked{f: f, each: each, width: width, log: log, top: topLog(log)}
+	e.inverse, e.forward = extensionTrees(f, log, Log(len(cosets)), from, shift)
+	// In natural order, the input of a block lies all over the matrix, so its output needs another place.
+	middle := cosets[wanted[len(wanted)-1]]
+	if &middle[0] == &values[0] && in == Natural {
+		e.reverse(middle)
+		in = Reversed
+	}
+	e.interpolate(middle, values, in)
+	e.across(cosets, wanted, middle)
+	e.evaluate(cosets, wanted)
+}
+
+// blocked is an extension in 2^top blocks.
+type blocked struct {
+	f                *field.Field
+	each             For
+	width, log, top  int
+	inverse, forward []twiddle
+}
+
+// blockWords is the size of a block.
+func (e *blocked) blockWords() int { return e.width << (e.log - e.top) }
+
+// blockBuffers keeps the buffers of ended tasks, for each processor apart.
+var blockBuffers = sync.Pool{New: func() any { return new([]field.Elem) }}
+
+// work calls body with a worker that has so many buffers of 2^log rows.
+func (e *blocked) work(log, columns, buffers int, body func(w *worker)) {
+	store := blockBuffers.Get().(*[]field.Elem)
+	defer blockBuffers.Put(store)
+	if words := BlockBytes(e.log) / field.WordBytes; len(*store) < words {
+		*store = make([]field.Elem, words)
+	}
+	body(newWorker(e.f, log, (*store)[:buffers*columns<<log], buffers))
+}
+
+// panels calls body for every panel of so many blocks. The panels of a block follow each other, because
+// they share cache lines.
+func (e *blocked) panels(blocks int, body func(w *worker, block, at int)) {
+	count := Panels(e.width)
+	e.each(blocks*count, func(from, to int) {
+		e.work(e.log-e.top, panelColumns, 1, func(w *worker) {
+			for i := from; i < to; i++ {
+				at := i % count * panelColumns
+				w.inside = min(e.width-at, panelColumns)
+				w.columns = bufferColumns(w.inside)
+				body(w, i/count, at)
+			}
+		})
+	})
+}
+
+// reverse puts the rows of a matrix in bit-reversed order.
+func (e *blocked) reverse(rows []field.Elem) {
+	e.each(1<<e.top, func(from, to int) {
+		held := make([]field.Elem, e.width)
+		for r := from << (e.log - e.top); r < to<<(e.log-e.top); r++ {
+			if other := field.ReverseBits(r, e.log); r < other {
+				a, b := rows[r*e.width:][:e.width], rows[other*e.width:][:e.width]
+				copy(held, a)
+				copy(a, b)
+				copy(b, held)
+			}
+		}
+	})
+}
+
+// interpolate sets each block of dst to the remainder of the polynomials at its node of the tree.
+func (e *blocked) interpolate(dst, values []field.Elem, in Order) {
+	last := make([]func() []twiddle, 1<<e.top)
+	for b := range last {
+		last[b] = sync.OnceValue(func() []twiddle { return lastNodesBelow(e.f, e.log-e.top, e.inverse, 1<<e.top+b) })
+	}
+	e.panels(1<<e.top, func(w *worker, b, at int) {
+		src := view{values, b*e.blockWords() + at, e.width}
+		if in == Natural {
+			src = view{values, field.ReverseBits(b, e.top)*e.width + at, e.width << e.top}
+		}
+		w.root = 1<<e.top + b
+		w.interpolate(src, in, e.inverse, last[b](), view{dst, b*e.blockWords() + at, e.width})
+	})
+}
+
+// across turns the remainders in middle, which may be a coset, into those of the wanted cosets.
+func (e *blocked) across(cosets [][]field.Elem, wanted []int, middle []field.Elem) {
+	last, stride := lastNodes(e.f, e.top, e.inverse), e.blockWords()
+	words := max(stripColumns, taskWords>>e.top) // of each block, for a task
+	e.each((stride+words-1)/words, func(from, to int) {
+		e.work(e.top, stripColumns, 2, func(w *worker) {
+			w.inside, w.columns = stripColumns, stripColumns
+			for at := from * words; at < min(to*words, stride); at += stripColumns {
+				w.interpolate(view{middle, at, stride}, Reversed, e.inverse, last, view{})
+				for _, k := range wanted {
+					w.evaluate(view{cosets[k], at, stride}, e.forward, len(cosets)+k, w.values)
+				}
+			}
+		})
+	})
+}
+
+// evaluate replaces the remainder in each block of the wanted cosets by its values.
+func (e *blocked) evaluate(cosets [][]field.Elem, wanted []int) {
+	e.panels(len(wanted)<<e.top, func(w *worker, i, at int) {
+		k, b := wanted[i>>e.top], i&(1<<e.top-1)
+		rows := view{cosets[k][b*e.blockWords():][:e.blockWords()], at, e.width}
+		w.load(rows)
+		w.evaluate(rows, e.forward, (len(cosets)+k)<<e.top+b, w.coeffs)
+	})
+}
