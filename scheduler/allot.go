@@ -30,9 +30,10 @@ type lot struct {
 	rate          int
 	cells, memory uint64
 	level         uint32
+	needs         uint64
 }
 
-func lotOf(j *job) lot { return lot{j.rate, j.Cells, j.MemoryBytes, j.Level} }
+func lotOf(j *job) lot { return lot{j.rate, j.Cells, j.MemoryBytes, j.Level, j.Needs} }
 
 // allotment is that of one step.
 type allotment struct {
@@ -123,13 +124,13 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 		}
 		least, most := durationMax, time.Duration(0)
 		for _, d := range a.devices {
-			if d.fits(j) {
+			if s.suits(d, j) {
 				least, most = min(least, d.run(j)), max(most, d.run(j))
 			}
 		}
 		for i, d := range a.devices {
 			each := d.run(j)
-			if !d.fits(j) || j.Class == Consensus && each > least+urgentLoss {
+			if !s.suits(d, j) || j.Class == Consensus && each > least+urgentLoss {
 				each = durationMax
 			}
 			a.shares[i].each[len(a.lots)] = float64(each)

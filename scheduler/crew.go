@@ -215,7 +215,7 @@ func (s *Scheduler) recall() {
 
 // displaces tells whether a job that waits is to have a helper's device.
 func (s *Scheduler) displaces(j *job, helper *lease) bool {
-	if j == helper.job && s.waiting() == 1 || !helper.device.fits(j) {
+	if j == helper.job && s.waiting() == 1 || !s.suits(helper.device, j) {
 		return false
 	}
 	return j.Class < helper.job.Class || helper.remaining(s.now) > helper.predicted/2

@@ -26,7 +26,9 @@ type Job struct {
 	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
 	AttachedBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
-	Level    uint32
+	Level uint32
+	// Needs has one bit for each feature that a device must support. It is zero for a built-in family.
+	Needs    uint64
 	Accepted time.Time
 	// OrderedAt replaces Accepted in the order of the queue, unless it is zero. The node of an
 	// aggregation has the age of that aggregation.
@@ -50,6 +52,8 @@ type Device struct {
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
+	// Supports has the bits of Job.Needs that the device's own hardware runs.
+	Supports uint64
 	// Rates are cells a second by RateKey, measured or remembered.
 	Rates map[string]float64
 	// Build is the program that computes; empty means the worker's.

@@ -52,7 +52,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 		return false
 	}
 	for _, d := range s.devices {
-		if s.trusted(d) && d.standing() && d.fits(l.job) && !l.job.avoids(d) {
+		if s.trusted(d) && d.standing() && s.suits(d, l.job) && !l.job.avoids(d) {
 			return true
 		}
 	}

@@ -82,7 +82,7 @@ func (s *Scheduler) othersWait() bool {
 // seats tells whether the device can have a seat in the job's proof. It must run the cluster's
 // build, which is the reference's.
 func (s *Scheduler) seats(d *device, j *job) bool {
-	return s.idle(d) && d.worker.shares && !d.worker.outbound && d.build == s.config.Build && d.holds(j.SeatBytes, j.Level) &&
+	return s.idle(d) && d.worker.shares && !d.worker.outbound && d.build == s.config.Build && d.holds(j.SeatBytes, j.Level) && d.supports(j) &&
 		d.worker.reclaimAt.IsZero() && !s.now.Before(d.apartUntil)
 }
 

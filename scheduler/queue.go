@@ -52,6 +52,7 @@ type flow struct {
 	attached bool
 	memory   int
 	level    uint32
+	needs    uint64
 	rate     int
 	jobs     heap[*job]
 	blocked  uint64 // the pass that found that its first job cannot be placed
@@ -170,11 +171,11 @@ func (l *lane) flow(j *job) *flow {
 			}
 			return -1
 		}
-		return cmp.Or(cmp.Compare(f.memory, memory), cmp.Compare(f.level, j.Level), cmp.Compare(f.rate, j.rate))
+		return cmp.Or(cmp.Compare(f.memory, memory), cmp.Compare(f.level, j.Level), cmp.Compare(f.needs, j.Needs), cmp.Compare(f.rate, j.rate))
 	})
 	if !found {
 		l.flows = slices.Insert(l.flows, at, &flow{
-			alone: j.alone, attached: j.attached(), memory: memory, level: j.Level, rate: j.rate,
+			alone: j.alone, attached: j.attached(), memory: memory, level: j.Level, needs: j.Needs, rate: j.rate,
 			jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.flowAt }},
 		})
 	}

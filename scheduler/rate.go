@@ -61,6 +61,9 @@ func (d *device) setCellTime(rate int, ns float64) {
 
 // run predicts how long the device takes for the job.
 func (d *device) run(j *job) time.Duration {
+	if !d.supports(j) {
+		return scale(float64(j.Cells) * d.hostCellTime)
+	}
 	return scale(float64(j.Cells) * d.cellTime(j.rate))
 }
 
@@ -72,7 +75,7 @@ func scale(ns float64) time.Duration {
 	return max(time.Duration(ns), time.Microsecond)
 }
 
-// calibrate takes over the rates that a worker offers, keeping what was measured here.
+// calibrate takes over the features and the rates that a worker offers, keeping what was measured here.
 func (s *Scheduler) calibrate(d *device, offer Device) {
 	keys := make([]string, 0, len(offer.Rates))
 	for key, rate := range offer.Rates {
@@ -93,11 +96,12 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 			d.setCellTime(i, ns)
 		}
 	}
+	d.features, d.hostCellTime = offer.Supports, 1e9/(s.config.RateDefault*float64(max(1, d.threads)))
 	if len(keys) > 0 {
 		// What was not measured is large: of small proofs a good part is grinding.
 		d.fallback = least
 	} else {
-		d.fallback = 1e9 / (s.config.RateDefault * float64(max(1, d.threads)))
+		d.fallback = d.hostCellTime
 	}
 	s.rates.recount = true
 }
@@ -116,7 +120,7 @@ func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
 // learn corrects the device's rate by what a part took. The mean is one of times, not of
 // rates, so that a device that has become slow is believed at once.
 func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
-	if wall <= 0 {
+	if wall <= 0 || !d.supports(j) { // the time of its host says nothing about a GPU
 		return
 	}
 	ns := float64(wall) / float64(j.Cells)

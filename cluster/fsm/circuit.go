@@ -37,6 +37,8 @@ type CircuitBlobs struct {
 	// Shards is into how many parts a proof can be split; below 2, it is never split. It follows from
 	// the body, and is recorded so that scheduling does not need the body.
 	Shards uint32
+	// Needs are the features that a device must have, as a capability.Set. They follow from the body too.
+	Needs uint64
 }
 
 // Blobs yields the digest and the size of the body, and then of the values if there are any.
@@ -57,6 +59,7 @@ func (b *CircuitBlobs) walk(w *wire.Coder) {
 	w.Fixed(b.ValuesDigest[:], "values digest")
 	w.U64(&b.ValuesBytes, "values bytes")
 	w.U32(&b.Shards, "shards")
+	w.U64(&b.Needs, "needs")
 }
 
 func (b *CircuitBlobs) check() *fault.Error {

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -26,6 +27,7 @@ func OpenCircuit(body, values []byte) (fsm.CircuitBlobs, *system.System, error) 
 		return fsm.CircuitBlobs{}, nil, fault.New(fault.CodeCircuit, "there are %d bytes of preprocessed values, but the circuit needs %d", len(values), want)
 	}
 	blobs := fsm.CircuitBlobs{Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(len(values)), Shards: 1}
+	blobs.Needs = uint64(capability.Needs(s))
 	if len(values) != 0 {
 		blobs.ValuesDigest = fsm.DigestOf(values)
 	}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 
 	"rpp-node/prover/challenger"
@@ -81,7 +82,7 @@ func fuzz(t *testing.T, d *Device, seeds int) {
 		e.logs, e.plan = []int{7, 6, 5, 0}, shard.Plan{} // passes of every depth
 		must(t, d.examine(e))
 	}
-	for _, p := range source.Programs() {
+	for _, p := range slices.DeleteFunc(source.Programs(), source.Program.ForUsers) {
 		ptx, err := os.ReadFile("internal/cuda/ptx/" + p.Name() + ".ptx")
 		must(t, err)
 		for _, m := range regexp.MustCompile(`\.entry (\w+)`).FindAllSubmatch(ptx, -1) {

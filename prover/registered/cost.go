@@ -2,6 +2,7 @@ package registered
 
 import (
 	"rpp-node/prover/air"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
@@ -12,24 +13,7 @@ import (
 // operations bounds the length of a system's compiled programs.
 func operations(s *system.System) (n int64) {
 	for i := range s.Circuit.Tables {
-		t := &s.Circuit.Tables[i]
-		n += int64(len(t.Nodes) + len(t.Constraints))
-		if len(t.Lookups) > 0 { // such a table has two programs, which read the challenges of all buses
-			n += int64(len(t.Nodes)+2*s.Ext.D*(s.Layout.MaxWidth+len(s.Layout.BusNames))) + lookupOperations(s, t)
-		}
-	}
-	return n
-}
-
-// lookupOperations bounds the operations in the base field that a table's lookups add to its two
-// programs. A message takes a few products in the extension, and one inverse.
-func lookupOperations(s *system.System, t *air.Table) (n int64) {
-	const products, inverse = 8, 64
-	d := int64(s.Ext.D)
-	for _, l := range t.Lookups {
-		for _, message := range l.Tuples {
-			n += products*2*d*d + inverse + 4*d*int64(len(message.Fields))
-		}
+		n += capability.Operations(s, i)
 	}
 	return n
 }

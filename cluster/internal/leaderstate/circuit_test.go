@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -15,7 +16,7 @@ func (r *rig) submitRegistered(shards uint32, attached bool) fsm.CircuitBlobs {
 	for _, v := range r.voters {
 		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CircuitsVersion})
 	}
-	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards}
+	blobs := fsm.CircuitBlobs{Fingerprint: fsm.Digest{1}, BodyBytes: 10, ValuesDigest: fsm.Digest{2}, ValuesBytes: 20, Shards: shards, Needs: uint64(capability.Keccak | capability.Degree8)}
 	c := submission("t", "job")
 	c.VariantID = fsm.VariantID{Family: spec.Registered, Variant: spec.Registered, Profile: spec.Registered, Hash: "keccak"}
 	c.Fingerprint, c.Cells, c.Attached = blobs.Fingerprint, 40e6, attached
@@ -46,6 +47,24 @@ func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
 			if !bytes.Equal(g.CircuitValuesDigest, blobs.ValuesDigest[:]) || g.Epoch != 0 {
 				t.Errorf("grant %v", g)
 			}
+		}
+	}
+}
+
+func TestRegisteredJobPassesOverDevicesThatDoNotSupportIt(t *testing.T) {
+	r := newRig(t)
+	var others []*Session
+	for name, supports := range map[string]capability.Set{"card": capability.GPU, "older": 0} {
+		h := hello(name)
+		h.Devices[0].Supports, h.Devices[0].Rates = uint64(supports), map[string]float64{spec.Registered: 1e8}
+		others = append(others, r.open(name, name, h))
+	}
+	cpu := r.join("processor")
+	r.submitRegistered(4, false)
+	r.granted(cpu)
+	for _, s := range others {
+		if got := sent(r, s, grants); len(got) > 0 {
+			t.Errorf("grants: %v", got)
 		}
 	}
 }

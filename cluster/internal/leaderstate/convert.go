@@ -90,7 +90,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 			memory = math.MaxInt64
 		}
 		e.Devices = append(e.Devices, scheduler.Device{
-			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Rates: claimed(d),
+			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: claimed(d),
 		})
 	}
 	seen := map[scheduler.Fence]bool{}
@@ -188,7 +188,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 		Shards: 1 << profile.LogBlowup, SeatBytes: uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)),
 	}
 	if c := t.circuitOf(j); c.Tenant != "" {
-		job.Shards, job.InputBytes = int(c.Shards), j.WitnessBytes
+		job.Shards, job.Needs, job.InputBytes = int(c.Shards), c.Needs, j.WitnessBytes
 	}
 	if j.Attached {
 		job.AttachedBytes = max(j.WitnessBytes, 1)

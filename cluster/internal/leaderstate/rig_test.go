@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
+	"rpp-node/prover/capability"
 	"rpp-node/scheduler"
 )
 
@@ -244,7 +245,7 @@ func wantCode(t *testing.T, what string, err error, code fault.Code) {
 
 // hello offers one device.
 func hello(name string, resident ...*internalv1.Resident) *internalv1.Hello {
-	return &internalv1.Hello{Build: "build", Shares: true, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1}}, Resident: resident}
+	return &internalv1.Hello{Build: "build", Shares: true, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1, Supports: uint64(capability.CPU)}}, Resident: resident}
 }
 
 func helloMessage(h *internalv1.Hello) *internalv1.WorkerMessage {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/capability"
+	"rpp-node/scheduler"
 )
 
 // Session is one with a leader. Nobody waits for its stream: messages queue up, bounded by the
@@ -34,6 +36,9 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
 		Rates: map[string]float64{}, VariantRates: map[string]float64{},
+	}
+	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
+		o.Supports = uint64(capability.GPU)
 	}
 	if d.stuck {
 		o.Stuck, o.MemoryBytes = true, 1

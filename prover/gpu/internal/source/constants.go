@@ -73,6 +73,20 @@ func (t *text) poseidon2(f *field.Field) {
 	}
 }
 
+// anyPoseidon2 defines the parts of a permutation that do not depend on its round constants.
+func (t *text) anyPoseidon2(f *field.Field, width int) {
+	t.define("SBOX", f.SBoxDegree(), "WIDTH", width)
+	table(t, "uint DIAGONAL", poseidon2.New(f, width).InternalDiagonal())
+}
+
+// RoundConstants is the argument `constants` of the kernels of Poseidon2W16 and Poseidon2W24: the numbers
+// of full and of partial rounds, the constants of the full rounds, and those of the partial rounds.
+func RoundConstants(p *poseidon2.Perm) []uint32 {
+	c := p.Constants()
+	rounds := []uint32{uint32(2 * p.FullRoundsHalf()), uint32(p.PartialRounds())}
+	return append(rounds, field.Words(slices.Concat(c.Initial, c.Terminal, c.Internal))...)
+}
+
 func (t *text) keccak() {
 	var rho []int
 	for _, sheet := range keccak.Rotation {

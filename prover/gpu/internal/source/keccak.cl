@@ -20,14 +20,23 @@ INLINE void permute(uint *s) {
   EACH(i, STATE) s[i] = (uint)(a[i / 2] >> 32 * (i % 2));
 }
 
-INLINE void compress(uint *s) {
+// With PADDED, leaves and nodes are hashed with Keccak-256, which pads its input. Otherwise, they
+// overwrite the state and have no padding.
+INLINE void hashPair(uint *s) {
   EACH(i, STATE - 16) s[16 + i] = 0;
+#ifdef PADDED
+  s[16] = 1;
+  s[RATE - 1] = 0x80000000u;
+#endif
   permute(s);
 }
 
-// drawn is what the transcript gives after a nonce at that place: Keccak-256, read from its end. A nonce
-// that fills its block leaves the padding to another.
-INLINE uint drawn(uint *s, uint at) {
+#define compress(s) hashPair(s)
+
+#ifndef PADDED
+// squeeze returns the word that the transcript gives after a nonce at that place: Keccak-256, read from
+// its end. If the nonce fills its block, the padding is in another block.
+INLINE uint squeeze(uint *s, uint at) {
   uint last = (at + 1) / RATE;
   LOOP(block, last + 1) {
     if (block == last) {
@@ -38,3 +47,6 @@ INLINE uint drawn(uint *s, uint at) {
   }
   return swapped(s[7]);
 }
+
+#define drawn(s, at) squeeze(s, at)
+#endif

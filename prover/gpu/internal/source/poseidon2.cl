@@ -1,15 +1,11 @@
-// Poseidon2 (Grassi, Khovratovich, Schofnegger 2023, §5 and §6), for tree.cl: leaves and transcript have
-// width 24, nodes width 16.
-#define STATE 24
-#define RATE 16
-#define LANE 1
+// Poseidon2 (Grassi, Khovratovich, Schofnegger 2023, §5 and §6), for tree.cl.
 
 INLINE uint sbox(uint x) {
   uint square = mul(x, x), cube = mul(square, x);
   return SBOX == 3 ? cube : mul(cube, mul(square, square));
 }
 
-// shifted is sum + d·x for a constant d, of which the small ones need no product.
+// shifted returns sum + d·x for a constant d. Small constants need no product.
 INLINE uint shifted(uint sum, uint x, uint d) {
   if (d == ONE) return add(sum, x);
   if (d == add(ONE, ONE)) return add(sum, add(x, x));
@@ -17,8 +13,9 @@ INLINE uint shifted(uint sum, uint x, uint d) {
   return add(sum, mul(x, d));
 }
 
-#define PERMUTATION(W)                                                         \
-  INLINE void mix##W(uint *s) {                                                \
+// MIX defines the linear layer of the full rounds for a width.
+#define MIX(name, W)                                                           \
+  INLINE void name(uint *s) {                                                  \
     uint sums[4];                                                              \
     EACH(b, W / 4) {                                                           \
       uint *x = s + 4 * b, left = add(x[0], x[1]), right = add(x[2], x[3]), all = add(left, right); \
@@ -30,27 +27,54 @@ INLINE uint shifted(uint sum, uint x, uint d) {
       EACH(i, 4) sums[i] = b == 0 ? x[i] : add(sums[i], x[i]);                 \
     }                                                                          \
     EACH(i, W) s[i] = add(s[i], sums[i % 4]);                                  \
-  }                                                                            \
-  INLINE void permute##W(uint *s) {                                            \
-    mix##W(s);                                                                 \
-    LOOP(r, FULL##W) {                                                         \
-      if (r == FULL##W / 2) LOOP(k, PARTIAL##W) {                              \
-        uint sum = s[0] = sbox(add(s[0], INTERNAL##W[k]));                     \
-        EACH(i, W - 1) sum = add(sum, s[i + 1]);                               \
-        EACH(i, W) s[i] = shifted(sum, s[i], DIAGONAL##W[i]);                  \
-      }                                                                        \
-      EACH(i, W) s[i] = sbox(add(s[i], EXTERNAL##W[r * W + i]));               \
-      mix##W(s);                                                               \
-    }                                                                          \
   }
-PERMUTATION(16)
-PERMUTATION(24)
 
-INLINE void permute(uint *s) { permute24(s); }
-INLINE void compress(uint *s) { permute16(s); }
+// ROUNDS permutes the state s.
+#define ROUNDS(W, mix, full, partial, external, internal, diagonal)            \
+  mix(s);                                                                      \
+  LOOP(r, full) {                                                              \
+    if (r == full / 2) LOOP(k, partial) {                                      \
+      uint sum = s[0] = sbox(add(s[0], internal[k]));                          \
+      EACH(i, W - 1) sum = add(sum, s[i + 1]);                                 \
+      EACH(i, W) s[i] = shifted(sum, s[i], diagonal[i]);                       \
+    }                                                                          \
+    EACH(i, W) s[i] = sbox(add(s[i], external[r * W + i]));                    \
+    mix(s);                                                                    \
+  }
 
-// drawn is what the transcript gives after a nonce at that place.
-INLINE uint drawn(uint *s, uint at) {
-  permute(s);
-  return reduced(s[RATE - 1]);
+#ifdef WIDTH
+// A user's circuit has any round constants. Every kernel receives them as its last argument, in the
+// layout of RoundConstants.
+#define STATE WIDTH
+#define CONSTANTS , IN constants
+MIX(mixAny, WIDTH)
+
+INLINE void permuteWith(uint *s, IN constants) {
+  const uint full = constants[0], partial = constants[1];
+  IN external = constants + 2;
+  IN internal = external + full * WIDTH;
+  ROUNDS(WIDTH, mixAny, full, partial, external, internal, DIAGONAL)
 }
+
+#define permute(s) permuteWith(s, constants)
+#if WIDTH == 16
+#define compress(s) permute(s)
+#endif
+#else
+// The default constants are compiled in. Leaves and the transcript have width 24, and nodes have width 16.
+#define STATE 24
+MIX(mix16, 16)
+MIX(mix24, 24)
+
+INLINE void permute16(uint *s) { ROUNDS(16, mix16, FULL16, PARTIAL16, EXTERNAL16, INTERNAL16, DIAGONAL16) }
+INLINE void permute24(uint *s) { ROUNDS(24, mix24, FULL24, PARTIAL24, EXTERNAL24, INTERNAL24, DIAGONAL24) }
+
+#define permute(s) permute24(s)
+#define compress(s) permute16(s)
+#endif
+
+#define RATE (STATE - 8)
+#define LANE 1
+
+// drawn is the word that the transcript gives after a nonce.
+#define drawn(s, at) (permute(s), reduced(s[RATE - 1]))

@@ -50,7 +50,7 @@ type Program struct {
 // For is the module's program in proofs over x.
 func (m Module) For(x *field.Ext) Program {
 	switch m {
-	case Move:
+	case Move, KeccakBytes:
 		return Program{Module: m}
 	case AIR, FRI:
 		return Program{m, x.Base, x}
@@ -65,7 +65,7 @@ func Programs() (all []Program) {
 			all = append(all, m.For(x))
 		}
 	}
-	return slices.Compact(all)
+	return append(slices.Compact(all), userPrograms()...)
 }
 
 // Name is fit for a file.
@@ -92,6 +92,9 @@ func (p Program) Text() string {
 	t.include("dialect.h")
 	if p.base != nil {
 		t.field(p.base)
+	}
+	if t.userHash(p) {
+		return t.String()
 	}
 	switch p.Module {
 	case Poseidon2:

@@ -1,11 +1,25 @@
-// Trees and proofs of work, over the hash that comes before this file. Node i of a level of n nodes is
-// digest n + i of its tree.
+// Merkle trees and proofs of work, with the hash that precedes this file. A hash has the kernel nodes if it
+// defines the macro compress, and the kernel grind if it defines the macro drawn. Node i of a level of n
+// nodes is digest n + i of its tree.
+#ifndef CONSTANTS
+#define CONSTANTS
+#endif
 
-// leaves hashes each row into the level that is as wide as the matrix is high.
-KERNEL leaves(uint items, OUT tree, VIEW(m), uint width) {
+// leaves hashes each row into the level that has as many nodes as the matrix has rows.
+KERNEL leaves(uint items, OUT tree, VIEW(m), uint width CONSTANTS) {
   TAKE(r);
   uint s[STATE];
   EACH(i, STATE) s[i] = 0;
+#ifdef PADDED
+  LOOP(block, width / RATE + 1) {
+    EACH(i, RATE) {
+      uint c = block * RATE + i;
+      s[i] ^= c < width ? AT(m, r, c) : c == width;
+    }
+    if (block == width / RATE) s[RATE - 1] ^= 0x80000000u;
+    permute(s);
+  }
+#else
   LOOP(block, (width + RATE - 1) / RATE) {
     EACH(i, RATE) {
       uint c = block * RATE + i;
@@ -14,11 +28,14 @@ KERNEL leaves(uint items, OUT tree, VIEW(m), uint width) {
     }
     permute(s);
   }
+#endif
   EACH(i, 8) tree[8 * (ulong)(items + r) + i] = s[i];
 }
 
-// nodes makes a level from the one below. With rows, leaves has been here, and its digests are hashed in.
-KERNEL nodes(uint items, OUT tree, uint rows) {
+#ifdef compress
+// nodes computes a level from the level below. With rows, leaves has written digests to this level, and
+// they are hashed in.
+KERNEL nodes(uint items, OUT tree, uint rows CONSTANTS) {
   TAKE(r);
   ulong at = 8 * (ulong)(items + r);
   uint s[STATE];
@@ -29,11 +46,14 @@ KERNEL nodes(uint items, OUT tree, uint rows) {
   }
   EACH(i, 8) tree[at + i] = s[i];
 }
+#endif
 
-// grind lowers best to the smallest nonce after which the bits of the mask vanish.
-KERNEL grind(uint items, OUT best, IN state, uint at, uint first, uint mask) {
+#ifdef drawn
+// grind lowers best to the smallest nonce after which the bits of the mask are zero.
+KERNEL grind(uint items, OUT best, IN state, uint at, uint first, uint mask CONSTANTS) {
   TAKE(n);
   uint s[STATE], nonce = mul(first + n, R_SQUARED);
   EACH(i, STATE) s[i] = state[i] ^ (i == at ? nonce : 0);
   if ((drawn(s, at) & mask) == 0) LOWER(best, first + n);
 }
+#endif

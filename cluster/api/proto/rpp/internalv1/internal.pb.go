@@ -2553,7 +2553,7 @@ type DeviceOffer struct {
 	// The device's process cannot be killed, so the device accepts no work. It is still listed, because names
 	// are checked by position. It reports one byte of memory, so that an older leader finds no job that fits.
 	Stuck bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
-	// The features of users' circuits that the device's own hardware runs, as bits of prover/gpu/support. An older
+	// The features of users' circuits that the device's own hardware runs, as bits of prover/capability. An older
 	// worker sends 0.
 	Supports uint64 `protobuf:"varint,8,opt,name=supports,proto3" json:"supports,omitempty"`
 	// The UUID of the device's GPU, if its driver reports one. The devices of one worker that have the same GPU kind,

@@ -1,0 +1,101 @@
+package capability
+
+import (
+	"errors"
+	"fmt"
+	"math/bits"
+
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/system"
+)
+
+// Set is a set of features of users' circuits. The built-in families need none of them.
+type Set uint64
+
+// The features. Every user's circuit needs exactly one of the first four, which are the hash suites.
+const (
+	Poseidon2 Set = 1 << iota
+	Keccak
+	Poseidon2W16
+	KeccakBytes
+	OwnConstants // of Poseidon2
+	Periodic
+	Hiding
+	Degree8
+	WideQuotient // a quotient with more chunks than the blow-up
+	Oversize     // a size that is outside the limits below
+	end
+)
+
+// What the devices of this release run.
+const (
+	CPU = end - 1
+	GPU = CPU &^ (Degree8 | WideQuotient | Oversize)
+)
+
+// The limits above which a circuit is Oversize. They keep a GPU's grids and indices in range, and
+// they bound the time of one thread, which hashes a whole leaf and evaluates a whole table.
+const (
+	// MaxColumns bounds the columns of all matrices of one commitment, including random columns and
+	// salts. It also bounds the periodic columns of one table.
+	MaxColumns = 1<<16 - 1
+	// MaxOperations bounds the Operations of one table.
+	MaxOperations = 1 << 20
+	MaxQueries    = 1 << 10
+	MaxLogArity   = 12
+)
+
+// names describe the features in the order of their bits.
+var names = [...]string{
+	"the hash suite poseidon2", "the hash suite keccak", "the hash suite poseidon2-w16", "the hash suite keccak-bytes",
+	"its own Poseidon2 constants", "periodic columns", "hiding", "an extension of degree 8",
+	"a quotient with more chunks than the blow-up", "a size or a FRI parameter that is outside the limits of the GPU kernels",
+}
+
+// ErrUnsupported is wrapped by the error of Check.
+var ErrUnsupported = errors.New("the device does not support the circuit")
+
+// Check returns nil if a device with these features can run the system. Otherwise, the error names
+// the first feature that the device lacks.
+func (have Set) Check(s *system.System) error {
+	if lacks := Needs(s) &^ have; lacks != 0 {
+		return fmt.Errorf("%w, which has %s", ErrUnsupported, names[bits.TrailingZeros64(uint64(lacks))])
+	}
+	return nil
+}
+
+// Needs returns the features of a system.
+func Needs(s *system.System) Set {
+	if s.Custom == nil {
+		return 0
+	}
+	needs := [...]Set{merkle.Poseidon2: Poseidon2, merkle.Keccak: Keccak, merkle.Poseidon2W16: Poseidon2W16, merkle.KeccakBytes: KeccakBytes}[s.Hash]
+	add := func(feature Set, has bool) {
+		if has {
+			needs |= feature
+		}
+	}
+	add(OwnConstants, s.Custom.Permutations != nil)
+	add(Hiding, s.Hides())
+	add(Degree8, s.Ext.Wide())
+	add(Oversize, s.FRI.LogBlowup == 0 || s.FRI.NumQueries > MaxQueries || s.FRI.MaxLogArity > MaxLogArity || mostColumns(s) > MaxColumns)
+	for i := range s.Circuit.Tables {
+		periodic := s.Circuit.Tables[i].Periodic
+		add(Periodic, periodic > 0)
+		add(WideQuotient, s.LogExtension(i) > s.LogCosets())
+		add(Oversize, periodic > MaxColumns || Operations(s, i) > MaxOperations)
+	}
+	return needs
+}
+
+// mostColumns counts the columns of the widest commitment.
+func mostColumns(s *system.System) (most int) {
+	for _, r := range s.Rounds(make([]int, len(s.Circuit.Tables))) { // the heights do not change the widths
+		columns := 0
+		for _, m := range r.Mats {
+			columns += m.Width + s.Hiding().Salt
+		}
+		most = max(most, columns)
+	}
+	return most
+}

@@ -1,0 +1,74 @@
+package capability
+
+import (
+	"errors"
+	"math/bits"
+	"slices"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/system"
+)
+
+func plain(t *testing.T) *system.System {
+	b := air.NewBuilder(field.BabyBear, "bits", 2, 0)
+	b.AssertBool(b.Main(0))
+	c := lookup.Pack(&air.Circuit{Field: field.BabyBear, Tables: []air.Table{b.Table()}}, []lookup.Rules{{}})
+	params := fri.Params{LogBlowup: 1, MaxLogArity: MaxLogArity, NumQueries: MaxQueries}
+	s, err := system.NewCustom(c, field.BabyBear5, merkle.Keccak, params, system.DefaultProtocol(merkle.Keccak, params))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// The needs are numbers here, because the log of a cluster records them.
+func TestNeeds(t *testing.T) {
+	type S = *system.System
+	table := func(s S) *air.Table { return &s.Circuit.Tables[0] }
+	for name, c := range map[string]struct {
+		change func(S)
+		needs  Set
+		lacks  string // on a GPU
+	}{
+		"built in":      {func(s S) { s.Custom = nil }, 0, ""},
+		"poseidon2":     {func(s S) { s.Hash = merkle.Poseidon2 }, 0x1, ""},
+		"widest":        {func(s S) { table(s).Width = MaxColumns }, 0x2, ""},
+		"width 16":      {func(s S) { s.Hash = merkle.Poseidon2W16 }, 0x4, ""},
+		"bytes":         {func(s S) { s.Hash = merkle.KeccakBytes }, 0x8, ""},
+		"constants":     {func(s S) { s.Hash, s.Custom.Permutations = merkle.Poseidon2, new(system.Permutations) }, 0x11, ""},
+		"periodic":      {func(s S) { table(s).Periodic = 1 }, 0x22, ""},
+		"hiding":        {func(s S) { s.Custom.Hiding.RandomCodewords = 5 }, 0x42, ""},
+		"degree 8":      {func(s S) { s.Ext = field.BabyBear8 }, 0x82, "degree 8"},
+		"chunks":        {func(s S) { s.Layout.Tables[0].LogChunks = 2 }, 0x102, "more chunks"},
+		"columns":       {func(s S) { table(s).Width = MaxColumns + 1 }, 0x202, "limits"},
+		"salts":         {func(s S) { table(s).Width, s.Custom.Hiding.Salt = MaxColumns, 4 }, 0x242, "limits"},
+		"many periodic": {func(s S) { table(s).Periodic = MaxColumns + 1 }, 0x222, "limits"},
+		"operations":    {func(s S) { table(s).Constraints = slices.Repeat(table(s).Constraints, MaxOperations) }, 0x202, "limits"},
+		"queries":       {func(s S) { s.FRI.NumQueries++ }, 0x202, "limits"},
+		"arity":         {func(s S) { s.FRI.MaxLogArity++ }, 0x202, "limits"},
+		"no blow-up":    {func(s S) { s.FRI.LogBlowup = 0 }, 0x202, "limits"},
+	} {
+		s := plain(t)
+		if c.change(s); Needs(s) != c.needs {
+			t.Errorf("%s: needs %#x, want %#x", name, Needs(s), c.needs)
+		}
+		if err := GPU.Check(s); errors.Is(err, ErrUnsupported) != (c.lacks != "") || err != nil && !strings.Contains(err.Error(), c.lacks) {
+			t.Errorf("%s on a GPU: %v", name, err)
+		}
+		if err := CPU.Check(s); err != nil {
+			t.Errorf("%s on a CPU: %v", name, err)
+		}
+		if err := Set(0).Check(s); (err == nil) != (s.Custom == nil) {
+			t.Errorf("%s on a device that announces nothing: %v", name, err)
+		}
+	}
+	if len(names) != bits.Len64(uint64(CPU)) {
+		t.Errorf("%d names for the features %#x", len(names), CPU)
+	}
+}

@@ -1,0 +1,8 @@
+// The masks of a hiding proof's quotient (docs/protocol-0.8.md, "Hiding").
+
+// subtractTwice adds a mask t to a chunk m, on the coset where the chunk's vanishing polynomial is -2.
+KERNEL subtractTwice(uint items, VIEW(m), VIEW(t)) {
+  TAKE(r);
+  uint v = AT(t, r, COLUMN);
+  AT(m, r, COLUMN) = sub(AT(m, r, COLUMN), add(v, v));
+}
