@@ -37,7 +37,7 @@ step() { # arguments: time limit in seconds, name, command
 }
 step 10 card nvidia-smi --query-gpu=name,driver_version,clocks.max.sm,pcie.link.gen.current,ecc.mode.current --format=csv
 step 60 answers ./rpp-node gpu check "$gpu"
-step 120 same env RPP_TEST_GPU="$gpu" SCALE=10 ./gpu.test -test.v -test.skip CUDACalls
+step 120 same env RPP_TEST_GPU="$gpu" SCALE=10 ./gpu.test -test.v -test.skip OnStandIn
 step 30 rows-17 ./rpp-node bench --device "$gpu" --log-rows 17 --json
 step 90 rows-20 ./rpp-node bench --device "$gpu" --log-rows 20 --json
 step 60 families ./rpp-node bench families --device "$gpu"

@@ -118,6 +118,7 @@ var purityExceptions = []exception{
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
 	{"prover/testenv", "os", "reads GATE and SCALE for tests; testOnly keeps it out of the product"},
 	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
+	{"prover/testenv", "os/exec", "builds the CUDA stand-in for tests; testOnly keeps it out of the product"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
 

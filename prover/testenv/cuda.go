@@ -1,0 +1,21 @@
+package testenv
+
+import (
+	"os/exec"
+	"runtime"
+	"testing"
+)
+
+// CUDAStandIn builds the stand-in for NVIDIA's driver library, and returns its folder. A process with this
+// folder in LD_LIBRARY_PATH finds a CUDA card, which executes PTX on the CPU. See cmd/tools/standin.
+func CUDAStandIn(tb testing.TB) string {
+	tb.Helper()
+	if _, err := exec.LookPath("cc"); err != nil || runtime.GOOS != "linux" {
+		SkipMissing(tb, "the CUDA stand-in needs Linux and a C compiler")
+	}
+	dir := tb.TempDir()
+	if out, err := exec.Command("go", "run", "rpp-node/cmd/tools/standin", dir).CombinedOutput(); err != nil {
+		tb.Fatalf("building the CUDA stand-in: %v\n%s", err, out)
+	}
+	return dir
+}
