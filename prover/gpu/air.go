@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
@@ -29,66 +29,66 @@ func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []vie
 	}
 }
 
-// evaluate returns a shard's quotient values, by table.
-func (r *run) evaluate(at int) map[int][]field.E {
+// evaluate downloads a shard's quotient values, by table. With keep, they stay on the GPU instead.
+func (r *run) evaluate(at int, keep bool) map[int][]field.E {
 	j, out := r.job, map[int][]field.E{}
+	r.awaitTerminals()
 	for table, m := range j.Round(system.Main).Mats {
 		from, to := j.Among(&m, j.LogQuotient(table), at)
-		if from == to {
+		if from == to || !j.EvaluatedByShards(table) {
 			continue
 		}
-		var mats []view
-		for _, k := range []system.RoundKind{system.Main, system.Permutation, system.Preprocessed} {
-			if v, ok := r.commitment(k).byTable[table]; ok {
-				mats = append(mats, v)
-			}
+		if keep {
+			r.quotient(r.keptQuotient(table).buffer, 0, table, from, to)
+			continue
 		}
-		e := j.Constraints(table, &r.seen.Challenges, r.terminals[table])
-		coefficients, values := r.upload(field.Words(slices.Concat(e.Coefficients...))), r.alloc((to-from)*r.x.D)
-		r.interpret("quotient", e, table, mats, from, to,
-			j.Sys.FRI.LogBlowup, r.x.Base.RootInv(m.LogHeight), r.twiddles, coefficients, e.Program.Outputs(), values, from)
+		values := r.alloc((to - from) * r.x.D)
+		r.quotient(values, from, table, from, to)
 		out[table] = r.downloadExt(values, to-from)
-		r.free(coefficients, values)
+		r.free(values)
 	}
 	return out
 }
 
-// Terminal implements shard.Accelerated.
-func (r *run) Terminal(c *shard.Challenges, table int) (field.E, error) {
-	r.seen.Challenges = *c
-	if r.commitment(system.Permutation); r.err == nil && r.unsound[table] {
-		return field.E{}, shard.ErrDenominator
+// quotient evaluates a table's quotient on committed rows [from, to), into a buffer that begins with row first.
+func (r *run) quotient(values driver.Buffer, first, table, from, to int) {
+	j := r.job
+	var mats []view
+	for _, k := range []system.RoundKind{system.Main, system.Permutation, system.Preprocessed} {
+		if v, ok := r.commitment(k).byTable[table]; ok {
+			mats = append(mats, v)
+		}
 	}
-	return *r.terminals[table], r.err
+	e := j.Constraints(table, &r.seen.Challenges, r.terminals[table])
+	coefficients := r.upload(field.Words(slices.Concat(e.Coefficients...)))
+	defer r.free(coefficients)
+	r.interpret("quotient", e, table, mats, from, to,
+		j.Sys.FRI.LogBlowup, r.x.Base.RootInv(j.LogHeights[table]), r.twiddles, coefficients, e.Program.Outputs(), values, first)
 }
 
-// lookups puts a table's lookup columns into the first rows of v.
-func (r *run) lookups(v view, table int) {
-	r.commitment(system.Main)
-	t, trace := &r.job.Sys.Circuit.Tables[table], r.unextended[table]
-	prep, sound := r.newColumns(trace.height, t.PrepWidth), r.upload([]uint32{1})
-	defer r.free(trace.buffer, prep.buffer, sound)
-	if t.PrepWidth > 0 {
-		r.ship(matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}, ntt.Natural, prep)
+// keptQuotient returns the place for all values of a table's quotient.
+func (r *run) keptQuotient(table int) view {
+	if _, ok := r.quotients[table]; !ok {
+		height := 1 << r.job.LogQuotient(table)
+		r.quotients[table] = byRows(r.alloc(height*r.x.D), height, r.x.D)
 	}
-	r.interpret("fractions", r.job.Fractions(table, &r.seen.Challenges), table, []view{trace, v, prep}, 0, trace.height, v.width, sound)
-	r.unsound[table] = r.download(sound, 0, 1)[0] == 0
-	r.terminals[table] = new(r.runningSum(v, r.job.LogHeights[table]))
+	return r.quotients[table]
 }
 
-// runningSum replaces the first element of each row by the sum of those before it, and returns that of all.
-// The device sums runs of rows, the host the runs.
-func (r *run) runningSum(v view, log int) (total field.E) {
-	pass := func(starts []field.E, replace bool) []field.E {
-		b := r.uploadExt(starts...)
-		defer r.free(b)
-		r.launch(source.AIR.For(r.x), "running", len(starts), r.x.D, v, log, b, replace)
-		return r.downloadExt(b, len(starts))
+// chunk puts a chunk of the quotient into the first rows of v: from the values that were kept, or else from
+// the step. The last chunk of a table frees its values.
+func (r *run) chunk(v view, mat int) {
+	m := &r.job.Round(system.Quotient).Mats[mat]
+	values, kept := r.quotients[m.Table]
+	if !kept {
+		r.ship(r.seen.Chunks[mat], ntt.Reversed, v)
+		return
 	}
-	starts := make([]field.E, 1<<(2*log/3))
-	for i, sum := range pass(starts, false) {
-		starts[i], total = total, r.x.Add(total, sum)
+	logChunks, n := r.job.Sys.Layout.Tables[m.Table].LogChunks, 1<<r.job.LogHeights[m.Table]
+	first := field.ReverseBits(m.Chunk, logChunks) * n
+	r.arrange(v, values.rows(first, first+n), 0)
+	if m.Chunk == 1<<logChunks-1 {
+		r.free(values.buffer)
+		delete(r.quotients, m.Table)
 	}
-	pass(starts, true)
-	return total
 }

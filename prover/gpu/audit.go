@@ -3,6 +3,7 @@ package gpu
 import (
 	"fmt"
 
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 )
@@ -10,45 +11,65 @@ import (
 // auditPaths is how many leaves of a subtree are hashed again, with all nodes and rows above them.
 const auditPaths = 32
 
-// audit has the processor make samples of a subtree again. Trees need it most: a wrong number spoils a
-// proof, but a wrong node that no query meets gives another proof that is valid. The tree itself chooses
-// the samples: against faults, not against an enemy.
-func (r *run) audit(t *subtree) {
-	leaves, seed, suite := make([]uint32, auditPaths), t.top[0], r.job.Suite
-	for i := range leaves {
-		seed = suite.Compress(&seed, &t.top[i*len(t.top)/auditPaths])
-		leaves[i] = seed[0] % uint32(t.leaves)
+// paths are samples of a subtree, from some leaves to its top.
+type paths struct {
+	leaves []uint32
+	pairs  matrix.Matrix         // level by level, the two children of each node on a path
+	rows   map[int]matrix.Matrix // by the width of the level that hashes them in
+}
+
+// audit has the CPU hash samples of a subtree again, whose top level has the given width. Trees need this most:
+// a wrong number spoils a proof, but a wrong node that no query meets gives another proof that is valid.
+//
+// The samples arrive with the top, so the tree is checked before its result is given out. They are drawn from
+// the trees that the device has made before, which is enough against faults, but not against an enemy.
+func (r *run) audit(t *subtree, top int) {
+	p := paths{leaves: make([]uint32, auditPaths), rows: map[int]matrix.Matrix{}}
+	for i := range p.leaves {
+		p.leaves[i] = uint32(r.samples.Uint64() % uint64(t.leaves))
 	}
-	var wanted []uint32 // level by level, the pairs of children on each path
-	for width := t.leaves / 2; width >= len(t.top); width /= 2 {
-		for _, i := range t.above(leaves, width) {
-			wanted = append(wanted, 2*(uint32(width)+i), 2*(uint32(width)+i)+1)
+	var children []uint32
+	for width := t.leaves; width >= top; width /= 2 {
+		places := t.above(p.leaves, width)
+		if v, ok := t.blocks[width]; ok {
+			p.rows[width] = r.pick(v, places)
+		}
+		for _, i := range places {
+			if width < t.leaves {
+				children = append(children, 2*(uint32(width)+i), 2*(uint32(width)+i)+1)
+			}
 		}
 	}
-	pairs := digests(r.pick(t.nodes, wanted).Values)
+	p.pairs = r.pick(t.nodes, children)
+	r.then(func() {
+		r.err = p.check(r.job.Suite, t)
+		r.samples.Seed(r.samples.Uint64(), uint64(t.top[0][0])<<32|uint64(t.top[0][1]))
+	})
+}
+
+// check hashes the paths, and compares their ends with the top of the subtree.
+func (p *paths) check(suite merkle.Suite, t *subtree) error {
+	pairs := digests(p.pairs.Values)
 	made, hashed := make([]merkle.Digest, auditPaths), make([]merkle.Digest, auditPaths)
-	for width := t.leaves; r.err == nil; width /= 2 {
-		places := t.above(leaves, width)
-		v, rows := t.blocks[width]
-		if rows {
-			suite.HashRows(hashed, merkle.Rows(r.pick(v, places)))
-		}
-		for k, i := range places {
-			if width == t.leaves {
-				made[k] = hashed[k]
-			} else if rows {
-				made[k] = suite.Compress(&made[k], &hashed[k])
-			}
-			if width > len(t.top) {
-				pairs[2*k+int(i%2)] = made[k]
-			} else if made[k] != t.top[i] && r.err == nil {
-				r.err = fmt.Errorf("%w: the Merkle path from leaf %d of %d differs from the path that the CPU computes", shard.ErrWrong, leaves[k], t.leaves)
-			}
-		}
-		if width == len(t.top) {
-			return
+	suite.HashRows(made, merkle.Rows(p.rows[t.leaves]))
+	for width := t.leaves; width > len(t.top); width /= 2 {
+		for k, i := range t.above(p.leaves, width) {
+			pairs[2*k+int(i%2)] = made[k]
 		}
 		suite.CompressPairs(made, pairs[:2*auditPaths])
+		if rows, ok := p.rows[width/2]; ok {
+			suite.HashRows(hashed, merkle.Rows(rows))
+			for k := range made {
+				pairs[2*k], pairs[2*k+1] = made[k], hashed[k]
+			}
+			suite.CompressPairs(made, pairs[:2*auditPaths])
+		}
 		pairs = pairs[2*auditPaths:]
 	}
+	for k, i := range t.above(p.leaves, len(t.top)) {
+		if made[k] != t.top[i] {
+			return fmt.Errorf("%w: the Merkle path from leaf %d of %d differs from the path that the CPU computes", shard.ErrWrong, p.leaves[k], t.leaves)
+		}
+	}
+	return nil
 }

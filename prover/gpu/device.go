@@ -3,6 +3,7 @@ package gpu
 import (
 	"cmp"
 	"fmt"
+	"math/rand/v2"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
@@ -17,8 +18,17 @@ type Device struct {
 	programs map[source.Program]driver.Program
 	kernels  map[kernelKey]driver.Kernel
 	pool
-	err   error // the job's first
-	usage Usage
+	staging
+	err     error // the job's first
+	usage   Usage
+	samples rand.PCG // chooses the leaves to audit
+}
+
+func newDevice(info Info, d driver.Driver) *Device {
+	return &Device{
+		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
+		pool: newPool(Room(info)),
+	}
 }
 
 type kernelKey struct {
@@ -32,6 +42,7 @@ type Usage struct {
 	Fallbacks  int    `json:"fallbacks"`         // jobs that the processor had to finish
 	Failure    string `json:"failure,omitempty"` // why, the last time
 	Launches   int    `json:"launches"`
+	Waits      int    `json:"waits"` // times that the host has waited for the GPU, allocated or freed
 	Uploaded   int64  `json:"uploaded_bytes"`
 	Downloaded int64  `json:"downloaded_bytes"`
 	PeakBytes  int64  `json:"peak_memory_bytes"`
@@ -69,6 +80,7 @@ func (d *Device) launch(p source.Program, name string, items, columns int, args 
 	k, err := d.kernel(p, name)
 	if err == nil {
 		d.usage.Launches++
+		d.queued = true
 		err = d.driver.Launch(k, pieces(items, source.Group), columns, appendArgs(appendArgs(nil, items), args...))
 	}
 	if err != nil {

@@ -6,8 +6,11 @@
 // committed order. Only the results of steps are copied back. As a check, the CPU hashes samples of
 // every Merkle tree again.
 //
-// The first error of a job is kept. Later calls do nothing and read zeros, so the code within a
-// step does not need to check for errors.
+// The code of a step only queues work: kernels, and copies through pinned memory (transfer.go). The
+// host waits once, when the result of the step is asked for.
+//
+// The first error of a job is kept. Later calls do nothing, so the code within a step does not need
+// to check for errors.
 //
 // The command line and a worker's device process use this package. It starts no goroutines. A
 // Device runs one job at a time, and is not safe for concurrent use.

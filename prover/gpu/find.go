@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/gpu/internal/cuda"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/opencl"
-	"rpp-node/prover/gpu/internal/source"
 )
 
 // Info describes a device.
@@ -145,8 +144,5 @@ func Open(name string) (*Device, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Device{
-		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
-		pool: pool{live: map[driver.Buffer]int{}, idle: map[int][]driver.Buffer{}},
-	}, nil
+	return newDevice(info, d), nil
 }

@@ -77,7 +77,7 @@ func (r *run) codeword(rounds, at int) driver.Buffer {
 	return word
 }
 
-// gather returns a shard of the codeword, and of every shorter input.
+// gather downloads a shard of the codeword, and of every shorter input.
 func (r *run) gather(at int) map[int][]field.E {
 	rounds := len(r.seen.Betas)
 	top := r.job.LogCodeword(rounds)

@@ -1,7 +1,10 @@
 package gpu
 
 import (
+	"slices"
+
 	"rpp-node/prover/challenger"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
@@ -14,6 +17,37 @@ func (d *Device) Solve(p challenger.Puzzle, s *system.System, bits int, from, to
 	best, state := d.upload([]uint32{to}), d.upload(words)
 	defer d.free(best, state)
 	d.launch(d.hashing(s), "grind", int(to-from), 1, best, state, at, int(from), 1<<bits-1)
-	nonce := uint32(d.download(best, 0, 1)[0])
-	return nonce, d.err
+	nonce := d.download(best, 0, 1)
+	d.wait()
+	return uint32(nonce[0]), d.err
+}
+
+// search is a range of nonces that have been tried, with the smallest that solves the puzzle, or else its end.
+type search struct {
+	puzzle          challenger.Puzzle
+	from, to, nonce uint32
+}
+
+// launchNonces is how many nonces one launch tries: 2^18, which fill a large GPU, or half of the expected number
+// if that is more. An easy puzzle gets only 16 times the expected number, which all but surely include a solution.
+func launchNonces(bits int) uint32 { return 1 << max(min(bits+4, 18), bits-1) }
+
+// grind returns the smallest solution among a shard's nonces of a batch, or their end. They are too few for a
+// GPU, so it searches on, and answers the next batches from what it has found.
+func (r *run) grind(s *shard.Step, at int) (uint32, error) {
+	bits, last := r.job.Sys.FRI.QueryPoWBits, &r.searched
+	from, to := r.job.Nonces(s.Batch, at)
+	same := slices.Equal(last.puzzle, s.Puzzle) && last.from <= from
+	if !same || to > last.to || from > last.nonce {
+		end := to // no later batch will be asked for if an earlier shard has a solution
+		if !same || last.nonce == last.to {
+			end = max(to, min(from+launchNonces(bits), r.x.Base.Modulus()))
+		}
+		nonce, err := r.Solve(s.Puzzle, r.job.Sys, bits, from, end)
+		if err != nil {
+			return 0, err
+		}
+		*last = search{s.Puzzle, from, end, nonce}
+	}
+	return min(last.nonce, to), nil
 }

@@ -2,26 +2,76 @@ package gpu
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
-// pool keeps buffers for the next job: to allocate and to free makes a GPU wait.
+// pool keeps buffers for the next job, because allocating and freeing make the host wait for the GPU.
 type pool struct {
 	live                 map[driver.Buffer]int   // their words
 	idle                 map[int][]driver.Buffer // by words
+	busy                 map[driver.Buffer]bool  // freed while queued work may still use them
+	unwiped              map[driver.Buffer]bool  // allocated by a job since they were last overwritten
 	liveBytes, idleBytes int64
+
+	slots int64 // the number of Devices that share the card
+	room  int64 // the pool frees its idle buffers rather than grow beyond so many bytes
 }
 
-// pageWords divides every buffer, so that small ones are alike.
-const pageWords = 1 << 10
+func newPool(room int64) pool {
+	return pool{
+		live: map[driver.Buffer]int{}, idle: map[int][]driver.Buffer{}, busy: map[driver.Buffer]bool{}, unwiped: map[driver.Buffer]bool{},
+		slots: 1, room: room,
+	}
+}
 
-// Room is the memory that jobs may take: not what the driver needs for its context and the kernels, and no more
-// than lets Admits keep each commitment within one buffer.
+const (
+	// pageWords divides the size of every buffer, so that small ones are alike.
+	pageWords = 1 << 10
+	// spareBytes of the free memory are left to the driver, for kernels that it has yet to load.
+	spareBytes = 16 << 20
+	// smallWords is what Footprint allows for partial pages, constants and samples.
+	smallWords = 2 << 20
+)
+
+// Room is the memory that jobs may take on a card that nobody else uses. It leaves out what the driver needs for
+// its context and the kernels, and is small enough for Admits to keep each commitment within one buffer.
 func Room(i Info) int64 {
 	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
+}
+
+// Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
+// most an equal part of Room. A single job may take more than that, if the memory is free.
+func (d *Device) Share(slots int) { d.slots = int64(max(slots, 1)) }
+
+// share is the most that the pool keeps between jobs.
+func (d *Device) share() int64 { return Room(d.Info) / d.slots }
+
+// plan sets the room for a job with the given Footprint, from what the pool holds and what is free now. It fails
+// a job that cannot fit. Small jobs use little of the Footprint's fixed allowances, so these need not be free.
+func (d *Device) plan(need int64) {
+	free, err := d.driver.Available()
+	held := d.liveBytes + d.idleBytes
+	available := held + min(Room(d.Info)-held, free)
+	d.room = min(max(d.share(), need), held+min(Room(d.Info)-held, free-spareBytes))
+	d.usage.Predicted = max(d.usage.Predicted, need)
+	if err == nil && (need > Room(d.Info) || need-4*(smallWords+scratchWords) > available) {
+		err = fmt.Errorf("the proof needs %d MiB, but only %d MiB of %s are available", need>>20+1, available>>20, d.Name)
+	}
+	d.err = cmp.Or(d.err, err)
+}
+
+// reclaim takes back all buffers of a job that has ended.
+func (d *Device) reclaim() {
+	d.free(slices.Collect(maps.Keys(d.live))...)
+	if d.idleBytes > d.share() {
+		d.freeIdle()
+	}
 }
 
 // alloc returns a buffer with anything in it. It lives until the job ends, unless it is freed.
@@ -34,19 +84,30 @@ func (d *Device) alloc(words int) (b driver.Buffer) {
 	if idle := d.idle[words]; len(idle) > 0 {
 		b, d.idle[words] = idle[len(idle)-1], idle[:len(idle)-1]
 		d.idleBytes -= bytes
-	} else {
-		if d.liveBytes+d.idleBytes+bytes > Room(d.Info) {
-			if d.Trim(); d.err != nil {
-				return 0
-			}
-		}
-		if b, d.err = d.driver.Alloc(words); d.err != nil {
-			return 0
-		}
+	} else if b = d.grow(words); d.err != nil {
+		return 0
 	}
-	d.live[b] = words
+	d.live[b], d.unwiped[b] = words, true
 	d.liveBytes += bytes
 	d.usage.PeakBytes = max(d.usage.PeakBytes, d.liveBytes)
+	return b
+}
+
+// grow asks the driver for a buffer. The idle buffers are given back first if the pool would outgrow its room.
+// They are also given back if the driver refuses, because another program may have taken what was free.
+func (d *Device) grow(words int) (b driver.Buffer) {
+	if d.idleBytes > 0 && d.liveBytes+d.idleBytes+4*int64(words) > d.room {
+		d.freeIdle()
+	}
+	for d.err == nil {
+		var err error
+		d.usage.Waits++
+		if b, err = d.driver.Alloc(words); err == nil || d.idleBytes == 0 {
+			d.err = err
+			break
+		}
+		d.freeIdle()
+	}
 	return b
 }
 
@@ -55,25 +116,63 @@ func (d *Device) free(buffers ...driver.Buffer) {
 	for _, b := range buffers {
 		if words, ok := d.live[b]; ok {
 			delete(d.live, b)
-			d.idle[words] = append(d.idle[words], b)
+			d.idle[words], d.busy[b] = append(d.idle[words], b), d.queued
 			d.liveBytes, d.idleBytes = d.liveBytes-4*int64(words), d.idleBytes+4*int64(words)
 		}
 	}
 }
 
-// Trim gives back the buffers that no job has. They are overwritten first: a driver may hand them to
-// another process as they are, with a witness in them.
-func (d *Device) Trim() {
+// despiteFailure runs a function even if the job has failed, and keeps the first error.
+func (d *Device) despiteFailure(do func()) {
+	before := d.err
+	d.err = nil
+	do()
+	d.err = cmp.Or(before, d.err)
+}
+
+// wipeIdle overwrites the buffers that no job has, and waits until that is done.
+func (d *Device) wipeIdle() {
 	for words, idle := range d.idle {
 		for _, b := range idle {
-			before := d.err
-			d.err = nil // which would leave this one unwiped
-			d.wipe(view{buffer: b, down: 1, across: words / pageWords, height: words / pageWords, width: pageWords})
-			d.err = cmp.Or(before, d.err, d.driver.Free(b))
+			if !d.unwiped[b] {
+				continue
+			}
+			d.despiteFailure(func() {
+				d.wipe(view{buffer: b, down: 1, across: words / pageWords, height: words / pageWords, width: pageWords})
+				d.busy[b], d.unwiped[b] = true, d.err != nil
+			})
+		}
+	}
+	d.despiteFailure(d.drain)
+}
+
+// freeIdle gives back the buffers that no job has. They are overwritten first, because a driver may hand
+// them to another process as they are, with a witness in them.
+func (d *Device) freeIdle() {
+	d.wipeIdle()
+	for _, idle := range d.idle {
+		for _, b := range idle {
+			d.usage.Waits++
+			d.err = cmp.Or(d.err, d.driver.Free(b))
+			delete(d.unwiped, b)
 		}
 	}
 	clear(d.idle)
 	d.idleBytes = 0
+}
+
+// Wipe overwrites the buffers that no job has, and the pinned memory of the host. All of it stays allocated
+// for the next job. If the GPU fails meanwhile, the next job reports that.
+func (d *Device) Wipe() {
+	d.wipeIdle()
+	d.wipeStaging()
+}
+
+// Trim is Wipe, but also gives that memory back.
+func (d *Device) Trim() {
+	d.freeIdle()
+	d.wipeStaging()
+	d.unpin()
 }
 
 // Admits is the most that a proof may take on a processor, if it is to fit a GPU with that room, and a host
@@ -82,11 +181,12 @@ func Admits(room, host int64) int64 { return min(room/2, cmp.Or(host/5*2, room))
 
 // Footprint bounds the bytes that a job takes on a device.
 func Footprint(j *shard.Job) int64 {
-	const tree, small = 2 * 8, 2 << 20 // words of a tree for each leaf; pages, constants and samples
+	const tree = 2 * 8 // words of a tree for each leaf
 	s, top := j.Sys, j.LogMax()
-	// Commitments are kept to the end. Beside them: traces for the lookups; a matrix on its way, the
-	// registers of a program or the parts of an opening; at last the codewords.
-	kept, traces, passing, words := small+2<<top, 0, 0, 0
+	// Commitments are kept to the end. Beside them lie first the traces for the lookups, then the values of the
+	// quotient, and at last the codewords. A matrix on its way, the registers of a program or the parts of an
+	// opening are passing.
+	kept, traces, quotient, passing, words := smallWords+2<<top, 0, 0, 0, 0
 	for _, r := range j.Rounds {
 		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) {
 			kept += tree << j.LogLeaves(id)
@@ -102,6 +202,8 @@ func Footprint(j *shard.Job) int64 {
 				values <<= s.FRI.LogBlowup
 			case r.Kind == system.Main && s.Layout.Tables[m.Table].Width() > 0:
 				traces += values
+			case r.Kind == system.Quotient:
+				quotient += values
 			}
 			passing = max(passing, values, scratchWords+s.Ext.D<<j.LDELog(&m))
 		}
@@ -112,5 +214,5 @@ func Footprint(j *shard.Job) int64 {
 	for id := (shard.TreeID{Folding: true}); j.Cut(id); id.Index++ {
 		words += (s.Ext.D + tree) << j.LogLeaves(id)
 	}
-	return 4 * int64(kept+max(traces+passing, words+2*s.Ext.D<<top))
+	return 4 * int64(kept+max(max(traces, quotient)+passing, words+2*s.Ext.D<<top))
 }

@@ -40,7 +40,7 @@ func (r *run) weights(z field.E, log, from, to int) driver.Buffer {
 	return r.ratios(x.MulBase(x.SubBase(x.Exp2(z, log), s), f.Inv(f.Mul(f.FromUint(1<<log), s))), field.E{}, z, from, to)
 }
 
-// open returns what a shard's rows contribute to the openings.
+// open downloads what a shard's rows contribute to the openings.
 func (r *run) open(s *shard.Step, at int) (sums []shard.OpenSum) {
 	j := r.job
 	weights := map[[2]int]driver.Buffer{} // by height and point
@@ -65,7 +65,7 @@ func (r *run) open(s *shard.Step, at int) (sums []shard.OpenSum) {
 	return sums
 }
 
-// weigh returns the weighted sum of rows. Both of its kernels have loops of about the root of the height.
+// weigh downloads the weighted sum of rows. Both of its kernels have loops of about the root of the height.
 func (r *run) weigh(v view, weights driver.Buffer) []field.E {
 	count, p := 1<<(ntt.Log(v.height)/2), source.FRI.For(r.x)
 	parts := r.alloc(count * v.width * r.x.D)

@@ -62,7 +62,7 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 	case system.Permutation:
 		r.lookups(v, m.Table)
 	case system.Quotient: // chunk c has its values on g·w^c·H
-		r.ship(r.seen.Chunks[mat], ntt.Reversed, v)
+		r.chunk(v, mat)
 		shift = f.Exp(f.RootInv(m.LogHeight+layout.LogChunks), uint64(m.Chunk))
 	}
 	r.extend(v, m.LogHeight, shift)

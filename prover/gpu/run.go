@@ -3,10 +3,9 @@ package gpu
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
 
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/matrix"
@@ -14,8 +13,9 @@ import (
 	"rpp-node/prover/system"
 )
 
-// run is what a device has of one job. Like a participant, it makes what a step needs and is not there.
+// run is what a device has of one job. Like a participant, it makes whatever a step needs and does not find.
 // Matrices are extended whole, which costs little beside hashing; all else is made for the shard alone.
+// Its methods only queue work for the GPU, and what they download is complete after the next wait.
 type run struct {
 	*Device
 	job    *shard.Job
@@ -29,9 +29,20 @@ type run struct {
 	unextended  map[int]view // traces by table, until their lookup columns are made
 	terminals   map[int]*field.E
 	unsound     map[int]bool // tables with a denominator that vanishes
+	totalled    bool         // terminals and unsound have arrived
+	quotients   map[int]view // values that are kept, by table, until they are committed to
 	trees       map[treeKey]*subtree
 	reduced     map[wordKey]driver.Buffer
 	words       map[wordKey]driver.Buffer
+	searched    search
+
+	started map[taskKey]*shard.Result // complete after the next wait
+}
+
+// taskKey is a step for one shard.
+type taskKey struct {
+	step  *shard.Step
+	shard int
 }
 
 // Take implements shard.Accelerator.
@@ -40,12 +51,9 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 		Device: d, job: j, x: j.Sys.Ext, traces: traces,
 		commitments: map[system.RoundKind]*commitment{}, unextended: map[int]view{}, terminals: map[int]*field.E{}, unsound: map[int]bool{},
 		trees: map[treeKey]*subtree{}, reduced: map[wordKey]driver.Buffer{}, words: map[wordKey]driver.Buffer{},
+		quotients: map[int]view{}, started: map[taskKey]*shard.Result{},
 	}
-	need := Footprint(j)
-	d.usage.Predicted = max(d.usage.Predicted, need)
-	if need > Room(d.Info) {
-		d.err = fmt.Errorf("the proof needs %d MiB, but %s has only %d MiB", need>>20+1, d.Name, Room(d.Info)>>20)
-	}
+	d.plan(Footprint(j))
 	if j.Sys.Custom != nil {
 		d.err = errors.New("the GPU kernels do not support users' circuits")
 	}
@@ -54,9 +62,12 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	return r
 }
 
-// Release implements shard.Accelerated.
+// Release implements shard.Accelerated. After a hiding proof, it wipes the device.
 func (r *run) Release() {
-	r.free(slices.Collect(maps.Keys(r.live))...)
+	r.arrivals, r.sequels, r.host = nil, nil, nil
+	if r.reclaim(); r.job.Sys.Hides() {
+		r.Wipe()
+	}
 	if r.err != nil && !errors.Is(r.err, shard.ErrWrong) {
 		r.usage.Fallbacks++
 		r.usage.Failure = r.err.Error()
@@ -64,16 +75,42 @@ func (r *run) Release() {
 	r.err = nil
 }
 
-// Do implements shard.Accelerated.
-func (r *run) Do(s *shard.Step, at int) (out shard.Result, err error) {
-	if r.err != nil {
-		return out, r.err
+// Start implements shard.Starter.
+func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
+	r.host = host
+	for _, at := range shards {
+		r.queue(s, at)
 	}
+}
+
+// Do implements shard.Accelerated. It waits for the GPU at most once, for all steps that have been started.
+func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
+	out := r.queue(s, at)
+	delete(r.started, taskKey{s, at})
+	if r.wait(); r.err == nil && s.Kind == shard.Grind {
+		out.Nonce, err = r.grind(s, at)
+	}
+	if err = cmp.Or(r.err, err); err != nil {
+		return shard.Result{}, err
+	}
+	r.usage.Tasks++
+	return *out, nil
+}
+
+// queue gives the GPU the work of a step, unless it has it already. The result is complete after the next wait.
+func (r *run) queue(s *shard.Step, at int) *shard.Result {
+	out := r.started[taskKey{s, at}]
+	if out != nil || r.err != nil {
+		return out
+	}
+	out = new(shard.Result)
+	r.started[taskKey{s, at}] = out
 	switch r.seen = s.Seen; s.Kind {
 	case shard.Commit, shard.CommitFold:
-		out.Digests = slices.Clone(r.subtree(s.Tree, at).top)
+		t := r.subtree(s.Tree, at)
+		r.then(func() { out.Digests = slices.Clone(t.top) })
 	case shard.Evaluate:
-		out.Values = r.evaluate(at)
+		out.Values, out.Kept = r.evaluate(at, s.Keep), s.Keep
 	case shard.Open:
 		out.Sums = r.open(s, at)
 	case shard.Reduce:
@@ -85,15 +122,9 @@ func (r *run) Do(s *shard.Step, at int) (out shard.Result, err error) {
 	case shard.Gather:
 		out.Values = r.gather(at)
 	case shard.Query:
-		out = r.query(s, at)
-	case shard.Grind:
-		from, to := r.job.Nonces(s.Batch, at)
-		out.Nonce, err = r.Solve(s.Puzzle, r.job.Sys, r.job.Sys.FRI.QueryPoWBits, from, to)
+		r.query(out, s, at)
 	}
-	if err = cmp.Or(r.err, err); err == nil {
-		r.usage.Tasks++
-	}
-	return out, err
+	return out
 }
 
 // part is a shard's rows of a matrix.

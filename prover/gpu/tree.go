@@ -20,15 +20,16 @@ type treeKey struct {
 // subtree is a shard's part of a tree, up to the crown.
 type subtree struct {
 	leaves int
-	nodes  view         // node i of a level of n is row n + i
-	mats   []view       // as queries open them
-	blocks map[int]view // as levels hash them, by width
-	top    []merkle.Digest
+	nodes  view            // node i of a level of n is row n + i
+	mats   []view          // as queries open them
+	blocks map[int]view    // as levels hash them, by width
+	top    []merkle.Digest // the narrowest level, after the next wait
 }
 
 const digestWords = len(merkle.Digest{})
 
 func digests(words []field.Elem) (out []merkle.Digest) {
+	out = slices.Grow(out, len(words)/digestWords)
 	for d := range slices.Chunk(field.Words(words), digestWords) {
 		out = append(out, merkle.Digest(d))
 	}
@@ -74,14 +75,15 @@ func (r *run) subtree(id shard.TreeID, at int) *subtree {
 			r.launch(p, "nodes", width, 1, t.nodes.buffer, rows)
 		}
 	}
-	t.top = digests(r.download(t.nodes.buffer, stop*digestWords, stop*digestWords))
-	r.audit(t)
+	top := r.download(t.nodes.buffer, stop*digestWords, stop*digestWords)
+	r.then(func() { t.top = digests(top) })
+	r.audit(t, stop)
 	r.trees[treeKey{id, at}] = t
 	return t
 }
 
-// query returns those of the rows and nodes of a tree that lie in a shard.
-func (r *run) query(s *shard.Step, at int) (out shard.Result) {
+// query downloads those of the rows and nodes of a tree that lie in a shard.
+func (r *run) query(out *shard.Result, s *shard.Step, at int) {
 	t := r.subtree(s.Tree, at)
 	var nodes, leaves []uint32
 	for _, n := range s.Nodes {
@@ -89,7 +91,8 @@ func (r *run) query(s *shard.Step, at int) (out shard.Result) {
 			nodes = append(nodes, uint32(width+n.Index%width))
 		}
 	}
-	out.Digests = digests(r.pick(t.nodes, nodes).Values)
+	siblings := r.pick(t.nodes, nodes)
+	r.then(func() { out.Digests = digests(siblings.Values) })
 	for _, leaf := range s.Rows {
 		if leaf/t.leaves == at {
 			leaves, out.Opened = append(leaves, uint32(leaf%t.leaves)), append(out.Opened, make([][]field.Elem, len(t.mats)))
@@ -104,7 +107,6 @@ func (r *run) query(s *shard.Step, at int) (out shard.Result) {
 			out.Opened[k][i] = slices.Clip(rows.Row(k))
 		}
 	}
-	return out
 }
 
 // above are the places of leaves' ancestors in the level of that width.

@@ -1,6 +1,8 @@
 package gpu
 
 import (
+	"math/bits"
+
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
@@ -36,23 +38,10 @@ var moving = source.Move.For(nil)
 
 func (d *Device) wipe(v view) { d.launch(moving, "wipe", v.height, v.width, v) }
 
-// upload returns a new buffer with these words.
-func (d *Device) upload(words []uint32) driver.Buffer {
-	b := d.alloc(len(words))
-	if d.err == nil && len(words) > 0 {
-		d.usage.Uploaded += 4 * int64(len(words))
-		d.err = d.driver.Upload(b, words)
-	}
-	return b
-}
-
-func (d *Device) download(b driver.Buffer, from, count int) []field.Elem {
-	out := make([]field.Elem, count)
-	if d.err == nil && count > 0 {
-		d.usage.Downloaded += 4 * int64(count)
-		d.err = d.driver.Download(field.Words(out), b, from)
-	}
-	return out
+// arrange copies a matrix into the first rows of another, and reverses so many bits of each row's number: all
+// or none.
+func (d *Device) arrange(to, from view, bits int) {
+	d.launch(moving, "arrange", from.height, pieces(from.width, source.Strip), to, from, from.width, bits)
 }
 
 // ship puts a matrix, whose rows are in that order, into the first rows of views, in committed order.
@@ -63,14 +52,20 @@ func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
 		bits = ntt.Log(m.Height())
 	}
 	for _, v := range to {
-		d.launch(moving, "arrange", from.height, pieces(m.Width, source.Strip), v, from, m.Width, bits)
+		d.arrange(v, from, bits)
 	}
 }
 
-// pick fetches some rows.
+// pickWords is the least size of the buffers of pick.
+const pickWords = 1 << 16
+
+// pick downloads some rows. Their number differs from proof to proof, so its buffers have only a few sizes:
+// a device that has made one proof then allocates nothing for the next.
 func (d *Device) pick(v view, rows []uint32) matrix.Matrix {
-	list, out := d.upload(rows), d.alloc(len(rows)*v.width)
+	roomy := func(words int) driver.Buffer { return d.alloc(max(pickWords, 1<<bits.Len(uint(words)))) }
+	list, out := roomy(len(rows)), roomy(len(rows)*v.width)
 	defer d.free(list, out)
+	d.uploadTo(list, rows)
 	d.launch(moving, "pick", len(rows)*v.width, 1, out, v, v.width, list)
 	return matrix.Matrix{Width: v.width, Values: d.download(out, 0, len(rows)*v.width)}
 }
@@ -79,10 +74,18 @@ func (r *run) uploadExt(values ...field.E) driver.Buffer {
 	return r.upload(field.Words(shard.CodewordRows(r.x, values, 0).Values))
 }
 
+// downloadExt is download for elements of the extension.
 func (r *run) downloadExt(b driver.Buffer, count int) []field.E {
-	out, words := make([]field.E, count), r.download(b, 0, count*r.x.D)
-	for i := range out {
-		copy(out[i][:r.x.D], words[i*r.x.D:])
+	out := make([]field.E, count)
+	if r.x.D == field.Stride[field.E]() {
+		r.downloadTo(field.Flatten(out), b, 0)
+		return out
 	}
+	words := r.download(b, 0, count*r.x.D)
+	r.then(func() {
+		for i := range out {
+			copy(out[i][:r.x.D], words[i*r.x.D:])
+		}
+	})
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
@@ -26,6 +27,15 @@ type AcceleratedOf[T field.Element] interface {
 	Release()
 }
 
+// StarterOf is implemented by an AcceleratedOf that can work while the host goes on. It then needs to be
+// waited for only once for all shards of a step, or for several steps.
+type StarterOf[T field.Element] interface {
+	// Start begins a step that has been checked, and returns without waiting for it. Do, with the same
+	// pointer, returns a shard's result or the error. To start a step again before that has no effect.
+	// The accelerator may use the workers of host during its own calls, until it is released.
+	Start(s *StepOf[T], shards []int, host device.Device)
+}
+
 // ErrWrong says that an accelerator has given a result that the processor contradicts. Nothing that it has
 // given before can be trusted, so the proof ends.
 var ErrWrong = errors.New("the GPU computed a wrong result")
@@ -41,11 +51,20 @@ func (p *ParticipantOf[T]) fallBack(err error) bool {
 	return true
 }
 
+// Start lets an accelerator begin a step for which Do will be called, with the same pointer and shards. It
+// does nothing without an accelerator, or for a step that Do refuses.
+func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) {
+	if away, ok := p.away.(StarterOf[T]); ok && p.checkShards(s, shards) == nil {
+		away.Start(s, shards, p.dev)
+	}
+}
+
 // doAway has the accelerator do a step.
 func (p *ParticipantOf[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
 	r, err := p.away.Do(s, shard)
 	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
 		p.heldAway = append(p.heldAway, shard)
 	}
+	p.keptAway = p.keptAway || r.Kept
 	return r, err
 }

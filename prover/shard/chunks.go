@@ -56,6 +56,20 @@ func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	return slices.Clone(p.chunks)
 }
 
+// restoreChunks evaluates the chunks again that an accelerator had kept when it failed.
+func (p *ParticipantOf[T]) restoreChunks() {
+	p.keptAway = false
+	results := make([]ResultOf[T], p.job.Shards())
+	for shard := range results {
+		results[shard] = p.evaluate(shard)
+	}
+	for i, chunk := range chunksOf(p.job, results) {
+		if len(p.chunks[i].Values) == 0 {
+			p.chunks[i] = chunk
+		}
+	}
+}
+
 // chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values.
 func (j *Job) chunkShift(m *system.Mat) field.Elem {
 	f := j.Sys.Ext.Base

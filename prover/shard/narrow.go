@@ -19,6 +19,7 @@ type (
 	Participant = ParticipantOf[field.E]
 	Local       = InProcess[field.E]
 	Accelerated = AcceleratedOf[field.E]
+	Starter     = StarterOf[field.E]
 	Opener      = OpenerOf[field.E]
 	Reducer     = ReducerOf[field.E]
 )

@@ -21,6 +21,7 @@ type ParticipantOf[T field.Element] struct {
 
 	away     AcceleratedOf[T] // nil without an accelerator, or after its failure
 	heldAway []int            // shards
+	keptAway bool             // the accelerator has kept values of the quotient, which chunks therefore lacks
 
 	// What rows are made of, by matrix. One that is alone gives each up at its last use.
 	traces, lookups, chunks []matrix.Matrix
@@ -136,17 +137,18 @@ func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
 // Do returns the results of a step for some shards. They depend on the job, the step and the shard
 // alone: not on what this participant has done before. The caller does not change their Values.
 func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
-	if err := check(p.job, s); err != nil {
+	if err := p.checkShards(s, shards); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(shards, func(i int) bool { return i < 0 || i >= p.job.Shards() }) {
-		return nil, fmt.Errorf("%w: shards %v of %d", ErrStep, shards, p.job.Shards())
-	}
+	p.Start(s, shards...) // before the terminals are waited for
 	if err := p.SetChallenges(&s.Seen.Challenges); err != nil {
 		return nil, err
 	}
 	if p.chunks == nil {
 		p.chunks = slices.Clone(s.Seen.Chunks)
+	}
+	if p.keptAway && p.away == nil && p.chunks != nil {
+		p.restoreChunks()
 	}
 	if s.Kind == Commit && !p.part.Alone && p.away == nil {
 		p.extendShards(s.Tree.Round, shards) // together, they share an interpolation
@@ -163,6 +165,17 @@ func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error
 		}
 	}
 	return out, nil
+}
+
+// checkShards refuses a step or a shard that is none of the job.
+func (p *ParticipantOf[T]) checkShards(s *StepOf[T], shards []int) error {
+	if err := check(p.job, s); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(shards, func(i int) bool { return i < 0 || i >= p.job.Shards() }) {
+		return fmt.Errorf("%w: shards %v of %d", ErrStep, shards, p.job.Shards())
+	}
+	return nil
 }
 
 func (p *ParticipantOf[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {

@@ -22,6 +22,10 @@ type StepOf[T field.Element] struct {
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
 	Nodes []tree.Node // Query: likewise
 
+	// Keep, in Evaluate, says that one participant does all shards of all steps. Its accelerator may then
+	// keep the values (Result.Kept), and the chunks of those tables are empty in later steps.
+	Keep bool
+
 	Spread bool // Open: tables are opened on different cosets, so that all shards have work
 
 	Puzzle challenger.Puzzle // Grind

@@ -46,6 +46,7 @@ type ClaimsOf[T field.Element] struct {
 type ResultOf[T field.Element] struct {
 	Digests []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
 	Values  map[int][]T      // Evaluate: by table; Gather: by log height
+	Kept    bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
 	Sums    []OpenSumOf[T]   // Open
 	Opened  [][][]field.Elem // Query: for each row asked for, the row of every matrix
 	Nonce   uint32           // Grind: the smallest witness of the range, or its end

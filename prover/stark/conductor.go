@@ -25,6 +25,7 @@ type conductor[T field.Element] struct {
 	dev    device.Device
 	runner shard.RunnerOf[T]
 	shared bool // with other devices
+	sole   bool // own does all shards
 	own    *shard.ParticipantOf[T]
 	t      challenger.Transcript
 	begin  func(Stage)
@@ -141,15 +142,29 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 
 // step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
 // participant is ready for the rest: not before, or the others would wait for its lookup columns.
-func (c *conductor[T]) step(cut bool, s shard.StepOf[T]) (results []shard.ResultOf[T], err error) {
+func (c *conductor[T]) step(cut bool, s shard.StepOf[T]) ([]shard.ResultOf[T], error) {
+	s.Seen = c.seen
+	return c.runStep(cut, &s)
+}
+
+// start lets an accelerator that has all shards begin a step, so that runStep need not wait for each of several.
+func (c *conductor[T]) start(cut bool, s *shard.StepOf[T]) {
+	if s.Seen = c.seen; cut && c.sole {
+		for i := range c.job.Shards() {
+			c.own.Start(s, i)
+		}
+	}
+}
+
+// runStep is step for one that has its decisions.
+func (c *conductor[T]) runStep(cut bool, s *shard.StepOf[T]) (results []shard.ResultOf[T], err error) {
 	if c.stop != nil {
 		if err := c.stop(); err != nil {
 			return nil, err
 		}
 	}
-	s.Seen = c.seen
 	if cut {
-		if results, err = c.runner.RunStep(&s); err != nil {
+		if results, err = c.runner.RunStep(s); err != nil {
 			return nil, err
 		}
 	}
@@ -188,10 +203,11 @@ func (c *conductor[T]) commit(k system.RoundKind) error {
 	return nil
 }
 
-// quotient collects the quotient values of every table: those of the shards, then the others.
+// quotient collects the quotient values of every table: those of the shards, unless an accelerator keeps
+// them, and then the others.
 func (c *conductor[T]) quotient() ([]shard.ResultOf[T], error) {
 	j := c.job
-	results, err := c.step(c.cut(), shard.StepOf[T]{Kind: shard.Evaluate})
+	results, err := c.step(c.cut(), shard.StepOf[T]{Kind: shard.Evaluate, Keep: c.sole})
 	if err != nil {
 		return nil, err
 	}
@@ -203,6 +219,8 @@ func (c *conductor[T]) quotient() ([]shard.ResultOf[T], error) {
 		}
 		if !j.EvaluatedByShards(i) {
 			own.Values[i], n = c.own.Quotient(i, 0, n), 0
+		} else if c.sole && results[0].Kept {
+			n = 0
 		}
 		if got != n {
 			return nil, fmt.Errorf("%w: %d quotient values, want %d", ErrResult, got, n)

@@ -220,15 +220,17 @@ func (f *folding[T]) finish(arities []int) {
 
 // answer opens every tree at the queries.
 func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], indices []int) error {
-	j, logMax := c.job, c.job.LogMax()
+	j := c.job
+	var queries []*treeQuery[T]
+	for _, round := range j.Rounds {
+		queries = append(queries, c.ask(c.trees[round.Kind], shard.TreeID{Round: round.Kind}, indices))
+	}
+	for k, r := range rounds {
+		queries = append(queries, c.ask(&r.cutTree, shard.TreeID{Folding: true, Index: k}, indices))
+	}
 	for r := range j.Rounds {
-		round := &j.Rounds[r]
-		ct := c.trees[round.Kind]
-		at := make([]int, len(indices))
-		for q, i := range indices {
-			at[q] = i >> (logMax - ct.logMax)
-		}
-		rows, siblings, err := c.openTree(ct, shard.TreeID{Round: round.Kind}, at)
+		round, ct, at := &j.Rounds[r], queries[r].tree, queries[r].leaves
+		rows, siblings, err := c.openTree(queries[r])
 		if err != nil {
 			return err
 		}
@@ -246,19 +248,14 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 		}
 		p.Inputs = append(p.Inputs, in)
 	}
-	at := slices.Clone(indices)
 	for k, r := range rounds {
-		pos := make([]int, len(at))
-		for q := range at {
-			pos[q] = at[q] & (1<<r.logArity - 1)
-			at[q] >>= r.logArity
-		}
-		id := shard.TreeID{Folding: true, Index: k}
-		rows, siblings, err := c.openTree(&r.cutTree, id, at)
+		query := queries[len(j.Rounds)+k]
+		rows, siblings, err := c.openTree(query)
 		if err != nil {
 			return err
 		}
-		out := codec.RoundOpeningOf[T]{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(id, at)}
+		at := query.leaves
+		out := codec.RoundOpeningOf[T]{LogArity: uint8(r.logArity), Siblings: siblings, Salts: j.Salts(query.step.Tree, at)}
 		for q, i := range at {
 			var row []T
 			if r.cut {
@@ -266,7 +263,8 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 			} else {
 				row = slices.Clone(r.word[i<<r.logArity : (i+1)<<r.logArity])
 			}
-			out.Values = append(out.Values, slices.Delete(row, pos[q], pos[q]+1))
+			pos := indices[q] >> (j.LogMax() - r.logMax - r.logArity) & (1<<r.logArity - 1)
+			out.Values = append(out.Values, slices.Delete(row, pos, pos+1))
 		}
 		p.Rounds = append(p.Rounds, out)
 	}
@@ -282,28 +280,45 @@ func (c *conductor[T]) elements(flat []field.Elem) []T {
 	return out
 }
 
-// openTree returns the pruned multiproof of a tree at the given leaves, and, where the
-// tree is cut, the shards' rows there.
-func (c *conductor[T]) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int][][]field.Elem, []merkle.Digest, error) {
-	j := c.job
-	frontier := slices.Compact(slices.Sorted(slices.Values(at)))
-	query := shard.StepOf[T]{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
-	var nodes, inCrown []tree.Node
-	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(j.Trees(id).CapHeight, ct.logMax), func(level, index int) {
+// treeQuery is what the queries open of one tree.
+type treeQuery[T field.Element] struct {
+	tree           *cutTree
+	leaves         []int       // by query
+	nodes, inCrown []tree.Node // of the pruned multiproof: all, and those that the conductor has
+	step           shard.StepOf[T]
+}
+
+// ask finds the leaves and nodes of a tree that the queries open, and starts the step that fetches them.
+func (c *conductor[T]) ask(ct *cutTree, id shard.TreeID, indices []int) *treeQuery[T] {
+	q := &treeQuery[T]{tree: ct, leaves: make([]int, len(indices))}
+	shift := c.job.LogMax() - ct.logMax
+	for k, i := range indices {
+		q.leaves[k] = i >> shift
+	}
+	frontier := slices.Compact(slices.Sorted(slices.Values(q.leaves)))
+	q.step = shard.StepOf[T]{Kind: shard.Query, Tree: id, Rows: slices.Clone(frontier)}
+	merkle.Multiproof(frontier, ct.logMax-merkle.LogCap(c.job.Trees(id).CapHeight, ct.logMax), func(level, index int) {
 		n := tree.Node{Width: 1 << (ct.logMax - level), Index: index}
-		if nodes = append(nodes, n); n.Width <= ct.crown.Width() {
-			inCrown = append(inCrown, n)
+		if q.nodes = append(q.nodes, n); n.Width <= ct.crown.Width() {
+			q.inCrown = append(q.inCrown, n)
 		} else {
-			query.Nodes = append(query.Nodes, n)
+			q.step.Nodes = append(q.step.Nodes, n)
 		}
 	})
-	results, err := c.step(ct.cut, query)
+	c.start(ct.cut, &q.step)
+	return q
+}
+
+// openTree returns the pruned multiproof of a tree, and, where the tree is cut, the shards' rows by leaf.
+func (c *conductor[T]) openTree(q *treeQuery[T]) (map[int][][]field.Elem, []merkle.Digest, error) {
+	j, ct := c.job, q.tree
+	results, err := c.runStep(ct.cut, &q.step)
 	if err != nil {
 		return nil, nil, err
 	}
 	var siblings []merkle.Digest
-	crown := ct.crown.Digests(inCrown)
-	for _, n := range nodes {
+	crown := ct.crown.Digests(q.inCrown)
+	for _, n := range q.nodes {
 		from := &crown
 		if n.Width > ct.crown.Width() {
 			from = &results[j.Owner(n)].Digests
@@ -313,7 +328,7 @@ func (c *conductor[T]) openTree(ct *cutTree, id shard.TreeID, at []int) (map[int
 	rows := map[int][][]field.Elem{}
 	for _, res := range results { // leaves ascend, like the shards
 		for _, opened := range res.Opened {
-			rows[query.Rows[len(rows)]] = opened
+			rows[q.step.Rows[len(rows)]] = opened
 		}
 	}
 	return rows, siblings, nil

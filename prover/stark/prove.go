@@ -110,7 +110,8 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	if o.Begin == nil {
 		o.Begin = func(Stage) {}
 	}
-	alone := o.Participants <= 1 && o.Runner == nil && o.Accelerator == nil // others need the traces to the end
+	sole := o.Participants <= 1 && o.Runner == nil
+	alone := sole && o.Accelerator == nil // others need the traces to the end
 	if o.Frugal && alone {
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
@@ -130,7 +131,7 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	}
 	c := &conductor[T]{
 		job: job, sys: system.Over[T](s), dev: o.Device, runner: local, own: parts[0], t: transcript, begin: o.Begin, force: o.Force, stop: o.Stop,
-		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil || o.Accelerator != nil,
+		trees: map[system.RoundKind]*cutTree{}, shared: o.Runner != nil || o.Accelerator != nil, sole: sole,
 	}
 	if o.Transcript != nil {
 		c.t = o.Transcript(c.t)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
+	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
@@ -23,9 +24,13 @@ func ptx(name, text string) (string, error) {
 	return string(b), err
 }
 
+// session is an open device. The sessions of one card share its primary context, but nothing else.
 type session struct {
-	device  int32
-	context handle
+	device        int32
+	context       handle
+	compute, copy handle // streams; the second has only the uploads that overlap
+	copied        handle // the event by which compute waits for copy
+	programs      []driver.Program
 }
 
 // Open opens a device by its place in List.
@@ -34,7 +39,19 @@ func Open(index int) (driver.Driver, error) {
 	if err := cu.device(&d.device, int32(index)).err("finding the device"); err != nil {
 		return nil, err
 	}
-	return d, cu.retain(&d.context, d.device).err("creating a context")
+	if err := cu.setFlags(d.device, scheduleBlocking).err("configuring the context"); err != nil {
+		return nil, err
+	}
+	if err := cu.retain(&d.context, d.device).err("creating a context"); err != nil {
+		return nil, err
+	}
+	err := d.do("creating streams", func() status {
+		return cmp.Or(cu.newStream(&d.compute, streamNonBlocking), cu.newStream(&d.copy, streamNonBlocking), cu.newEvent(&d.copied, eventUntimed))
+	})
+	if err != nil {
+		return nil, cmp.Or(err, d.Close())
+	}
+	return d, nil
 }
 
 // do calls the library in the session's context, which is a property of the thread.
@@ -49,10 +66,18 @@ func (d *session) do(doing string, call func() status) error {
 
 func (d *session) Build(name, text string) (p driver.Program, err error) {
 	image, err := ptx(name, text)
-	if err == nil {
-		err = d.do("loading "+name, func() status { return cu.load(&p, image) })
+	if err != nil {
+		return 0, err
 	}
-	return p, err
+	log := make([]byte, 1<<12)
+	err = d.do("loading "+name, func() status {
+		return cu.load(&p, image, 2, &[2]int32{optionLog, optionLogBytes}, &errorLog{&log[0], uintptr(len(log))})
+	})
+	if err != nil {
+		return 0, driver.Explain(err, log)
+	}
+	d.programs = append(d.programs, p)
+	return p, nil
 }
 
 func (d *session) Kernel(p driver.Program, name string) (k driver.Kernel, err error) {
@@ -66,15 +91,44 @@ func (d *session) Alloc(words int) (b driver.Buffer, err error) {
 }
 
 func (d *session) Free(b driver.Buffer) error {
-	return d.do("freeing", func() status { return cmp.Or(cu.synchronize(), cu.free(b)) })
+	return d.do("freeing", func() status { return cu.free(b) })
 }
 
-func (d *session) Upload(dst driver.Buffer, src []uint32) error {
-	return d.do("uploading", func() status { return cu.upload(dst, &src[0], 4*len(src)) })
+func (d *session) Available() (free int64, err error) {
+	var total int64
+	err = d.do("asking for the free memory", func() status { return cu.available(&free, &total) })
+	return free, err
 }
 
-func (d *session) Download(dst []uint32, src driver.Buffer, from int) error {
-	return d.do("downloading", func() status { return cu.download(&dst[0], src+driver.Buffer(4*from), 4*len(dst)) })
+func (d *session) Pin(words int) ([]uint32, error) {
+	var host *uint32
+	if err := d.do("allocating pinned memory", func() status { return cu.pin(&host, 4*words, 0) }); err != nil {
+		return nil, err
+	}
+	return unsafe.Slice(host, words), nil
+}
+
+func (d *session) Unpin(pinned []uint32) error {
+	return d.do("freeing pinned memory", func() status { return cu.unpin(&pinned[0]) })
+}
+
+func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
+	dst += driver.Buffer(4 * at)
+	return d.do("uploading", func() status {
+		if !overlap {
+			return cu.upload(dst, &pinned[0], 4*len(pinned), d.compute)
+		}
+		// A stream waits for the record that is the latest at the time of the call, so one event is enough.
+		s := cmp.Or(cu.upload(dst, &pinned[0], 4*len(pinned), d.copy), cu.record(d.copied, d.copy), cu.await(d.compute, d.copied, 0))
+		if s != 0 {
+			cu.synchronize(d.copy) // Wait might not cover this copy
+		}
+		return s
+	})
+}
+
+func (d *session) Download(pinned []uint32, src driver.Buffer, at int) error {
+	return d.do("downloading", func() status { return cu.download(&pinned[0], src+driver.Buffer(4*at), 4*len(pinned), d.compute) })
 }
 
 func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
@@ -83,8 +137,28 @@ func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg
 		values[i] = &args[i].Value
 	}
 	return d.do("launching", func() status {
-		return cu.launch(k, uint32(groups), uint32(columns), 1, source.Group, 1, 1, 0, 0, &values[0], nil)
+		return cu.launch(k, uint32(groups), uint32(columns), 1, source.Group, 1, 1, 0, d.compute, &values[0], nil)
 	})
 }
 
-func (d *session) Close() error { return cu.release(d.device).err("closing") }
+func (d *session) Wait() error {
+	return d.do("waiting for the GPU", func() status { return cu.synchronize(d.compute) })
+}
+
+func (d *session) Close() error {
+	err := d.do("closing", func() (s status) {
+		for _, p := range d.programs {
+			s = cmp.Or(s, cu.unload(p))
+		}
+		if d.copied != 0 {
+			s = cmp.Or(s, cu.destroyEvent(d.copied))
+		}
+		for _, stream := range []handle{d.compute, d.copy} {
+			if stream != 0 {
+				s = cmp.Or(s, cu.destroyStream(stream))
+			}
+		}
+		return s
+	})
+	return cmp.Or(err, cu.release(d.device).err("closing"))
+}

@@ -2,6 +2,7 @@ package driver
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 )
 
@@ -18,17 +19,32 @@ type Arg struct {
 	Bytes int
 }
 
-// Driver runs what it is given in that order. Only Launch returns before the host's memory, if any, has
-// been read or written; its failure may be reported by a later call.
+// Driver is an open device with a queue of work. Upload, Download and Launch add to the queue and return at
+// once. The device does that work in order, and a failure may be reported by any later call.
 type Driver interface {
 	Build(name, text string) (Program, error)
 	Kernel(p Program, name string) (Kernel, error)
+
+	// Available returns an upper bound on the bytes that Alloc can still give.
+	Available() (int64, error)
 	Alloc(words int) (Buffer, error)
+	// Free gives back a buffer that no queued work uses.
 	Free(b Buffer) error
-	Upload(dst Buffer, src []uint32) error
-	Download(dst []uint32, src Buffer, from int) error
-	// Launch runs so many groups of source.Group items for each column.
+	// Pin allocates host memory that the device can read and write while the host goes on.
+	Pin(words int) ([]uint32, error)
+	// Unpin gives back a whole result of Pin that no queued work uses.
+	Unpin(pinned []uint32) error
+
+	// Upload queues a copy to dst, from word at on. The source must not change until Wait has succeeded.
+	// With overlap, the copy may run beside earlier work, which therefore must not use those words of dst.
+	Upload(dst Buffer, at int, pinned []uint32, overlap bool) error
+	// Download queues a copy from src, from word at on. Its result can be read after Wait has succeeded.
+	Download(pinned []uint32, src Buffer, at int) error
+	// Launch queues so many groups of source.Group items for each column.
 	Launch(k Kernel, groups, columns int, args []Arg) error
+	// Wait blocks until all queued work is done.
+	Wait() error
+
 	Close() error
 }
 
@@ -36,4 +52,12 @@ type Driver interface {
 func Text(b []byte) string {
 	b, _, _ = bytes.Cut(b, []byte{0})
 	return strings.TrimSpace(strings.ToValidUTF8(string(b), "?"))
+}
+
+// Explain adds the beginning of a compiler's log to its error, unless the log is empty.
+func Explain(err error, log []byte) error {
+	if text := Text(log); text != "" {
+		return fmt.Errorf("%w: %.600q", err, text)
+	}
+	return err
 }

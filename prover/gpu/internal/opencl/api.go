@@ -18,8 +18,12 @@ type (
 const (
 	buildLog = 0x1183
 
-	readWrite = 1
-	blocking  = 1
+	readWrite    = 1 << 0 // CL_MEM_READ_WRITE
+	onHost       = 1 << 4 // CL_MEM_ALLOC_HOST_PTR
+	mapReadWrite = 1<<0 | 1<<1
+
+	nonBlocking = 0
+	blocking    = 1
 )
 
 var cl struct {
@@ -36,9 +40,13 @@ var cl struct {
 	setArg     func(kernel handle, index uint32, bytes int, value *uint64) status
 	launch     func(queue, kernel handle, dimensions uint32, offset, global, local *[2]int, waits uint32, list, event pointer) status
 
-	read, write func(queue, buffer handle, blocking uint32, offset, bytes int, host *uint32, waits uint32, list, event pointer) status
+	read, write func(queue, buffer handle, blocking uint32, offset, bytes int, host *uint32, waits uint32, list pointer, event *handle) status
 
-	finish, releaseBuffer, releaseKernel, releaseProgram, releaseQueue, releaseContext func(handle) status
+	mapBuffer func(queue, buffer handle, blocking uint32, flags uint64, offset, bytes int, waits uint32, list, event pointer, s *status) pointer
+	unmap     func(queue, buffer handle, host *uint32, waits uint32, list, event pointer) status
+	barrier   func(queue handle, waits uint32, list *handle, event pointer) status
+
+	flush, finish, releaseEvent, releaseBuffer, releaseKernel, releaseProgram, releaseQueue, releaseContext func(handle) status
 }
 
 var load = sync.OnceValue(func() error {
@@ -48,6 +56,8 @@ var load = sync.OnceValue(func() error {
 		"clBuildProgram": &cl.build, "clGetProgramBuildInfo": &cl.buildInfo, "clCreateKernel": &cl.kernel,
 		"clCreateBuffer": &cl.buffer, "clSetKernelArg": &cl.setArg, "clEnqueueNDRangeKernel": &cl.launch,
 		"clEnqueueReadBuffer": &cl.read, "clEnqueueWriteBuffer": &cl.write, "clFinish": &cl.finish,
+		"clEnqueueMapBuffer": &cl.mapBuffer, "clEnqueueUnmapMemObject": &cl.unmap, "clFlush": &cl.flush,
+		"clEnqueueBarrierWithWaitList": &cl.barrier, "clReleaseEvent": &cl.releaseEvent,
 		"clReleaseMemObject": &cl.releaseBuffer, "clReleaseKernel": &cl.releaseKernel, "clReleaseProgram": &cl.releaseProgram,
 		"clReleaseCommandQueue": &cl.releaseQueue, "clReleaseContext": &cl.releaseContext,
 	})

@@ -3,29 +3,36 @@ package opencl
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 )
 
+// session is an open device, with a context of its own.
 type session struct {
-	device, context, queue handle
-	programs, kernels      []handle
+	device, context   handle
+	queue, copy       handle // the second has only the uploads that overlap
+	programs, kernels []handle
+	pinned            map[*uint32]handle // buffers in host memory, by where they are mapped
 }
 
 // Open opens a device by its place in List.
 func Open(index int) (driver.Driver, error) {
-	d := &session{device: devices()[index]}
+	d := &session{device: devices()[index], pinned: map[*uint32]handle{}}
 	var s status
 	if d.context = cl.context(nil, 1, &d.device, nil, nil, &s); s != 0 {
 		return nil, s.err("creating a context")
 	}
-	if d.queue = cl.queue(d.context, d.device, 0, &s); s != 0 {
-		cl.releaseContext(d.context)
-		return nil, s.err("creating a command queue")
+	if d.queue = cl.queue(d.context, d.device, 0, &s); s == 0 {
+		if d.copy = cl.queue(d.context, d.device, 0, &s); s == 0 {
+			return d, nil
+		}
+		cl.releaseQueue(d.queue)
 	}
-	return d, nil
+	cl.releaseContext(d.context)
+	return nil, s.err("creating a command queue")
 }
 
 func (d *session) Build(name, text string) (driver.Program, error) {
@@ -39,7 +46,7 @@ func (d *session) Build(name, text string) (driver.Program, error) {
 	if err := cl.build(p, 1, &d.device, "-cl-std=CL1.2 -w", nil, nil).err("compiling " + name); err != nil {
 		log := make([]byte, 1<<20)
 		cl.buildInfo(p, d.device, buildLog, len(log), &log[0], nil)
-		return 0, fmt.Errorf("%w: %.600q", err, driver.Text(log))
+		return 0, driver.Explain(err, log)
 	}
 	return driver.Program(p), nil
 }
@@ -59,17 +66,53 @@ func (d *session) Alloc(words int) (driver.Buffer, error) {
 	return driver.Buffer(b), s.err("allocating")
 }
 
-func (d *session) Free(b driver.Buffer) error {
-	return cmp.Or(cl.finish(d.queue), cl.releaseBuffer(handle(b))).err("freeing")
+func (d *session) Free(b driver.Buffer) error { return cl.releaseBuffer(handle(b)).err("freeing") }
+
+// Available gives no bound, because OpenCL 1.2 cannot say how much memory is free.
+func (d *session) Available() (int64, error) { return math.MaxInt64, nil }
+
+// Pin maps a buffer that lies in host memory. That is how vendors let a program ask for pinned memory.
+func (d *session) Pin(words int) ([]uint32, error) {
+	var s status
+	b := cl.buffer(d.context, readWrite|onHost, 4*words, nil, &s)
+	if s != 0 {
+		return nil, s.err("allocating pinned memory")
+	}
+	host := (*uint32)(cl.mapBuffer(d.copy, b, blocking, mapReadWrite, 0, 4*words, 0, nil, nil, &s))
+	if s != 0 {
+		cl.releaseBuffer(b)
+		return nil, s.err("mapping pinned memory")
+	}
+	d.pinned[host] = b
+	return unsafe.Slice(host, words), nil
 }
 
-func (d *session) Upload(dst driver.Buffer, src []uint32) error {
-	return cl.write(d.queue, handle(dst), blocking, 0, 4*len(src), &src[0], 0, nil, nil).err("uploading")
+func (d *session) Unpin(pinned []uint32) error {
+	b := d.pinned[&pinned[0]]
+	delete(d.pinned, &pinned[0])
+	return cmp.Or(cl.unmap(d.copy, b, &pinned[0], 0, nil, nil), cl.finish(d.copy), cl.releaseBuffer(b)).err("freeing pinned memory")
 }
 
-func (d *session) Download(dst []uint32, src driver.Buffer, from int) error {
-	return cl.read(d.queue, handle(src), blocking, 4*from, 4*len(dst), &dst[0], 0, nil, nil).err("downloading")
+func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
+	if !overlap {
+		return cl.write(d.queue, handle(dst), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, nil).err("uploading")
+	}
+	var copied handle
+	s := cl.write(d.copy, handle(dst), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, &copied)
+	if s == 0 { // another queue may wait only for an event that has been flushed
+		s = cmp.Or(cl.flush(d.copy), cl.barrier(d.queue, 1, &copied, nil), cl.releaseEvent(copied))
+	}
+	if s != 0 {
+		cl.finish(d.copy) // Wait might not cover this copy
+	}
+	return s.err("uploading")
 }
+
+func (d *session) Download(pinned []uint32, src driver.Buffer, at int) error {
+	return cl.read(d.queue, handle(src), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, nil).err("downloading")
+}
+
+func (d *session) Wait() error { return cl.finish(d.queue).err("waiting for the GPU") }
 
 func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
 	for i := range args {
@@ -88,5 +131,5 @@ func (d *session) Close() error {
 	for _, p := range d.programs {
 		s = cmp.Or(s, cl.releaseProgram(p))
 	}
-	return cmp.Or(s, cl.releaseQueue(d.queue), cl.releaseContext(d.context)).err("closing")
+	return cmp.Or(s, cl.releaseQueue(d.queue), cl.releaseQueue(d.copy), cl.releaseContext(d.context)).err("closing")
 }

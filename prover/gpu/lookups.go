@@ -1,0 +1,74 @@
+package gpu
+
+import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// Terminal implements shard.Accelerated.
+func (r *run) Terminal(c *shard.Challenges, table int) (field.E, error) {
+	r.seen.Challenges = *c
+	if r.awaitTerminals(); r.err != nil {
+		return field.E{}, r.err
+	} else if r.unsound[table] {
+		clear(r.started) // nobody will ask for these results
+		return field.E{}, shard.ErrDenominator
+	}
+	return *r.terminals[table], nil
+}
+
+// awaitTerminals makes the lookup columns of all tables, and waits once for their totals.
+func (r *run) awaitTerminals() {
+	if r.totalled {
+		return
+	}
+	if r.commitment(system.Permutation); len(r.terminals) > 0 {
+		r.wait()
+	}
+	r.totalled = true
+}
+
+// lookups puts a table's lookup columns into the first rows of v, and downloads their total.
+func (r *run) lookups(v view, table int) {
+	r.commitment(system.Main)
+	t, trace := &r.job.Sys.Circuit.Tables[table], r.unextended[table]
+	prep, sound := r.newColumns(trace.height, t.PrepWidth), r.upload([]uint32{1})
+	defer r.free(trace.buffer, prep.buffer, sound)
+	if t.PrepWidth > 0 {
+		r.ship(matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}, ntt.Natural, prep)
+	}
+	r.interpret("fractions", r.job.Fractions(table, &r.seen.Challenges), table, []view{trace, v, prep}, 0, trace.height, v.width, sound)
+	flag := r.download(sound, 0, 1)
+	r.then(func() { r.unsound[table] = flag[0] == 0 })
+	r.terminals[table] = r.runningSum(v, r.job.LogHeights[table])
+}
+
+// logRun is the log of the number of rows that one item of a running sum adds up.
+const logRun = 6
+
+// runningSum replaces the first element of each of 2^log committed rows by the sum of those before it in the
+// trace, and downloads the sum of all. It adds up runs of rows, and takes the running sum of the runs in turn.
+func (r *run) runningSum(v view, log int) (total *field.E) {
+	d, logRuns := r.x.D, max(log-logRun, 0)
+	sums := byRows(r.alloc(d<<logRuns), 1<<logRuns, d)
+	defer r.free(sums.buffer)
+	pass := func(replace bool) {
+		r.launch(source.AIR.For(r.x), "running", sums.height, d, v, log, sums.buffer, replace)
+	}
+	if r.wipe(sums); logRuns == 0 {
+		pass(true)
+		return &r.downloadExt(sums.buffer, 1)[0]
+	}
+	committed := r.newColumns(sums.height, d)
+	defer r.free(committed.buffer)
+	pass(false)
+	r.arrange(committed, sums, logRuns)
+	total = r.runningSum(committed, logRuns)
+	r.arrange(sums, committed, logRuns)
+	pass(true)
+	return total
+}

@@ -1,0 +1,167 @@
+package gpu
+
+import (
+	"cmp"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+)
+
+// Sizes of the staging area and of the copies through it.
+const (
+	blockWords   = 2 << 20 // pinned at a time
+	maxBlocks    = 16      // if they are full, the host waits for the GPU
+	alignWords   = 64      // every copy begins at a multiple
+	overlapWords = 1 << 16 // a smaller upload is not worth an event
+	copyWords    = 1 << 15 // a worker of the host copies so many at a time
+)
+
+// staging is the pinned host memory through which all copies go, so that none makes the host wait. The
+// driver never sees memory of the Go heap or of a trace. The area is filled from its beginning, and is
+// used again only after the GPU has done all queued work.
+type staging struct {
+	blocks      [][]uint32
+	used, dirty int           // words since the last wait, and since the last Wipe
+	queued      bool          // the GPU has been given work since the last wait
+	arrivals    []arrival     // downloads on their way
+	sequels     []func()      // what is to be done with them
+	host        device.Device // copies large uploads on its workers; may be nil
+}
+
+// arrival is a download that has yet to be copied out of the staging area.
+type arrival struct{ to, pinned []uint32 }
+
+// stage returns pinned memory for so many words, or for a first part of them. After an error it is empty.
+func (d *Device) stage(words int) []uint32 {
+	if d.err == nil && d.used == len(d.blocks)*blockWords && !d.pin() {
+		d.drain()
+	}
+	if d.err != nil {
+		return nil
+	}
+	rest := d.blocks[d.used/blockWords][d.used%blockWords:]
+	words = min(words, len(rest))
+	d.used += pieces(words, alignWords) * alignWords
+	d.dirty, d.queued = max(d.dirty, d.used), true
+	return rest[:words]
+}
+
+// pin adds a block to the staging area, and reports whether it could. Only the first block is indispensable.
+func (d *Device) pin() bool {
+	if len(d.blocks) == maxBlocks {
+		return false
+	}
+	d.usage.Waits++
+	block, err := d.driver.Pin(blockWords)
+	if err == nil {
+		d.blocks = append(d.blocks, block)
+	} else if len(d.blocks) == 0 {
+		d.err = err
+	}
+	return err == nil
+}
+
+// upload returns a new buffer with these words. The caller may change them at once.
+func (d *Device) upload(words []uint32) driver.Buffer {
+	b := d.alloc(len(words))
+	d.uploadTo(b, words)
+	return b
+}
+
+// uploadTo fills the beginning of a buffer that has just been allocated.
+func (d *Device) uploadTo(b driver.Buffer, words []uint32) {
+	overlap := len(words) >= overlapWords && !d.busy[b]
+	for at := 0; at < len(words); {
+		pinned := d.stage(len(words) - at)
+		if d.err != nil {
+			return
+		}
+		d.copyWords(pinned, words[at:])
+		d.usage.Uploaded += 4 * int64(len(pinned))
+		d.err = d.driver.Upload(b, at, pinned, overlap)
+		at += len(pinned)
+	}
+}
+
+// copyWords fills dst from the beginning of src.
+func (d *Device) copyWords(dst, src []uint32) {
+	if d.host == nil || len(dst) <= copyWords {
+		copy(dst, src)
+		return
+	}
+	d.host.For(pieces(len(dst), copyWords), func(from, to int) {
+		copy(dst[from*copyWords:min(to*copyWords, len(dst))], src[from*copyWords:])
+	})
+}
+
+// download returns a slice that holds words of a buffer after the next wait. The buffer may be freed at once.
+func (d *Device) download(b driver.Buffer, from, count int) []field.Elem {
+	out := make([]field.Elem, count)
+	d.downloadTo(out, b, from)
+	return out
+}
+
+// downloadTo is download into the caller's slice.
+func (d *Device) downloadTo(out []field.Elem, b driver.Buffer, from int) {
+	for words := field.Words(out); len(words) > 0; {
+		pinned := d.stage(len(words))
+		if d.err != nil {
+			return
+		}
+		d.usage.Downloaded += 4 * int64(len(pinned))
+		d.err = d.driver.Download(pinned, b, from)
+		d.arrivals = append(d.arrivals, arrival{words, pinned})
+		words, from = words[len(pinned):], from+len(pinned)
+	}
+}
+
+// then has the next wait call a function once the downloads have arrived, unless the job has failed. The
+// functions are called in order, and must not queue work.
+func (d *Device) then(sequel func()) { d.sequels = append(d.sequels, sequel) }
+
+// wait completes all downloads. It does not wait for the GPU if there are none.
+func (d *Device) wait() {
+	if len(d.arrivals) > 0 {
+		d.drain()
+	}
+	for _, sequel := range d.sequels {
+		if d.err == nil {
+			sequel()
+		}
+	}
+	d.arrivals, d.sequels = nil, nil
+}
+
+// drain waits until the GPU has done all queued work, and empties the staging area.
+func (d *Device) drain() {
+	if d.err != nil || !d.queued {
+		return
+	}
+	d.usage.Waits++
+	if d.err = d.driver.Wait(); d.err != nil {
+		return
+	}
+	for _, a := range d.arrivals {
+		copy(a.to, a.pinned)
+	}
+	d.arrivals, d.used, d.queued = nil, 0, false
+	clear(d.busy)
+}
+
+// wipeStaging overwrites what copies have left in the staging area.
+func (d *Device) wipeStaging() {
+	for i, block := range d.blocks[:pieces(d.dirty, blockWords)] {
+		clear(block[:min(blockWords, d.dirty-i*blockWords)])
+	}
+	d.dirty = d.used // not zero if the GPU has failed, and may still write there
+}
+
+// unpin gives the staging area back.
+func (d *Device) unpin() {
+	for _, block := range d.blocks {
+		d.usage.Waits++
+		d.err = cmp.Or(d.err, d.driver.Unpin(block))
+	}
+	d.blocks, d.arrivals, d.used, d.dirty = nil, nil, 0, 0
+}

@@ -1,0 +1,179 @@
+package gpu
+
+import (
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+)
+
+// watched is a driver with little memory, that counts the waits and can fail in one of them.
+type watched struct {
+	driver.Driver
+	free, claimed  int64 // bytes that Alloc can give, and how many more Available claims
+	sizes          map[driver.Buffer]int64
+	pins           int // blocks that Pin can give
+	waits, failsAt int
+}
+
+func watch(d *Device) *watched {
+	w := &watched{Driver: d.driver, free: 1 << 40, sizes: map[driver.Buffer]int64{}, pins: maxBlocks}
+	d.driver = w
+	return w
+}
+
+func (w *watched) Available() (int64, error) { return w.free + w.claimed, nil }
+
+func (w *watched) Alloc(words int) (driver.Buffer, error) {
+	if w.free < 4*int64(words) {
+		return 0, errors.New("out of memory")
+	}
+	b, err := w.Driver.Alloc(words)
+	w.sizes[b] = 4 * int64(words)
+	w.free -= w.sizes[b]
+	return b, err
+}
+
+func (w *watched) Free(b driver.Buffer) error {
+	w.free += w.sizes[b]
+	return w.Driver.Free(b)
+}
+
+func (w *watched) Pin(words int) ([]uint32, error) {
+	if w.pins--; w.pins < 0 {
+		return nil, errors.New("out of pinned memory")
+	}
+	return w.Driver.Pin(words)
+}
+
+func (w *watched) Wait() error {
+	if w.waits++; w.waits == w.failsAt {
+		return errors.New("fallen off the bus")
+	}
+	return w.Driver.Wait()
+}
+
+// examProver returns a function that makes the proof of the standard exam, on an accelerator or on the CPU.
+func examProver(t *testing.T, logShards int) func(shard.Accelerator) string {
+	e := standardExam(field.KoalaBear4, merkle.Keccak)
+	e.plan.LogShards = logShards
+	k, w, err := e.set()
+	must(t, err)
+	t.Cleanup(k.Release)
+	return func(a shard.Accelerator) string {
+		p, err := stark.Prove(k, w, stark.Options{Device: cpu, Plan: e.plan, Force: true, Accelerator: a})
+		must(t, err)
+		return string(k.Sys.Codec().Encode(nil, p))
+	}
+}
+
+// A warm proof waits once for each of three commitments, the openings, three rounds of folding, the last
+// codeword and the queries, however many shards there are. The proof of work takes at most one wait for each shard.
+func TestWaits(t *testing.T) {
+	d := open(t)
+	for logShards := range 3 {
+		prove := examProver(t, logShards)
+		prove(d)
+		d.Usage()
+		same := prove(d) == prove(nil)
+		if u := d.Usage(); !same || u.Fallbacks > 0 || u.Waits > 9+1<<logShards {
+			t.Errorf("2^%d shards: the proof is the CPU's: %t, %+v", logShards, same, u)
+		}
+	}
+}
+
+// The CPU makes the same proof whichever wait fails, also while only the GPU has the quotient.
+func TestFailingWait(t *testing.T) {
+	d, prove := open(t), examProver(t, 1)
+	w, want := watch(d), prove(nil)
+	prove(d)
+	for at := range w.waits {
+		w.waits, w.failsAt = 0, at+1
+		same := prove(d) == want
+		if u := d.Usage(); !same || u.Fallbacks != 1 {
+			t.Errorf("wait %d: the proof is the CPU's: %t, %+v", at, same, u)
+		}
+	}
+	w.failsAt = 0
+}
+
+// Copies may be larger than the staging area, here of one block.
+func TestLargeCopies(t *testing.T) {
+	d := open(t)
+	watch(d).pins, d.host = 1, cpu
+	words := make([]uint32, 2*blockWords+77)
+	for i := range words {
+		words[i] = rand.Uint32()
+	}
+	b := d.upload(words)
+	got := d.download(b, 5, len(words)-5)
+	d.free(b)
+	d.wait()
+	if d.err != nil || !slices.Equal(field.Words(got), words[5:]) {
+		t.Errorf("other words came back: %v", d.err)
+	}
+}
+
+func TestWipe(t *testing.T) {
+	d, prove := open(t), examProver(t, 0)
+	prove(d)
+	held, used := d.idleBytes, d.dirty
+	d.Wipe()
+	nonzero := func(w uint32) bool { return w != 0 }
+	if used == 0 || slices.ContainsFunc(d.blocks[0][:used], nonzero) || d.idleBytes != held {
+		t.Errorf("the %d pinned words are not wiped, or buffers were freed", used)
+	}
+	d.Usage()
+	if d.Wipe(); d.Usage() != (Usage{}) {
+		t.Error("a device that is wiped is wiped again")
+	}
+	for words, idle := range d.idle {
+		for _, b := range idle {
+			left := d.download(b, 0, words)
+			if d.wait(); d.err != nil || slices.ContainsFunc(field.Words(left), nonzero) {
+				t.Errorf("a buffer of %d words is not wiped: %v", words, d.err)
+			}
+		}
+	}
+	if d.Trim(); d.idleBytes != 0 || len(d.blocks) != 0 {
+		t.Errorf("%d bytes and %d pinned blocks are left", d.idleBytes, len(d.blocks))
+	}
+}
+
+// Idle buffers make room for a proof, whether or not the driver has said how little is free.
+func TestIdleBuffersMakeRoom(t *testing.T) {
+	prove := examProver(t, 0)
+	for _, claimed := range []int64{0, 1 << 30} {
+		d := open(t)
+		w := watch(d)
+		d.free(d.alloc(1 << 20))
+		w.free, w.claimed = 0, claimed
+		if prove(d); d.usage.Fallbacks > 0 || d.usage.Tasks == 0 {
+			t.Errorf("%d bytes claimed: %+v", claimed, d.usage)
+		}
+		d.Trim()
+		w.free = 0
+		if prove(d); d.usage.Fallbacks != 1 || !strings.Contains(d.usage.Failure, "MiB") && !strings.Contains(d.usage.Failure, "out of memory") {
+			t.Errorf("%d bytes claimed and none free: %+v", claimed, d.usage)
+		}
+	}
+}
+
+// A job may take more than the device's share of the card, but the device does not keep it.
+func TestShare(t *testing.T) {
+	d, prove := open(t), examProver(t, 0)
+	if prove(d); d.idleBytes == 0 {
+		t.Error("a device that has the card to itself keeps nothing")
+	}
+	d.Share(int(Room(d.Info)/d.idleBytes) * 2)
+	if prove(d); d.usage.Fallbacks > 0 || d.idleBytes > 0 {
+		t.Errorf("%d bytes are kept: %+v", d.idleBytes, d.usage)
+	}
+}
