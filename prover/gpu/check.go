@@ -3,6 +3,7 @@ package gpu
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/device"
@@ -16,20 +17,30 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Check asks for known answers: every step of small proofs over a base field, with each of its extensions
-// and both hashes, beside the processor. That compiles the kernels too. A difference wraps shard.ErrWrong.
+// Check runs the known-answer test for a base field: it compares every step of small proofs with the CPU's
+// result, for each extension of the field and both hashes, and then the kernels that these proofs do not need.
+// That also compiles the kernels. The error for a difference wraps shard.ErrWrong.
 func (d *Device) Check(f *field.Field) error {
-	for _, x := range source.Extensions() {
+	extensions := slices.DeleteFunc(source.Extensions(), func(x *field.Ext) bool { return x.Base != f })
+	for i, x := range extensions {
 		for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
-			if x.Base != f {
-				continue
-			}
 			if err := d.examine(standardExam(x, hash)); err != nil {
 				return fmt.Errorf("%s, degree %d, %s: %w", f.Name(), x.D, hash, err)
 			}
 		}
+		if i > 0 {
+			continue
+		}
+		if err := d.checkBase(x); err != nil {
+			return fmt.Errorf("%s: %w", f.Name(), err)
+		}
 	}
 	return nil
+}
+
+// checkBase tests the kernels that the standard exam does not need. They depend only on the base field of x.
+func (d *Device) checkBase(x *field.Ext) error {
+	return largeNTT.compare(d, x)
 }
 
 // exam is a proof that needs every kernel. Its witness need not satisfy anything.

@@ -54,15 +54,17 @@ func TestFallBack(t *testing.T) {
 	check("the proof needs")
 }
 
-// A kernel that skips its last item is the GPU's fault, never the witness's.
+// A kernel that skips its last item, or an NTT that skips its last coset, is the GPU's fault and never the witness's.
 func TestWrongResults(t *testing.T) {
 	s := smallest(t, "pruning", "fast", merkle.Keccak)
-	for name, m := range map[string]source.Module{"evaluate4": source.NTT, "nodes": source.Keccak, "running": source.AIR, "total": source.FRI, "reduce": source.FRI} {
+	for name, m := range map[string]source.Module{"extend": source.NTT, "nodes": source.Keccak, "running": source.AIR, "total": source.FRI, "reduce": source.FRI} {
 		d := open(t)
 		wrong, err := d.kernel(m.For(field.KoalaBear4), name)
 		must(t, err)
 		d.driver = faulty{d.driver, func(k driver.Kernel, args []driver.Arg) error {
-			if k == wrong {
+			if k == wrong && m == source.NTT {
+				args[len(args)-1].Value--
+			} else if k == wrong {
 				args[0].Value--
 			}
 			return nil

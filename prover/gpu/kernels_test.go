@@ -78,9 +78,8 @@ func fuzz(t *testing.T, d *Device, seeds int) {
 		}
 	}
 	for _, x := range source.Extensions() {
-		e := standardExam(x, merkle.Keccak)
-		e.logs, e.plan = []int{7, 6, 5, 0}, shard.Plan{} // passes of every depth
-		must(t, d.examine(e))
+		must(t, d.examine(standardExam(x, merkle.Keccak)))
+		must(t, d.checkBase(x))
 	}
 	for _, p := range slices.DeleteFunc(source.Programs(), source.Program.ForUsers) {
 		ptx, err := os.ReadFile("internal/cuda/ptx/" + p.Name() + ".ptx")

@@ -1,37 +1,75 @@
 package gpu
 
 import (
-	"fmt"
+	"slices"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/ntt"
 )
 
+// sectorBits is the base-2 logarithm of the words in a sector, the smallest unit in which a GPU reads memory.
+const sectorBits = 3
+
+// pass is the layers [gap, gap+layers) of an NTT, which one launch computes. Its tiles consist of runs of
+// 2^side neighbouring rows.
+type pass struct{ gap, layers, side int }
+
+// passes divides the layers of an NTT of 2^log rows. The first pass takes as many layers as a tile has.
+// The tiles of later passes have runs of at least 2^sideMin rows.
+func passes(log, sideMin int) []pass {
+	list := []pass{{layers: min(log, source.TileBits)}}
+	for gap := source.TileBits; gap < log; {
+		layers := min(log-gap, source.TileBits-sideMin)
+		list = append(list, pass{gap, layers, source.TileBits - layers})
+		gap += layers
+	}
+	return list
+}
+
+// powers returns a new buffer with start·base^i for each i below n. If reversedBits is not 0, that many
+// bits of i are reversed first.
 func (r *run) powers(n int, start, base field.Elem, reversedBits int) driver.Buffer {
 	b := r.alloc(n)
 	r.launch(source.NTT.For(r.x), "powers", n, 1, b, start, base, reversedBits)
 	return b
 }
 
-// extend turns values in the first 2^log rows into those on a coset of the view's height, whose first point
-// is shift times theirs.
+// extend computes a low-degree extension in place. It reads values from the first 2^log rows of v, and
+// writes the values on a coset of v's height. The first point of that coset is shift times the first point
+// of the given values. Rows are in committed order.
 func (r *run) extend(v view, log int, shift field.Elem) {
-	f, n, p := r.x.Base, 1<<log, source.NTT.For(r.x)
-	factors := r.powers(n, f.Inv(f.FromUint(uint64(n))), shift, 0)
+	r.transform(v, passes(log, sectorBits), true, shift)
+}
+
+// evaluateCoefficients replaces coefficients in natural order by the values on the coset of v's height that
+// begins at shift, in committed order.
+func (r *run) evaluateCoefficients(v view, shift field.Elem) {
+	r.transform(v, passes(ntt.Log(v.height), sectorBits), false, shift)
+}
+
+// transform evaluates polynomials on all rows of v, which must be column-major. The first rows, as many as the passes cover, give the
+// polynomials by their values or by their coefficients. The last pass of the interpolation and the first
+// pass of the evaluation are one launch.
+func (r *run) transform(v view, list []pass, values bool, shift field.Elem) {
+	launch := func(kernel string, p pass, rows int, more ...any) {
+		tiles := rows >> (p.side + p.layers)
+		r.launch(source.NTT.For(r.x), kernel, tiles*source.Group, v.width, append([]any{v, p.gap, p.layers, p.side}, more...)...)
+	}
+	lower, top := list[:len(list)-1], list[len(list)-1]
+	f, n := r.x.Base, 1<<(top.gap+top.layers)
+	scale := f.One()
+	if values {
+		scale = f.Inv(f.FromUint(uint64(n)))
+		for _, p := range lower {
+			launch("interpolate", p, n, r.inverses)
+		}
+	}
+	factors := r.powers(n, scale, shift, 0)
 	defer r.free(factors)
-	top := max(log-1, 0) / source.Layers * source.Layers // the gap of the one pass that may have fewer layers
-	for gap := 0; gap <= top; gap += source.Layers {
-		k := min(log-gap, source.Layers)
-		r.launch(p, fmt.Sprint("interpolate", k), n>>k, v.width, v, r.inverses, gap, factors)
-	}
-	evaluate := func(gap, from, to, mask int) {
-		k := min(log-gap, source.Layers)
-		r.launch(p, fmt.Sprint("evaluate", k), (to-from)>>k, v.width, v, r.twiddles, gap, from>>k, mask)
-	}
-	evaluate(top, n, v.height, n-1) // before the first coset overwrites the coefficients
-	evaluate(top, 0, n, n-1)
-	for gap := top - source.Layers; gap >= 0; gap -= source.Layers {
-		evaluate(gap, 0, v.height, v.height-1)
+	launch("extend", top, n, values, r.inverses, factors, r.twiddles, v.height/n)
+	for _, p := range slices.Backward(lower) {
+		launch("evaluate", p, v.height, r.twiddles)
 	}
 }

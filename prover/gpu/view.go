@@ -24,6 +24,11 @@ func (v view) rows(from, to int) view {
 	return v
 }
 
+func (v view) columns(from, to int) view {
+	v.column, v.width = v.column+from, to-from
+	return v
+}
+
 // byRows is a buffer that holds one row after another.
 func byRows(b driver.Buffer, height, width int) view {
 	return view{buffer: b, down: width, across: 1, height: height, width: width}

@@ -1,4 +1,4 @@
-// Package cuda is the driver for NVIDIA GPUs, from Turing (sm_75) onwards. It needs the NVIDIA
+// Package cuda is the driver for NVIDIA GPUs, from Pascal (sm_60) onwards. It needs the NVIDIA
 // driver library but no CUDA toolkit, because the kernels are embedded as PTX.
 //
 // Package prover/gpu uses it. It starts no goroutines, but the driver library has its own threads.

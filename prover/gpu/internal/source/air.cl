@@ -1,40 +1,54 @@
-// Constraints and lookup columns: an interpreter of prover/internal/flat, one row an item. All items read
-// the same instruction at a time, and neighbours read neighbours, in columns and registers alike.
+// Constraints and lookup columns: an interpreter for the programs of prover/internal/flat. Each item
+// evaluates one row. All items execute the same instruction at the same time, and neighbouring items access
+// neighbouring words, in columns and in registers.
 
-#define PROGRAM IN code, uint length, IN scalars, OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), uint first, uint bits
+#define PROGRAM GLOBAL const uint4 *code, uint length, IN scalars, OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), uint first, uint bits
 
-// ROW finds the item's committed row, the one that holds the trace's next, and its registers.
+// The first NEAR registers of a program are in shared memory, and the others are in the buffer scratch.
+// More shared memory would leave a GPU too few groups to switch between while a group waits for a column.
+// An item uses only its own registers, so it needs no barrier.
+#define NEAR 24
+
+// ROW finds the item's committed row r, the committed row that holds the trace's next row, and the item's
+// registers.
 #define ROW(blowup)                                                            \
+  SHARED uint near[NEAR * GROUP];                                              \
   TAKE(i);                                                                     \
   const uint r = first + i, next = reversed(reversed(r, bits + blowup) + (1u << blowup), bits + blowup); \
-  OUT regs = scratch + (ulong)(i / GROUP) * GROUP * registers + i % GROUP
+  SHARED uint *regs = near + LOCAL_ID;                                         \
+  OUT far = scratch + (ulong)GROUP_ID * GROUP * registers + LOCAL_ID
 
 #define OPERAND(v, word)                                                       \
   uint v = last;                                                               \
   {                                                                            \
     uint place = word % PLACES, at = word / PLACES, row = (place - IN_MATRIX) % 2 ? next : r; \
-    if (place == IN_REGISTER) v = regs[at * GROUP];                            \
+    if (place == IN_REGISTER) v = at < NEAR ? regs[at * GROUP] : far[at * GROUP]; \
     else if (place == IN_SCALAR) v = scalars[at];                              \
     else if (place >= IN_MATRIX + 4) v = AT(c, row, at);                       \
     else if (place >= IN_MATRIX + 2) v = AT(b, row, at);                       \
     else if (place >= IN_MATRIX) v = AT(a, row, at);                           \
   }
 
-// RUN runs the program, and output for the value x of each output k.
+// RUN runs the program, and runs output for the value x of each output k. An instruction is loaded as one
+// 16-byte word, one step before it is needed.
 #define RUN(output)                                                            \
   uint last = 0;                                                               \
+  uint4 ahead = code[0];                                                       \
   LOOP(pc, length) {                                                           \
-    uint op = code[4 * pc], k = code[4 * pc + 1];                              \
-    OPERAND(x, code[4 * pc + 2])                                               \
+    const uint4 instruction = ahead;                                           \
+    const uint op = instruction.s0, k = instruction.s1;                        \
+    ahead = code[least(pc + 1, length - 1)];                                   \
+    OPERAND(x, instruction.s2)                                                 \
     if (op == OP_OUTPUT) { output; continue; }                                 \
-    OPERAND(y, code[4 * pc + 3])                                               \
+    OPERAND(y, instruction.s3)                                                 \
     if (op == OP_CUBE) y = mul(x, x);                                          \
     last = op == OP_ADD ? add(x, y) : op == OP_SUB ? sub(x, y) : mul(x, y);    \
-    if (k != NOWHERE) regs[k * GROUP] = last;                                  \
+    if (k < NEAR) regs[k * GROUP] = last;                                      \
+    else if (k != NOWHERE) far[k * GROUP] = last;                              \
   }
 
-// quotient adds the outputs up, each times its coefficient in the row's chunk. end is the last point of
-// the trace domain.
+// quotient multiplies each output by its coefficient in the row's chunk, and adds the products. end is the
+// last point of the trace domain.
 KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, IN coefficients, uint outputs, OUT to, uint from) {
   ROW(blowup);
   uint point = mul(GENERATOR, twiddles[r]), notFirst = sub(point, ONE), notLast = sub(point, end);
@@ -49,8 +63,8 @@ KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, IN coef
   EACH(e, D) to[(ulong)(r - from) * D + e] = reduced(sum[e]);
 }
 
-// fractions writes the lookup columns b, with each row's sum in the first. It lowers sound to 0 for a
-// denominator that counts and vanishes.
+// fractions writes the lookup columns b, with each row's sum in the first element. It sets sound to 0 if
+// a fraction has the denominator zero and a multiplicity other than zero.
 KERNEL fractions(uint items, PROGRAM, uint width, OUT sound) {
   ROW(0);
   uint norm = 0;
@@ -59,8 +73,8 @@ KERNEL fractions(uint items, PROGRAM, uint width, OUT sound) {
       else if (x != 0 && norm == 0) LOWER(sound, 0u))
 }
 
-// running adds a run of rows, in the trace's order, to its entry of sums. With replace, each row gets the
-// sum before it.
+// running adds a run of rows, in the trace's order, to its entry of sums. With replace, each row is
+// replaced by the sum of the rows before it.
 KERNEL running(uint items, VIEW(m), uint bits, OUT sums, uint replace) {
   TAKE(i);
   uint rows = (1u << bits) / items, sum = sums[i * D + COLUMN];

@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,6 +42,18 @@ func (t *text) field(f *field.Field) {
 	// (p - 1)² is a multiple of 2^32 in both fields, so that p·(p - 2) = -1.
 	t.define("P", f.Modulus(), "NEG_MU", f.Modulus()-2, "ONE", f.One(), "HALF", f.Half(), "GENERATOR", f.Generator(), "R_SQUARED", f.FromUint(1<<32))
 	t.include("field.h")
+}
+
+// roots defines the sizes of an NTT, and the twiddles of the blocks within a window.
+func (t *text) roots(f *field.Field) {
+	t.define("TILE_BITS", TileBits, "WINDOW", window)
+	var roots, inverses []field.Elem
+	for b := range uint8(1 << (window - 1)) {
+		exponent := uint64(bits.Reverse8(b) >> (8 - (window - 1)))
+		roots, inverses = append(roots, f.Exp(f.Root(window), exponent)), append(inverses, f.Exp(f.RootInv(window), exponent))
+	}
+	table(t, "uint ROOTS", roots)
+	table(t, "uint INVERSE_ROOTS", inverses)
 }
 
 func (t *text) extension(x *field.Ext) {

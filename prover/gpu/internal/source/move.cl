@@ -1,19 +1,28 @@
-// Kernels that compute nothing.
+// Kernels that only move or clear words.
 
 KERNEL wipe(uint items, VIEW(m)) {
   TAKE(r);
   AT(m, r, COLUMN) = 0;
 }
 
-// arrange copies a matrix into another layout, and reverses that many bits of each row's number, all or
-// none. An item takes STRIP columns, so that it uses whole lines of a row.
+// arrange copies a matrix into another layout. If bits is not 0, that many bits of each row's number are
+// reversed. A group transposes GROUP rows of STRIP columns in shared memory: neighbouring items read along
+// a row, and write along a column. The tile's odd width keeps them in different banks.
 KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
-  TAKE(r);
-  uint source = bits == 0 ? r : reversed(r, bits);
-  for (uint c = COLUMN * STRIP; c < least((COLUMN + 1) * STRIP, width); c++) AT(to, r, c) = AT(from, source, c);
+  SHARED uint tile[GROUP * (STRIP + 1)];
+  const uint top = GROUP_ID * GROUP, rows = least(GROUP, items - top);
+  const uint left = COLUMN * STRIP, columns = least(STRIP, width - left);
+  _Pragma("unroll 4") for (uint i = LOCAL_ID; i < rows * columns; i += GROUP) {
+    const uint r = top + i / columns, c = left + i % columns, source = bits == 0 ? r : reversed(r, bits);
+    tile[(r - top) * (STRIP + 1) + c - left] = AT(from, source, c);
+  }
+  BARRIER;
+  if (LOCAL_ID < rows) {
+    _Pragma("unroll 4") for (uint c = 0; c < columns; c++) AT(to, ITEM, left + c) = tile[LOCAL_ID * (STRIP + 1) + c];
+  }
 }
 
-// pick copies the rows of a list, one after another.
+// pick copies the listed rows, one after another.
 KERNEL pick(uint items, OUT to, VIEW(from), uint width, IN rows) {
   TAKE(i);
   to[i] = AT(from, rows[i / width], i % width);

@@ -1,45 +1,134 @@
-// Transforms of columns. Committed row r lies at twiddles[r] times the coset's shift, whatever the height;
-// block b of any layer is a polynomial modulo X^n - twiddles[b], and splits at ±twiddles[2b].
+// NTTs (number-theoretic transforms) of columns.
+//
+// Committed row r holds the value at twiddles[r] times the shift of the coset, for every height. Layer l
+// combines the rows whose numbers differ only in bit l. Its block b, which has the rows with
+// r >> (l + 1) = b, is a polynomial modulo X^n - twiddles[b], and splits at ±twiddles[2b]. Interpolation
+// runs the layers upwards with the inverse twiddles, and evaluation runs them downwards.
+//
+// A pass reads and writes each element once. Each group copies a tile of one column to shared memory, and
+// computes the layers of the pass there. Within the tile, each item computes WINDOW layers at a time in
+// its registers.
 
-// powers sets to[i] to start·base^i, with that many bits of i reversed, all or none.
+// powers sets to[i] to start·base^i. If bits is not 0, that many bits of i are reversed first.
 KERNEL powers(uint items, OUT to, uint start, uint base, uint bits) {
   TAKE(i);
   to[i] = mul(start, power(base, bits == 0 ? i : reversed(i, bits)));
 }
 
-// A pass makes K layers in registers: an item has 2^K elements, 2^gap apart.
-#define PLACE(K)                                                               \
-  const uint block = i >> gap, at = (block << (gap + K)) + (i & ((1u << gap) - 1)); \
-  uint v[1 << K]
-#define BUTTERFLIES(K, l, body)                                                \
-  EACH(k, 1 << K >> 1) {                                                       \
-    const uint span = 1u << K >> 1 >> (l), b = k >> (K - 1 - (l)), lo = k + b * span, hi = lo + span; \
-    const uint t = twiddles[2 * ((block << (l)) + b)], x = v[lo], y = v[hi];   \
+#define TILE (1u << TILE_BITS)
+#define HELD (1u << WINDOW)
+
+// A pass computes the layers [gap, gap + layers). Its tiles consist of 2^layers runs that are 2^gap rows
+// apart. Each run has 2^side neighbouring rows, so that neighbouring items access neighbouring words.
+#define PASS uint gap, uint layers, uint side
+#define SIZE (1u << (side + layers))
+
+// origin returns the first row of the group's tile.
+INLINE uint origin(PASS) {
+  const uint between = gap - side;
+  return GROUP_ID >> between << (gap + layers) | (GROUP_ID & ((1u << between) - 1)) << side;
+}
+
+// spread returns the distance in rows from the origin to element t of the tile. Higher bits of t are ignored.
+INLINE uint spread(uint t, PASS) { return (t & (SIZE - 1)) >> side << gap | (t & ((1u << side) - 1)); }
+
+// slot returns the place of element t in shared memory. For every position of the window, 32 neighbouring
+// items access 32 different banks. Also, slot(a ^ b) = slot(a) ^ slot(b).
+INLINE uint slot(uint t) { return t ^ (t >> WINDOW & 31); }
+
+// BEGIN declares the tile, and finds the group's column. The rows of a column must be neighbouring words.
+#define BEGIN                                                                  \
+  SHARED uint tile[TILE];                                                      \
+  OUT column = &AT(m, 0, COLUMN)
+
+// ELEMENTS runs the body for each element of the tile that the item copies. The item starts BURST accesses
+// before it waits for the first. A tile that is smaller than a burst is read repeatedly, so that no branch
+// separates the loads. These copies are never written back.
+#define BURST 8
+#define ELEMENTS(body)                                                         \
+  _Pragma("unroll 1") for (uint first = LOCAL_ID; first < SIZE; first += BURST * GROUP) EACH(k, BURST) { \
+    const uint row = origin(gap, layers, side) + spread(first, gap, layers, side) + spread(k * GROUP, gap, layers, side); \
+    SHARED uint *element = tile + (slot(first) ^ slot(k * GROUP));             \
     body;                                                                      \
   }
+#define LOAD ELEMENTS(*element = column[row])
+#define STORE(offset) ELEMENTS(if (k * GROUP < SIZE) column[offset + row] = *element)
 
-// evaluateK goes from coefficients towards values, and reads its rows under a mask: every coset begins
-// with the coefficients, which lie in the first. interpolateK goes back with the inverse twiddles, and
-// at last multiplies each coefficient by a factor.
-#define PASSES(K)                                                              \
-  KERNEL evaluate##K(uint items, VIEW(m), IN twiddles, uint gap, uint first, uint mask) { \
-    TAKE(item);                                                                \
-    const uint i = first + item;                                               \
-    PLACE(K);                                                                  \
-    EACH(k, 1 << K) v[k] = AT(m, (at + (k << gap)) & mask, COLUMN);            \
-    EACH(l, K) BUTTERFLIES(K, l, uint z = mul(y, t); v[lo] = add(x, z); v[hi] = sub(x, z)) \
-    EACH(k, 1 << K) AT(m, at + (k << gap), COLUMN) = v[k];                     \
-  }                                                                            \
-  KERNEL interpolate##K(uint items, VIEW(m), IN twiddles, uint gap, IN factors) { \
-    TAKE(i);                                                                   \
-    PLACE(K);                                                                  \
-    EACH(k, 1 << K) v[k] = AT(m, at + (k << gap), COLUMN);                     \
-    EACH(l, K) BUTTERFLIES(K, K - 1 - l, v[lo] = add(x, y); v[hi] = mul(x + P - y, t)) \
-    if (items == 1u << gap) EACH(k, 1 << K) v[k] = mul(v[k], factors[at + (k << gap)]); \
-    EACH(k, 1 << K) AT(m, at + (k << gap), COLUMN) = v[k];                     \
+// butterflies computes the layers of the tile's bits [from, to), which lie in the window that begins at bit
+// at. offset is added to the number of every row.
+//
+// The twiddle of a butterfly is the product of a factor for the bits above the window and a constant for
+// the bits within the window. The first factor is squared from one layer to the next. So an item loads
+// only one twiddle for HELD elements.
+INLINE void butterflies(SHARED uint *tile, IN twiddles, uint offset, PASS, uint at, uint from, uint to, bool forward) {
+  _Pragma("unroll 1") for (uint i = LOCAL_ID; i * HELD < SIZE; i += GROUP) {
+    const uint first = i >> at << (at + WINDOW) | (i & ((1u << at) - 1));
+    const uint row = offset + origin(gap, layers, side) + spread(first, gap, layers, side);
+    uint v[HELD], outer[WINDOW];
+    outer[0] = twiddles[2 * (row >> (gap + from - side + 1))];
+    EACH(l, WINDOW - 1) outer[l + 1] = at + l < from ? outer[l] : mul(outer[l], outer[l]);
+    EACH(k, HELD) v[k] = tile[slot(first) ^ slot(k << at)];
+    EACH(step, WINDOW) {
+      const uint l = forward ? WINDOW - 1 - step : step;
+      if (at + l < from || at + l >= to) continue;
+      EACH(k, HELD / 2) {
+        const uint b = k >> l, lo = k + (b << l), hi = lo + (1u << l), x = v[lo], y = v[hi];
+        const uint t = b == 0 ? outer[l] : mul(outer[l], forward ? ROOTS[b] : INVERSE_ROOTS[b]);
+        const uint z = forward ? mul(y, t) : y;
+        v[lo] = add(x, z);
+        v[hi] = forward ? sub(x, z) : mul(x + P - y, t);
+      }
+    }
+    EACH(k, HELD) tile[slot(first) ^ slot(k << at)] = v[k];
   }
-PASSES(0)
-PASSES(1)
-PASSES(2)
-PASSES(3)
-PASSES(4)
+}
+
+// transform computes the first count layers of a pass in the tile. It begins and ends with a barrier.
+//
+// Loops that contain a barrier run at least once. PoCL copies the code after a barrier that may be skipped,
+// and then takes much longer to compile it.
+INLINE void transform(SHARED uint *tile, IN twiddles, uint offset, PASS, uint count, bool forward) {
+  const uint bits = side + layers, last = (count - least(count, 1)) / WINDOW;
+  uint round = 0;
+  BARRIER;
+  _Pragma("unroll 1") do {
+    const uint from = side + WINDOW * (forward ? last - round : round);
+    const uint at = least(from, bits - least(bits, WINDOW)); // the highest window may reach below its layers
+    butterflies(tile, twiddles, offset, gap, layers, side, at, from, least(from + WINDOW, side + count), forward);
+    BARRIER;
+  } while (round++ < last);
+}
+
+// interpolate is a pass from values towards coefficients.
+KERNEL interpolate(uint items, VIEW(m), PASS, IN inverses) {
+  BEGIN;
+  LOAD
+  transform(tile, inverses, 0, gap, layers, side, layers, false);
+  STORE(0)
+}
+
+// extend is the last pass of the interpolation and the first pass of the evaluation on every coset. In
+// between, each coefficient is multiplied by its factor. The coefficients stay in registers. If values is
+// 0, the first coset already holds coefficients.
+KERNEL extend(uint items, VIEW(m), PASS, uint values, IN inverses, IN factors, IN twiddles, uint cosets) {
+  BEGIN;
+  uint coefficients[TILE / GROUP], coset = 0;
+  LOAD
+  transform(tile, inverses, 0, gap, layers, side, values ? layers : 0, false);
+  ELEMENTS(*element = mul(*element, factors[row]))
+  EACH(k, TILE / GROUP) coefficients[k] = tile[slot(LOCAL_ID) ^ slot(k * GROUP)];
+  _Pragma("unroll 1") do {
+    const uint offset = coset << (gap + layers);
+    EACH(k, TILE / GROUP) tile[slot(LOCAL_ID) ^ slot(k * GROUP)] = coefficients[k];
+    transform(tile, twiddles, offset, gap, layers, side, layers, true);
+    STORE(offset)
+  } while (++coset < cosets);
+}
+
+// evaluate is a pass from coefficients towards values.
+KERNEL evaluate(uint items, VIEW(m), PASS, IN twiddles) {
+  BEGIN;
+  LOAD
+  transform(tile, twiddles, 0, gap, layers, side, layers, true);
+  STORE(0)
+}

@@ -17,9 +17,10 @@ var files embed.FS
 
 // Sizes that the kernels are compiled for.
 const (
-	Group  = 128 // items
-	Strip  = 16  // columns that an item of arrange copies
-	Layers = 4   // of a transform in one pass, at most
+	Group    = 128 // work items of a group
+	Strip    = 32  // columns that a group of arrange copies
+	TileBits = 12  // a group of an NTT has 2^TileBits words, or 16 KiB, in shared memory
+	window   = 4   // layers of an NTT that a work item computes in its registers
 )
 
 // Module is kernels that are compiled together.
@@ -97,6 +98,8 @@ func (p Program) Text() string {
 		return t.String()
 	}
 	switch p.Module {
+	case NTT:
+		t.roots(p.base)
 	case Poseidon2:
 		t.poseidon2(p.base)
 	case Keccak:
