@@ -2,6 +2,7 @@ package codec
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
@@ -23,7 +24,7 @@ type Format struct {
 
 // EncodeOf appends the proof's encoding to b.
 func EncodeOf[T field.Element](c Format, b []byte, p *ProofOf[T]) []byte {
-	e := encoder[T]{c, b}
+	e := encoder[T]{c, slices.Grow(b, roughBytes(c, p))}
 	if c.Uni {
 		e.uni(p)
 	} else {
@@ -33,6 +34,30 @@ func EncodeOf[T field.Element](c Format, b []byte, p *ProofOf[T]) []byte {
 		e.b = field.AppendWord(e.b, p.OODPoW)
 	}
 	return e.b
+}
+
+// roughBytes estimates the size of a proof from its largest parts, so that its buffer seldom has to grow.
+func roughBytes[T field.Element](c Format, p *ProofOf[T]) int {
+	words, digests := 0, 0
+	for _, o := range p.Instances {
+		words += c.Ext.D * (len(o.MainLocal) + len(o.MainNext) + len(o.PermLocal) + len(o.PermNext))
+	}
+	for _, in := range p.FRI.Inputs {
+		digests += len(in.Siblings)
+		for _, rows := range in.Rows {
+			for _, row := range rows {
+				words += 1 + len(row)
+			}
+		}
+	}
+	for _, r := range p.FRI.Rounds {
+		digests += len(r.Siblings)
+		for _, values := range r.Values {
+			words += c.Ext.D * len(values)
+		}
+	}
+	n := field.WordBytes * (words + digests*len(merkle.Digest{}))
+	return n + n/8
 }
 
 // EncodeCap appends the encoding of a commitment alone.

@@ -3,6 +3,7 @@ package shard
 import (
 	"slices"
 
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
@@ -44,15 +45,13 @@ func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 		p.chunks = chunksOf(j, results)
 		return slices.Clone(p.chunks)
 	}
-	p.chunks, p.ownChunks = nil, true
-	for _, m := range j.Round(system.Quotient).Mats {
-		log := j.LogHeights[m.Table]
-		chunk := matrix.GetWithin(1<<log, 1<<(log+j.Sys.LogRoom()), j.Sys.Ext.D)
-		for r, v := range chunkValues(j, &m, results) {
-			copy(chunk.Row(r), field.Parts(&v))
-		}
-		p.chunks = append(p.chunks, chunk)
-	}
+	mats := j.Round(system.Quotient).Mats
+	p.chunks, p.ownChunks = make([]matrix.Matrix, len(mats)), true
+	device.Each(p.dev, len(mats), func(i int) {
+		log := j.LogHeights[mats[i].Table]
+		p.chunks[i] = matrix.GetWithin(1<<log, 1<<(log+j.Sys.LogRoom()), j.Sys.Ext.D)
+		pack(p.dev.For, p.chunks[i].Values, chunkValues(j, &mats[i], results), j.Sys.Ext.D)
+	})
 	return slices.Clone(p.chunks)
 }
 

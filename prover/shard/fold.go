@@ -7,20 +7,36 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle/tree"
 )
 
 // CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
 // of 2^logArity neighbours, each element as its D coefficients. Elements without unused
 // coefficients are that already, and the matrix aliases word.
 func CodewordRowsOf[T field.Element](x field.Arithmetic[T], word []T, logArity int) matrix.Matrix {
+	return codewordRows(tree.Sequential, x, word, logArity)
+}
+
+func codewordRows[T field.Element](each tree.For, x field.Arithmetic[T], word []T, logArity int) matrix.Matrix {
 	if x.D == field.Stride[T]() {
 		return matrix.Matrix{Width: x.D << logArity, Values: field.Flatten(word)}
 	}
 	m := matrix.New(len(word)>>logArity, x.D<<logArity)
-	for i := range word {
-		copy(m.Values[i*x.D:], field.Parts(&word[i])[:x.D])
-	}
+	pack(each, m.Values, word, x.D)
 	return m
+}
+
+// pack copies the first d coefficients of each value to dst.
+func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
+	inBlocks(each, len(values), lightValues, func(from, to int) {
+		if d == field.Stride[T]() {
+			copy(dst[from*d:], field.Flatten(values[from:to]))
+			return
+		}
+		for i := from; i < to; i++ {
+			copy(dst[i*d:], field.Parts(&values[i])[:d])
+		}
+	})
 }
 
 // FoldWordOf folds committed rows of a codeword of 2^log values in all, starting at row
@@ -28,7 +44,7 @@ func CodewordRowsOf[T field.Element](x field.Arithmetic[T], word []T, logArity i
 func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], word []T, log, logArity, from int, beta T) []T {
 	out := make([]T, len(word)>>logArity)
 	folder := fri.NewFolderOf(x, log, logArity, beta)
-	blocks(dev, len(out), func(a, b int) {
+	inBlocks(dev.For, len(out), foldRows, func(a, b int) {
 		folder.FoldRows(out[a:b], word[a<<logArity:b<<logArity], from+a)
 	})
 	return out
@@ -42,9 +58,12 @@ func RollInOf[T field.Element](x field.Arithmetic[T], word, input []T, logArity 
 // foldRows rows are folded at a time; fewer are not worth a second core.
 const foldRows = 256
 
-// blocks calls body over ranges that cover [0, n), of at least foldRows but for the last.
-func blocks(dev device.Device, n int, body func(from, to int)) {
-	dev.For((n+foldRows-1)/foldRows, func(a, b int) { body(a*foldRows, min(b*foldRows, n)) })
+// lightValues values are copied or scaled at a time; fewer are not worth a second core.
+const lightValues = 1 << 13
+
+// inBlocks calls body over ranges that cover [0, n) and begin at multiples of size.
+func inBlocks(each tree.For, n, size int, body func(from, to int)) {
+	each((n+size-1)/size, func(a, b int) { body(a*size, min(b*size, n)) })
 }
 
 type wordKey struct{ log, shard int }
@@ -63,7 +82,8 @@ func (p *ParticipantOf[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 		before, a, beta := p.codeword(seen, rounds-1, shard), p.arities[rounds-1], seen.Betas[rounds-1]
 		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)
 		if slices.Contains(j.CutHeights(), key.log) {
-			RollInOf(p.x, word, p.reduce(seen, key.log, shard), a, beta)
+			input := p.reduce(seen, key.log, shard)
+			inBlocks(p.dev.For, len(word), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], input[from:to], a, beta) })
 			delete(p.reduced, key) // only a step that comes again needs it
 		}
 	}

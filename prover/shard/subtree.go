@@ -29,7 +29,7 @@ func (p *ParticipantOf[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.
 	var mats []matrix.Matrix
 	stop := 1 << (j.logCrown - j.Plan.LogShards)
 	if id.Folding {
-		mats = append(mats, CodewordRowsOf(p.x, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
+		mats = append(mats, codewordRows(p.dev.For, p.x, p.codeword(seen, id.Index, shard), p.arities[id.Index]))
 		stop = min(stop, mats[0].Height())
 	} else {
 		mats = p.cutRows(id, shard)
@@ -53,7 +53,7 @@ func (p *ParticipantOf[T]) query(s *StepOf[T], shard int) (out ResultOf[T]) {
 			nodes = append(nodes, tree.Node{Width: width, Index: n.Index % width})
 		}
 	}
-	out.Digests = t.Digests(nodes)
+	out.Digests = t.DigestsOn(p.dev.For, nodes)
 	for _, leaf := range s.Rows {
 		if leaf/t.Width() != shard {
 			continue

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"math/bits"
+	"slices"
 
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -15,7 +16,10 @@ func (t *Tree) At(width, i int) merkle.Digest { return t.Digests([]Node{{width, 
 
 // Digests returns the digests of nodes. Those of levels that were not kept are hashed
 // again, a level's together.
-func (t *Tree) Digests(nodes []Node) []merkle.Digest {
+func (t *Tree) Digests(nodes []Node) []merkle.Digest { return t.DigestsOn(Sequential, nodes) }
+
+// DigestsOn is Digests, which hashes in the given loop.
+func (t *Tree) DigestsOn(loop For, nodes []Node) []merkle.Digest {
 	out := make([]merkle.Digest, len(nodes))
 	kept := len(t.layers[0])
 	missing := map[int][]int{} // places in nodes, by width
@@ -27,23 +31,28 @@ func (t *Tree) Digests(nodes []Node) []merkle.Digest {
 		out[k] = t.layers[logOf(kept)-logOf(n.Width)][n.Index]
 	}
 	for width, places := range missing {
-		under := t.newSample(logOf(t.width) - logOf(width))
-		for len(places) > 0 {
-			n := min(len(places), sampled)
-			var at [sampled]int
-			var digests [sampled]merkle.Digest
-			for i, k := range places[:n] {
-				at[i] = nodes[k].Index
-			}
-			under.take(at[:n])
-			under.part.fromRows(digests[:n], under.below, 0)
-			for i, k := range places[:n] {
-				out[k] = digests[i]
-			}
-			places = places[n:]
-		}
+		loop((len(places)+sampled-1)/sampled, func(from, to int) {
+			t.hashAgain(out, nodes, width, places[from*sampled:min(to*sampled, len(places))])
+		})
 	}
 	return out
+}
+
+// hashAgain sets out[k] to the digest of nodes[k] for each k of places. These nodes lie in one level.
+func (t *Tree) hashAgain(out []merkle.Digest, nodes []Node, width int, places []int) {
+	under := t.newSample(logOf(t.width) - logOf(width))
+	for batch := range slices.Chunk(places, sampled) {
+		var at [sampled]int
+		var digests [sampled]merkle.Digest
+		for i, k := range batch {
+			at[i] = nodes[k].Index
+		}
+		under.take(at[:len(batch)])
+		under.part.fromRows(digests[:len(batch)], under.below, 0)
+		for i, k := range batch {
+			out[k] = digests[i]
+		}
+	}
 }
 
 func logOf(width int) int { return bits.Len(uint(width)) - 1 }
