@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/rules"
 	"rpp-node/prover/matrix"
@@ -74,6 +75,17 @@ type Witness interface {
 	Summary() string
 }
 
+// TracesOn is w.Traces, made as the tracer says. A witness that does not come from a Family, or that
+// is wrapped in another type, ignores the tracer.
+func TracesOn(w Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+	if own, ok := w.(interface {
+		tracesOn(gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
+	}); ok {
+		return own.tracesOn(t)
+	}
+	return w.Traces()
+}
+
 // Family is a circuit family.
 type Family struct {
 	// Name identifies the family in commands, keys and proofs. It is also the family's label in metrics.
@@ -93,6 +105,8 @@ type Family struct {
 	Former []Variant
 	// Decode reads a witness in either form.
 	Decode func(b []byte) (Witness, error)
+	// DecodeOn is Decode, which runs its tasks in the given loop.
+	DecodeOn func(loop gadget.Loop, b []byte) (Witness, error)
 	// Sample makes a realistic witness from a seed.
 	Sample func(size int, seed uint64) (Witness, error)
 	// SampleOf makes one as the options say.

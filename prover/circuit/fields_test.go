@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/circuittest/fixture"
 	"rpp-node/prover/circuit/consensus"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -96,7 +97,10 @@ func changeable(w Witness) (_ Witness, err error) {
 		return w, err
 	case sourced[consensus.Variant, *consensus.Witness]:
 		s := *w.s
-		s.traces, w.s = consensus.Traces, &s
+		s.traces = func(v consensus.Variant, w *consensus.Witness, _ gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+			return consensus.Traces(v, w)
+		}
+		w.s = &s
 		return w, nil
 	}
 	return w, nil

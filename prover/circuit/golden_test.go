@@ -7,9 +7,13 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
@@ -34,7 +38,11 @@ func TestTracesAreFixed(t *testing.T) {
 				t.Fatalf("%s/%s: %v", f.Name, newest.Name, err)
 			}
 			for _, v := range f.Versions(newest.Name) {
-				lines = append(lines, fmt.Sprintf("%s  %s/%s/%d", digestTraces(t, v, w), v.Family, v.Name, v.Version))
+				digest := digestTraces(t, v, w, 0, false)
+				lines = append(lines, fmt.Sprintf("%s  %s/%s/%d", digest, v.Family, v.Name, v.Version))
+				if !v.Superseded() && digestTraces(t, v, w, 64, true) != digest {
+					t.Errorf("%s/%s: the traces are different with 64 threads and deferred permutations", v.Family, v.Name)
+				}
 			}
 		}
 	}
@@ -51,14 +59,30 @@ func TestTracesAreFixed(t *testing.T) {
 	}
 }
 
-func digestTraces(t *testing.T, v *Variant, w Witness) string {
+// digestTraces makes the traces on so many threads, or on all cores for 0. It completes those that are deferred.
+func digestTraces(t *testing.T, v *Variant, w Witness, threads int, deferring bool) string {
+	var tracer gadget.Tracer
+	if threads > 0 {
+		tracer.Loop = device.NewCPU(threads).For
+	}
+	var deferred atomic.Int32
+	if deferring {
+		tracer.Defer = func(trace matrix.Matrix, rest *matrix.Deferred) {
+			deferred.Add(1)
+			rest.Complete(trace, tracer.Loop)
+			rest.Given.Put()
+		}
+	}
 	w, err := v.Take(w)
 	if err != nil {
 		t.Fatal(err)
 	}
-	traces, publics, err := w.Traces()
+	traces, publics, err := TracesOn(w, tracer)
 	if err != nil {
 		t.Fatalf("%s/%s/%d: %v", v.Family, v.Name, v.Version, err)
+	}
+	if deferring && deferred.Load() == 0 {
+		t.Errorf("%s/%s: no table was deferred", v.Family, v.Name)
 	}
 	h := sha256.New()
 	write := func(values []field.Elem) {

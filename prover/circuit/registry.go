@@ -38,7 +38,7 @@ var registry = []entry{
 			return v.SampleChain(size, count, seed)
 		},
 		variantOf:   func(w *pruning.Witness) string { return w.Variant },
-		traces:      pruning.Traces,
+		traces:      pruning.TracesOn,
 		publicTable: pruning.PublicTable,
 		statement: func(v pruning.Variant, values []field.Elem) (*uint64, error) {
 			_, err := v.DecodePublics(values)
@@ -85,7 +85,7 @@ var registry = []entry{
 		sample:        uptime.Variant.SampleOn,
 		sampleChain:   uptime.Variant.SampleChain,
 		variantOf:     func(w *uptime.Witness) string { return w.Variant },
-		traces:        uptime.Traces,
+		traces:        uptime.TracesOn,
 		publicTable:   uptime.PublicTable,
 		statement: func(v uptime.Variant, values []field.Elem) (*uint64, error) {
 			p, err := uptime.DecodePublics(v, values)
@@ -129,7 +129,7 @@ var registry = []entry{
 		capacity:      func(v consensus.Variant) int { return v.Validators },
 		sample:        consensus.Variant.SampleOn,
 		variantOf:     func(w *consensus.Witness) string { return w.Variant },
-		traces:        consensus.TracesOfChecked,
+		traces:        consensus.TracesOfCheckedOn,
 		publicTable:   consensus.PublicTable,
 		statement: func(v consensus.Variant, values []field.Elem) (*uint64, error) {
 			p, err := v.DecodePublics(values)
@@ -171,13 +171,13 @@ func ledgerSource(f *ledger.Family, priority Priority, hashDomain uint32, standa
 		variantByName: f.Variant,
 		heights:       ledger.Variant.LogHeights,
 		circuit:       ledger.Variant.Circuit,
-		decode:        f.DecodeReadOnly,
+		decode:        f.DecodeReadOnlyOn,
 		variantFor:    func(size int) (ledger.Variant, error) { return f.VariantFor(size), nil },
 		capacity:      func(v ledger.Variant) int { return v.Transactions },
 		sample:        ledger.Variant.SampleOn,
 		sampleChain:   ledger.Variant.SampleChain,
 		variantOf:     func(w *ledger.Witness) string { return w.Variant },
-		traces:        ledger.Variant.Traces,
+		traces:        ledger.Variant.TracesOn,
 		publicTable:   ledger.PublicTable,
 		statement: func(v ledger.Variant, values []field.Elem) (*uint64, error) {
 			p, err := v.DecodePublics(values)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/rules"
 	"rpp-node/prover/matrix"
@@ -33,12 +34,12 @@ type source[V any, W encoded] struct {
 
 	format    string // the value of "format" in a JSON witness
 	magic     string // the first bytes of a binary witness
-	decode    func([]byte) (W, error)
+	decode    func(gadget.Loop, []byte) (W, error)
 	variantOf func(W) string
 	summary   func(W) string
 	take      func(V, W) (W, error) // optional: converts a witness to the form that V's version needs
 	publics   func(V, W) ([][]field.Elem, error)
-	traces    func(V, W) ([]matrix.Matrix, [][]field.Elem, error)
+	traces    func(V, W, gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 
 	size        int    // the default size of a sample
 	unit        string // what the size of a sample counts
@@ -70,9 +71,9 @@ type encoded interface {
 	AppendBinary([]byte) []byte
 }
 
-// eitherForm makes one decoder of those for JSON and for the binary form.
-func eitherForm[W any](json, binary func([]byte) (W, error)) func([]byte) (W, error) {
-	return func(b []byte) (W, error) {
+// eitherForm makes one decoder of those for JSON and for the binary form, which run no parallel loop.
+func eitherForm[W any](json, binary func([]byte) (W, error)) func(gadget.Loop, []byte) (W, error) {
+	return func(_ gadget.Loop, b []byte) (W, error) {
 		if plaintext.IsJSON(b) {
 			return json(b)
 		}
@@ -94,7 +95,8 @@ func (s *source[V, W]) family() Family {
 	f := Family{
 		Name: s.name, Default: s.standard, DefaultSize: s.size, SizeUnit: s.unit, format: s.format, magic: s.magic,
 		Priority: s.priority, HashDomain: s.hashDomain,
-		Decode: func(b []byte) (Witness, error) { return wrap(s.decode(b)) },
+		Decode:   func(b []byte) (Witness, error) { return wrap(s.decode(nil, b)) },
+		DecodeOn: func(loop gadget.Loop, b []byte) (Witness, error) { return wrap(s.decode(loop, b)) },
 		Sample: func(size int, seed uint64) (Witness, error) {
 			return wrap(s.sampleOf(SampleOptions{Size: size, Seed: seed}))
 		},
@@ -188,5 +190,9 @@ func (w sourced[V, W]) Summary() string { return w.s.summary(w.w) }
 func (w sourced[V, W]) Publics() ([][]field.Elem, error) { return w.s.publics(w.v, w.w) }
 
 func (w sourced[V, W]) Traces() ([]matrix.Matrix, [][]field.Elem, error) {
-	return w.s.traces(w.v, w.w)
+	return w.tracesOn(gadget.Tracer{})
+}
+
+func (w sourced[V, W]) tracesOn(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+	return w.s.traces(w.v, w.w, t)
 }

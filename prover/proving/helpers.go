@@ -103,7 +103,7 @@ func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) e
 			return err
 		}
 		var s Seat
-		p, err := Prepare(k.VK.Family, in.Witness)
+		p, err := PrepareOn(dev, k.VK.Family, in.Witness)
 		if err == nil {
 			p, err = p.For(k.VK)
 		}

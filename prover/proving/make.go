@@ -71,7 +71,7 @@ type Made struct {
 
 // Make proves what a spec asks for, from the witness that it names.
 func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
-	p, err := prepareFor(k, s, witness)
+	p, err := prepareFor(k, s, witness, o.Device)
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +79,14 @@ func Make(k *Keys, s *spec.Spec, witness []byte, o Options) (*Made, error) {
 }
 
 // prepareFor reads the witness that a spec names.
-func prepareFor(k *Keys, s *spec.Spec, witness []byte) (*Prepared, error) {
+func prepareFor(k *Keys, s *spec.Spec, witness []byte, dev *device.CPU) (*Prepared, error) {
 	if err := CheckSpec(k.VK, s); err != nil {
 		return nil, err
 	}
 	if d := blake3.Sum256(witness); d != s.Witness {
 		return nil, fmt.Errorf("%w: %x, want %x", ErrDigest, d, s.Witness)
 	}
-	p, err := Prepare(s.Family, witness)
+	p, err := PrepareOn(dev, s.Family, witness)
 	if err != nil {
 		return nil, err
 	}
@@ -125,25 +125,12 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 
 // whole proves the witness with one participant.
 func (p *Prepared) whole(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
-	traces, publics, err := p.expand(k)
+	w, err := p.expand(k, o.Device, shard.FillsPermutations(o.Accelerator, k.PK.Sys.Ext.Base))
 	if err != nil {
 		return nil, err
 	}
-	return p.conduct(k, chainID, &stark.Witness{Traces: traces, Publics: publics}, want, o, stark.Options{Consume: true, Accelerator: o.Accelerator})
-}
-
-// expand makes the traces, whose sizes index memory from there on. Whether they satisfy the circuit
-// shows for next to nothing in the proof, so only a witness that is refused is checked row by row.
-func (p *Prepared) expand(k *Keys) ([]matrix.Matrix, [][]field.Elem, error) {
-	traces, publics, err := p.Witness.Traces()
-	if err != nil {
-		return nil, nil, &InvalidWitness{Err: err}
-	}
-	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
-		putAll(traces)
-		return nil, nil, &InvalidWitness{Broken: true, Err: err}
-	}
-	return traces, publics, nil
+	defer putGiven(w.Deferred)
+	return p.conduct(k, chainID, w, want, o, stark.Options{Consume: true, Accelerator: o.Accelerator})
 }
 
 // conduct proves the expanded witness. how says whose the traces are, and who runs the steps.
@@ -155,6 +142,9 @@ func (p *Prepared) conduct(k *Keys, chainID uint64, w *stark.Witness, want [][]f
 		}
 	}()
 	if want != nil && !slices.EqualFunc(publics, want, slices.Equal) {
+		for table, d := range w.Deferred {
+			d.Complete(traces[table], o.Device.For)
+		}
 		if err := k.PK.Sys.Circuit.Check(traces, publics); err != nil {
 			return nil, &InvalidWitness{Broken: true, Err: err}
 		}

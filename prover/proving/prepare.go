@@ -8,6 +8,8 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/spec"
@@ -23,13 +25,24 @@ type Prepared struct {
 // for, in the newest version that it has all for. A witness that cannot be read is an
 // InvalidWitness; an unknown family wraps circuit.ErrUnknown.
 func Prepare(family string, witness []byte) (*Prepared, error) {
-	return PrepareWithin(family, witness, func(*circuit.Variant) bool { return true })
+	return prepare(nil, family, witness, anyVersion)
 }
+
+// PrepareOn is Prepare, which runs its parallel work on a device and not on all CPU cores.
+func PrepareOn(dev device.Device, family string, witness []byte) (*Prepared, error) {
+	return prepare(dev.For, family, witness, anyVersion)
+}
+
+func anyVersion(*circuit.Variant) bool { return true }
 
 // PrepareWithin is Prepare for those who may not use every version: a cluster some of whose
 // members can't check the newest yet. It takes an older version only for a witness that already
 // has that version's form: a witness that was written for a newer version is never reduced.
 func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
+	return prepare(nil, family, witness, allowed)
+}
+
+func prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
 	f, err := circuit.ByName(family)
 	if err != nil {
 		return nil, err
@@ -37,7 +50,7 @@ func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant)
 	if len(witness) > circuit.MaxWitnessBytes {
 		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %d bytes, but the limit is %d", len(witness), circuit.MaxWitnessBytes)}
 	}
-	w, err := f.Decode(witness)
+	w, err := f.DecodeOn(loop, witness)
 	if err != nil {
 		return nil, &InvalidWitness{Err: err}
 	}

@@ -64,11 +64,11 @@ func (s *Seat) take(k *Keys, p *Prepared, o *Options) error {
 		return nil
 	}
 	s.Release()
-	traces, publics, err := p.expand(k)
+	w, err := p.expand(k, o.Device, false)
 	if err != nil {
 		return err
 	}
-	return s.fill(k.PK, &stark.Witness{Traces: traces, Publics: publics}, o)
+	return s.fill(k.PK, w, o)
 }
 
 // has reports whether the seat holds a proof that is cut by this plan.
@@ -94,7 +94,7 @@ func (s *Seat) fill(pk *stark.Key, w *stark.Witness, o *Options) error {
 // Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
 // clock and memory.
 func (s *Seat) Help(stream io.ReadWriteCloser, k *Keys, sp *spec.Spec, witness []byte, o Options) error {
-	p, err := prepareFor(k, sp, witness)
+	p, err := prepareFor(k, sp, witness, o.Device)
 	if err != nil {
 		return err
 	}

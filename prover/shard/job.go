@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -27,6 +28,9 @@ type Job struct {
 	Periodic air.Periodic
 	// Masks is set by whoever makes the job, if the system hides.
 	Masks mask.Generator
+	// Deferred is set by whoever makes the job, if some traces have not been written yet. It is indexed
+	// by table, and has nil for a complete trace.
+	Deferred []*matrix.Deferred
 
 	logCrown int
 	cutFolds int // rounds that the shards make

@@ -74,6 +74,7 @@ func (p *ParticipantOf[T]) permutation(i int) (matrix.Matrix, T, error) {
 		terminal, err := p.away.Terminal(&p.ch, i)
 		return matrix.Matrix{}, terminal, err
 	}
+	p.completeTrace(i)
 	s := p.job.Sys
 	x, l := p.x, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D

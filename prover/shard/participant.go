@@ -67,6 +67,9 @@ type treeKey struct {
 // NewParticipantOf prepares a job. Unless Consume is set, the caller keeps the traces
 // unchanged until the proof is made.
 func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *ParticipantOf[T] {
+	if j.Sys.Hides() || !FillsPermutations(part.Accelerator, j.Sys.Ext.Base) {
+		j.complete(traces, dev)
+	}
 	var away AcceleratedOf[T]
 	if part.Accelerator != nil && !j.Sys.Ext.Wide() && !j.Sys.Hides() { // accelerators can do neither
 		away, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])

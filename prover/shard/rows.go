@@ -83,6 +83,9 @@ func (p *ParticipantOf[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, l
 // extension says how a matrix is extended, but not to where.
 func (p *ParticipantOf[T]) extension(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
+	if k == system.Main && !p.job.Sys.Hides() {
+		p.completeTrace(m.Table)
+	}
 	values, _ := p.values(k)
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
 	if k == system.Quotient {

@@ -48,6 +48,9 @@ type Witness struct {
 	Start    challenger.State
 	// Masks are required if the system hides. They must have been derived for this very witness.
 	Masks mask.Generator
+	// Deferred is nil, or says by table which traces have not been written yet. They are completed
+	// where the processor needs them. It stays the caller's, even with Options.Consume.
+	Deferred []*matrix.Deferred
 }
 
 // ErrNoMasks refuses to prove a hiding circuit without a seed for its masks.

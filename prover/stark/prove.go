@@ -116,7 +116,7 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 		o.Plan.LogShards = s.FRI.LogBlowup
 	}
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
-	job.Periodic, job.Masks = w.Periodic, w.Masks
+	job.Periodic, job.Masks, job.Deferred = w.Periodic, w.Masks, w.Deferred
 	o.Begin(StagePrepare)
 	parts := make([]*shard.ParticipantOf[T], max(1, o.Participants))
 	part := shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal, Accelerator: o.Accelerator}

@@ -9,5 +9,5 @@
 // are defined next to the tables that prove them. The chain and the circuits therefore hash in the
 // same way. Those functions are public API, so they stay in that package.
 //
-// A Tree is not safe for concurrent use. The package starts no goroutines.
+// A Tree is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tree

@@ -18,18 +18,18 @@ type KeccakState = [25]uint64
 // more rows.
 func KeccakTrace(f *field.Field, inputs []KeccakState, logRows, workers int) matrix.Matrix {
 	m := matrix.New(1<<logRows, KeccakWidth)
-	fillKeccakTable(f, m, inputs, workers)
+	fillKeccakTable(f, m, inputs, onWorkers(workers))
 	return m
 }
 
 // fillKeccakTable writes the trace into m.
-func fillKeccakTable(f *field.Field, m matrix.Matrix, inputs []KeccakState, workers int) {
+func fillKeccakTable(f *field.Field, m matrix.Matrix, inputs []KeccakState, loop Loop) {
 	rows := m.Height()
 	if len(inputs) > rows/keccak.Rounds {
 		panic(fmt.Sprintf("bench: %d permutations of %d rows do not fit %d rows", len(inputs), keccak.Rounds, rows))
 	}
 	n := (rows + keccak.Rounds - 1) / keccak.Rounds
-	ForRanges(n, workers, func(from, to int) {
+	loop(n, func(from, to int) {
 		for i := from; i < to; i++ {
 			var input KeccakState
 			if i < len(inputs) {

@@ -25,18 +25,36 @@ func (p *Permutation) Fill(m matrix.Matrix, at int) {
 // FillFrom is Fill for permutations of inputs that lie elsewhere, at a stride. They stand at
 // the beginning of the rows.
 func (p *Permutation) FillFrom(m matrix.Matrix, inputs []field.Elem, stride int) {
+	p.fillAt(m, 0, inputs, stride)
+}
+
+// fillAt is FillFrom for permutations that begin at the given column.
+func (p *Permutation) fillAt(m matrix.Matrix, at int, inputs []field.Elem, stride int) {
 	f := p.newFiller()
 	w, done := p.perm.Width(), 0
 	if f.k != nil {
 		for ; done+f.k.lanes <= m.Height(); done += f.k.lanes {
-			f.kernelRows(m.Rows(done, done+f.k.lanes), 0, inputs[done*stride:], stride)
+			f.kernelRows(m.Rows(done, done+f.k.lanes), at, inputs[done*stride:], stride)
 		}
 	}
 	if done < m.Height() {
 		for i := done; i < m.Height(); i++ {
-			copy(m.Row(i), inputs[i*stride:][:w])
+			copy(m.Row(i)[at:], inputs[i*stride:][:w])
 		}
-		f.programRows(m.Rows(done, m.Height()), 0)
+		f.programRows(m.Rows(done, m.Height()), at)
+	}
+}
+
+// Complete writes every cell of rows that begin with one or more permutations side by side. A row of given
+// has their inputs, and then the cells that follow the last permutation. It is the Fill of a matrix.Deferred.
+func (p *Permutation) Complete(rows, given matrix.Matrix) {
+	w := p.perm.Width()
+	count := (rows.Width - given.Width) / (p.Width() - w)
+	for k := range count {
+		p.fillAt(rows, k*p.Width(), given.Values[k*w:], given.Width)
+	}
+	for i := range rows.Height() {
+		copy(rows.Row(i)[count*p.Width():], given.Row(i)[count*w:])
 	}
 }
 

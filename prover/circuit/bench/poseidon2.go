@@ -37,14 +37,26 @@ func Poseidon2Trace(f *field.Field, width, perRow int, inputs []field.Elem, work
 		panic(fmt.Sprintf("bench: %d input elements, want a power of two of rows of %d·%d", len(inputs), perRow, width))
 	}
 	m := matrix.New(rows, perRow*p.Width())
-	p.fillTable(m, workers, func(i int, dst []field.Elem) { copy(dst, inputs[i*width:]) })
+	p.fillTable(m, onWorkers(workers), func(i int, dst []field.Elem) { copy(dst, inputs[i*width:]) })
 	return m
 }
 
 // fillTable writes a trace of Poseidon2 into m; input writes the input of permutation i.
-func (p *Permutation) fillTable(m matrix.Matrix, workers int, input func(i int, dst []field.Elem)) {
+func (p *Permutation) fillTable(m matrix.Matrix, loop Loop, input func(i int, dst []field.Elem)) {
 	m.Width = p.Width() // permutations side by side are rows of a narrower matrix
-	ForRanges(m.Height(), workers, func(from, to int) { p.fillFrom(m, from, to, input) })
+	const together = 64 // whole vectors of every kernel
+	loop((m.Height()+together-1)/together, func(from, to int) { p.fillFrom(m, from*together, min(to*together, m.Height()), input) })
+}
+
+// deferPoseidon2 writes only the inputs of the benchmark's sample trace.
+func deferPoseidon2(f *field.Field, traces []matrix.Matrix, loop Loop) []*matrix.Deferred {
+	given, input := matrix.Get(traces[0].Height(), Poseidon2PerRow*poseidon2Width), poseidon2Input(f, poseidon2Width)
+	loop(given.Height(), func(from, to int) {
+		for i := from * Poseidon2PerRow; i < to*Poseidon2PerRow; i++ {
+			input(i, given.Values[i*poseidon2Width:][:poseidon2Width])
+		}
+	})
+	return []*matrix.Deferred{{Given: given, Fill: NewPermutation(f, poseidon2Width).Complete}}
 }
 
 // Poseidon2Inputs are the inputs of the sample traces: element k of permutation i is

@@ -35,6 +35,11 @@ type Benchmark struct {
 	// the tables' widths and of heights that LogHeights gives. Every cell is written,
 	// whatever it held, and the same on every call.
 	Fill func(f *field.Field, traces []matrix.Matrix, workers int) [][]field.Elem
+	// FillOn is Fill, which runs its tasks in the given loop.
+	FillOn func(f *field.Field, traces []matrix.Matrix, loop Loop) [][]field.Elem
+	// Defer is nil, or can be called instead of FillOn for an accelerator that fills permutations. It leaves
+	// the traces of such a benchmark, which has no public values, unwritten. The caller puts each Given back.
+	Defer func(f *field.Field, traces []matrix.Matrix, loop Loop) []*matrix.Deferred
 }
 
 // poseidon2Width is the width of the permutations that the benchmark proves.
@@ -43,12 +48,12 @@ const poseidon2Width = 16
 // Circuits lists this package's benchmarks in the order in which they are shown. The work
 // of a sample is that of upstream's example of the same height; its inputs are our own.
 func Circuits() []Benchmark {
-	return []Benchmark{
+	all := []Benchmark{
 		{
 			Name:   "fibonacci",
 			Lower:  []int{0},
 			Tables: only(Fibonacci),
-			Fill: func(f *field.Field, traces []matrix.Matrix, _ int) [][]field.Elem {
+			FillOn: func(f *field.Field, traces []matrix.Matrix, _ Loop) [][]field.Elem {
 				return [][]field.Elem{fillFibonacci(f, traces[0], 0, f.One())}
 			},
 		},
@@ -58,22 +63,27 @@ func Circuits() []Benchmark {
 			Tables: only(func(f *field.Field) air.Table {
 				return Poseidon2(f, poseidon2Width, Poseidon2PerRow)
 			}),
-			Fill: func(f *field.Field, traces []matrix.Matrix, workers int) [][]field.Elem {
-				NewPermutation(f, poseidon2Width).fillTable(traces[0], workers, poseidon2Input(f, poseidon2Width))
+			FillOn: func(f *field.Field, traces []matrix.Matrix, loop Loop) [][]field.Elem {
+				NewPermutation(f, poseidon2Width).fillTable(traces[0], loop, poseidon2Input(f, poseidon2Width))
 				return [][]field.Elem{nil}
 			},
+			Defer: deferPoseidon2,
 		},
 		{
 			Name:       "keccak-f",
 			LogRowsMin: bits.Len(keccak.Rounds), // one whole permutation
 			Lower:      []int{0},
 			Tables:     only(KeccakF),
-			Fill: func(f *field.Field, traces []matrix.Matrix, workers int) [][]field.Elem {
-				fillKeccakTable(f, traces[0], KeccakInputs(traces[0].Height()/keccak.Rounds), workers)
+			FillOn: func(f *field.Field, traces []matrix.Matrix, loop Loop) [][]field.Elem {
+				fillKeccakTable(f, traces[0], KeccakInputs(traces[0].Height()/keccak.Rounds), loop)
 				return [][]field.Elem{nil}
 			},
 		},
 	}
+	for i := range all {
+		all[i] = all[i].WithFill()
+	}
+	return all
 }
 
 // only is the list of one table.

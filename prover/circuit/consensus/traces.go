@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"rpp-node/prover/circuit/consensus/internal/tables"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )
@@ -17,9 +18,14 @@ func Traces(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
 
 // TracesOfChecked is Traces for a witness that has passed Check for v and has not changed.
 func TracesOfChecked(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
+	return TracesOfCheckedOn(v, w, gadget.Tracer{})
+}
+
+// TracesOfCheckedOn is TracesOfChecked, made as the tracer says.
+func TracesOfCheckedOn(v Variant, w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	s := tables.Fill(v.shape(), w.input())
 	s.Bind()
-	return s.Render()
+	return s.Render(t)
 }
 
 func (w *Witness) input() *tables.Input {

@@ -20,6 +20,8 @@
 // tables of the same kind: path for Merkle paths and updates, integer for limbs, sums and the order
 // of digests, and xmss for signatures.
 //
-// A table is immutable after construction. The recorders Permutations and Bytes, which trace
-// generators fill, are not safe for concurrent use. The package starts no goroutines.
+// A table is immutable after construction. The recorders, such as Permutations and Bytes, are not
+// safe for concurrent use. A trace generator that runs in parallel gives each task recorders of its
+// own, and joins them in the order of the tasks, so that the traces do not depend on the number
+// of threads. All parallel work runs in the Loop of a Tracer.
 package gadget

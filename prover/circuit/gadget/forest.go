@@ -100,13 +100,16 @@ func (f Forest) Trace(leaves [][]Digest, p *Permutations) (matrix.Matrix, error)
 		return matrix.Matrix{}, fmt.Errorf("tree: leaves of %d trees, want %d", len(leaves), f.Trees)
 	}
 	n := f.Leaves()
-	m := matrix.GetZero(1<<f.LogHeight(), forestWidth)
-	nodes := make([]field.Elem, 2*n*DigestLen)
 	for tree, l := range leaves {
 		if len(l) != n {
 			return matrix.Matrix{}, fmt.Errorf("tree %d: %d leaves, want %d", tree, len(l), n)
 		}
-		for i, d := range l {
+	}
+	m := p.Tracer.Zeros(1<<f.LogHeight(), forestWidth)
+	p.Chunks(len(leaves), 1, func(tree, _ int, own *Permutations) {
+		nodes := make([]field.Elem, 2*n*DigestLen)
+		own.Expect(n)
+		for i, d := range leaves[tree] {
 			copy(nodes[(n+i)*DigestLen:], d[:])
 		}
 		for level := n; level > 1; level /= 2 { // nodes from level on to those from level/2 on
@@ -116,8 +119,8 @@ func (f Forest) Trace(leaves [][]Digest, p *Permutations) (matrix.Matrix, error)
 			row := m.Row(tree*n + i)
 			copy(row[forestLeft:], nodes[2*i*DigestLen:(2*i+2)*DigestLen])
 			copy(row[forestOut:], nodes[i*DigestLen:(i+1)*DigestLen])
-			p.Record(State(row[forestLeft:]))
+			own.Record(State(row[forestLeft:]))
 		}
-	}
+	})
 	return m, nil
 }

@@ -4,7 +4,6 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/recipe"
 	"rpp-node/prover/matrix"
 )
 
@@ -45,14 +44,3 @@ func FillP2(m matrix.Matrix, question func(i int, in []field.Elem) (count, full 
 
 // P2Answer is the part of a row of P2's trace that is its permutation's output.
 func P2Answer(row []field.Elem) []field.Elem { return row[p2Count-StateLen : p2Count] }
-
-// p2Rows makes rows of P2 from an input and the two counts of answers.
-var p2Rows = &recipe.Kernel{
-	Name: "p2", Width: questionWidth, Rows: 1, Padding: make([]field.Elem, questionWidth),
-	Fill: func(m matrix.Matrix, questions []field.Elem) {
-		permLayout.FillFrom(m, questions, questionWidth)
-		for i := range m.Height() {
-			copy(m.Row(i)[p2Count:], questions[i*questionWidth+StateLen:(i+1)*questionWidth])
-		}
-	},
-}

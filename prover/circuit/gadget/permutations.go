@@ -2,29 +2,34 @@ package gadget
 
 import (
 	"fmt"
+	"slices"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/recipe"
 	"rpp-node/prover/matrix"
 )
 
-// A question is what a row of P2 is made from: the input, and how often the row answers on
-// each bus.
-const (
-	questionCount = StateLen
-	questionFull  = questionCount + 1
-	questionWidth = questionFull + 1
-)
+// A question is what a row of P2 is made from.
+type question struct {
+	in      State
+	answers [2]field.Elem // how often the row answers on perm and on perm_full
+}
+
+// Questions are kept in lists of at most listLen. A list is the unit of work when they are merged.
+const listLen = 1 << 11
 
 // Permutations records the questions that the rows of other tables ask of P2, and makes
 // its trace: rows in the order of the first question, so that the trace is a function of
-// the witness.
+// the witness. The zero value is ready.
 //
 // Record and RecordFull are for callers that know the answer, as those do that compute many at
 // a time.
 type Permutations struct {
-	questions []field.Elem
-	index     questionIndex
+	// Tracer makes the trace of P2, and the traces of all gadgets that are given this recorder.
+	Tracer Tracer
+
+	lists    [][]question // in the order of the questions
+	merged   bool         // no two questions have the same input
+	expected int          // the number of questions that have been announced and have no room yet
 }
 
 // NewPermutations starts a record.
@@ -33,29 +38,56 @@ func NewPermutations() *Permutations {
 }
 
 // Count is the number of different permutations asked for: the rows that P2 needs.
-func (p *Permutations) Count() int { return len(p.questions) / questionWidth }
-
-// Expect makes room for so many different permutations. Nothing may have been asked before.
-func (p *Permutations) Expect(n int) {
-	p.questions = make([]field.Elem, 0, n*questionWidth)
-	p.index = newQuestionIndex(n)
+func (p *Permutations) Count() int {
+	p.merge()
+	return p.questions()
 }
 
-// record counts a question in one of the counts.
-func (p *Permutations) record(in *State, count int) {
-	at := p.index.place(p.questions, in)
-	if at == len(p.questions) {
-		p.questions = append(append(p.questions, in[:]...), 0, 0)
+// questions counts the entries of the lists.
+func (p *Permutations) questions() (n int) {
+	for _, list := range p.lists {
+		n += len(list)
 	}
-	answers := &p.questions[at+count]
-	*answers = Field.Add(*answers, Field.One())
+	return n
+}
+
+// Expect says that so many questions will follow. It only saves time.
+func (p *Permutations) Expect(n int) { p.expected = max(n, 0) }
+
+// Join records the questions of another recorder, which must not be used again.
+func (p *Permutations) Join(other *Permutations) {
+	p.lists, p.merged = append(p.lists, other.lists...), false
+}
+
+// Chunks is Loop.Chunks for tasks that ask questions. Each task has a recorder of its own, and the result is
+// the same as if the tasks had recorded in p one after another.
+func (p *Permutations) Chunks(n, size int, do func(from, to int, own *Permutations)) {
+	for _, own := range Collect(p.Tracer.Loop, n, size, func(from, to int) *Permutations {
+		own := &Permutations{Tracer: p.Tracer}
+		do(from, to, own)
+		return own
+	}) {
+		p.Join(own)
+	}
+}
+
+// record adds a question on one of the two buses.
+func (p *Permutations) record(in *State, bus int) {
+	if n := len(p.lists); n == 0 || len(p.lists[n-1]) == listLen {
+		room := min(p.expected, listLen)
+		p.lists, p.expected = append(p.lists, make([]question, 0, room)), p.expected-room
+	}
+	q := question{in: *in}
+	q.answers[bus] = Field.One()
+	last := &p.lists[len(p.lists)-1]
+	*last, p.merged = append(*last, q), false
 }
 
 // Record records a question on perm.
-func (p *Permutations) Record(in State) { p.record(&in, questionCount) }
+func (p *Permutations) Record(in State) { p.record(&in, 0) }
 
 // RecordFull records a question on perm_full.
-func (p *Permutations) RecordFull(in State) { p.record(&in, questionFull) }
+func (p *Permutations) RecordFull(in State) { p.record(&in, 1) }
 
 // RecordNode is Record for an inner node.
 func (p *Permutations) RecordNode(left, right Digest) { p.Record(join(left, right)) }
@@ -86,6 +118,9 @@ func (p *Permutations) AskFull(in State) State {
 	return Permute(in)
 }
 
+// p2Together is the number of rows of P2 that one task writes.
+const p2Together = 256
+
 // Trace is P2's trace of 2^logHeight rows. Padding rows permute zeros and answer
 // nothing.
 func (p *Permutations) Trace(logHeight int) (matrix.Matrix, error) {
@@ -93,7 +128,23 @@ func (p *Permutations) Trace(logHeight int) (matrix.Matrix, error) {
 	if p.Count() > height {
 		return matrix.Matrix{}, fmt.Errorf("p2: %d permutations do not fit 2^%d rows; use a larger variant", p.Count(), logHeight)
 	}
-	m := matrix.Get(height, p2Width)
-	recipe.Recipe{Kernel: p2Rows, Records: p.questions}.Make(m)
-	return m, nil
+	starts := make([]int, len(p.lists)+1) // the first row of each list
+	for i, list := range p.lists {
+		starts[i+1] = starts[i] + len(list)
+	}
+	return p.Tracer.PermutationTable(height, p2Width, p2Together, func(rows matrix.Matrix, first int) {
+		list, _ := slices.BinarySearch(starts[1:], first)
+		var padding question
+		for i := range rows.Height() {
+			for list < len(p.lists) && starts[list+1] <= first+i {
+				list++
+			}
+			q, row := &padding, rows.Row(i)
+			if list < len(p.lists) {
+				q = &p.lists[list][first+i-starts[list]]
+			}
+			*(*State)(row) = q.in
+			*(*[2]field.Elem)(row[len(row)-len(q.answers):]) = q.answers
+		}
+	}), nil
 }

@@ -35,6 +35,13 @@ func (r *Bytes) Ask(v field.Elem) {
 	}
 }
 
+// Join records the questions of another recorder.
+func (r *Bytes) Join(other *Bytes) {
+	for i, n := range other.count {
+		r.count[i] += n
+	}
+}
+
 // Trace is Range8's trace.
 func (r *Bytes) Trace() matrix.Matrix {
 	m := matrix.New(len(r.count), 1)

@@ -5,7 +5,6 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/poseidon2"
 )
@@ -101,7 +100,7 @@ type Message struct {
 
 // NewMessage cuts elems into blocks.
 func NewMessage(id uint64, d Domain, elems []field.Elem) Message {
-	m := Message{ID: id, Domain: d, Length: len(elems)}
+	m := Message{ID: id, Domain: d, Length: len(elems), Blocks: make([]Digest, 0, len(elems)/Rate+1)}
 	for first := true; first || len(elems) > 0; first = false {
 		var block Digest
 		elems = elems[copy(block[:], elems):]
@@ -120,19 +119,20 @@ func SpongeTrace(messages []Message, p *Permutations, logHeight int) (matrix.Mat
 	if rows > 1<<logHeight {
 		return matrix.Matrix{}, fmt.Errorf("sponge: %d blocks do not fit 2^%d rows; use a larger variant", rows, logHeight)
 	}
-	t := matrix.GetZero(1<<logHeight, spongeWidth)
+	t := p.Tracer.Zeros(1<<logHeight, spongeWidth)
 	const together = 4 * poseidon2.Lanes
-	parallel.Chunks(len(messages), together, func(from, to int) {
-		absorb(messages[from:to], t.Rows(first[from], first[to]))
-	})
-	for i := range rows {
-		in := State(t.Row(i)[spongeBlock:])
-		if t.Row(i)[spongeLast] != 0 {
-			p.Record(in)
-		} else {
-			p.RecordFull(in)
+	p.Chunks(len(messages), together, func(from, to int, own *Permutations) {
+		rows := t.Rows(first[from], first[to])
+		absorb(messages[from:to], rows)
+		own.Expect(rows.Height())
+		for i := range rows.Height() {
+			if row := rows.Row(i); row[spongeLast] != 0 {
+				own.Record(State(row[spongeBlock:]))
+			} else {
+				own.RecordFull(State(row[spongeBlock:]))
+			}
 		}
-	}
+	})
 	return t, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger/internal/tables"
+	"rpp-node/prover/poseidon2"
 )
 
 // apply checks w and applies its list to its accounts, by the chain's rules:
@@ -18,7 +19,7 @@ import (
 //   - the balance is at least amount and fee together, and no balance passes 2^128;
 //   - a receiver without an account gets one;
 //   - in a block, the proposer receives all fees when the last transaction is done.
-func (w *Witness) apply(v Variant) (*tables.Input, error) {
+func (w *Witness) apply(v Variant, loop gadget.Loop) (*tables.Input, error) {
 	if err := w.check(v); err != nil {
 		return nil, err
 	}
@@ -26,18 +27,21 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 	if w.applied != nil && !unshown {
 		return w.applied, nil
 	}
-	b, err := w.open(w.receivers())
+	var b *book
+	var err error
+	var unsigned []error
+	loop.All(func() { b, err = w.open(w.receivers()) }, func() { unsigned = w.unsigned(loop) })
 	if err != nil {
 		return nil, err
 	}
 	if unshown {
 		return nil, w.unshown()
 	}
-	unsigned := w.unsigned()
 	in := &tables.Input{Chain: w.Chain, Height: w.Height, Root: b.leaves.Root()}
 	if v.Segment {
 		in.Segment, in.Proposer = *w.Segment, w.Proposer
 	}
+	in.Transfers, b.changes = make([]tables.Transfer, 0, len(w.Transfers)), make([]change, 0, 3*len(w.Transfers))
 	fees := in.Segment.Carried
 	for i := range w.Transfers {
 		t := &w.Transfers[i]
@@ -67,24 +71,26 @@ func (w *Witness) apply(v Variant) (*tables.Input, error) {
 			return nil, bad("accounts[%d]: no transaction uses slot %d; remove this account", i, a.Slot)
 		}
 	}
-	b.close(in)
+	b.close(in, loop)
 	return in, nil
 }
 
 // ids are the identifiers of the transactions.
-func (w *Witness) ids() []gadget.Digest {
-	return account.IDs(len(w.Transfers), func(i int) *account.Transaction { return &w.Transfers[i].Transaction })
+func ids(transfers []Transfer) []gadget.Digest {
+	return account.IDs(len(transfers), func(i int) *account.Transaction { return &transfers[i].Transaction })
 }
 
 // unsigned says of each transaction why its signature is not its signer's, or nil.
-func (w *Witness) unsigned() []error {
-	claims := make([]signature.Claim, len(w.Transfers))
-	for i, id := range w.ids() {
-		t := &w.Transfers[i]
-		claims[i] = signature.Claim{Key: t.Signer, Message: id, Signature: &t.Signature}
-	}
-	errs := make([]error, len(claims))
-	copy(errs, signature.VerifyAll(claims))
+func (w *Witness) unsigned(loop gadget.Loop) []error {
+	errs := make([]error, len(w.Transfers))
+	loop.Chunks(len(errs), poseidon2.Lanes, func(from, to int) {
+		transfers := w.Transfers[from:to]
+		claims := make([]signature.Claim, len(transfers))
+		for i, id := range ids(transfers) {
+			claims[i] = signature.Claim{Key: transfers[i].Signer, Message: id, Signature: &transfers[i].Signature}
+		}
+		copy(errs[from:], signature.VerifyAll(claims))
+	})
 	return errs
 }
 

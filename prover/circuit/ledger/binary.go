@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/witness"
@@ -71,9 +70,11 @@ func (w *Witness) AppendBinary(b []byte) []byte {
 
 // DecodeBinary reads what AppendBinary wrote, and nothing else: a witness has one binary
 // form.
-func (f *Family) DecodeBinary(data []byte) (*Witness, error) { return changeable(f.decodeBinary(data)) }
+func (f *Family) DecodeBinary(data []byte) (*Witness, error) {
+	return changeable(f.decodeBinary(data, nil))
+}
 
-func (f *Family) decodeBinary(data []byte) (*Witness, error) {
+func (f *Family) decodeBinary(data []byte, loop gadget.Loop) (*Witness, error) {
 	r, variant := witness.OpenBinary(data, MaxBinaryBytes, ErrWitness, f.header())
 	w := &Witness{Family: f, Variant: variant, Chain: r.Uint64("chain")}
 	if f.Block {
@@ -86,26 +87,19 @@ func (f *Family) decodeBinary(data []byte) (*Witness, error) {
 			r.Fail("segment.last: %d; want 0 or 1", last)
 		}
 	}
-	w.Accounts = counted(r, "accounts", maxAccounts, takeAccount)
+	w.Accounts = witness.Records(r, loop, "accounts", r.Count("accounts", maxAccounts), accountBytes, takeAccount)
 	w.Free = r.Uint32("free")
-	w.Siblings = counted(r, "siblings", maxSiblings, (*witness.Binary).Digest)
-	w.Transfers = counted(r, "transactions", maxTransactions, takeTransfer)
+	w.Siblings = witness.Records(r, loop, "siblings", r.Count("siblings", maxSiblings), gadget.DigestBytes, takeSibling)
+	w.Transfers = witness.Records(r, loop, "transactions", r.Count("transactions", maxTransactions), transferBytes, takeTransfer)
 	if err := r.Close(); err != nil {
 		return nil, err
 	}
-	return w.checked()
+	return w.checked(loop)
 }
 
-// counted reads a number, at most limit, and so many elements.
-func counted[T any](r *witness.Binary, field string, limit int, take func(r *witness.Binary, field string) T) (all []T) {
-	n := r.Count(field, limit)
-	for i := 0; i < n && !r.Failed(); i++ {
-		all = append(all, take(r, fmt.Sprintf("%s[%d]", field, i)))
-	}
-	return all
-}
+func takeSibling(r *witness.Binary, field string, d *gadget.Digest) { *d = r.Digest(field) }
 
-func takeAccount(r *witness.Binary, field string) (a Account) {
+func takeAccount(r *witness.Binary, field string, a *Account) {
 	a.Slot = r.Uint32(field + ".slot")
 	a.Record.Address = r.Digest(field + ".address")
 	a.Record.Next = r.Digest(field + ".next")
@@ -114,10 +108,9 @@ func takeAccount(r *witness.Binary, field string) (a Account) {
 	a.Record.NextLeaf = r.Uint32(field + ".next_leaf")
 	a.Record.Tier = r.Uint8(field + ".tier")
 	a.Record.Key = r.Digest(field + ".key")
-	return a
 }
 
-func takeTransfer(r *witness.Binary, field string) (t Transfer) {
+func takeTransfer(r *witness.Binary, field string, t *Transfer) {
 	t.From = r.Digest(field + ".from")
 	t.To = r.Digest(field + ".to")
 	t.Key = r.Digest(field + ".key")
@@ -127,5 +120,4 @@ func takeTransfer(r *witness.Binary, field string) (t Transfer) {
 	t.Tier = r.Uint8(field + ".tier")
 	t.Signer = r.Digest(field + ".signer")
 	r.Signature(field+".signature", &t.Signature)
-	return t
 }

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/chain/tree"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger/internal/tables"
+	"rpp-node/prover/poseidon2"
 )
 
 // book is the accounts of a witness, as its transactions change them. It knows the others
@@ -116,16 +117,19 @@ func (b *book) replace(e *entry, old, new account.Record) tables.Change {
 }
 
 // close makes all changes, and gives those of in what they found and left in the tree.
-func (b *book) close(in *tables.Input) {
-	records := make([]account.Record, len(b.changes))
-	for i := range b.changes {
-		records[i] = b.changes[i].record
-	}
+func (b *book) close(in *tables.Input, loop gadget.Loop) {
 	changes := make([]tree.Change, len(b.changes))
-	for i, leaf := range account.Leaves(records) {
-		changes[i] = tree.Change{Index: uint64(b.changes[i].slot), Leaf: leaf, Look: b.changes[i].look}
-	}
-	steps := b.leaves.Replay(changes)
+	loop.Chunks(len(changes), 4*poseidon2.Lanes, func(from, to int) {
+		records := make([]account.Record, to-from)
+		for i := range records {
+			records[i] = b.changes[from+i].record
+		}
+		for i, leaf := range account.Leaves(records) {
+			c := &b.changes[from+i]
+			changes[from+i] = tree.Change{Index: uint64(c.slot), Leaf: leaf, Look: c.look}
+		}
+	})
+	steps := b.leaves.ReplayOn(loop, changes)
 	next := func() *tree.Step {
 		s := &steps[0]
 		steps = steps[1:]

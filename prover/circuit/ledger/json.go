@@ -63,9 +63,11 @@ func appendLines(b []byte, key string, n int, element func(b []byte, i int) []by
 
 // DecodeJSON reads a witness in JSON. Keys may stand in any order; each must stand
 // exactly once, spelt exactly, and no other may.
-func (f *Family) DecodeJSON(data []byte) (*Witness, error) { return changeable(f.decodeJSON(data)) }
+func (f *Family) DecodeJSON(data []byte) (*Witness, error) {
+	return changeable(f.decodeJSON(data, nil))
+}
 
-func (f *Family) decodeJSON(data []byte) (*Witness, error) {
+func (f *Family) decodeJSON(data []byte, loop gadget.Loop) (*Witness, error) {
 	w := &Witness{Family: f}
 	err := witness.ReadJSON(data, MaxJSONBytes, ErrWitness, func(r *witness.JSON) []witness.Field {
 		fields := []witness.Field{
@@ -90,7 +92,7 @@ func (f *Family) decodeJSON(data []byte) (*Witness, error) {
 	if err != nil {
 		return nil, err
 	}
-	return w.checked()
+	return w.checked(loop)
 }
 
 // list is a field with an array of at most limit elements.

@@ -33,7 +33,7 @@ func (v Variant) OpenBlock(accounts *account.Tree, h Head, transfers []Transfer,
 		n := min(each, len(transfers))
 		at.Last = n == len(transfers)
 		w := v.open(accounts, h, transfers[:n:n], at)
-		in, err := w.apply(v)
+		in, err := w.apply(v, nil)
 		if err == nil {
 			err = advance(accounts, in)
 		}

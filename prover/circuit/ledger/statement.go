@@ -37,7 +37,7 @@ func concat(digests []gadget.Digest) []field.Elem {
 
 // Statement is the public values that w proves. It applies the list without making a trace.
 func (v Variant) Statement(w *Witness) (Publics, error) {
-	in, err := w.apply(v)
+	in, err := w.apply(v, nil)
 	if err != nil {
 		return Publics{}, err
 	}
@@ -46,7 +46,7 @@ func (v Variant) Statement(w *Witness) (Publics, error) {
 
 func (w *Witness) statement(in *tables.Input) Publics {
 	p := Publics{Segment: in.Segment, Fees: in.Segment.Carried, Before: in.Root, After: in.Root, Count: uint32(len(w.Transfers)), Height: w.Height, Chain: w.Chain}
-	ids := w.ids()
+	ids := ids(w.Transfers)
 	for i := range in.Transfers {
 		t := &in.Transfers[i]
 		p.Fees, _ = p.Fees.Add(gadget.U128{Lo: t.Transaction.Fee})
@@ -69,11 +69,16 @@ func (w *Witness) statement(in *tables.Input) Publics {
 // Traces makes the traces of v's tables and, for each table, its public values. It refuses
 // a witness that proves nothing.
 func (v Variant) Traces(w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
-	in, err := w.apply(v)
+	return v.TracesOn(w, gadget.Tracer{})
+}
+
+// TracesOn is Traces, made as the tracer says.
+func (v Variant) TracesOn(w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+	in, err := w.apply(v, t.Loop)
 	if err != nil {
 		return nil, nil, err
 	}
-	s := tables.Fill(v.shape(), in)
+	s := tables.Fill(v.shape(), in, t.Loop)
 	s.Conclude()
-	return s.Render()
+	return s.Render(t)
 }

@@ -1,6 +1,7 @@
 package pruning
 
 import (
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -9,12 +10,17 @@ import (
 // Traces makes the traces of v's tables and, for each table, its public values. It
 // refuses a witness that fails Check.
 func Traces(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
+	return TracesOn(v, w, gadget.Tracer{})
+}
+
+// TracesOn is Traces, made as the tracer says.
+func TracesOn(v Variant, w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	if err := w.Check(v); err != nil {
 		return nil, nil, err
 	}
 	s := tables.Fill(v.shape(), w.input())
 	s.Bind()
-	return s.Render()
+	return s.Render(t)
 }
 
 func (w *Witness) input() *tables.Input {

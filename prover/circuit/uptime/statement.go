@@ -54,12 +54,17 @@ func Statement(v Variant, w *Witness) (Publics, error) {
 // Traces makes the traces of v's tables and, for each table, its public values. It
 // refuses a witness that fails Check.
 func Traces(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, error) {
+	return TracesOn(v, w, gadget.Tracer{})
+}
+
+// TracesOn is Traces, made as the tracer says.
+func TracesOn(v Variant, w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	if err := w.Check(v); err != nil {
 		return nil, nil, err
 	}
 	s := tables.Fill(v.shape(), w.input())
 	s.Bind()
-	return s.Render()
+	return s.Render(t)
 }
 
 func (w *Witness) input() *tables.Input {

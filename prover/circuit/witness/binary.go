@@ -144,6 +144,35 @@ func (r *Binary) digest(field string, b []byte, d *gadget.Digest) {
 	*d = v
 }
 
+// recordsTogether is about the number of bytes that one task of Records reads.
+const recordsTogether = 32 << 10
+
+// Records reads n records of size bytes each, in the tasks of a loop. take must read exactly that many bytes,
+// or fail. The error is the one that reading the records one after another would give.
+func Records[T any](r *Binary, loop gadget.Loop, field string, n, size int, take func(r *Binary, field string, record *T)) []T {
+	if n == 0 || r.Failed() {
+		return nil
+	}
+	all := make([]T, min(n, len(r.rest)/size+1)) // reading fails at the first record that is truncated
+	for _, own := range gadget.Collect(loop, len(all), recordsTogether/size+1, func(from, to int) *Binary {
+		own := &Binary{rest: r.rest[from*size:], fault: r.fault}
+		for i := from; i < to; i++ {
+			// The name of a record is needed only for an error, so the record is read again in that case.
+			before := *own
+			if take(own, "", &all[i]); own.Failed() {
+				take(&before, fmt.Sprintf("%s[%d]", field, i), &all[i])
+				return &before
+			}
+		}
+		return own
+	}) {
+		if r.err == nil {
+			*r = *own
+		}
+	}
+	return all
+}
+
 // Count reads the number of what follows, two bytes, at most limit.
 func (r *Binary) Count(field string, limit int) int {
 	n := int(r.Uint16(field))

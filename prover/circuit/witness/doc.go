@@ -8,5 +8,5 @@
 // length is checked against a limit and against the remaining input before any memory is allocated
 // for it.
 //
-// Readers and streams are not safe for concurrent use. The package starts no goroutines.
+// Readers and streams are not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package witness

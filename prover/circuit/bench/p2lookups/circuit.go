@@ -40,8 +40,8 @@ func Benchmark() bench.Benchmark {
 				tableBlocks: asking("blocks", gadget.StateLen, gadget.AskPermFull),
 			}
 		},
-		Fill: fill,
-	}
+		FillOn: fill,
+	}.WithFill()
 }
 
 // asking is a table without constraints of its own: each row asks one question, whose
@@ -56,14 +56,8 @@ func asking(name string, answer int, ask func(b *air.Builder, count air.Expr, in
 const chunkRows = 256
 
 // fill has permutation i of (16i, 16i + 1, …, 16i + 15) in row i.
-func fill(f *field.Field, traces []matrix.Matrix, workers int) [][]field.Elem {
-	p2 := traces[tableP2]
-	bench.ForRanges(p2.Height()/blockStride, workers, func(from, to int) {
-		from, to = from*blockStride, to*blockStride
-		for ; from < to; from += chunkRows {
-			fillRows(f, traces, from, min(from+chunkRows, to))
-		}
-	})
+func fill(f *field.Field, traces []matrix.Matrix, loop bench.Loop) [][]field.Elem {
+	gadget.Loop(loop).Chunks(traces[tableP2].Height(), chunkRows, func(from, to int) { fillRows(f, traces, from, to) })
 	return make([][]field.Elem, len(traces))
 }
 

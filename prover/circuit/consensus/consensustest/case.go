@@ -73,7 +73,7 @@ func (l *lie) tellOf(v consensus.Variant, w *world) circuittest.Case {
 	circuittest.Step(l.tallied, s)
 	s.Conclude()
 	circuittest.Step(l.bound, s)
-	traces, publics, err := s.Render()
+	traces, publics, err := s.Render(gadget.Tracer{})
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.rendered, traces)
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: v.Name, Traces: traces, Publics: publics}

@@ -81,20 +81,32 @@ type Recorder struct {
 // Ask records the questions of one call of the package's Ask. One about a value that is no
 // limb has no answer.
 func (r *Recorder) Ask(limbs ...field.Elem) {
-	if r.index == nil {
-		r.index = map[[perMessage]field.Elem]int{}
-	}
 	for len(limbs) > 0 {
 		var message [perMessage]field.Elem
 		limbs = limbs[copy(message[:], limbs):]
-		i, ok := r.index[message]
-		if !ok {
-			i = len(r.rows)
-			r.index[message] = i
-			r.rows, r.count = append(r.rows, message), append(r.count, 0)
-		}
-		r.count[i]++
+		r.add(message, 1)
 	}
+}
+
+// Join records the questions of another recorder.
+func (r *Recorder) Join(other *Recorder) {
+	for i, message := range other.rows {
+		r.add(message, other.count[i])
+	}
+}
+
+// add records a question so many times.
+func (r *Recorder) add(message [perMessage]field.Elem, times uint64) {
+	if r.index == nil {
+		r.index = map[[perMessage]field.Elem]int{}
+	}
+	i, ok := r.index[message]
+	if !ok {
+		i = len(r.rows)
+		r.index[message] = i
+		r.rows, r.count = append(r.rows, message), append(r.count, 0)
+	}
+	r.count[i] += times
 }
 
 // U64 writes v into the first four columns of row and asks for its limbs.

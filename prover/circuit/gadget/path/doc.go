@@ -16,5 +16,5 @@
 //   - The requesting table fixes the depth. An attacker therefore cannot present an inner node as a
 //     leaf with a shorter path, or a node below a leaf with a longer path.
 //
-// Recorders are not safe for concurrent use. The package starts no goroutines.
+// Recorders are not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package path

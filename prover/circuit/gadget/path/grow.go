@@ -120,7 +120,7 @@ type GrowRecorder struct {
 // RecordAppend records a question about a leaf that is set behind the last one taken, whose
 // place is one less. Siblings are those of the two places before the change.
 func (r *GrowRecorder) RecordAppend(index uint64, last, new gadget.Digest, lastSiblings, siblings []gadget.Digest) {
-	r.appended = append(r.appended, run{index: index, siblings: siblings, leaf: new, old: last, oldSiblings: lastSiblings, answers: colUpdates})
+	r.appended = append(r.appended, &run{index: index, siblings: siblings, leaf: new, old: last, oldSiblings: lastSiblings, answers: colUpdates})
 	depth := len(siblings)
 	for level := range min(depth, len(r.empties)) {
 		if below := depth - level - 1; index>>below&1 == 0 || (index-1)>>below&1 == 0 {
@@ -133,6 +133,15 @@ func (r *GrowRecorder) RecordAppend(index uint64, last, new gadget.Digest, lastS
 func (r *GrowRecorder) Append(index uint64, last, new gadget.Digest, lastSiblings, siblings []gadget.Digest) (oldRoot, newRoot gadget.Digest) {
 	r.RecordAppend(index, last, new, lastSiblings, siblings)
 	return root(index-1, last, lastSiblings), root(index, new, siblings)
+}
+
+// Join records the questions of another recorder, including those about paths.
+func (r *GrowRecorder) Join(other *GrowRecorder) {
+	r.Paths.Join(&other.Paths)
+	r.runs, r.appended = append(r.runs, other.runs...), append(r.appended, other.appended...)
+	for level, n := range other.empties {
+		r.empties[level] += n
+	}
 }
 
 // writeAppended writes what the row of a level says of a leaf that is appended.

@@ -3,7 +3,6 @@ package path
 import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/poseidon2"
 )
@@ -36,7 +35,7 @@ func root(index uint64, node gadget.Digest, siblings []gadget.Digest) gadget.Dig
 }
 
 // runs are questions in their order.
-type runs []run
+type runs []*run
 
 func (r runs) height() int {
 	n := 0
@@ -46,22 +45,24 @@ func (r runs) height() int {
 	return n
 }
 
-// fill writes the rows of all runs into m, which begins with zeros. Both sides of a run
-// without update are its one path.
-func (r runs) fill(m matrix.Matrix, sides ...side) {
-	const together = 2 * poseidon2.Lanes
-	from, at := 0, make([]matrix.Matrix, len(r))
+// fill writes the rows of all runs into m, which begins with zeros, and asks p for their nodes. Both
+// sides of a run without update are its one path.
+func (r runs) fill(m matrix.Matrix, p *gadget.Permutations, sides ...side) {
+	first, at := make([]int, len(r)+1), make([]matrix.Matrix, len(r))
 	for i := range r {
-		at[i] = m.Rows(from, from+r[i].rows())
-		from += r[i].rows()
+		first[i+1] = first[i] + r[i].rows()
+		at[i] = m.Rows(first[i], first[i+1])
 	}
-	parallel.Chunks(len(r), together, func(from, to int) {
+	p.Chunks(len(r), poseidon2.Lanes, func(from, to int, own *gadget.Permutations) {
 		for i := from; i < to; i++ {
 			r[i].write(at[i], m.Width)
 		}
 		for _, s := range sides {
 			climbAll(r[from:to], at[from:to], s)
 		}
+		rows := m.Rows(first[from], first[to])
+		own.Expect((rows.Height() - (to - from)) * len(sides))
+		askNodes(rows, own, sides...)
 	})
 }
 

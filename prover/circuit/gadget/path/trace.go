@@ -15,15 +15,18 @@ type Recorder struct{ runs runs }
 // Record records a question about a leaf with these siblings, as tree.Tree's Path returns
 // them.
 func (r *Recorder) Record(index uint64, leaf gadget.Digest, siblings []gadget.Digest) {
-	r.runs = append(r.runs, run{index: index, siblings: siblings, leaf: leaf, answers: colCount})
+	r.runs = append(r.runs, &run{index: index, siblings: siblings, leaf: leaf, answers: colCount})
 }
 
 // RecordLater is Record for a leaf that is found before the trace is made: set gives it.
 func (r *Recorder) RecordLater(index uint64, siblings []gadget.Digest) (set func(leaf gadget.Digest)) {
-	i := len(r.runs)
 	r.Record(index, gadget.Digest{}, siblings)
-	return func(leaf gadget.Digest) { r.runs[i].leaf = leaf }
+	recorded := r.runs[len(r.runs)-1]
+	return func(leaf gadget.Digest) { recorded.leaf = leaf }
 }
+
+// Join records the questions of another recorder. The functions that its RecordLater has returned stay valid.
+func (r *Recorder) Join(other *Recorder) { r.runs = append(r.runs, other.runs...) }
 
 // Ask is Record, and returns the root.
 func (r *Recorder) Ask(index uint64, leaf gadget.Digest, siblings []gadget.Digest) gadget.Digest {
@@ -49,7 +52,7 @@ type UpdateRecorder struct {
 
 // Record records a question about replacing a leaf.
 func (r *UpdateRecorder) Record(index uint64, old, new gadget.Digest, siblings []gadget.Digest) {
-	r.runs = append(r.runs, run{index: index, siblings: siblings, leaf: new, old: old, answers: colUpdates})
+	r.runs = append(r.runs, &run{index: index, siblings: siblings, leaf: new, old: old, answers: colUpdates})
 }
 
 // Ask is Record, and returns the roots before and after.
@@ -72,8 +75,7 @@ func trace(table string, logHeight, width int, p *gadget.Permutations, r runs, s
 	if rows > 1<<logHeight {
 		return matrix.Matrix{}, fmt.Errorf("%s: %d rows do not fit 2^%d; use a larger variant", table, rows, logHeight)
 	}
-	m := matrix.GetZero(1<<logHeight, width)
-	r.fill(m, sides...)
-	askNodes(m.Rows(0, rows), p, sides...)
+	m := p.Tracer.Zeros(1<<logHeight, width)
+	r.fill(m, p, sides...)
 	return m, nil
 }

@@ -183,7 +183,7 @@ func TestChains(t *testing.T) {
 			this.Values[c] = gadget.Digest(m.Row(at))
 			at += s + 1
 		}
-		r.run(&this, decode(steps), func(leaf gadget.Digest) {
+		r.run(&this, steps, func(leaf gadget.Digest) {
 			if want := this.LeafDigest(steps); leaf != want {
 				t.Errorf("run %d: leaf %v, want %v", i, leaf, want)
 			}

@@ -12,5 +12,5 @@
 // signature.Depth + 1 rows of the path table, signature.Depth + 1 rows of P2, and one byte lookup.
 //
 // The caller must check that no leaf signs two messages. Recorders are not safe for concurrent use.
-// The package starts no goroutines.
+// Parallel work runs in a gadget.Loop.
 package xmss

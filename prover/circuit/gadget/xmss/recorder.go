@@ -7,8 +7,8 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/gadget/path"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/recipe"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/poseidon2"
 )
 
 // Recorder records what signatures ask, and makes the trace of Chains.
@@ -17,8 +17,7 @@ type Recorder struct {
 	Bytes *gadget.Bytes
 	Paths *path.Recorder
 
-	runs   []field.Elem // the records of runsRows
-	leaves []func(leaf gadget.Digest)
+	runs []run
 }
 
 // Record writes the columns from at on that Verify reads, but for the leaf's digest, and
@@ -31,8 +30,8 @@ func (r *Recorder) Record(row []field.Elem, at int, key, message gadget.Digest, 
 	digest := s.Digest(key, message)
 	r.claim(row[at:][:Width], key, message, digest, s)
 	tellPath := r.Paths.RecordLater(uint64(s.Leaf%signature.Leaves), s.Path[:])
-	if _, ok := signature.Encode(digest); ok {
-		r.run(s, digest, func(leaf gadget.Digest) {
+	if steps, ok := signature.Encode(digest); ok {
+		r.run(s, steps, func(leaf gadget.Digest) {
 			copy(row[at+colEnds:], leaf[:])
 			tellPath(leaf)
 		})
@@ -45,7 +44,7 @@ func (r *Recorder) Fill(row []field.Elem, at int, key, message gadget.Digest, s 
 	r.claim(row[at:][:Width], key, message, digest, s)
 	var ends gadget.Digest
 	if steps, ok := signature.Encode(digest); ok {
-		r.run(s, digest, func(gadget.Digest) {})
+		r.run(s, steps, func(gadget.Digest) {})
 		ends = s.LeafDigest(steps)
 		copy(row[at+colEnds:], ends[:])
 	}
@@ -67,26 +66,32 @@ func (r *Recorder) claim(row []field.Elem, key, message, digest gadget.Digest, s
 }
 
 // run records a question to Chains.
-func (r *Recorder) run(s *signature.Signature, digest gadget.Digest, leaf func(gadget.Digest)) {
-	r.leaves = append(r.leaves, leaf)
-	r.runs = append(r.runs, gadget.Field.FromUint(uint64(s.Leaf)), gadget.Field.One())
-	r.runs = append(r.runs, digest[:signature.Words]...)
-	for _, v := range s.Values {
-		r.runs = append(r.runs, v[:]...)
-	}
+func (r *Recorder) run(s *signature.Signature, steps [signature.Chains]uint8, tell func(gadget.Digest)) {
+	values := s.Values
+	r.runs = append(r.runs, run{leaf: gadget.Field.FromUint(uint64(s.Leaf)), count: gadget.Field.One(), steps: steps, values: &values, tell: tell})
 }
+
+// Join records the questions that another recorder has asked of Chains. The caller joins the recorders
+// to which it has passed its other questions.
+func (r *Recorder) Join(other *Recorder) { r.runs = append(r.runs, other.runs...) }
 
 // Trace is the trace of Chains in 2^logHeight rows.
 func (r *Recorder) Trace(logHeight int) (matrix.Matrix, error) {
 	height := 1 << logHeight
-	if len(r.leaves)*RunRows > height {
-		return matrix.Matrix{}, fmt.Errorf("chains: %d signatures do not fit 2^%d rows; use a larger variant", len(r.leaves), logHeight)
+	if len(r.runs)*RunRows > height {
+		return matrix.Matrix{}, fmt.Errorf("chains: %d signatures do not fit 2^%d rows; use a larger variant", len(r.runs), logHeight)
 	}
-	m := matrix.Get(height, chainsWidth)
-	recipe.Recipe{Kernel: runsRows, Records: r.runs}.Make(m)
-	for i, tell := range r.leaves {
-		last := m.Row((i+1)*RunRows - 1)
-		tell(gadget.Digest(last[chainsKept-gadget.StateLen:]))
+	leaves := make([]gadget.Digest, height/RunRows)
+	var tracer gadget.Tracer
+	if r.P2 != nil {
+		tracer = r.P2.Tracer
+	}
+	m := tracer.PermutationTable(height, chainsWidth, poseidon2.Lanes*RunRows, func(rows matrix.Matrix, first int) {
+		first /= RunRows
+		walkAll(rows, r.runs[min(first, len(r.runs)):], leaves[first:])
+	})
+	for i := range r.runs {
+		r.runs[i].tell(leaves[i])
 	}
 	return m, nil
 }

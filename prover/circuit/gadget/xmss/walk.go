@@ -4,93 +4,66 @@ import (
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/recipe"
 	"rpp-node/prover/matrix"
 )
 
-// A run of Chains is made from the leaf's number, how often the run answers, the encoded words,
-// and the values of its chains.
-const (
-	runLeaf   = 0
-	runCount  = 1
-	runWords  = 2
-	runValues = runWords + signature.Words
-	runWidth  = runValues + signature.Chains*gadget.DigestLen
-)
-
-var runsRows = &recipe.Kernel{Name: "chains", Width: runWidth, Rows: RunRows, Padding: padding, Fill: fillRuns}
+// run is what the rows of one signature in Chains are made from.
+type run struct {
+	leaf, count field.Elem // the leaf's number, and how often the run answers
+	steps       [signature.Chains]uint8
+	values      *[signature.Chains]gadget.Digest
+	tell        func(leaf gadget.Digest) // receives the leaf's digest
+}
 
 // padding is the run that fills the table: it answers nothing.
-var padding = func() []field.Elem {
-	run := make([]field.Elem, runWidth)
-	var steps [signature.Chains]uint8
+var padding = func() run {
+	r := run{values: new([signature.Chains]gadget.Digest)}
 	for c, left := 0, uint8(signature.Revealed); left > 0; c++ {
-		steps[c] = min(left, signature.Steps)
-		left -= steps[c]
+		r.steps[c] = min(left, signature.Steps)
+		left -= r.steps[c]
 	}
-	digest := decode(steps)
-	copy(run[runWords:runValues], digest[:])
-	return run
+	return r
 }()
-
-// decode is a digest that signature.Encode makes steps of.
-func decode(steps [signature.Chains]uint8) (digest gadget.Digest) {
-	var words [signature.Words]uint64
-	for c, n := range steps {
-		w := &words[c%signature.Words]
-		*w = *w*(signature.Steps+1) + uint64(n)
-	}
-	for i, w := range words {
-		digest[i] = gadget.Field.FromUint(w)
-	}
-	return digest
-}
 
 // walk is a run on its way through its rows.
 type walk struct {
-	run             []field.Elem
-	steps           [signature.Chains]uint8
+	*run
 	chain, left     int
 	value, capacity gadget.Digest
 	words           [signature.Words]field.Elem
 	label           gadget.Digest // of chain 0's first step
 }
 
-func newWalk(run []field.Elem) walk {
-	var digest gadget.Digest
-	copy(digest[:], run[runWords:runValues])
-	w := walk{run: run, label: signature.Label(0, 0), capacity: gadget.SignatureLeaf.Capacity(signature.Chains * gadget.DigestLen)}
-	w.steps, _ = signature.Encode(digest)
-	w.label[signature.LabelLeaf] = run[runLeaf]
+func newWalk(r *run) walk {
+	w := walk{run: r, label: signature.Label(0, 0), capacity: gadget.SignatureLeaf.Capacity(signature.Chains * gadget.DigestLen)}
+	w.label[signature.LabelLeaf] = r.leaf
 	w.enter(0)
 	return w
 }
 
 func (w *walk) enter(chain int) {
 	w.chain, w.left = chain, int(w.steps[chain])
-	w.value = gadget.Digest(w.run[runValues+chain*gadget.DigestLen:])
+	w.value = w.values[chain]
 }
 
-// write writes the next row, but of the permutation only the input.
-func (w *walk) write(row []field.Elem) {
+// write writes the next row: the input of its permutation, and the cells that follow the permutation's.
+func (w *walk) write(in *gadget.State, rest []field.Elem) {
 	num := gadget.Field.FromUint
+	from := func(column int) []field.Elem { return rest[column-chainsKept:] }
 	w.label[signature.LabelPosition] = num(uint64(w.chain*(signature.Steps+1) + signature.Steps - w.left))
-	copy(row, w.value[:])
-	copy(row[chainsWords:], w.words[:])
-	row[chainsLeft] = num(uint64(w.left))
+	value, beside, kept := (*gadget.Digest)(in[:]), (*gadget.Digest)(in[gadget.DigestLen:]), (*gadget.Digest)(rest)
+	*value = w.value
+	copy(from(chainsWords), w.words[:])
+	from(chainsLeft)[0] = num(uint64(w.left))
 	if w.left > 0 {
-		copy(row[gadget.DigestLen:], w.label[:])
-		copy(row[chainsKept:], w.capacity[:])
-		row[chainsEnd] = 0
+		*beside, *kept, from(chainsEnd)[0] = w.label, w.capacity, 0
 		return
 	}
-	row[chainsEnd] = gadget.Field.One()
-	copy(row[gadget.DigestLen:], w.capacity[:])
-	clear(row[chainsKept:chainsEnd])
-	row[chainsKept+signature.LabelLeaf] = w.label[signature.LabelLeaf]
-	row[chainsKept+signature.LabelPosition] = w.label[signature.LabelPosition]
+	*beside, *kept, from(chainsEnd)[0] = w.capacity, gadget.Digest{}, gadget.Field.One()
+	kept[signature.LabelLeaf] = w.label[signature.LabelLeaf]
+	kept[signature.LabelPosition] = w.label[signature.LabelPosition]
 	if w.chain == signature.Chains-1 {
-		row[chainsCount] = w.run[runCount]
+		from(chainsCount)[0] = w.count
 	}
 }
 
@@ -112,24 +85,31 @@ func (w *walk) goOn(out *gadget.State) {
 	}
 }
 
-// fillRuns is the kernel: all runs go through their rows together, so that permutations are made
-// many at a time.
-func fillRuns(m matrix.Matrix, runs []field.Elem) {
+// walkAll writes the rows of the first runs as Tracer.PermutationTable asks, with padding after the last one,
+// and the digests of their leaves. All runs go through their rows together, so that permutations are
+// made many at a time.
+func walkAll(m matrix.Matrix, runs []run, leaves []gadget.Digest) {
 	walks := make([]walk, m.Height()/RunRows)
 	for i := range walks {
-		walks[i] = newWalk(runs[i*runWidth : (i+1)*runWidth])
+		r := &padding
+		if i < len(runs) {
+			r = &runs[i]
+		}
+		walks[i] = newWalk(r)
 	}
 	states := make([]gadget.State, len(walks))
 	for at := range RunRows {
 		for i := range walks {
 			row := m.Row(i*RunRows + at)
-			walks[i].write(row)
-			states[i] = gadget.State(row[:gadget.StateLen])
+			walks[i].write(&states[i], row[len(row)-(chainsWidth-chainsKept):])
+			*(*gadget.State)(row) = states[i]
 		}
 		gadget.PermuteAll(states)
 		for i := range walks {
 			walks[i].goOn(&states[i])
 		}
 	}
-	permutation.Fill(m, 0)
+	for i := range walks {
+		leaves[i] = gadget.Digest(states[i][:])
+	}
 }

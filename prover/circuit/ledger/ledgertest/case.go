@@ -83,13 +83,13 @@ func CasesOf(f *ledger.Family, v ledger.Variant) []circuittest.Case {
 func (l *lie) tell(f *ledger.Family, v ledger.Variant) circuittest.Case {
 	w := honest(tables.Shape{Transactions: v.Transactions, Block: f.Block, Appends: v.Version > 1})
 	circuittest.Step(l.world, w)
-	s := tables.Fill(w.shape, w.play())
+	s := tables.Fill(w.shape, w.play(), nil)
 	if l.filled != nil {
 		l.filled(w, s)
 	}
 	s.Conclude()
 	circuittest.Step(l.concluded, s)
-	traces, publics, err := s.Render()
+	traces, publics, err := s.Render(gadget.Tracer{})
 	circuittest.Must(l.name, err)
 	if l.rendered != nil {
 		l.rendered(traces[tables.TableAccess])

@@ -61,7 +61,7 @@ func (l *lie) tell() circuittest.Case {
 	circuittest.Step(l.afterChain, s)
 	s.Conclude()
 	circuittest.Step(l.bound, s)
-	traces, publics, err := s.Render()
+	traces, publics, err := s.Render(gadget.Tracer{})
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.rendered, traces)
 	base := slices.Clone(publics)

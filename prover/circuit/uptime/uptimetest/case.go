@@ -71,7 +71,7 @@ func (l *lie) tell() circuittest.Case {
 	circuittest.Step(l.filled, sheet)
 	sheet.Bind()
 	circuittest.Step(l.bound, sheet)
-	traces, publics, err := sheet.Render()
+	traces, publics, err := sheet.Render(gadget.Tracer{})
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.rendered, traces)
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: name, Traces: traces, Publics: publics}

@@ -10,5 +10,5 @@
 // task of the circuit. Package consensus checks a witness before it calls this package.
 //
 // Package consensus and the negative test cases in consensustest use this package. A Sheet, which
-// is the trace builder, is not safe for concurrent use. The package starts no goroutines.
+// is the trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -10,10 +10,9 @@ import (
 
 // Render writes the tables and the public values. What the rows of other tables ask of the
 // shared ones is answered by these, true or not: a false claim has no answer there.
-func (s *Sheet) Render() ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights := s.Shape.LogHeights()
-	p := gadget.NewPermutations()
-	p.Expect(1 << heights[TableP2])
+	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
 	var paths path.Recorder
 	signatures := xmss.Recorder{P2: p, Bytes: &bytes, Paths: &paths}

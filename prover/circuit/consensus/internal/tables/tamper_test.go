@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus/internal/scene"
 	"rpp-node/prover/circuit/consensus/internal/tables"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/witness"
 )
 
@@ -47,7 +48,7 @@ func TestEveryCell(t *testing.T) {
 			}
 			sheet := tables.Fill(shape, in)
 			sheet.Bind()
-			traces, publics, err := sheet.Render()
+			traces, publics, err := sheet.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,5 +9,5 @@
 // ledger checks a witness before it calls this package.
 //
 // Package ledger and the negative test cases in ledgertest use this package. A Sheet, which is the
-// trace builder, is not safe for concurrent use. The package starts no goroutines.
+// trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -1,6 +1,9 @@
 package tables
 
 import (
+	"cmp"
+	"slices"
+
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/gadget/integer"
 	"rpp-node/prover/circuit/gadget/path"
@@ -11,7 +14,7 @@ import (
 
 // recorders hold what the rows of access ask of the other tables.
 type recorders struct {
-	p2         *gadget.Permutations
+	p2         gadget.Permutations
 	bytes      gadget.Bytes
 	limbs      integer.Recorder
 	updates    path.GrowRecorder
@@ -19,27 +22,36 @@ type recorders struct {
 	messages   []gadget.Message
 }
 
+func newRecorders(t gadget.Tracer) *recorders {
+	r := &recorders{p2: gadget.Permutations{Tracer: t}}
+	r.signatures = xmss.Recorder{P2: &r.p2, Bytes: &r.bytes, Paths: &r.updates.Paths}
+	return r
+}
+
+// rowsTogether is the number of rows of access that one task writes.
+const rowsTogether = 64
+
 // Render writes the tables and the public values. Questions are answered by the tables of
 // the gadgets, true or not: a false claim has no answer there.
-func (s *Sheet) Render() ([]matrix.Matrix, [][]field.Elem, error) {
-	heights := s.Shape.LogHeights()
-	r := &recorders{p2: gadget.NewPermutations()}
-	r.p2.Expect(1 << heights[TableP2])
-	r.signatures = xmss.Recorder{P2: r.p2, Bytes: &r.bytes, Paths: &r.updates.Paths}
+func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+	heights, carried := s.Shape.LogHeights(), s.carried()
 	traces := make([]matrix.Matrix, s.Shape.Tables())
-	access := matrix.GetZero(1<<heights[TableAccess], accessWidth)
+	access := t.Zeros(1<<heights[TableAccess], accessWidth)
 	traces[TableAccess] = access
-	for i := range s.Rows {
-		s.Rows[i].write(access.Row(i))
-		r.ask(access.Row(i), &s.Rows[i], s.Shape, s.carried())
-	}
-	r.messages = append(r.messages, s.Messages...)
-
-	var err error
-	if traces[TableChains], err = r.signatures.Trace(heights[TableChains]); err != nil {
-		return nil, nil, err
-	}
-	if err = r.answer(traces, heights, s.Shape); err != nil {
+	parts := gadget.Collect(t.Loop, len(s.Rows), rowsTogether, func(from, to int) *recorders {
+		own := newRecorders(t)
+		for i := from; i < to; i++ {
+			s.Rows[i].write(access.Row(i))
+			own.ask(access.Row(i), &s.Rows[i], s.Shape, carried)
+		}
+		return own
+	})
+	var hashErr, rangeErr error
+	t.Loop.All(
+		func() { hashErr = s.answerHashes(traces, parts, t) },
+		func() { rangeErr = s.answerRanges(traces, parts) },
+	)
+	if err := cmp.Or(hashErr, rangeErr); err != nil {
 		return nil, nil, err
 	}
 	publics := make([][]field.Elem, s.Shape.Tables())
@@ -47,26 +59,51 @@ func (s *Sheet) Render() ([]matrix.Matrix, [][]field.Elem, error) {
 	return traces, publics, nil
 }
 
-// answer makes the traces that the questions of others reach one after another.
-func (r *recorders) answer(traces []matrix.Matrix, heights []int, s Shape) (err error) {
+// answerHashes makes the traces of the tables that hash, from the questions of all tasks. The paths of the
+// signatures start from the ends of their chains, and P2 answers all other tables.
+func (s *Sheet) answerHashes(traces []matrix.Matrix, parts []*recorders, t gadget.Tracer) error {
+	heights, r := s.Shape.LogHeights(), newRecorders(t)
+	for _, part := range parts {
+		r.p2.Join(&part.p2)
+		r.updates.Join(&part.updates)
+		r.signatures.Join(&part.signatures)
+	}
 	updates := r.updates.UpdateRecorder.Trace
-	if s.Appends {
+	if s.Shape.Appends {
 		updates, traces[TableEmpty] = r.updates.Trace, r.updates.Empties()
 	}
-	if traces[TableUpdate], err = updates(heights[TableUpdate], r.p2); err != nil {
+	absorbed := &gadget.Permutations{Tracer: t}
+	var err, spongeErr error
+	t.Loop.All(func() {
+		if traces[TableChains], err = r.signatures.Trace(heights[TableChains]); err == nil {
+			traces[TableUpdate], err = updates(heights[TableUpdate], &r.p2)
+		}
+	}, func() {
+		var messages [][]gadget.Message
+		for _, part := range parts {
+			messages = append(messages, part.messages)
+		}
+		traces[TableSponge], spongeErr = gadget.SpongeTrace(slices.Concat(append(messages, s.Messages)...), absorbed, heights[TableSponge])
+	})
+	if err = cmp.Or(err, spongeErr); err != nil {
 		return err
 	}
-	if traces[TableSponge], err = gadget.SpongeTrace(r.messages, r.p2, heights[TableSponge]); err != nil {
-		return err
+	r.p2.Join(absorbed)
+	traces[TableP2], err = r.p2.Trace(heights[TableP2])
+	return err
+}
+
+// answerRanges makes the traces of the range checks, from the questions of all tasks.
+func (s *Sheet) answerRanges(traces []matrix.Matrix, parts []*recorders) (err error) {
+	var bytes gadget.Bytes
+	var limbs integer.Recorder
+	for _, part := range parts {
+		bytes.Join(&part.bytes)
+		limbs.Join(&part.limbs)
 	}
-	if traces[TableP2], err = r.p2.Trace(heights[TableP2]); err != nil {
-		return err
-	}
-	if traces[TableLimbs], err = r.limbs.Trace(heights[TableLimbs], &r.bytes); err != nil {
-		return err
-	}
-	traces[TableRange8] = r.bytes.Trace()
-	return nil
+	traces[TableLimbs], err = limbs.Trace(s.Shape.LogHeights()[TableLimbs], &bytes)
+	traces[TableRange8] = bytes.Trace()
+	return err
 }
 
 // write writes the cells that are the row's own.

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/chain/tree"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
+	"rpp-node/prover/poseidon2"
 )
 
 // Input is a list of transactions and what becomes of the accounts.
@@ -94,13 +95,14 @@ var (
 	one = gadget.Field.One()
 )
 
+// transfersTogether is the number of transactions whose rows one task fills.
+const transfersTogether = poseidon2.Lanes
+
 // Fill says of each row what the input says of it, whether that is allowed or not.
-func Fill(s Shape, in *Input) *Sheet {
+func Fill(s Shape, in *Input, loop gadget.Loop) *Sheet {
 	w := &Sheet{Shape: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
 	chain, height := gadget.LimbsOfU64(in.Chain), gadget.LimbsOfU64(in.Height)
-	at := Row{Root: in.Root} // what goes on from row to row
-	defer w.hashLeaves()
-	total, proposer := in.Segment.Carried, in.Proposer
+	proposer := in.Proposer
 	if in.Fees != nil {
 		proposer = in.Fees.Receiver.New.Address
 	}
@@ -110,14 +112,33 @@ func Fill(s Shape, in *Input) *Sheet {
 	if s.Segment {
 		w.List = append(w.List, in.Segment.Prior[:]...)
 	}
-	w.Rows = make([]Row, 0, 1<<s.LogHeights()[TableAccess])
-	for i, id := range account.IDs(len(in.Transfers), func(i int) *account.Transaction { return &in.Transfers[i].Transaction }) {
+	at, total := Row{Root: in.Root}, in.Segment.Carried // at is what goes on from row to row
+	var starts []Row                                    // what it is at the beginning of each task
+	for i := range in.Transfers {
+		if i%transfersTogether == 0 {
+			starts = append(starts, at)
+		}
 		t := &in.Transfers[i]
-		w.transfer(&at, t, id)
+		at.count(&t.Transaction)
+		at.Root = t.Receiver.Root
 		total, _ = total.Add(gadget.U128{Lo: t.Transaction.Fee})
-		w.List = append(w.List, id[:]...)
 	}
-	at.To, at.Amount = gadget.Digest{}, gadget.LimbsOfU128(total)
+	filled, rows := len(in.Transfers)*rowsOfTransfer, 1<<s.LogHeights()[TableAccess]
+	w.Rows = make([]Row, filled, max(filled, rows))
+	for _, ids := range gadget.Collect(loop, len(in.Transfers), transfersTogether, func(from, to int) []gadget.Digest {
+		part, at := Sheet{Shape: s, Rows: w.Rows[from*rowsOfTransfer:][:0]}, starts[from/transfersTogether]
+		ids := account.IDs(to-from, func(i int) *account.Transaction { return &in.Transfers[from+i].Transaction })
+		for i, id := range ids {
+			part.transfer(&at, &in.Transfers[from+i], id)
+		}
+		hashLeaves(part.Rows)
+		return ids
+	}) {
+		for _, id := range ids {
+			w.List = append(w.List, id[:]...)
+		}
+	}
+	at.Amount = gadget.LimbsOfU128(total)
 	if s.Block {
 		at.To = proposer
 	}
@@ -130,20 +151,30 @@ func Fill(s Shape, in *Input) *Sheet {
 			w.receive(&at, in.Fees)
 		}
 	}
+	hashLeaves(w.Rows[filled:])
 	at.To, at.Amount = gadget.Digest{}, [gadget.LimbsU128]field.Elem{}
-	for len(w.Rows) < 1<<s.LogHeights()[TableAccess] {
+	for len(w.Rows) < rows {
 		w.Rows = append(w.Rows, at)
 	}
 	return w
 }
 
+// count adds a transaction to the totals that go on from row to row.
+func (c *Row) count(t *account.Transaction) {
+	f := gadget.Field
+	c.Count = f.Add(c.Count, one)
+	for i, v := range gadget.LimbsOfU64(t.Fee) {
+		c.Fees[i] = f.Add(c.Fees[i], v)
+	}
+}
+
 // hashLeaves gives each row that changes an account the leaf before and after: before, that of
 // the account in the slot before if the row appends one, or an empty one.
-func (s *Sheet) hashLeaves() {
+func hashLeaves(all []Row) {
 	var rows []*Row
 	var before, after [][]field.Elem
-	for i := range s.Rows {
-		r := &s.Rows[i]
+	for i := range all {
+		r := &all[i]
 		if r.New == nil {
 			continue
 		}
@@ -191,7 +222,7 @@ func (s *Sheet) carried() []field.Elem {
 }
 
 func (s *Sheet) transfer(at *Row, t *Transfer, id gadget.Digest) {
-	f, tx := gadget.Field, &t.Transaction
+	tx := &t.Transaction
 	at.To, at.Amount = tx.To, gadget.LimbsOfU128(tx.Amount)
 	row := *at
 	row.Spend = one
@@ -204,10 +235,7 @@ func (s *Sheet) transfer(at *Row, t *Transfer, id gadget.Digest) {
 	row.Transaction, row.ID = tx.Elements(), id
 	row.Signer, row.Signature = t.Signer, t.Signature
 	s.change(at, row, &t.Payment)
-	at.Count = f.Add(at.Count, one)
-	for i, v := range row.Fee {
-		at.Fees[i] = f.Add(at.Fees[i], v)
-	}
+	at.count(tx)
 	s.receive(at, &t.Receipt)
 }
 

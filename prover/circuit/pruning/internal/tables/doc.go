@@ -10,5 +10,5 @@
 // the task of the circuit. Package pruning checks a witness before it calls this package.
 //
 // Package pruning and the negative test cases in pruningtest use this package. A Sheet, which is
-// the trace builder, is not safe for concurrent use. The package starts no goroutines.
+// the trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

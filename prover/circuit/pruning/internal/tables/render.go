@@ -8,10 +8,9 @@ import (
 
 // Render writes the tables and the public values. What the rows of other tables ask of
 // P2 and Range8 is answered by these, true or not: a false claim has no answer there.
-func (s *Sheet) Render() ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights := s.Shape.LogHeights()
-	p := gadget.NewPermutations()
-	p.Expect(1 << heights[TableP2])
+	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
 	traces := make([]matrix.Matrix, tableCount)
 	traces[TableChain] = s.renderChain(heights[TableChain], &bytes)
@@ -51,7 +50,8 @@ func (s *Sheet) renderChain(logHeight int, bytes *gadget.Bytes) matrix.Matrix {
 }
 
 func (s *Sheet) renderSlots(logHeight int, p *gadget.Permutations) matrix.Matrix {
-	m := matrix.GetZero(1<<logHeight, slotWidth)
+	m := p.Tracer.Zeros(1<<logHeight, slotWidth)
+	p.Expect(len(s.Slots))
 	for i := range s.Slots {
 		r, row := &s.Slots[i], m.Row(i)
 		copy(row[slotID:], r.ID[:])

@@ -59,7 +59,7 @@ func TestEveryCell(t *testing.T) {
 			circuit := Circuit("tampered", c.shape)
 			sheet := Fill(c.shape, instance(c.shape, c.size, c.removed))
 			sheet.Bind()
-			traces, publics, err := sheet.Render()
+			traces, publics, err := sheet.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}

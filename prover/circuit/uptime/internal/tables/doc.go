@@ -11,5 +11,5 @@
 // calls this package.
 //
 // Package uptime and the negative test cases in uptimetest use this package. A Sheet, which is the
-// trace builder, is not safe for concurrent use. The package starts no goroutines.
+// trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/chain/header"
 	"rpp-node/prover/chain/timetoke"
 	"rpp-node/prover/circuit/circuittest"
+	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/uptime/internal/tables"
 	"rpp-node/prover/circuit/witness"
@@ -40,7 +41,7 @@ func TestEveryCell(t *testing.T) {
 			}
 			sheet := tables.Fill(c.shape, made.Input)
 			sheet.Bind()
-			traces, publics, err := sheet.Render()
+			traces, publics, err := sheet.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,0 +1,76 @@
+package gadget
+
+import (
+	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/matrix"
+)
+
+// Loop calls body over disjoint ranges that cover [0, n), possibly at the same time, and returns when all
+// calls have. The method For of a device is a Loop. A nil Loop uses all CPU cores.
+type Loop func(n int, body func(from, to int))
+
+// Chunks calls do for [0, n) in pieces of the given size, of which the last may be shorter. The pieces do not
+// depend on the number of threads.
+func (l Loop) Chunks(n, size int, do func(from, to int)) {
+	if l == nil {
+		parallel.Chunks(n, size, do)
+		return
+	}
+	l((n+size-1)/size, func(first, end int) {
+		for i := first; i < end; i++ {
+			do(i*size, min((i+1)*size, n))
+		}
+	})
+}
+
+// All runs tasks that do not depend on each other. They may run loops of their own.
+func (l Loop) All(tasks ...func()) {
+	l.Chunks(len(tasks), 1, func(i, _ int) { tasks[i]() })
+}
+
+// Collect is Chunks for tasks that have a result. It returns the results in the order of the pieces.
+func Collect[T any](l Loop, n, size int, do func(from, to int) T) []T {
+	results := make([]T, (n+size-1)/size)
+	l.Chunks(n, size, func(from, to int) { results[from/size] = do(from, to) })
+	return results
+}
+
+// Tracer says how the traces of a proof are made. It has no effect on their contents. The zero value
+// makes complete traces on all CPU cores.
+type Tracer struct {
+	Loop Loop
+	// Defer, if set, leaves the cells of permutation tables unwritten. It is called once for each such
+	// trace, possibly from several goroutines at once, and becomes the owner of rest.Given.
+	Defer func(trace matrix.Matrix, rest *matrix.Deferred)
+}
+
+// clearedCells is the number of cells that one task of Zeros clears.
+const clearedCells = 1 << 15
+
+// Zeros is matrix.GetZero, but the tasks of the loop clear the matrix and take its page faults.
+func (t Tracer) Zeros(height, width int) matrix.Matrix {
+	m := matrix.Get(height, width)
+	t.Loop.Chunks(len(m.Values), clearedCells, func(from, to int) { clear(m.Values[from:to]) })
+	return m
+}
+
+// PermutationTable makes a trace whose rows begin with the columns of a permutation. Each task calls write
+// for together rows, or for the fewer that are left; first is the number of the first one.
+//
+// write must write the first StateLen cells of each row, which are the input, and the cells that come after
+// the permutation's columns. It must find the latter from the end of the row, because the rows of a deferred
+// trace lack the columns in between.
+func (t Tracer) PermutationTable(height, width, together int, write func(rows matrix.Matrix, first int)) matrix.Matrix {
+	trace := matrix.Get(height, width)
+	if t.Defer == nil {
+		t.Loop.Chunks(height, together, func(from, to int) {
+			write(trace.Rows(from, to), from)
+			permLayout.Fill(trace.Rows(from, to), 0)
+		})
+		return trace
+	}
+	given := matrix.Get(height, width-permLayout.Width()+StateLen)
+	t.Loop.Chunks(height, together, func(from, to int) { write(given.Rows(from, to), from) })
+	t.Defer(trace, &matrix.Deferred{Given: given, Fill: permLayout.Complete})
+	return trace
+}
