@@ -8,5 +8,5 @@
 // the tables that they share. The benchmark circuits in package bench are not a family, because
 // they prove nothing useful.
 //
-// Values are immutable. The package starts no goroutines.
+// Values are immutable. Decoding and trace generation run their parallel work in a gadget.Loop.
 package circuit

@@ -19,7 +19,7 @@ func TestReplay(t *testing.T) {
 			all.Set(index, digest(uint64(i)))
 		}
 		var changes []Change
-		for i := range rapid.IntRange(0, 20).Draw(t, "changes") {
+		for i := range rapid.IntRange(0, 2*replayedTogether+9).Draw(t, "changes") {
 			c := Change{Index: place.Draw(t, "index"), Look: rapid.Bool().Draw(t, "look")}
 			if !c.Look {
 				c.Leaf = digest(uint64(100 + i))

@@ -18,5 +18,5 @@
 //
 // A trace generator that is given a number of workers starts at most that many goroutines. Each
 // goroutine writes its own rows, and all end before the generator returns. The trace does not
-// depend on the number of workers.
+// depend on the number of workers. Benchmark.FillOn runs the same tasks in the caller's loop.
 package bench

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
 )
 
 // Every benchmark builds a valid circuit over both fields, and accepts its samples.
@@ -48,6 +49,24 @@ func TestSampleRange(t *testing.T) {
 		for _, logRows := range []int{-1, b.LogRowsMin - 1, b.LogRowsMax(f) + 1, 63, 1 << 20} {
 			if _, _, err := b.Sample(f, logRows, 1); !errors.Is(err, ErrSize) {
 				t.Errorf("%s with 2^%d rows: %v, want ErrSize", b.Name, logRows, err)
+			}
+		}
+	}
+}
+
+// A deferred sample, once it is completed, is the sample that Fill writes.
+func TestDeferredSample(t *testing.T) {
+	b := Circuits()[slices.IndexFunc(Circuits(), func(b Benchmark) bool { return b.Defer != nil })]
+	for _, f := range []*field.Field{field.KoalaBear, field.BabyBear} {
+		for _, logRows := range []int{1, 6} { // fewer rows than a kernel takes, and more
+			want, _, err := b.Sample(f, logRows, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := []matrix.Matrix{matrix.New(want[0].Height(), want[0].Width)}
+			b.Defer(f, got, onWorkers(3))[0].Complete(got[0], onWorkers(3))
+			if !slices.Equal(got[0].Values, want[0].Values) {
+				t.Errorf("%s over %s with 2^%d rows: another trace", b.Name, f.Name(), logRows)
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package witness
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -95,6 +96,39 @@ func TestSignature(t *testing.T) {
 		spoilt[at] = 0xff
 		if _, err := takeSignature(spoilt); !errors.Is(err, errFile) || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s not reduced: %v", name, err)
+		}
+	}
+}
+
+// Records gives the values and the error that reading one record after another gives, wherever the file is
+// truncated or invalid.
+func TestRecords(t *testing.T) {
+	const count = 3*recordsTogether/gadget.DigestBytes + 5
+	var file []byte
+	for i := range count {
+		file = gadget.Digest{field.Elem(i)}.AppendCanonical(file)
+	}
+	invalid := func(records ...int) []byte {
+		b := slices.Clone(file)
+		for _, i := range records {
+			b[i*gadget.DigestBytes+3] = 0xff
+		}
+		return b
+	}
+	for i, data := range [][]byte{
+		file, append(slices.Clone(file), 0), nil, file[:len(file)-1], file[:recordsTogether+gadget.DigestBytes],
+		invalid(0), invalid(count - 1), invalid(count/2, count-1), invalid(5)[:len(file)/2],
+	} {
+		serial, parallel := &Binary{rest: data, fault: errFile}, &Binary{rest: data, fault: errFile}
+		want := make([]gadget.Digest, count)
+		for k := range want {
+			want[k] = serial.Digest(fmt.Sprintf("list[%d]", k))
+		}
+		got := Records(parallel, nil, "list", count, gadget.DigestBytes, func(r *Binary, field string, d *gadget.Digest) { *d = r.Digest(field) })
+		if err, wantErr := parallel.Close(), serial.Close(); fmt.Sprint(err) != fmt.Sprint(wantErr) || (err == nil) != (i == 0) {
+			t.Errorf("file %d: %v, want %v", i, err, wantErr)
+		} else if err == nil && !slices.Equal(got, want) {
+			t.Errorf("file %d: other records", i)
 		}
 	}
 }
