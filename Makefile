@@ -179,8 +179,8 @@ gate-console: $(web)/node_modules ## test every console view in Chromium for acc
 	@.ci/gate $@ console ./cluster/console TestConsoleGate
 
 GPU ?= opencl
-gate-gpu: ## compare GPU results with CPU results, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
-	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ gpu ./prover/gpu 'Test.*' \
+gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, count waits and copies, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
+	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ 'gpu[-a-z]*' ./prover/gpu 'Test.*' \
 		gpu-worker ./cluster/test/process TestGPUWorkerGate
 
 gate-verifier: ## check that mutated proofs are rejected without a panic, and that every rejection code occurs

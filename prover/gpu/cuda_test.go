@@ -4,34 +4,56 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/testenv"
 )
 
 // standInModel is the name of the card that the CUDA stand-in shows. See cmd/tools/standin.
 const standInModel = "PTX stand-in"
 
+// kernelsOf returns the names of the kernels in a program's PTX.
+func kernelsOf(t *testing.T, p source.Program) map[string]bool {
+	ptx, err := os.ReadFile("internal/cuda/ptx/" + p.Name() + ".ptx")
+	must(t, err)
+	names := map[string]bool{}
+	for _, m := range regexp.MustCompile(`\.entry (\w+)`).FindAllSubmatch(ptx, -1) {
+		names[string(m[1])] = true
+	}
+	return names
+}
+
 // TestOnStandIn runs the tests of this package again, in a process in which the CUDA stand-in executes the PTX.
+// In that process it runs the checks that only the stand-in can make.
 func TestOnStandIn(t *testing.T) {
 	if d := open(t); d.Model == standInModel {
 		if _, err := d.kernel(moving, "none"); err == nil || !strings.Contains(err.Error(), "500 (CUDA_ERROR_NOT_FOUND)") {
 			t.Errorf("a kernel that does not exist: %v", err)
 		}
+		t.Run("feed", feedGate)
 		return
 	} else if !d.Emulated {
 		testenv.SkipToStep(t, "make gate-gpu GPU=opencl")
 	}
-	c := exec.Command(os.Args[0], "-test.run=^Test(OnStandIn|GPUGate)$")
-	c.Env = append(os.Environ(), "LD_LIBRARY_PATH="+testenv.CUDAStandIn(t), "RPP_TEST_GPU=cuda")
+	// Aggregates need no other kernels, and are too large for the stand-in.
+	skip := "AggregateGate|RacesGate"
+	if !testenv.FullSize(t) {
+		skip += "|FallBack|WrongResults|TrafficAndMemory" // They are slow, and test the host's code.
+	}
+	c := exec.Command(os.Args[0], "-test.v", "-test.skip=^Test("+skip+")$")
+	c.Env = append(os.Environ(), "LD_LIBRARY_PATH="+testenv.CUDAStandIn(t), "RPP_TEST_GPU=cuda", "WIPED=1")
 	out, err := c.CombinedOutput()
-	if err != nil {
+	if err != nil || !strings.Contains(string(out), "\ngpu-feed ") {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for line := range strings.Lines(string(out)) {
 		if rest, ok := strings.CutPrefix(line, "gpu "); ok {
-			fmt.Print("gpu ptx ", rest)
+			fmt.Print("gpu-ptx ", rest)
+		} else if strings.HasPrefix(line, "gpu-") {
+			fmt.Print(line)
 		}
 	}
 }

@@ -35,7 +35,11 @@ var lowCrown = shard.Plan{LogCrown: 2, LogGather: 3}
 func smallest(t *testing.T, family, profile string, hash merkle.Kind) sample {
 	w, err := small.Samples(family)[0].Witness()
 	must(t, err)
-	p, err := proving.Prepare(family, w)
+	return sampleOf(t, family, w, profile, hash)
+}
+
+func sampleOf(t *testing.T, family string, witness []byte, profile string, hash merkle.Kind) sample {
+	p, err := proving.Prepare(family, witness)
 	must(t, err)
 	parameters, err := soundness.ProfileByName(profile)
 	must(t, err)
@@ -101,12 +105,23 @@ var mutants = []mutant{
 
 func TestGPUGate(t *testing.T) {
 	d := open(t)
-	fuzz(t, d, 300/min(testenv.Scale(t), 10))
+	// The stand-in is slow at Poseidon2, and most of all at grinding.
+	brief := d.Model == standInModel && !testenv.FullSize(t)
+	seeds, profile := 300/min(testenv.Scale(t), 10), "production"
+	if brief {
+		seeds, profile = 6, "fast"
+	}
+	fuzz(t, d, seeds)
 	digests := 0
 	for _, f := range circuit.Families() {
 		for _, hash := range hashes {
-			s := smallest(t, f.Name, "production", hash)
-			proofs := map[string]bool{s.alternate(t, d): true}
+			if brief && (hash == merkle.Poseidon2) != (f.Name == "pruning") {
+				continue
+			}
+			s, proofs := smallest(t, f.Name, profile, hash), map[string]bool{}
+			if !brief || hash == merkle.Poseidon2 {
+				proofs[s.alternate(t, d)] = true
+			}
 			for _, a := range []shard.Accelerator{nil, d} {
 				p, err := s.prove(a)
 				must(t, err)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
-	"regexp"
 	"slices"
 	"testing"
 
@@ -82,11 +81,9 @@ func fuzz(t *testing.T, d *Device, seeds int) {
 		must(t, d.checkBase(x))
 	}
 	for _, p := range slices.DeleteFunc(source.Programs(), source.Program.ForUsers) {
-		ptx, err := os.ReadFile("internal/cuda/ptx/" + p.Name() + ".ptx")
-		must(t, err)
-		for _, m := range regexp.MustCompile(`\.entry (\w+)`).FindAllSubmatch(ptx, -1) {
-			if d.kernels[kernelKey{p, string(m[1])}] == 0 {
-				t.Errorf("%s of %s has not run", m[1], p.Name())
+		for name := range kernelsOf(t, p) {
+			if d.kernels[kernelKey{p, name}] == 0 {
+				t.Errorf("%s of %s has not run", name, p.Name())
 			}
 		}
 	}

@@ -126,6 +126,7 @@ var purityExceptions = []exception{
 // package time, each with its reason. scheduler may anywhere: its step
 // function is handed the time.
 var timeImporters = []exception{
+	{"prover/gpu/internal/feed", "time", "simulates with durations that a test has measured; testOnly keeps it out of the product"},
 	{"prover/internal/crew", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
@@ -138,7 +139,7 @@ var testOnly = []string{
 	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/poll", "prover/testenv",
 	"cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
-	"prover/internal/guard", "prover/internal/vectors", "prover/verifier/verifiertest",
+	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/verifier/verifiertest",
 }
 
 // circuitTests matches the test packages of circuit families, such as pruning/pruningtest, and

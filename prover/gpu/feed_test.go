@@ -1,0 +1,227 @@
+package gpu
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/feed"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/span"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
+)
+
+// The limits for a warm proof of state/block-512, and the machine that is simulated.
+const (
+	maxBlocking  = 40
+	maxUpBytes   = 90e6
+	maxDownBytes = 3e6
+	maxNTTBytes  = 4e9
+	minBusy      = 0.80
+	maxSpanShare = 0.25 // of the host's CPU time in baseRelease
+	baseRelease  = "37d3f8c"
+
+	hostCores, proofsInFlight = 8, 4
+)
+
+// feeding makes one proof over and over on the stand-in.
+type feeding struct {
+	*testing.T
+	card    *Device
+	keys    *proving.Keys
+	spec    *spec.Spec
+	witness []byte
+	plan    shard.Plan
+
+	// These are functions of the stand-in.
+	hostTime func() time.Duration
+	trace    func(path string) int32
+	tape     func(path string, replay int32) int32
+}
+
+func newFeeding(t *testing.T) *feeding {
+	f := &feeding{T: t, card: open(t), plan: shard.DefaultPlan()}
+	must(t, driver.Bind("libcuda.so.1", map[string]any{"standInHostTime": &f.hostTime, "standInTrace": &f.trace, "standInTape": &f.tape}))
+	var s sample
+	if testenv.FullSize(t) {
+		family, err := circuit.ByName("state")
+		must(t, err)
+		chain := uint64(small.Chain)
+		w, err := family.SampleOf(circuit.SampleOptions{Variant: "block-512", Seed: 1, Chain: &chain})
+		must(t, err)
+		s = sampleOf(t, "state", w.Binary(), "production", merkle.Poseidon2)
+	} else {
+		s, f.plan = smallest(t, "state", "fast", merkle.Keccak), lowCrown
+	}
+	var err error
+	f.keys = s.keys
+	f.spec, f.witness, err = s.Spec(s.keys.VK, small.Chain)
+	must(t, err)
+	return f
+}
+
+// prove goes from the bytes of the witness to the bytes of the proof.
+func (f *feeding) prove(host *device.CPU, a shard.Accelerator) []byte {
+	made, err := proving.Make(f.keys, f.spec, f.witness, proving.Options{Device: host, Plan: f.plan, Accelerator: a, KeepMemory: true})
+	must(f.T, err)
+	return made.File.Encode()
+}
+
+// loopClock notes when each outermost loop begins.
+type loopClock struct {
+	*span.Recorder
+	now    func() time.Duration
+	depth  int
+	begins []time.Duration
+}
+
+func (c *loopClock) Run(n int, task func(i int)) {
+	if c.depth == 0 {
+		c.begins = append(c.begins, c.now())
+	}
+	c.depth++
+	c.Recorder.Run(n, task)
+	c.depth--
+}
+
+// measure makes the proof on the card, and records the host's tasks and the calls of the driver.
+func (f *feeding) measure(want []byte) (p feed.Proof) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Work on other goroutines then counts as serial.
+	path, clock := filepath.Join(f.TempDir(), "trace"), &loopClock{now: f.hostTime}
+	var got []byte
+	f.card.samples.Seed(0, 0) // A replay must audit the same leaves as the recorded proof.
+	f.trace(path)
+	p.Host = span.Record(f.hostTime, func(r *span.Recorder) {
+		clock.Recorder = r
+		got = f.prove(device.NewRecorded(hostCores, clock), f.card)
+		p.Ends = append(clock.begins, f.hostTime())
+	}).Whole()
+	f.trace("")
+	text, err := os.ReadFile(path)
+	must(f.T, err)
+	p.Calls, err = feed.Parse(string(text))
+	must(f.T, err)
+	u, n := f.card.Usage(), feed.Count(p.Calls, nil)
+	if !bytes.Equal(got, want) || u.Tasks == 0 || u.Fallbacks > 0 {
+		f.Fatalf("the card has not made the CPU's proof: %+v", u)
+	}
+	if u.Launches != n.Launches || u.Uploaded != n.UpBytes || u.Downloaded != n.DownBytes {
+		f.Errorf("the device reports %+v, but the stand-in counts %+v", u, n)
+	}
+	return p
+}
+
+// release builds testdata/hosttime in the source of baseRelease. It returns a function that makes a warm proof
+// with that program, on a card that takes no time, and returns the host's CPU time.
+func (f *feeding) release() func() time.Duration {
+	dir := f.TempDir()
+	must(f.T, os.WriteFile(filepath.Join(dir, "witness"), f.witness, 0o600))
+	must(f.T, os.CopyFS(filepath.Join(dir, "prover/gpu/hosttime"), os.DirFS("testdata/hosttime")))
+	build := exec.Command("sh", "-c", `git -C ../.. archive "$1" go.mod go.sum prover | tar -x -C "$0" && go build -C "$0" -trimpath ./prover/gpu/hosttime`, dir, baseRelease)
+	if out, err := build.CombinedOutput(); err != nil {
+		f.Fatalf("building %s, which a shallow clone lacks: %v\n%s", baseRelease, err, out)
+	}
+	start := func(mode string) func() time.Duration {
+		c := exec.Command("./hosttime", "witness", fmt.Sprint(small.Chain))
+		c.Dir, c.Env, c.Stderr = dir, append(os.Environ(), "GOMAXPROCS=1", mode+"=tape"), os.Stderr
+		in, err := c.StdinPipe()
+		must(f.T, err)
+		out, err := c.StdoutPipe()
+		must(f.T, cmp.Or(err, c.Start()))
+		f.Cleanup(func() { must(f.T, cmp.Or(in.Close(), c.Wait())) })
+		answers := bufio.NewReader(out)
+		return func() (d time.Duration) {
+			_, asked := fmt.Fprintln(in)
+			_, answered := fmt.Fscanln(answers, &d)
+			must(f.T, cmp.Or(asked, answered))
+			return d
+		}
+	}
+	start("RECORD")()
+	prove := start("REPLAY")
+	prove()
+	return prove
+}
+
+func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(values))[len(values)/2] }
+
+// feedGate checks that the host keeps a card busy. The stand-in executes a cold and a warm proof, and counts
+// the second. It then replays that proof without running kernels, so that they do not disturb the host's caches
+// while the host's time is measured.
+func feedGate(t *testing.T) {
+	f, tape := newFeeding(t), filepath.Join(t.TempDir(), "tape")
+	want := f.prove(cpu, nil)
+	f.measure(want)
+	f.tape(tape, 0)
+	defer f.tape("", 0)
+	warm := f.measure(want)
+	n := feed.Count(warm.Calls, kernelsOf(t, source.NTT.For(field.KoalaBear5)))
+	t.Logf("%+v", n)
+	f.logKernels(warm.Calls)
+	f.tape(tape, 1)
+
+	turns, release := 1, func() time.Duration { return 0 }
+	if testenv.FullSize(t) {
+		turns, release = 9, f.release()
+	}
+	var busy []float64
+	var kernels time.Duration
+	var bases, works, spans []time.Duration
+	for range turns {
+		bases = append(bases, release())
+		p := f.measure(want)
+		r := feed.Simulate(p, feed.H200, hostCores, proofsInFlight)
+		busy, kernels, works, spans = append(busy, r.Busy), r.Kernels, append(works, p.Host.Work()), append(spans, p.Host.Span())
+		t.Logf("release %v; work %v, span %v; %+v", bases[len(bases)-1], p.Host.Work(), p.Host.Span(), r)
+	}
+	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f modelled_busy=%.2f\n",
+		n.Blocking, float64(n.UpBytes)/1e6, float64(n.DownBytes)/1e6, float64(n.NTTBytes)/1e9, median(busy))
+	if n.Blocking > maxBlocking || n.Allocations > 0 || n.NTTBytes == 0 {
+		t.Errorf("%+v; a warm proof must run NTTs, allocate nothing, and block at most %d times", n, maxBlocking)
+	}
+	if !testenv.FullSize(t) {
+		return
+	}
+	share := median(spans).Seconds() / median(bases).Seconds()
+	fmt.Printf("gpu-host span_ms=%d work_ms=%d release_cpu_ms=%d span_share=%.2f modelled_kernels_ms=%d\n",
+		median(spans).Milliseconds(), median(works).Milliseconds(), median(bases).Milliseconds(), share, kernels.Milliseconds())
+	if n.UpBytes > maxUpBytes || n.DownBytes > maxDownBytes || n.NTTBytes > maxNTTBytes || median(busy) < minBusy || share > maxSpanShare {
+		t.Errorf("the limits are up_mb=%g down_mb=%g ntt_gb=%g modelled_busy=%g span_share=%g", maxUpBytes/1e6, maxDownBytes/1e6, maxNTTBytes/1e9, minBusy, maxSpanShare)
+	}
+}
+
+// logKernels shows where the traffic and the modelled time of a proof come from.
+func (f *feeding) logKernels(calls []feed.Call) {
+	byKernel := map[string][]feed.Call{}
+	for _, c := range calls {
+		if c.Kind == "launch" {
+			byKernel[c.Kernel] = append(byKernel[c.Kernel], c)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(byKernel)) {
+		var took time.Duration
+		var instructions, traffic int64
+		for _, c := range byKernel[name] {
+			took, instructions, traffic = took+feed.H200.Time(c), instructions+c.Work.Instructions, traffic+c.Work.Loaded+c.Work.Stored
+		}
+		f.Logf("%s: %d launches, %d million instructions, %d MB, modelled %v", name, len(byKernel[name]), instructions/1e6, traffic/1e6, took)
+	}
+}
