@@ -11,6 +11,14 @@ import (
 // auditPaths is how many leaves of a subtree are hashed again, with all nodes and rows above them.
 const auditPaths = 32
 
+// sequence is the state of a generator of pseudo-random words: Knuth's linear congruential one for MMIX.
+type sequence uint64
+
+func (s *sequence) next() uint32 {
+	*s = *s*6364136223846793005 + 1442695040888963407
+	return uint32(*s >> 32)
+}
+
 // paths are samples of a subtree, from some leaves to its top.
 type paths struct {
 	leaves []uint32
@@ -26,7 +34,7 @@ type paths struct {
 func (r *run) audit(t *subtree, top int) {
 	p := paths{leaves: make([]uint32, auditPaths), rows: map[int]matrix.Matrix{}}
 	for i := range p.leaves {
-		p.leaves[i] = uint32(r.samples.Uint64() % uint64(t.leaves))
+		p.leaves[i] = r.samples.next() % uint32(t.leaves)
 	}
 	var children []uint32
 	for width := t.leaves; width >= top; width /= 2 {
@@ -43,7 +51,7 @@ func (r *run) audit(t *subtree, top int) {
 	p.pairs = r.pick(t.nodes, children)
 	r.then(func() {
 		r.err = p.check(r.job.Suite, t)
-		r.samples.Seed(r.samples.Uint64(), uint64(t.top[0][0])<<32|uint64(t.top[0][1]))
+		r.samples ^= sequence(t.top[0][0])<<32 | sequence(t.top[0][1])
 	})
 }
 

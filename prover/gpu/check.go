@@ -54,14 +54,11 @@ type exam struct {
 }
 
 func standardExam(x *field.Ext, hash merkle.Kind) *exam {
-	state := uint64(0)
+	var words sequence
 	return &exam{
 		x: x, hash: hash, fri: fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 4, QueryPoWBits: 8},
 		plan: shard.Plan{LogShards: 1, LogCrown: 2}, logs: []int{7, 5, 5, 2}, widths: []int{37, 3, 16, 5},
-		draw: func() field.Elem {
-			state = state*6364136223846793005 + 1442695040888963407 // Knuth's, for MMIX
-			return field.Elem(uint32(state>>32) % x.Base.Modulus())
-		},
+		draw: func() field.Elem { return field.Elem(words.next() % x.Base.Modulus()) },
 	}
 }
 

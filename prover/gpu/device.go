@@ -3,7 +3,6 @@ package gpu
 import (
 	"cmp"
 	"fmt"
-	"math/rand/v2"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
@@ -21,7 +20,7 @@ type Device struct {
 	staging
 	err     error // the job's first
 	usage   Usage
-	samples rand.PCG // chooses the leaves to audit
+	samples sequence // chooses the leaves to audit
 }
 
 func newDevice(info Info, d driver.Driver) *Device {

@@ -107,7 +107,7 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Work on other goroutines then counts as serial.
 	path, clock := filepath.Join(f.TempDir(), "trace"), &loopClock{now: f.hostTime}
 	var got []byte
-	f.card.samples.Seed(0, 0) // A replay must audit the same leaves as the recorded proof.
+	f.card.samples = 0 // A replay must audit the same leaves as the recorded proof.
 	f.trace(path)
 	p.Host = span.Record(f.hostTime, func(r *span.Recorder) {
 		clock.Recorder = r
