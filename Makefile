@@ -238,3 +238,8 @@ gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API ser
 gate-aggregate: ## aggregate 1 to 64 proofs, refuse a bad child in every place, and time each kind of node
 	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)' \
 		aggregate-speed ./prover/aggregate TestSpeedGate
+
+# This gate is not in GATES for the same reason. With SCALE above 1, it leaves out the part that needs two idle cores.
+.PHONY: gate-span
+gate-span: ## check the work/span of two large proofs, and that the model predicts the speed-up on two threads
+	@.ci/gate $@ span ./cmd/rpp-node/internal/bench TestSpanGate

@@ -18,6 +18,7 @@ steps=(
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
   'aggregate=make gate-aggregate'
+  'span=make gate-span'
   'demo=make demo'
   'kubernetes=make gate-kubernetes'
   'release=make release-check'

@@ -13,7 +13,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/codec"
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
@@ -44,11 +46,12 @@ type benchRunCmd struct {
 	Shards  int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
 	Memory  cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
 	Frugal  bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
+	Span    bool         `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 32 and 128 cores. This takes six more proofs, five of them on one thread."`
 	JSON    bool         `help:"Print the result as JSON."`
 }
 
 func (c *Cmd) Help() string {
-	return "Examples:\n  rpp-node bench --circuit poseidon2 --log-rows 14 --json\n  rpp-node bench --circuit keccak-f --log-rows 12 --hash keccak --threads 1\n  rpp-node bench --circuit p2-lookups --log-rows 15 --profile production\n  rpp-node bench compare --base ./rpp-node.old --circuit poseidon2 --log-rows 14"
+	return "Examples:\n  rpp-node bench --circuit poseidon2 --log-rows 14 --json\n  rpp-node bench --circuit keccak-f --log-rows 12 --hash keccak --threads 1\n  rpp-node bench --circuit p2-lookups --log-rows 15 --profile production\n  rpp-node bench --circuit poseidon2 --log-rows 14 --span\n  rpp-node bench compare --base ./rpp-node.old --circuit poseidon2 --log-rows 14"
 }
 
 type Result struct {
@@ -77,6 +80,7 @@ type Result struct {
 	Proven     float64            `json:"proven_bits"`
 	Revision   string             `json:"revision"`
 	GPU        *gpu.Usage         `json:"gpu,omitempty"`
+	Span       *SpanFigures       `json:"span,omitempty"`
 }
 
 // longestStop is how long the garbage collector has waited, at most and in microseconds,
@@ -170,7 +174,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	start = time.Now()
 	traces := emptyTraces(&built, heights, profile.LogBlowup, room)
-	publics := b.Fill(f, traces, dev.Workers())
+	publics := b.FillOn(f, traces, dev.For)
 	r := Result{
 		Circuit: c.Circuit, LogRows: c.LogRows, LogHeights: heights, Columns: offline.DescribeSystem(&built).Columns, Field: c.Field, Profile: c.Profile,
 		Hash: c.Hash, Device: on, Threads: dev.Workers(), TraceMS: output.MillisSince(start), Revision: buildinfo.Revision(),
@@ -212,10 +216,39 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 		return err
 	}
 	r.VerifyMS = output.MillisSince(start)
+	if c.Span {
+		o := proving.Options{Plan: plan, Frugal: c.Frugal, MemoryLimit: int64(c.Memory)}
+		if r.Span, err = benchmarkProof(b, k, heights, o).measure(dev); err != nil {
+			return offline.ExplainMemoryLimit(err)
+		}
+	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
 	fmt.Fprintf(e.Out, "%s 2^%d x %d, %s, %s, %s tree, %d threads: prove %.0f ms (%.2f CPU s), verify %.1f ms, %d bytes, peak %d MiB\n",
 		r.Circuit, r.LogRows, r.Columns, r.Field, r.Profile, r.Hash, r.Threads, r.ProveMS, r.ProveCPU, r.VerifyMS, r.ProofBytes, r.PeakBytes>>20)
+	if c.Span {
+		return r.Span.print(e.Out, fmt.Sprintf("%s 2^%d", r.Circuit, r.LogRows))
+	}
 	return nil
+}
+
+// benchmarkProof returns the proof of a benchmark circuit in a process that keeps its memory, as a worker does.
+func benchmarkProof(b bench.Benchmark, k *stark.Key, heights []int, o proving.Options) wholeProof {
+	return func(dev *device.CPU, begin func(string)) error {
+		s := k.Sys
+		begin(stageTraces)
+		o.Device, o.KeepMemory, o.Begin = dev, true, proverStages(begin)
+		how, err := o.AdmitTraces(k, heights, 0)
+		if err != nil {
+			return err
+		}
+		traces := emptyTraces(s.Circuit, heights, s.FRI.LogBlowup, !s.Circuit.HasLookups() && !o.Frugal)
+		how.Consume = true
+		p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: b.FillOn(s.Ext.Base, traces, dev.For)}, how)
+		if err == nil {
+			s.Codec().Encode(nil, p)
+		}
+		return err
+	}
 }

@@ -36,6 +36,7 @@ type benchFamiliesCmd struct {
 	Profile string   `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
 	Hash    string   `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	Threads int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Span    bool     `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 32 and 128 cores. This takes six more proofs, five of them on one thread."`
 	JSON    bool     `help:"Print the result as JSON."`
 
 	Participants int `help:"Number of processes that compute each proof together, ideally a power of two. Each process uses --threads threads; without --threads, they share the CPU cores. Default: 1." default:"1"`
@@ -65,6 +66,7 @@ type familyFigures struct {
 
 	Helpers []offline.ParticipantStats `json:"helpers,omitempty"` // over all runs
 	GPU     *gpu.Usage                 `json:"gpu,omitempty"`
+	Span    *SpanFigures               `json:"span,omitempty"` // of the last sample
 }
 
 // familiesResult is what the command prints.
@@ -141,6 +143,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 	var others offline.Participants
 	defer others.Stop()
 	var prove, verify, bytes []float64
+	var witness []byte
 	r := &familyFigures{Family: f.Name, Runs: c.Runs}
 	host.ResetPeakMemory()
 	for i := range c.Runs {
@@ -149,7 +152,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 		if err != nil {
 			return nil, err
 		}
-		witness := w.Binary()
+		witness = w.Binary()
 		start := time.Now()
 		in, err := proving.Prepare(f.Name, witness)
 		if err != nil {
@@ -190,7 +193,28 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 	}
 	r.ProveMS, r.VerifyMS, r.ProofBytes, r.PeakBytes = output.QuantilesOf(prove), output.QuantilesOf(verify), output.QuantilesOf(bytes), host.PeakMemory()
 	r.Pages, r.Helpers, r.GPU = memory.Pages(), others.Report(e.Err), e.GPUUsage()
-	return r, nil
+	if c.Span {
+		say(f.Name + ", work and span")
+		r.Span, err = familyProof(f.Name, witness, keys, floor).measure(dev)
+	}
+	return r, err
+}
+
+// familyProof returns the proof of a family's witness in a process that keeps its memory, as a worker does.
+func familyProof(family string, witness []byte, keys *proving.Keys, floor float64) wholeProof {
+	return func(dev *device.CPU, begin func(string)) error {
+		begin(stageWitness)
+		in, err := proving.PrepareOn(dev, family, witness)
+		if err != nil {
+			return err
+		}
+		begin(stageTraces)
+		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Begin: proverStages(begin)})
+		if err == nil {
+			made.File.Encode()
+		}
+		return err
+	}
 }
 
 func (r *familiesResult) print(e *cli.Env) error {
@@ -204,5 +228,16 @@ func (r *familiesResult) print(e *cli.Env) error {
 		t.Row(f.Family+"/"+f.Variant, f.Runs, fmt.Sprintf("2^%d", f.LogRows), f.Columns, f.Cells, ms(f.ProveMS.P50), ms(f.ProveMS.P95), ms(f.ProveMS.Max),
 			ms(f.VerifyMS.P50), ms(f.VerifyMS.P95), ms(f.VerifyMS.Max), int(f.ProofBytes.P95), output.Bytes(uint64(f.PeakBytes)), fmt.Sprintf("%.2f", math.Floor(f.Bits*100)/100))
 	}
-	return t.Flush()
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	for _, f := range r.Families {
+		if f.Span == nil {
+			continue
+		}
+		if err := f.Span.print(e.Out, f.Family+"/"+f.Variant); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -55,8 +55,8 @@ func upstreamExample(name, path string) contender {
 	}
 }
 
-// span is one line of the tree.
-type span struct {
+// tracingSpan is one line of the tree.
+type tracingSpan struct {
 	name  string
 	depth int
 	took  float64 // milliseconds
@@ -72,16 +72,16 @@ var (
 const treeStep = 3
 
 // readSpan understands a line of the tree.
-func readSpan(line string) (span, bool) {
+func readSpan(line string) (tracingSpan, bool) {
 	m := spanLine.FindStringSubmatch(line)
 	if m == nil {
-		return span{}, false
+		return tracingSpan{}, false
 	}
 	d, err := time.ParseDuration(m[3])
 	if err != nil {
-		return span{}, false
+		return tracingSpan{}, false
 	}
-	return span{name: m[2], depth: utf8.RuneCountInString(m[1]) / treeStep, took: float64(d) / 1e6}, true
+	return tracingSpan{name: m[2], depth: utf8.RuneCountInString(m[1]) / treeStep, took: float64(d) / 1e6}, true
 }
 
 // The stages of its prove span that are not spans of its own.

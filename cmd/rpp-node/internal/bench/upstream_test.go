@@ -76,7 +76,7 @@ func TestReadUpstreamRefuses(t *testing.T) {
 }
 
 func TestReadSpan(t *testing.T) {
-	for line, want := range map[string]span{
+	for line, want := range map[string]tracingSpan{
 		"INFO     prove [ 1.40s | 0.00% / 100.00% ]":                                 {"prove", 0, 1400},
 		"INFO     ┕━ prove_with_preprocessed [ 1.40s | 20.64% / 100.00% ]":           {"prove_with_preprocessed", 1, 1400},
 		"INFO        ┕━ open [ 240ms | 15.58% / 17.08% ]":                            {"open", 2, 240},
