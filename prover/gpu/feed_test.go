@@ -163,20 +163,20 @@ func (f *feeding) release() func() time.Duration {
 
 func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
-// feedGate checks that the host keeps a card busy. The stand-in executes a cold and a warm proof, and counts
-// the second. It then replays that proof without running kernels, so that they do not disturb the host's caches
-// while the host's time is measured.
+// feedGate checks that the host keeps a card busy. The stand-in executes the first proof, and records its results
+// and the counts of its kernels. For the warm proofs it replays both, so that no kernel disturbs the host's
+// caches. A replay fails if the launches and downloads do not match the recording.
 func feedGate(t *testing.T) {
 	f, tape := newFeeding(t), filepath.Join(t.TempDir(), "tape")
 	want := f.prove(cpu, nil)
-	f.measure(want)
 	f.tape(tape, 0)
 	defer f.tape("", 0)
+	f.measure(want)
+	f.tape(tape, 1)
 	warm := f.measure(want)
 	n := feed.Count(warm.Calls, kernelsOf(t, source.NTT.For(field.KoalaBear5)))
 	t.Logf("%+v", n)
 	f.logKernels(warm.Calls)
-	f.tape(tape, 1)
 
 	turns, release := 1, func() time.Duration { return 0 }
 	if testenv.FullSize(t) {
