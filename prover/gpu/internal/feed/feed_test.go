@@ -58,7 +58,9 @@ func TestSimulate(t *testing.T) {
 	}
 	wait := func(at time.Duration) Call { return Call{At: at, Kind: "wait", Awaits: 3} }
 	upload, await := Call{Kind: "up", ID: 1, Stream: 2, Bytes: 20_000}, Call{Kind: "await", ID: 2, Stream: 1, Awaits: 1}
-	serial := func(d time.Duration, calls ...Call) Proof { return Proof{span.Task{{Serial: d}}, []time.Duration{d}, calls} }
+	serial := func(d time.Duration, calls ...Call) Proof {
+		return Proof{span.Task{{Serial: d}}, []time.Duration{d}, calls}
+	}
 	loop := Proof{
 		span.Task{{Loop: slices.Repeat([]span.Task{{{Serial: 10 * ms}}}, 8)}, {}},
 		[]time.Duration{0, 80 * ms}, []Call{launch(80 * ms), wait(80 * ms)},
