@@ -1,11 +1,14 @@
 package registered
 
 import (
+	"slices"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/ntt"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 )
@@ -71,13 +74,22 @@ func peakBytes(s *system.System, in *outline, workers int) (normal, least int64)
 	return normal + other, least + other
 }
 
-// plannedBytes is the most that peakBytes gives for up to plannedWorkers. Fewer workers can need more
-// memory, because many workers extend a matrix in small blocks.
+// plannedBytes is the memory to plan for a device of up to plannedWorkers. It grows with the workers,
+// except where one more worker makes the prover extend a matrix in blocks, which need less.
 func plannedBytes(s *system.System, in *outline) (normal, least int64) {
+	var mats []system.Mat
+	for _, r := range s.Rounds(in.statement.LogHeights) {
+		mats = append(mats, r.Mats...)
+	}
 	other := otherBytes(s, in, plannedWorkers)
 	for workers := 1; workers <= plannedWorkers; workers++ {
-		n, l := proverBytes(s, in, workers)
-		normal, least = max(normal, n+other), max(least, l+other)
+		drops := slices.ContainsFunc(mats, func(m system.Mat) bool {
+			return ntt.InBlocks(m.Width, m.LogHeight, workers+1) != ntt.InBlocks(m.Width, m.LogHeight, workers)
+		})
+		if drops || workers == plannedWorkers {
+			n, l := proverBytes(s, in, workers)
+			normal, least = max(normal, n+other), max(least, l+other)
+		}
 	}
 	return normal, least
 }

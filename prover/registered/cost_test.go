@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
 
 // watchedCPU notes the memory after each extension, when the scratch buffers are still mapped.
@@ -75,5 +76,20 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 				t.Errorf("the limit of the heap is %d after the job, want %d", after, before)
 			}
 		})
+	}
+}
+
+// The leader plans one amount of memory, which must do for a device with any number of threads.
+func TestPlannedMemoryCoversFewerThreads(t *testing.T) {
+	for _, width := range []int{2, 100, 400, 2000} {
+		sc := newScene(6)
+		sc.tables[0].Width = width
+		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
+		planned, plannedLeast := plannedBytes(s, in)
+		for workers := 1; workers <= plannedWorkers; workers++ {
+			if normal, least := peakBytes(s, in, workers); normal > planned || least > plannedLeast {
+				t.Errorf("%d columns, %d threads: need %d or %d bytes, but %d and %d are planned", width, workers, normal, least, planned, plannedLeast)
+			}
+		}
 	}
 }
