@@ -17,10 +17,6 @@ import (
 // calibrateTimeout bounds the calibration of one family on one device.
 const calibrateTimeout = 30 * time.Second
 
-// threadRate is a low estimate of the cells that one CPU thread proves in a second. A GPU device
-// proves registered circuits on its CPU, and has no sample to measure that with.
-const threadRate = 5e6
-
 // calibrate measures each device on the families of which no rate is remembered, all
 // devices at once, as they will work.
 func (w *Worker) calibrate() {
@@ -32,10 +28,9 @@ func (w *Worker) calibrate() {
 					rates := variantRates(&f, func(sample string) float64 { return w.measure(d, sample) })
 					w.update(func() { maps.Copy(d.Rates, rates) })
 				}
-				// The scheduler would otherwise expect the GPU's speed of registered circuits too.
-				w.update(func() {
-					d.Rates[spec.Registered] = cmp.Or(d.Rates[spec.Registered], threadRate*float64(max(d.Threads, 1)))
-				})
+				if rate := w.measure(d, spec.Registered); rate > 0 {
+					w.update(func() { d.Rates[spec.Registered] = rate })
+				}
 				return
 			}
 			for _, family := range w.cfg.Families {

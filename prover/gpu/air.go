@@ -19,12 +19,17 @@ func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []vie
 	for len(mats) < 3 { // nothing reads these
 		mats = append(mats, mats[0])
 	}
-	p := e.Program.Flat()
-	rows := source.Group * max(1, min(scratchWords/p.Registers, to-from)/source.Group)
+	p, periodic := e.Program.Flat(), r.periodic(table, kernel == "quotient")
+	defer r.free(periodic.buffer)
+	if periodic.width == 0 {
+		periodic.view = mats[0]
+	}
+	rows := launchRows(r.job, p, to-from)
 	code, scalars, scratch := r.upload(p.Code), r.upload(field.Words(e.Program.Scalars(e.Publics))), r.alloc(rows*p.Registers)
 	defer r.free(code, scalars, scratch)
 	for ; from < to; from += rows {
-		args := []any{code, len(p.Code) / 4, scalars, scratch, p.Registers, mats[0], mats[1], mats[2], from, r.job.LogHeights[table]}
+		args := []any{code, len(p.Code) / 4, scalars, scratch, p.Registers, mats[0], mats[1], mats[2],
+			periodic.view, periodicPlace(r.job, table), periodic.shift, from, r.job.LogHeights[table]}
 		r.launch(source.AIR.For(r.x), kernel, min(rows, to-from), 1, append(args, more...)...)
 	}
 }
@@ -63,7 +68,7 @@ func (r *run) quotient(values driver.Buffer, first, table, from, to int) {
 	coefficients := r.upload(field.Words(slices.Concat(e.Coefficients...)))
 	defer r.free(coefficients)
 	r.interpret("quotient", e, table, mats, from, to,
-		j.Sys.FRI.LogBlowup, r.x.Base.RootInv(j.LogHeights[table]), r.twiddles, coefficients, e.Program.Outputs(), values, first)
+		j.Sys.LogCosets(), r.x.Base.RootInv(j.LogHeights[table]), r.twiddles, coefficients, e.Program.Outputs(), values, first)
 }
 
 // keptQuotient returns the place for all values of a table's quotient.

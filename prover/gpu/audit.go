@@ -31,7 +31,7 @@ type paths struct {
 //
 // The samples arrive with the top, so the tree is checked before its result is given out. They are drawn from
 // the trees that the device has made before, which is enough against faults, but not against an enemy.
-func (r *run) audit(t *subtree, top int) {
+func (r *run) audit(t *subtree, suite merkle.Suite, top int) {
 	p := paths{leaves: make([]uint32, auditPaths), rows: map[int]matrix.Matrix{}}
 	for i := range p.leaves {
 		p.leaves[i] = r.samples.next() % uint32(t.leaves)
@@ -50,7 +50,7 @@ func (r *run) audit(t *subtree, top int) {
 	}
 	p.pairs = r.pick(t.nodes, children)
 	r.then(func() {
-		r.err = p.check(r.job.Suite, t)
+		r.err = p.check(suite, t)
 		r.samples ^= sequence(t.top[0][0])<<32 | sequence(t.top[0][1])
 	})
 }

@@ -35,7 +35,7 @@ func (d *Device) Check(f *field.Field) error {
 			return fmt.Errorf("%s: %w", f.Name(), err)
 		}
 	}
-	return nil
+	return d.checkUsers(f)
 }
 
 // checkBase tests the kernels that the standard exam does not need. They depend only on the base field of x.
@@ -51,6 +51,7 @@ type exam struct {
 	plan         shard.Plan
 	logs, widths []int // by table; three columns at least
 	draw         func() field.Elem
+	protocol     *system.Protocol // of a user's circuit; nil for that of the built-in families
 }
 
 func standardExam(x *field.Ext, hash merkle.Kind) *exam {
@@ -98,6 +99,9 @@ func (e *exam) set() (*stark.Key, *stark.Witness, error) {
 	for i, width := range e.widths {
 		c.Tables, w.Publics = append(c.Tables, e.table(i)), append(w.Publics, e.values(1))
 		w.Traces = append(w.Traces, matrix.Matrix{Width: width, Values: e.values(width << e.logs[i])})
+	}
+	if e.protocol != nil {
+		return e.setUser(c, w)
 	}
 	s, err := system.New(c, e.x, e.hash, e.fri, nil)
 	if err != nil {

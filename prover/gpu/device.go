@@ -38,8 +38,9 @@ type kernelKey struct {
 // Usage is what a device has done.
 type Usage struct {
 	Tasks      int    `json:"tasks"`
-	Fallbacks  int    `json:"fallbacks"`         // jobs that the processor had to finish
-	Failure    string `json:"failure,omitempty"` // why, the last time
+	Fallbacks  int    `json:"fallbacks"`          // jobs that the processor had to finish
+	Failure    string `json:"failure,omitempty"`  // why, the last time
+	Declined   string `json:"declined,omitempty"` // why a user's circuit was last left to the CPU, which is no failure
 	Launches   int    `json:"launches"`
 	Waits      int    `json:"waits"` // times that the host has waited for the GPU, allocated or freed
 	Uploaded   int64  `json:"uploaded_bytes"`

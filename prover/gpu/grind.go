@@ -10,13 +10,14 @@ import (
 
 // Solve is challenger.Puzzle.Solve on the device, for a system's transcript.
 func (d *Device) Solve(p challenger.Puzzle, s *system.System, bits int, from, to uint32) (uint32, error) {
-	words, at, err := p.State(s.Hash, s.Ext.Base)
+	h, suite := transcriptHasher(s)
+	words, at, err := p.State(suite, s.Ext.Base)
 	if err != nil {
 		return 0, err
 	}
 	best, state := d.upload([]uint32{to}), d.upload(words)
 	defer d.free(best, state)
-	d.launch(d.hashing(s), "grind", int(to-from), 1, best, state, at, int(from), 1<<bits-1)
+	d.hash(h, "grind", int(to-from), best, state, at, int(from), 1<<bits-1)
 	nonce := d.download(best, 0, 1)
 	d.wait()
 	return uint32(nonce[0]), d.err

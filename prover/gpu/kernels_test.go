@@ -80,7 +80,12 @@ func fuzz(t *testing.T, d *Device, seeds int) {
 		must(t, d.examine(standardExam(x, merkle.Keccak)))
 		must(t, d.checkBase(x))
 	}
-	for _, p := range slices.DeleteFunc(source.Programs(), source.Program.ForUsers) {
+	wantAllKernels(t, d, slices.DeleteFunc(source.Programs(), source.Program.ForUsers))
+}
+
+// wantAllKernels checks that the device has run every kernel of the programs.
+func wantAllKernels(t *testing.T, d *Device, programs []source.Program) {
+	for _, p := range programs {
 		for name := range kernelsOf(t, p) {
 			if d.kernels[kernelKey{p, name}] == 0 {
 				t.Errorf("%s of %s has not run", name, p.Name())

@@ -214,5 +214,5 @@ func Footprint(j *shard.Job) int64 {
 	for id := (shard.TreeID{Folding: true}); j.Cut(id); id.Index++ {
 		words += (s.Ext.D + tree) << j.LogLeaves(id)
 	}
-	return 4 * int64(kept+max(max(traces, quotient)+passing, words+2*s.Ext.D<<top))
+	return 4 * int64(kept+userWords(j)+max(max(traces, quotient)+passing, words+2*s.Ext.D<<top))
 }

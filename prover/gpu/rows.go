@@ -2,11 +2,12 @@ package gpu
 
 import (
 	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
 // commitment is the extended matrices of a round. Those of one height lie side by side in one buffer, as
-// a leaf reads them.
+// a leaf reads them. If the tree has salts, these follow each matrix.
 type commitment struct {
 	mats    []view       // empty for those of the crown
 	byTable map[int]view // but for a quotient
@@ -23,11 +24,11 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 		return new(commitment)
 	}
 	c := &commitment{mats: make([]view, len(round.Mats)), byTable: map[int]view{}, blocks: map[int]view{}}
-	widths := map[int]int{}
+	widths, salt := map[int]int{}, saltOf(j, k)
 	for i, m := range round.Mats {
 		if height := 1 << j.LDELog(&m); j.Sharded(&m) {
 			c.mats[i] = view{column: widths[height], down: 1, across: height, height: height, width: m.Width}
-			widths[height] += m.Width
+			widths[height] += m.Width + salt
 		}
 	}
 	for height, width := range widths {
@@ -38,6 +39,7 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 			v.buffer = c.blocks[v.height].buffer
 			c.byTable[m.Table] = *v
 			r.fill(*v, k, i)
+			r.salt(v.columns(m.Width, m.Width+salt), shard.TreeID{Round: k}, i, 0)
 		}
 	}
 	r.commitments[k] = c
@@ -48,22 +50,26 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 func (r *run) fill(v view, k system.RoundKind, mat int) {
 	f, m := r.x.Base, &r.job.Round(k).Mats[mat]
 	layout, shift := &r.job.Sys.Layout.Tables[m.Table], f.Generator()
+	log, plain := r.job.LogHeights[m.Table], v.columns(0, m.Width-r.job.Sys.RandomColumns(k)) // without masks
 	switch k {
 	case system.Preprocessed:
 		r.ship(r.job.Prep.LDE[mat], ntt.Reversed, v)
 		return
 	case system.Main:
-		to := []view{v}
+		to := []view{plain}
 		if layout.Width() > 0 {
-			r.unextended[m.Table] = r.newColumns(1<<m.LogHeight, m.Width)
+			r.unextended[m.Table] = r.newColumns(1<<log, plain.width)
 			to = append(to, r.unextended[m.Table])
 		}
 		r.ship(r.traces[m.Table], ntt.Natural, to...)
 	case system.Permutation:
-		r.lookups(v, m.Table)
+		r.lookups(plain, m.Table)
 	case system.Quotient: // chunk c has its values on g·w^c·H
-		r.chunk(v, mat)
-		shift = f.Exp(f.RootInv(m.LogHeight+layout.LogChunks), uint64(m.Chunk))
+		r.chunk(plain, mat)
+		shift = f.Exp(f.RootInv(log+layout.LogChunks), uint64(m.Chunk))
+	}
+	if r.job.Sys.Hides() {
+		r.mask(v.rows(0, 1<<m.LogHeight), k, mat)
 	}
 	r.extend(v, m.LogHeight, shift)
 }

@@ -45,8 +45,12 @@ type taskKey struct {
 	shard int
 }
 
-// Take implements shard.Accelerator.
+// Take implements shard.Accelerator. It may decline a user's circuit, which then goes to the CPU.
 func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
+	if reason := d.declines(j); reason != nil {
+		d.usage.Declined = reason.Error()
+		return declined{reason}
+	}
 	r := &run{
 		Device: d, job: j, x: j.Sys.Ext, traces: traces,
 		commitments: map[system.RoundKind]*commitment{}, unextended: map[int]view{}, terminals: map[int]*field.E{}, unsound: map[int]bool{},
@@ -54,9 +58,6 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{},
 	}
 	d.plan(Footprint(j))
-	if j.Sys.Custom != nil {
-		d.err = errors.New("the GPU kernels do not support users' circuits")
-	}
 	f, log := r.x.Base, j.LogMax()
 	r.twiddles, r.inverses = r.powers(1<<log, f.One(), f.Root(log), log), r.powers(1<<log, f.One(), f.RootInv(log), log)
 	return r

@@ -1,15 +1,11 @@
 package gpu
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/system"
 )
 
 type treeKey struct {
@@ -36,16 +32,6 @@ func digests(words []field.Elem) (out []merkle.Digest) {
 	return out
 }
 
-// hashing is the program of a system's trees and transcript.
-func (d *Device) hashing(s *system.System) source.Program {
-	if s.Hash == merkle.Keccak {
-		return source.Keccak.For(s.Ext)
-	} else if s.Hash != merkle.Poseidon2 {
-		d.err = cmp.Or(d.err, fmt.Errorf("there are no kernels for %s", s.Hash))
-	}
-	return source.Poseidon2.For(s.Ext)
-}
-
 func (r *run) subtree(id shard.TreeID, at int) *subtree {
 	if t := r.trees[treeKey{id, at}]; t != nil {
 		return t
@@ -54,7 +40,10 @@ func (r *run) subtree(id shard.TreeID, at int) *subtree {
 	t := &subtree{leaves: r.length(j.LogLeaves(id)), blocks: map[int]view{}}
 	if id.Folding {
 		t.mats = []view{byRows(r.codeword(id.Index, at), t.leaves, r.x.D<<j.Arities[id.Index])}
-		t.blocks[t.leaves] = t.mats[0]
+		if t.blocks[t.leaves] = t.mats[0]; j.Folds.Salt > 0 {
+			t.blocks[t.leaves] = r.saltedRows(t.mats[0], id, at)
+			defer r.free(t.blocks[t.leaves].buffer) // queries open the rows without their salts
+		}
 	} else {
 		c := r.commitment(id.Round)
 		for _, v := range c.mats {
@@ -65,19 +54,20 @@ func (r *run) subtree(id shard.TreeID, at int) *subtree {
 		}
 	}
 	t.nodes = byRows(r.alloc(2*t.leaves*digestWords), 2*t.leaves, digestWords)
-	p, stop := r.hashing(j.Sys), min(r.length(j.CrownLog()), t.leaves)
+	leaves, nodes := treeHashers(j.Sys, id.Folding)
+	stop := min(r.length(j.CrownLog()), t.leaves)
 	for width := t.leaves; width >= stop; width /= 2 {
 		v, rows := t.blocks[width]
 		if rows {
-			r.launch(p, "leaves", width, 1, t.nodes.buffer, v, v.width)
+			r.hash(leaves, "leaves", width, t.nodes.buffer, v, v.width)
 		}
 		if width < t.leaves {
-			r.launch(p, "nodes", width, 1, t.nodes.buffer, rows)
+			r.hash(nodes, "nodes", width, t.nodes.buffer, rows)
 		}
 	}
 	top := r.download(t.nodes.buffer, stop*digestWords, stop*digestWords)
 	r.then(func() { t.top = digests(top) })
-	r.audit(t, stop)
+	r.audit(t, j.Trees(id).Suite, stop)
 	r.trees[treeKey{id, at}] = t
 	return t
 }

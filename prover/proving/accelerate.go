@@ -28,5 +28,10 @@ func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ e
 	if _, err := attempt(o); err != nil {
 		return none, err
 	}
-	return none, fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
+	return none, blameAccelerator(spoiled)
+}
+
+// blameAccelerator is the error for a proof that an accelerator has spoiled.
+func blameAccelerator(spoiled error) error {
+	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
 }

@@ -103,11 +103,16 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // as the witness. The same seed and inputs give the same proof.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
 	o.Consume = true
+	return c.prove(c.masked(st, traces, seed), o)
+}
+
+// masked returns the witness, with its masks if the circuit hides and there is a seed.
+func (c *Custom) masked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
 	w := witnessOf(st, traces)
 	if c.Sys.Hides() && seed != nil {
 		w.Masks = mask.New(c.Sys.Ext.Base, seed, definition.EncodeBody(c.Sys), definition.EncodeStatement(st), traces)
 	}
-	return c.prove(w, o)
+	return w
 }
 
 func witnessOf(st *verifier.Statement, traces []matrix.Matrix) *stark.Witness {

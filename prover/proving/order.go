@@ -6,6 +6,7 @@ import (
 	"io"
 	"runtime/debug"
 
+	"rpp-node/prover/capability"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
@@ -46,12 +47,13 @@ func Splittable(s *system.System) bool {
 	return !s.Ext.Wide() && !s.Hides()
 }
 
-// Make returns the proof, which it has verified as a voter will. It proves on the CPU, even if the
-// options have an accelerator, and chooses frugal mode if only that fits the memory limit. It dismisses
-// the helpers if the proof cannot be split. If the job itself rules a valid proof out, the error is an
-// *InvalidWitness that contains no cell's value.
+// Make returns the proof, which it has verified as a voter will. It uses the accelerator of the options
+// if a GPU supports the circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only
+// that fits the memory limit. It dismisses the helpers if the proof cannot be split. If the job itself
+// rules a valid proof out, the error is an *InvalidWitness that contains no cell's value, and the
+// accelerator is not blamed.
 func (r *Order) Make(o Options) ([]byte, error) {
-	o.Accelerator = nil
+	r.chooseAccelerator(&o)
 	if o.Seat == nil && len(o.Helpers) > 0 {
 		o.Seat = new(Seat)
 		defer o.Seat.Release()
@@ -76,13 +78,30 @@ func (r *Order) Make(o Options) ([]byte, error) {
 	}
 	// Some circuits have no proof although every row is right. Proving is deterministic, so such a
 	// job fails again, whereas a passing fault or a helper's false result does not.
+	accelerated := o.Accelerator != nil
+	o.Accelerator = nil
 	switch _, err := r.verified(r.alone, o); {
 	case errors.Is(err, errSpoiled):
 		return nil, &InvalidWitness{Broken: true, Err: fmt.Errorf("every row satisfies the circuit, but two attempts gave %w", err)}
 	case err != nil:
 		return nil, err
+	case accelerated && o.Seat == nil:
+		return nil, blameAccelerator(spoiled)
 	}
 	return nil, fmt.Errorf("%w, on this machine or on a helper: %v", ErrFault, spoiled)
+}
+
+// chooseAccelerator removes the accelerator from the options if the job must be proved on the CPU.
+func (r *Order) chooseAccelerator(o *Options) {
+	if o.Accelerator != nil && (capability.GPU.Check(r.Key.Sys) != nil || CheckMemory(r.acceleratedFootprint(o).Peak, o.MemoryLimit) != nil) {
+		o.Accelerator = nil
+	}
+}
+
+func (r *Order) acceleratedFootprint(o *Options) stark.Footprint {
+	f := AcceleratedFootprint(r.Key.Sys, r.Statement, o.Device.Workers())
+	f.Peak += r.OtherBytes
+	return f
 }
 
 // verified makes one attempt and verifies its proof.
@@ -103,7 +122,7 @@ func (r *Order) verified(attempt func(Options) ([]byte, error), o Options) (proo
 		if err = verifier.VerifyBytes(r.Key.Sys, r.Statement, proof, container.MaxRegisteredProofBytes); err == nil {
 			return proof, nil
 		}
-	case !errors.Is(err, stark.ErrContradiction) && !errors.Is(err, stark.ErrResult) && !errors.Is(err, system.ErrZeta):
+	case !endsWithoutProof(err):
 		return nil, err
 	}
 	return nil, fmt.Errorf("%w: %v", errSpoiled, err)
@@ -127,7 +146,11 @@ func (r *Order) read(o *Options) ([]matrix.Matrix, error) {
 // admitAlone chooses the mode of a proof without helpers, makes room for it, and returns the options of the prover.
 func (r *Order) admitAlone(o *Options) (stark.Options, error) {
 	var f stark.Footprint
-	f, o.Frugal = ChooseMode(r.Key.Sys, r.Statement, o.Device.Workers(), r.OtherBytes, o.MemoryLimit)
+	if o.Accelerator != nil {
+		f, o.Frugal = r.acceleratedFootprint(o), false
+	} else {
+		f, o.Frugal = ChooseMode(r.Key.Sys, r.Statement, o.Device.Workers(), r.OtherBytes, o.MemoryLimit)
+	}
 	var file int64
 	if r.Spec.Attached { // the traces file is a mapping, so the heap must leave room for it
 		file = r.Traces.Size
@@ -195,7 +218,7 @@ func (r *Order) take(s *Seat, o *Options) error {
 
 // Help is Seat.Help for an order. The other end of the stream runs Make.
 func (r *Order) Help(s *Seat, stream io.ReadWriteCloser, o Options) error {
-	o.Accelerator = nil
+	r.chooseAccelerator(&o)
 	if err := o.cut(r.Key.Key); err != nil {
 		return err
 	}

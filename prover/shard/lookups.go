@@ -80,7 +80,7 @@ func (p *ParticipantOf[T]) permutation(i int) (matrix.Matrix, T, error) {
 	log, d := p.job.LogHeights[i], s.Ext.D
 	columns := matrix.GetWithin(1<<log, 1<<(log+s.LogRoom()), l.Width()*d)
 	e := fractions(p.job, i, &p.ch)
-	periodic := p.job.periodicMatrix(i)
+	periodic := p.job.PeriodicMatrix(i)
 	var failed atomic.Bool
 	sums := make([]T, (1<<log+fractionRows-1)/fractionRows) // of each block of rows
 	block := func(b int) matrix.Matrix { return columns.Rows(b*fractionRows, min((b+1)*fractionRows, 1<<log)) }

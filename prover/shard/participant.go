@@ -71,7 +71,7 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 		j.complete(traces, dev)
 	}
 	var away AcceleratedOf[T]
-	if part.Accelerator != nil && !j.Sys.Ext.Wide() && !j.Sys.Hides() { // accelerators can do neither
+	if part.Accelerator != nil && !j.Sys.Ext.Wide() { // an accelerator computes with field.E
 		away, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
 		part.Alone = false
 	}

@@ -7,8 +7,8 @@ import (
 	"rpp-node/prover/ntt"
 )
 
-// periodicMatrix lays the periodic columns of a table side by side, over the longest period.
-func (j *Job) periodicMatrix(table int) matrix.Matrix {
+// PeriodicMatrix lays the periodic columns of a table side by side, over the longest period.
+func (j *Job) PeriodicMatrix(table int) matrix.Matrix {
 	columns, longest := j.Periodic.Of(table), 0
 	for _, column := range columns {
 		longest = max(longest, len(column))
@@ -33,7 +33,7 @@ type periodicRows struct {
 // extendPeriodic returns the periodic rows of a table, which are empty if it has no such columns.
 func (p *ParticipantOf[T]) extendPeriodic(table int) periodicRows {
 	j, f := p.job, p.job.Sys.Ext.Base
-	period := j.periodicMatrix(table)
+	period := j.PeriodicMatrix(table)
 	if period.Width == 0 {
 		return periodicRows{}
 	}

@@ -2,17 +2,21 @@ package device
 
 import (
 	"bytes"
+	"errors"
 	"math"
 	"os"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
@@ -133,15 +137,40 @@ func wantFailure(t *testing.T, m Message, outcome Outcome, code fault.Code, word
 	}
 }
 
-// unusedGPU is a GPU device whose accelerator must not be called.
-type unusedGPU struct{ GPU }
+// decliningGPU is a GPU device that leaves every job to its CPU.
+type decliningGPU struct {
+	GPU
+	shard.Accelerated
+	offered atomic.Int32
+}
 
-func (unusedGPU) Kind() string         { return "cuda:0" }
-func (unusedGPU) Tally() (int, string) { return 0, "" }
-func (unusedGPU) Trim()                {}
+func (*decliningGPU) Kind() string         { return "cuda:0" }
+func (*decliningGPU) Tally() (int, string) { return 0, "" }
+func (*decliningGPU) Trim()                {}
+func (*decliningGPU) Wipe()                {}
+func (*decliningGPU) Release()             {}
 
-func TestGPUDeviceProvesRegisteredJobsOnItsCPU(t *testing.T) {
-	j, p := goldenJob(t, withValues), serve(t, Options{GPU: unusedGPU{}})
+func (g *decliningGPU) Take(*shard.Job, []matrix.Matrix) shard.Accelerated {
+	g.offered.Add(1)
+	return g
+}
+
+func (*decliningGPU) Do(*shard.Step, int) (shard.Result, error) {
+	return shard.Result{}, errors.New("declined")
+}
+
+func TestGPUDeviceOffersItsCardOnlySupportedCircuits(t *testing.T) {
+	for name, offers := range map[string]int32{withValues: 1, "07-batch-koalabear-keccak": 0} { // its quotient is too wide
+		card := new(decliningGPU)
+		wantProvedOnCPU(t, goldenJob(t, name), card)
+		if n := card.offered.Load(); n != offers {
+			t.Errorf("%s was offered %d times, want %d", name, n, offers)
+		}
+	}
+}
+
+func wantProvedOnCPU(t *testing.T, j *circuitJob, card GPU) {
+	p := serve(t, Options{GPU: card})
 	p.hold(t, j.load())
 	if w, ok := p.ask(t, j.task(t, Whole, 0)).(*GPUWork); !ok || w.Tasks != 0 || w.Failure != "" {
 		t.Fatalf("%+v, want that the GPU has neither worked nor failed", w)

@@ -2,7 +2,10 @@
 // evaluates one row. All items execute the same instruction at the same time, and neighbouring items access
 // neighbouring words, in columns and in registers.
 
-#define PROGRAM GLOBAL const uint4 *code, uint length, IN scalars, OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), uint first, uint bits
+// The program's matrices are a, b and c. The place `periodic` names its periodic columns d instead, each row of
+// which serves 2^shift committed rows.
+#define PROGRAM GLOBAL const uint4 *code, uint length, IN scalars, OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), \
+  VIEW(d), uint periodic, uint shift, uint first, uint bits
 
 // The first NEAR registers of a program are in shared memory, and the others are in the buffer scratch.
 // More shared memory would leave a GPU too few groups to switch between while a group waits for a column.
@@ -24,6 +27,7 @@
     uint place = word % PLACES, at = word / PLACES, row = (place - IN_MATRIX) % 2 ? next : r; \
     if (place == IN_REGISTER) v = at < NEAR ? regs[at * GROUP] : far[at * GROUP]; \
     else if (place == IN_SCALAR) v = scalars[at];                              \
+    else if (place == periodic) v = AT(d, r >> shift, at);                     \
     else if (place >= IN_MATRIX + 4) v = AT(c, row, at);                       \
     else if (place >= IN_MATRIX + 2) v = AT(b, row, at);                       \
     else if (place >= IN_MATRIX) v = AT(a, row, at);                           \
@@ -67,6 +71,10 @@ KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, IN coef
 // a fraction has the denominator zero and a multiplicity other than zero.
 KERNEL fractions(uint items, PROGRAM, uint width, OUT sound) {
   ROW(0);
+  const uint atEnd = r == (1u << bits) - 1; // the selectors are 0 or 1 on the trace domain
+  regs[0] = r == 0 ? ONE : 0;
+  regs[GROUP] = atEnd ? ONE : 0;
+  regs[2 * GROUP] = atEnd ? 0 : ONE;
   uint norm = 0;
   RUN(if (k < width) AT(b, r, (k + D) % width) = x;
       else if ((k - width) % 2 == 0) norm = x;

@@ -1,0 +1,108 @@
+package gpu
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
+)
+
+// The masks and salts of a hiding proof (docs/protocol-0.8.md, "Hiding"). The host derives them and uploads
+// them like traces, so the key of the masks never reaches the GPU.
+
+// workers are those of the host.
+func (r *run) workers() device.Device {
+	if r.host == nil {
+		return device.NewCPU(1)
+	}
+	return r.host
+}
+
+// shipMask fills a view with the beginning of a stream of masks, whose rows are in natural order.
+func (r *run) shipMask(v view, purpose mask.Purpose, k system.RoundKind, mat int) {
+	m := r.job.Mask(r.workers(), purpose, k, mat, v.height, v.width)
+	defer m.Put()
+	r.ship(m, ntt.Natural, v)
+}
+
+// mask completes the values of a matrix of a hiding proof, which has twice the rows of its table. Unless it is
+// a random polynomial, the first half of v's rows already has the values without the random columns.
+func (r *run) mask(v view, k system.RoundKind, mat int) {
+	n := v.height / 2
+	if k == system.Random {
+		r.shipMask(v, mask.Polynomial, k, mat)
+		return
+	}
+	r.shipMask(v.rows(0, n).columns(v.width-r.job.Sys.RandomColumns(k), v.width), mask.Columns, k, mat)
+	if k == system.Quotient {
+		r.maskChunk(v, mat)
+	} else { // a random row follows each row, and committed order puts those in the second half
+		r.shipMask(v.rows(n, 2*n), mask.Rows, k, mat)
+	}
+}
+
+// maskChunk turns a chunk q, which has its values on a coset s·H of N points, into q + ((X/s)^N - 1)·t for a
+// random polynomial t. That leaves the values on s·H as they are. On the other N points, it subtracts 2·t.
+func (r *run) maskChunk(v view, mat int) {
+	j, f, n := r.job, r.x.Base, v.height/2
+	m := &j.Round(system.Quotient).Mats[mat]
+	r.extend(v, j.LogHeights[m.Table], f.One())
+	coefficients, t := r.chunkMask(m, mat, n), r.newColumns(n, v.width)
+	defer r.free(t.buffer)
+	r.ship(coefficients, ntt.Reversed, t) // which keeps their order
+	coefficients.Put()
+	s := f.Mul(f.Generator(), f.Exp(f.Root(j.LogQuotient(m.Table)), uint64(m.Chunk)))
+	r.evaluateCoefficients(t, f.Mul(s, f.Root(m.LogHeight)))
+	r.launch(source.Mask.For(r.x), "subtractTwice", n, v.width, v.rows(n, 2*n), t)
+}
+
+// chunkMask returns the coefficients of a chunk's polynomial t. That of a table's last chunk is the negated sum
+// of the others, so that the masks cancel in the quotient. The caller puts the result back.
+func (r *run) chunkMask(m *system.Mat, mat, n int) matrix.Matrix {
+	draw := func(mat int) matrix.Matrix {
+		return r.job.Mask(r.workers(), mask.Quotient, system.Quotient, mat, n, m.Width)
+	}
+	if m.Chunk < 1<<r.job.Sys.Layout.Tables[m.Table].LogChunks-1 {
+		return draw(mat)
+	}
+	sum := matrix.GetZero(n, m.Width)
+	for other := mat - m.Chunk; other < mat; other++ {
+		t := draw(other)
+		r.workers().For(pieces(len(sum.Values), copyWords), func(a, b int) {
+			part := func(values []field.Elem) []field.Elem { return values[a*copyWords : min(b*copyWords, len(values))] }
+			r.x.Base.SubVec(part(sum.Values), part(sum.Values), part(t.Values))
+		})
+		t.Put()
+	}
+	return sum
+}
+
+// saltOf is the number of columns that follow each matrix of a commitment on the GPU. The tree of the
+// preprocessed columns stays on the host, and so do its salts.
+func saltOf(j *shard.Job, k system.RoundKind) int {
+	if k == system.Preprocessed {
+		return 0
+	}
+	return j.Sys.Hiding().Salt
+}
+
+// salt fills a view, unless it has no columns, with the salts of one matrix of a tree from the given row on.
+func (r *run) salt(v view, id shard.TreeID, mat, first int) {
+	if v.width > 0 {
+		salts := r.job.SaltRows(r.workers(), id, mat, first, v.height)
+		defer salts.Put()
+		r.ship(salts, ntt.Reversed, v)
+	}
+}
+
+// saltedRows returns a copy of a shard's rows of a codeword, each followed by its salt. The caller frees it.
+func (r *run) saltedRows(rows view, id shard.TreeID, at int) view {
+	v := r.newColumns(rows.height, rows.width+r.job.Trees(id).Salt)
+	r.arrange(v, rows, 0)
+	r.salt(v.columns(rows.width, v.width), id, 0, at*rows.height)
+	return v
+}

@@ -1,0 +1,114 @@
+package gpu
+
+import (
+	"fmt"
+
+	"rpp-node/prover/capability"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/internal/flat"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// A user's circuit is untrusted, so nothing that it asks for may count as a failure of the GPU. A device
+// declines such a job before it does any work, and the CPU proves it.
+
+// declined is a job that a device has not taken.
+type declined struct{ reason error }
+
+func (d declined) Terminal(*shard.Challenges, int) (field.E, error) { return field.E{}, d.reason }
+func (d declined) Do(*shard.Step, int) (shard.Result, error)        { return shard.Result{}, d.reason }
+func (declined) Release()                                           {}
+
+// declines returns the reason why the device leaves a user's circuit to the CPU, or nil.
+func (d *Device) declines(j *shard.Job) error {
+	if j.Sys.Custom == nil {
+		return nil
+	}
+	if err := capability.GPU.Check(j.Sys); err != nil {
+		return err
+	}
+	if need, limit := Footprint(j), d.userLimit(j); need > limit {
+		return fmt.Errorf("the proof needs %d MiB, but may take only %d MiB of %s", need>>20+1, limit>>20, d.Name)
+	}
+	return nil
+}
+
+// userLimit is the most memory that the job of a user's circuit may take. A job may always take the device's
+// share of the card: if that is not free, another program is to blame. It may take more only if that is free,
+// and if its worker has expected so from its peak on a CPU (see Admits), because the other slots must make room.
+func (d *Device) userLimit(j *shard.Job) int64 {
+	limit := d.share()
+	if expected := 2 * (&stark.Key{Sys: j.Sys}).Footprint(j.LogHeights, 1, true, true).Peak; limit < expected && expected <= Room(d.Info) {
+		if free, err := d.driver.Available(); err == nil {
+			limit = max(limit, min(expected, d.liveBytes+d.idleBytes+free-spareBytes))
+		}
+	}
+	if d.BufferBytes > 0 { // one buffer may be most of the job
+		limit = min(limit, d.BufferBytes)
+	}
+	return limit
+}
+
+// Bounds on the rows that one launch of the interpreter evaluates for a user's circuit.
+const (
+	// busyRows keep a GPU faster than a CPU, however many registers a program has.
+	busyRows = 1 << 12
+	// launchInstructions take a fraction of a second. The driver of a display ends a kernel after a few seconds.
+	launchInstructions = 1 << 33
+)
+
+// launchRows is the number of rows that one launch of the interpreter evaluates, of so many in all.
+func launchRows(j *shard.Job, p *flat.Program, rows int) int {
+	most := scratchWords / p.Registers
+	if j.Sys.Custom != nil {
+		most = max(busyRows, min(most, launchInstructions/(len(p.Code)/4+1)))
+	}
+	return source.Group * max(1, min(most, rows)/source.Group)
+}
+
+// userWords bounds what a user's circuit adds to the Footprint of its commitments: the salts, and the largest of
+// the passing buffers that are negligible for the built-in families.
+func userWords(j *shard.Job) int {
+	s := j.Sys
+	if s.Custom == nil {
+		return 0
+	}
+	salts, widest, passing := 0, s.Ext.D<<s.FRI.MaxLogArity+system.MaxSalt, 0
+	for _, r := range j.Rounds {
+		columns := 0
+		for _, m := range r.Mats {
+			if j.Sharded(&m) {
+				salts, columns = salts+saltOf(j, r.Kind)<<j.LDELog(&m), columns+m.Width+saltOf(j, r.Kind)
+			}
+		}
+		widest = max(widest, columns)
+	}
+	for table, m := range j.Round(system.Main).Mats {
+		if j.Sharded(&m) {
+			passing = max(passing, programWords(j, table))
+		}
+	}
+	// pick rounds its buffer up to a power of two. It then also exceeds the parts of a short matrix's opening.
+	picked := 2 * max(s.FRI.NumQueries, auditPaths) * widest
+	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
+	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
+	return salts + max(passing, picked) + rows
+}
+
+// programWords bounds the buffers with which the interpreter evaluates a table, beyond scratchWords.
+func programWords(j *shard.Job, table int) (most int) {
+	logChunks, period := j.Sys.Layout.Tables[table].LogChunks, 0
+	for _, column := range j.Periodic.Of(table) {
+		period = max(period, len(column))
+	}
+	periodic, scalars := period*len(j.Periodic.Of(table))*(1+1<<logChunks), int(capability.Operations(j.Sys, table))
+	for _, p := range j.Programs.Of(table) {
+		code := p.Flat()
+		scratch := launchRows(j, code, 1<<j.LogQuotient(table)) * code.Registers
+		most = max(most, len(code.Code)+scalars+max(scratch-scratchWords, 0)+p.Outputs()*j.Sys.Ext.D<<logChunks+periodic)
+	}
+	return most
+}

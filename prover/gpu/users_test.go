@@ -1,0 +1,344 @@
+package gpu
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/capability"
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/fri"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
+	"rpp-node/prover/verifier"
+)
+
+// TestUsersGate shares one device between its parts, because each device compiles its kernels again.
+func TestUsersGate(t *testing.T) {
+	d := open(t)
+	suites, tasks := goldenCircuits(t, d)
+	for seed := range max(120/testenv.Scale(t), 12) { // the first 12 have each field with each hash suite
+		fuzzUser(t, d, seed)
+	}
+	t.Run("hiding", func(t *testing.T) { testHiding(t, d) })
+	t.Run("extremes", func(t *testing.T) { testExtremes(t, d) })
+	t.Run("declined", func(t *testing.T) { testDeclined(t, d) })
+	t.Run("blame", func(t *testing.T) { testBlame(t, d) })
+	wantAllKernels(t, d, slices.DeleteFunc(source.Programs(), func(p source.Program) bool { return !p.ForUsers() }))
+	fmt.Printf("gpu users suites=%d tasks=%d\n", suites, tasks)
+}
+
+// wantOnGPU checks that the GPU has done all work since it was last asked, within its Footprint.
+func wantOnGPU(t *testing.T, d *Device, what any) Usage {
+	t.Helper()
+	u := d.Usage()
+	if u.Tasks == 0 || u.Fallbacks > 0 || u.Declined != "" || u.PeakBytes > u.Predicted {
+		t.Errorf("%v: %+v", what, u)
+	}
+	return u
+}
+
+// order is a user's circuit with a witness.
+type order struct{ *proving.Order }
+
+func newOrder(t *testing.T, s *system.System, st *verifier.Statement, traces []byte) order {
+	key, err := proving.NewCustom(s, cpu)
+	must(t, err)
+	t.Cleanup(key.Release)
+	file := definition.TraceFile{Data: bytes.NewReader(traces), Size: int64(len(traces))}
+	return order{&proving.Order{Key: key, Spec: new(spec.Spec), Statement: st, Traces: file, Seed: &[mask.SeedBytes]byte{7}}}
+}
+
+// inCluster proves as a worker's device does, and locally as the Rust crate's engine does.
+func (o order) inCluster(a shard.Accelerator) ([]byte, error) {
+	return o.Make(proving.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
+}
+
+func (o order) locally(a shard.Accelerator) ([]byte, error) {
+	traces, err := o.Traces.Read(o.Key.Sys, o.Statement.LogHeights, cpu.For)
+	if err != nil {
+		return nil, err
+	}
+	return o.Key.ProveChecked(o.Statement, traces, o.Seed, stark.Options{Device: cpu, Plan: lowCrown, Accelerator: a})
+}
+
+// same checks that both modes give the CPU's proof on the device, and returns that proof.
+func (o order) same(t *testing.T, d *Device) []byte {
+	t.Helper()
+	want, err := o.locally(nil)
+	must(t, err)
+	for mode, prove := range map[string]func(shard.Accelerator) ([]byte, error){"in a cluster": o.inCluster, "locally": o.locally} {
+		if got, err := prove(d); !bytes.Equal(got, want) {
+			t.Errorf("%s, the proof differs from that of the CPU: %v", mode, err)
+		}
+	}
+	return want
+}
+
+// goldenCircuits proves the golden definitions, and a scene for each hash suite and format that these leave
+// out. It returns the number of hash suites that the GPU has run, and its tasks.
+func goldenCircuits(t *testing.T, d *Device) (suites, tasks int) {
+	paths, err := filepath.Glob("../definition/testdata/*.circuit")
+	must(t, err)
+	hashes, formats := map[merkle.Kind]bool{}, map[string]bool{}
+	for _, path := range paths {
+		read := func(extension string) []byte {
+			b, err := os.ReadFile(strings.TrimSuffix(path, ".circuit") + extension)
+			must(t, err)
+			return b
+		}
+		s, err := definition.Decode(read(".circuit"))
+		must(t, err)
+		st, err := definition.DecodeStatement(read(".statement"), s)
+		must(t, err)
+		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(s) != nil || len(j.CutHeights()) == 0 {
+			continue // there is nothing for a GPU
+		}
+		if !bytes.Equal(newOrder(t, s, st, read(".traces")).same(t, d), read(".proof")) {
+			t.Errorf("%s: the proof differs from the golden proof", path)
+		}
+		tasks += wantOnGPU(t, d, path).Tasks
+		hashes[s.Hash], formats[fmt.Sprint(s.Custom.Format, s.Custom.Kind)] = true, true
+	}
+	for hash := range merkle.KeccakBytes + 1 {
+		for _, format := range []system.Format{system.Format07, system.Format08} {
+			for _, kind := range []system.Kind{system.Batch, system.Uni} {
+				if hashes[hash] && formats[fmt.Sprint(format, kind)] {
+					continue
+				}
+				sc := newScene(field.KoalaBear4, 5, 3, kind == system.Batch)
+				sc.hash, sc.protocol = hash, system.Protocol{Format: format, Kind: kind, Challenger: challenger.KindOf(hash)}
+				sc.order(t).same(t, d)
+				tasks += wantOnGPU(t, d, sc.protocol).Tasks
+				hashes[hash], formats[fmt.Sprint(format, kind)] = true, true
+			}
+		}
+	}
+	return len(hashes), tasks
+}
+
+// fuzzUser compares each step of a random exam with the CPU, and then the proof of a GPU that keeps the quotient.
+func fuzzUser(t *testing.T, d *Device, seed int) {
+	rng, e := rand.New(rand.NewPCG(uint64(seed), 1)), fuzzedExam(seed)
+	if e.hash = merkle.Kind(seed % 4); seed%3 == 2 && seed%2 == 0 { // the exam's field is BabyBear
+		e.x = field.BabyBear5
+	}
+	e.fri.LogBlowup, e.fri.QueryPoWBits, e.fri.MaxLogArity = 2+rng.IntN(2), 1+rng.IntN(7), 1+rng.IntN(6)
+	p := &system.Protocol{Format: system.Format(rng.IntN(2)), Challenger: challenger.KindOf(e.hash), FoldCapHeight: rng.IntN(5)}
+	if e.protocol = p; seed%5 < 3 {
+		salts := []int{0, 4, 5, 8}
+		p.Format, p.Hiding = system.Format08, system.Hiding{RandomCodewords: e.x.D + rng.IntN(3), Salt: salts[rng.IntN(4)], FoldSalt: salts[rng.IntN(4)]}
+		e.logs, e.widths = e.logs[:min(len(e.logs), 3)], e.widths[:min(len(e.logs), 3)]
+		for i := range e.logs {
+			e.logs[i] = 6 + e.logs[i]%2
+		}
+	}
+	e.logs[0] = max(e.logs[0], 3) // so that a table is cut
+	if e.hash.Algebraic() {
+		if seed/4%3 == 1 { // the width of the challenger is independent of the trees
+			p.Challenger = challenger.KindOf(merkle.Poseidon2 + merkle.Poseidon2W16 - e.hash)
+		}
+		if seed%20 < 10 {
+			draw := e.draw // with edge values as constants, a proof of work may have no solution
+			e.draw = func() field.Elem { return field.Elem(rng.Uint32N(e.x.Base.Modulus())) }
+			must(t, e.drawPermutations(1+rng.IntN(4), rng.IntN(9)))
+			e.draw = draw
+		}
+	}
+	if err := d.examine(e); err != nil {
+		t.Fatalf("seed %d: %v", seed, err)
+	}
+	k, w, err := e.set()
+	must(t, err)
+	defer k.Release()
+	var proofs [2][]byte
+	for i, a := range []shard.Accelerator{nil, d} {
+		proof, err := stark.Prove(k, w, stark.Options{Device: cpu, Plan: e.plan, Force: true, Accelerator: a})
+		must(t, err)
+		proofs[i] = k.Sys.Codec().Encode(nil, proof)
+	}
+	if wantOnGPU(t, d, fmt.Sprint("seed ", seed)); !bytes.Equal(proofs[0], proofs[1]) {
+		t.Errorf("seed %d: the proof differs from that of the CPU", seed)
+	}
+}
+
+// scene is a circuit with a valid witness, which a test may change before it calls order. Column 0 is a
+// preprocessed column times a periodic column, and the other columns repeat it.
+type scene struct {
+	x        *field.Ext
+	hash     merkle.Kind
+	fri      fri.Params
+	protocol system.Protocol
+	table    *air.Builder
+	period   []field.Elem
+	trace    matrix.Matrix
+	logRows  int
+}
+
+func newScene(x *field.Ext, logRows, width int, lookups bool) *scene {
+	f := x.Base
+	sc := &scene{
+		x: x, hash: merkle.Keccak, fri: fri.Params{LogBlowup: 2, MaxLogArity: 2, NumQueries: 5, QueryPoWBits: 4},
+		protocol: system.Protocol{Format: system.Format08, Challenger: challenger.Keccak256},
+		table:    air.NewBuilder(f, "products", width, 0), period: f.Powers(f.FromUint(3), f.FromUint(5), 4),
+		trace: matrix.New(1<<logRows, width), logRows: logRows,
+	}
+	prep, b := f.Powers(f.One(), f.Generator(), 1<<logRows), sc.table
+	for r, v := range prep {
+		copy(sc.trace.Row(r), slices.Repeat([]field.Elem{f.Mul(v, sc.period[r%len(sc.period)])}, width))
+	}
+	b.SetPreprocessed(1, prep)
+	b.AssertEqual(b.Main(0), b.Prep(0).Mul(b.NewPeriodic()))
+	if lookups {
+		b.Send("bus", b.Const(1), 1, b.Main(0))
+		b.Provide("bus", b.Const(1), b.Main(1))
+	}
+	return sc
+}
+
+func (sc *scene) order(t *testing.T) order {
+	rules := lookup.Rules{LogHeight: sc.logRows, Periods: []int{len(sc.period)}, Hiding: sc.protocol.Hiding != system.Hiding{}}
+	c := lookup.Pack(&air.Circuit{Field: sc.x.Base, Tables: []air.Table{sc.table.Table()}}, []lookup.Rules{rules})
+	s, err := system.NewCustom(c, sc.x, sc.hash, sc.fri, sc.protocol)
+	must(t, err)
+	s.PrepSalts = system.Salts{make([]field.Elem, s.PrepSaltElements(0))}
+	var traces bytes.Buffer
+	must(t, definition.WriteTraces(&traces, []matrix.Matrix{sc.trace}))
+	st := &verifier.Statement{LogHeights: []int{sc.logRows}, Publics: [][]field.Elem{nil}, Periodic: air.Periodic{{sc.period}}}
+	return newOrder(t, s, st, traces.Bytes())
+}
+
+// With a fixed seed, a hiding proof has the CPU's bytes, and nothing of it stays on the card.
+func testHiding(t *testing.T, d *Device) {
+	sc := newScene(field.KoalaBear4, 6, 3, true)
+	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	o := sc.order(t)
+	first := o.same(t, d)
+	wantOnGPU(t, d, "hiding")
+	for words, idle := range d.idle {
+		for _, b := range idle {
+			left := d.download(b, 0, words)
+			if d.wait(); slices.Max(left) != 0 {
+				t.Fatalf("a buffer of %d words has not been wiped", words)
+			}
+		}
+	}
+	if o.Seed[0]++; bytes.Equal(o.same(t, d), first) {
+		t.Error("another seed gives the same proof")
+	}
+	wantOnGPU(t, d, "another seed")
+}
+
+// Circuits at the edges of what a GPU supports stay within their Footprint.
+func testExtremes(t *testing.T, d *Device) {
+	width := 300
+	if testenv.FullSize(t) {
+		width = capability.MaxColumns
+	}
+	wide := newScene(field.KoalaBear4, 3, width, false)
+	wide.fri.NumQueries, wide.fri.LogBlowup = 8, 1
+	wide.order(t).same(t, d)
+	wantOnGPU(t, d, "a wide table")
+
+	// Each square is needed again only after all of them, so it keeps a register.
+	hoarding := newScene(field.KoalaBear4, 3, 2, false)
+	b := hoarding.table
+	var squares []air.Expr
+	up, down := b.Const(0), b.Const(0)
+	for i := range uint64(4000) {
+		squares = append(squares, b.Main(0).AddConst(i).Square())
+		up = up.Add(squares[i])
+	}
+	for _, square := range slices.Backward(squares) {
+		down = down.Add(square)
+	}
+	b.AssertEqual(up, down)
+	o := hoarding.order(t)
+	o.same(t, d)
+	wantOnGPU(t, d, "many registers")
+	// With many rows, these registers exceed the scratch buffer of the built-in families.
+	j := shard.NewJob(o.Key.Sys, nil, o.Key.Programs, []int{20}, nil, lowCrown)
+	p := j.Programs.Of(0)[0].Flat()
+	if rows := launchRows(j, p, 1<<20); rows != busyRows || rows*p.Registers <= scratchWords || programWords(j, 0) < rows*p.Registers-scratchWords {
+		t.Errorf("%d rows of %d registers in one launch, and %d more words in the Footprint", rows, p.Registers, programWords(j, 0))
+	}
+
+	free := newScene(field.KoalaBear4, 4, 1, false)
+	free.table = air.NewBuilder(field.KoalaBear, "free", 1, 0)
+	free.table.NewPeriodic()
+	free.order(t).same(t, d)
+	wantOnGPU(t, d, "no constraints")
+}
+
+// What a device does not support, or has no room for, goes to the CPU and is no failure of the card.
+func testDeclined(t *testing.T, d *Device) {
+	check := func(sc *scene, reason string) {
+		t.Helper()
+		sc.order(t).same(t, d)
+		if u := d.Usage(); u.Launches > 0 || u.Fallbacks > 0 || u.Failure != "" || !strings.Contains(u.Declined, reason) {
+			t.Errorf("%s: %+v", reason, u)
+		}
+	}
+	steep := newScene(field.KoalaBear4, 5, 2, true)
+	steep.fri.LogBlowup = 1
+	steep.table.AssertEqual(steep.table.Main(0).Square().Square(), steep.table.Main(1).Square().Square())
+	check(steep, "more chunks")
+	check(newScene(field.KoalaBear8, 5, 2, true), "") // the prover does not offer it to the device
+	defer func(bytes int64) { d.MemoryBytes = bytes }(d.MemoryBytes)
+	d.MemoryBytes = 1 << 20
+	check(newScene(field.KoalaBear4, 5, 2, true), "may take only")
+}
+
+// A trace that breaks its constraints names its row, and only a wrong kernel is the fault of the GPU.
+func testBlame(t *testing.T, d *Device) {
+	sc := newScene(field.KoalaBear4, 5, 3, true)
+	valid := sc.order(t)
+	sc.trace.Row(9)[0] = 1
+	broken := sc.order(t)
+	_, err := broken.inCluster(d)
+	if row, ok := errors.AsType[*air.ConstraintError](err); !ok || row.Row != 9 || errors.Is(err, shard.ErrWrong) {
+		t.Errorf("in a cluster: %v", err)
+	}
+	if _, err := broken.locally(d); !errors.Is(err, stark.ErrContradiction) || errors.Is(err, shard.ErrWrong) {
+		t.Errorf("locally: %v", err)
+	}
+	wantOnGPU(t, d, "a broken trace")
+
+	sound := d.driver
+	defer func() { d.driver = sound }()
+	for name, m := range map[string]source.Module{"quotient": source.AIR, "fold": source.FRI} {
+		wrong, err := d.kernel(m.For(sc.x), name)
+		must(t, err)
+		d.driver = faulty{sound, func(k driver.Kernel, args []driver.Arg) error {
+			if k == wrong {
+				args[0].Value /= 2
+			}
+			return nil
+		}}
+		for _, prove := range []func(shard.Accelerator) ([]byte, error){valid.inCluster, valid.locally} {
+			d.Wipe() // or the buffers would still hold the right results
+			if _, err := prove(d); !errors.Is(err, shard.ErrWrong) {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	}
+}

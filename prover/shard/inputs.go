@@ -1,0 +1,40 @@
+package shard
+
+import (
+	"rpp-node/prover/air/packet"
+	"rpp-node/prover/device"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+// What an accelerator needs of a user's circuit, beside the traces.
+
+// Mask returns the beginning of a stream of masks for one matrix of a commitment. The caller puts it back.
+func (j *Job) Mask(dev device.Device, purpose mask.Purpose, k system.RoundKind, mat, height, width int) matrix.Matrix {
+	return masker{j, dev}.random(height, width, stream(purpose, k, mat))
+}
+
+// SaltRows returns the salts of so many rows of one matrix of a tree, from the given row on. The caller
+// puts them back.
+func (j *Job) SaltRows(dev device.Device, id TreeID, mat, first, height int) matrix.Matrix {
+	const piece = mask.BlockElements // rows, so that a piece consists of whole blocks
+	salts := matrix.Get(height, j.Trees(id).Salt)
+	dev.For((height+piece-1)/piece, func(a, b int) {
+		reader := j.saltReader(id, mat, first, height)
+		for from := a * piece; from < min(b*piece, height); from += piece {
+			to := min(from+piece, height)
+			copy(salts.Rows(from, to).Values, reader.Rows(from, to).Values)
+		}
+	})
+	return salts
+}
+
+// Of returns the programs of a table: that of its quotient, and that of its lookup columns if it has any.
+func (p *Programs) Of(table int) []*packet.Program {
+	all := []*packet.Program{p.quotient[table]()}
+	if p.fractions[table] != nil {
+		all = append(all, p.fractions[table]())
+	}
+	return all
+}
