@@ -38,12 +38,7 @@ func (d *Device) Check(f *field.Field) error {
 	return d.checkUsers(f)
 }
 
-// checkBase tests the kernels that the standard exam does not need. They depend only on the base field of x.
-func (d *Device) checkBase(x *field.Ext) error {
-	return largeNTT.compare(d, x)
-}
-
-// exam is a proof that needs every kernel. Its witness need not satisfy anything.
+// exam is a small proof that needs every step. Its witness need not satisfy the constraints.
 type exam struct {
 	x            *field.Ext
 	hash         merkle.Kind

@@ -97,6 +97,7 @@ func (m mutant) Build(name, text string) (driver.Program, error) {
 var mutants = []mutant{
 	{nil, "move", "= AT(from, source, c)", "= AT(from, source ^ (r == 77 && c == 36), c)"},
 	{nil, "ntt_koalabear", "mul(x + P - y, t)", "mul(x - y, t)"},
+	{nil, "tables_koalabear", "column = COLUMN * width", "column = 0"},
 	{nil, "poseidon2_koalabear", "+ r) + i] = s[i]", "+ r) + i] = s[i] ^ (r == 200 && i == 7)"},
 	{nil, "keccak_koalabear", "c - i % LANE < width", "0"},
 	{nil, "air_koalabear5", "regs[GROUP] = mul(both, notFirst)", "regs[GROUP] = both"},

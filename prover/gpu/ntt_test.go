@@ -16,9 +16,9 @@ func TestNTT(t *testing.T) {
 		top = 2*source.TileBits - sectorBits + 1
 	}
 	for log := range top + 1 {
-		must(t, nttCase{log, max(0, min(log%4, 16-log)), sectorBits, true}.compare(d, field.KoalaBear4))
+		must(t, d.checkNTT(field.KoalaBear4, nttCase{log, max(0, min(log%4, 16-log)), sectorBits, true}))
 		if log%3 == 1 {
-			must(t, nttCase{log, 0, sectorBits, false}.compare(d, field.BabyBear4))
+			must(t, d.checkNTT(field.BabyBear4, nttCase{log, 0, sectorBits, false}))
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
 )
 
@@ -23,17 +24,18 @@ var withoutBarrier = []mutant{
 // accesses outside a buffer, and barriers that only some items reach. It must be chosen before the process
 // first uses OpenCL.
 func useOclgrind(t *testing.T) {
-	libraries, err := filepath.Glob("/usr/lib/oclgrind/liboclgrind-rt-icd.so")
-	must(t, err)
-	if len(libraries) == 0 {
+	const library = "/usr/lib/oclgrind/liboclgrind-rt-icd.so" // in Debian's package
+	if _, err := os.Stat(library); err != nil {
 		testenv.SkipMissing(t, "oclgrind")
 	}
 	vendors := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(vendors, "oclgrind.icd"), []byte(libraries[0]+"\n"), 0o644))
+	must(t, os.WriteFile(filepath.Join(vendors, "oclgrind.icd"), []byte(library+"\n"), 0o644))
 	for name, value := range map[string]string{
 		"OCL_ICD_VENDORS": vendors, "RPP_TEST_GPU": "opencl",
-		"OCLGRIND_DATA_RACES": "1", "OCLGRIND_UNIFORM_WRITES": "1", "OCLGRIND_MAX_ERRORS": "3",
-		// Oclgrind 21.10 executes optimised code wrongly: it lacks rotations, and does not mask 4-bit integers.
+		"OCLGRIND_DATA_RACES": "1", "OCLGRIND_UNIFORM_WRITES": "1",
+		"OCLGRIND_MAX_ERRORS": "1000000000", // this limit is for the whole process, and would hide later reports
+		// Oclgrind 21.10 cannot execute the optimised kernels: it lacks rotations and saturating subtraction,
+		// and it does not mask 4-bit integers.
 		"OCLGRIND_BUILD_OPTIONS": "-cl-opt-disable",
 	} {
 		t.Setenv(name, value)
@@ -54,35 +56,40 @@ func simulate(t *testing.T, use func(d *Device)) string {
 	return string(report)
 }
 
+// The kernels run without a report, and Oclgrind notices the removal of each barrier. The exam uses one hash
+// function, because the hash kernels share their memory accesses (tree.cl).
 func TestRacesGate(t *testing.T) {
 	if os.Getenv("RPP_TEST_RACES") == "" {
 		testenv.SkipToStep(t, "make gate-gpu-races")
 	}
 	useOclgrind(t)
-	kernels, caught := 0, 0
-	report := simulate(t, func(d *Device) {
-		x := field.KoalaBear5
-		for _, hash := range hashes {
-			must(t, d.examine(standardExam(x, hash)))
-		}
-		must(t, largeNTT.compare(d, x))
-		must(t, nttCase{source.TileBits + 5, 0, sectorBits, true}.compare(d, x))
-		kernels = len(d.kernels)
-	})
-	if report != "" {
-		t.Errorf("Oclgrind reports:\n%s", report)
-	}
-	for _, m := range withoutBarrier {
+	x, kernels, caught := field.KoalaBear5, 0, 0
+	t.Run("kernels", func(t *testing.T) {
 		report := simulate(t, func(d *Device) {
-			m.Driver = d.driver
-			d.driver = m
-			t.Log(nttCase{9, 1, sectorBits, true}.compare(d, field.KoalaBear5)) // the result may be right by chance
+			e := standardExam(x, merkle.Poseidon2) // made smaller, because Oclgrind is slow
+			e.fri.LogBlowup, e.fri.QueryPoWBits, e.logs, e.widths = 1, 1, []int{4}, []int{source.Strip + 1}
+			must(t, d.examine(e))
+			must(t, d.checkNTT(x, nttCase{source.TileBits + 1, 1, sectorBits, true}))
+			must(t, d.checkPermutations(x, 1, 2, 3))
+			kernels = len(d.kernels)
 		})
-		if strings.Contains(report, "data race") {
-			caught++
-		} else {
-			t.Errorf("%s without %q: Oclgrind reports no race: %q", m.program, m.old, report)
+		if report != "" {
+			t.Errorf("Oclgrind reports:\n%.4000s", report)
 		}
-	}
-	fmt.Printf("gpu-races kernels=%d report_bytes=%d removed_barriers=%d/%d\n", kernels, len(report), caught, len(withoutBarrier))
+	})
+	t.Run("barriers", func(t *testing.T) {
+		for _, m := range withoutBarrier {
+			report := simulate(t, func(d *Device) {
+				m.Driver = d.driver
+				d.driver = m
+				t.Log(d.checkNTT(x, nttCase{8, 1, sectorBits, true})) // the result may be right by chance
+			})
+			if strings.Contains(report, "data race") {
+				caught++
+			} else {
+				t.Errorf("%s without %q: Oclgrind reports no race: %.4000s", m.program, m.old, report)
+			}
+		}
+	})
+	fmt.Printf("gpu-races kernels=%d removed_barriers=%d/%d\n", kernels, caught, len(withoutBarrier))
 }

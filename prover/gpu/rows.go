@@ -61,7 +61,7 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 			r.unextended[m.Table] = r.newColumns(1<<log, plain.width)
 			to = append(to, r.unextended[m.Table])
 		}
-		r.ship(r.traces[m.Table], ntt.Natural, to...)
+		r.shipTrace(m.Table, to...)
 	case system.Permutation:
 		r.lookups(plain, m.Table)
 	case system.Quotient: // chunk c has its values on g·w^c·H

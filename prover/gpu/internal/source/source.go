@@ -34,6 +34,7 @@ const (
 	Keccak    Module = "keccak"
 	AIR       Module = "air"
 	FRI       Module = "fri"
+	Tables    Module = "tables"
 )
 
 // Extensions are those that there are kernels for.
@@ -61,7 +62,7 @@ func (m Module) For(x *field.Ext) Program {
 
 // Programs are all that there are.
 func Programs() (all []Program) {
-	for _, m := range []Module{Move, NTT, Poseidon2, Keccak, AIR, FRI} {
+	for _, m := range []Module{Move, NTT, Poseidon2, Keccak, AIR, FRI, Tables} {
 		for _, x := range Extensions() {
 			all = append(all, m.For(x))
 		}
@@ -100,6 +101,9 @@ func (p Program) Text() string {
 	switch p.Module {
 	case NTT:
 		t.roots(p.base)
+	case Tables:
+		t.poseidon2(p.base)
+		t.include("poseidon2.cl")
 	case Poseidon2:
 		t.poseidon2(p.base)
 	case Keccak:
