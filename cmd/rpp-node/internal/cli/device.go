@@ -54,14 +54,14 @@ func CPU(n int) (*device.CPU, error) {
 }
 
 // OpenGPU opens the GPU that --device names, for a command that proves in this process. Nodes open
-// GPUs in their device processes instead. Other commands would ignore a GPU, so they get an error.
+// GPUs in their device processes instead, and pipe opens its own. Other commands would ignore a GPU, so they get an error.
 func (e *Env) OpenGPU(command string) (err error) {
 	switch {
-	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device"}, command):
+	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device", "pipe"}, command):
 	case slices.Contains([]string{"prove", "bench run", "bench families"}, command):
 		e.GPU, err = gpus.Open(e.Device)
 	default:
-		err = exit.UsageError(errors.New("--device: only prove, bench, bench families, worker and start can use a GPU"))
+		err = exit.UsageError(errors.New("--device: only prove, pipe, bench, bench families, worker and start can use a GPU"))
 	}
 	return err
 }

@@ -8,9 +8,12 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/alecthomas/kong"
+
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
@@ -28,11 +31,12 @@ type PipeCmd struct {
 
 func (c *PipeCmd) Help() string {
 	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and communicates with it over a Unix socket on standard " +
-		"input. You do not run this command yourself. It exits when that socket is closed. See " +
-		"docs/plonky3.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_AS=me cargo run --release"
+		"input. You do not run this command yourself. It exits when that socket is closed. It proves on " +
+		"the GPU that --device or the environment variable RPP_GPU names. See " +
+		"docs/plonky3.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_GPU=cuda cargo run --release\n  RPP_AS=me cargo run --release"
 }
 
-func (c *PipeCmd) Run(e *cli.Env) error {
+func (c *PipeCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if err := secrecy.DisableCoreDumps(); err != nil {
 		return err
 	}
@@ -47,6 +51,10 @@ func (c *PipeCmd) Run(e *cli.Env) error {
 	}
 	if c.As != "" {
 		server.Cluster = &pipe.Cluster{Open: c.openCluster}
+	}
+	if name := e.CircuitGPU(ctx); name != "" {
+		server.GPU = pipe.NewGPU(gpus.Open(name))
+		defer server.GPU.Close()
 	}
 	err := server.Serve(os.Stdin)
 	if errors.Is(err, pipe.ErrNoSocket) {

@@ -54,7 +54,8 @@ type ProveCmd struct {
 }
 
 func (c *ProveCmd) Help() string {
-	return "Examples:\n" +
+	return "With --circuit and without --device, the environment variable RPP_GPU may name a GPU. The CPU proves a circuit " +
+		"that the GPU does not support.\n\nExamples:\n" +
 		"  rpp-node witness sample --family pruning --seed 1 -o block.json\n" +
 		"  rpp-node prove --family pruning --witness block.json -o block.proof\n" +
 		"  rpp-node prove --family pruning --witness block.json --profile fast -o quick.proof\n" +
@@ -153,7 +154,7 @@ func (c *ProveCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		if err := c.checkCircuitFlags(ctx, e); err != nil {
 			return err
 		}
-		return c.proveCircuit(e)
+		return c.proveCircuit(e, ctx)
 	}
 	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces", "seed-file"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
 		return err

@@ -8,8 +8,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/host"
@@ -17,7 +17,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
@@ -43,12 +42,13 @@ type circuitProveResult struct {
 	Soundness  soundness.Report   `json:"soundness"`
 	Frugal     bool               `json:"frugal"`
 	Hiding     *hidingResult      `json:"hiding,omitempty"`
+	GPU        *gpu.Usage         `json:"gpu,omitempty"`
 }
 
 // checkCircuitFlags refuses a command line that mixes a user's circuit with a built-in family.
 func (c *ProveCmd) checkCircuitFlags(ctx *kong.Context, e *cli.Env) error {
-	if gpu.Name(e.Device) != "" {
-		return exit.UsageError(errors.New("--device: the GPU kernels do not support users' circuits; omit the flag"))
+	if c.Frugal && e.GPU != nil {
+		return cli.ErrFrugalGPU
 	}
 	return cmp.Or(
 		cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit",
@@ -57,7 +57,7 @@ func (c *ProveCmd) checkCircuitFlags(ctx *kong.Context, e *cli.Env) error {
 }
 
 // proveCircuit proves a statement about a user's own circuit.
-func (c *ProveCmd) proveCircuit(e *cli.Env) error {
+func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	dev, err := cli.CPU(c.Threads)
 	if err != nil {
 		return err
@@ -86,6 +86,12 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 		return err
 	}
 	WarnUnsalted(e.Err, s)
+	if name := e.CircuitGPU(ctx); name != "" && e.GPU == nil && !c.Frugal { // the environment has named it
+		if e.GPU, err = gpus.Open(name); err != nil {
+			return fmt.Errorf("%s: %w", cli.GPUVariable, err)
+		}
+		defer e.GPU.Close()
+	}
 	mode, err := c.chooseMode(e, s, st, dev.Workers())
 	if err != nil {
 		return err
@@ -94,7 +100,11 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 	if watch.log = e.Log; c.JSON {
 		watch.Out = nil
 	}
-	proof, err := c.makeCircuitProof(s, st, seed, mode, dev, watch)
+	o, on := stark.Options{Device: dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal}, dev.Name()
+	if o.Plan.LogShards = c.Shards; mode.GPU {
+		o.Accelerator, on = e.Prover(dev)
+	}
+	proof, err := c.makeCircuitProof(s, st, seed, mode.Footprint, o, watch)
 	if err != nil {
 		return err
 	}
@@ -102,9 +112,13 @@ func (c *ProveCmd) proveCircuit(e *cli.Env) error {
 		return err
 	}
 	r := circuitProveResult{
-		Verdict: "proved", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(), Device: dev.Name(),
+		Verdict: "proved", Format: s.Custom.Format.String(), Kind: s.Custom.Kind.String(), Hash: s.Hash.String(), Device: on,
 		ProofBytes: len(proof), ProveMS: watch.total(), Stages: watch.Took, PeakBytes: host.PeakMemory(), Soundness: report,
-		Frugal: mode.Frugal, Hiding: describeHiding(s),
+		Frugal: mode.Frugal, Hiding: describeHiding(s), GPU: e.GPUUsage(),
+	}
+	if r.GPU != nil && r.GPU.Declined != "" {
+		r.Device = dev.Name()
+		fmt.Fprintf(e.Err, "note: %s\n", fit.OnCPU(r.GPU.Declined))
 	}
 	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
 	if c.JSON {
@@ -129,13 +143,16 @@ func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
 	return seed, nil
 }
 
-// chooseMode decides whether the proof is made in frugal mode. The prediction needs only the
+// chooseMode decides whether the proof is made in frugal mode, or on the GPU. The prediction needs only the
 // shapes, so a proof that is too large is refused before any work.
 func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Statement, workers int) (mode fit.Choice, err error) {
-	if c.Frugal {
+	switch limits := []int64{int64(c.Memory), host.TotalMemory(), host.AvailableMemory()}; {
+	case c.Frugal:
 		mode = fit.Choice{Frugal: true, Footprint: proving.CustomFootprint(s, st, workers, true)}
-	} else {
-		mode = fit.Choose(s, st, workers, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
+	case e.GPU != nil:
+		mode = fit.PreferGPU(s, st, workers, limits...)
+	default:
+		mode = fit.Choose(s, st, workers, limits...)
 	}
 	err = cmp.Or(fitsMachine(mode.Footprint.Peak), ExplainMemoryLimit(proving.CheckMemory(mode.Footprint.Peak, int64(c.Memory))))
 	if err == nil && mode.Notice != "" {
@@ -144,7 +161,7 @@ func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Stateme
 	return mode, err
 }
 
-func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, mode fit.Choice, dev *device.CPU, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, seed *secrecy.Seed, f stark.Footprint, o stark.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		// The prover panics if the system refuses it memory. A stack trace could show cells of the witness.
@@ -152,7 +169,7 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 			err = fmt.Errorf("the prover failed: %v", cause)
 		}
 	}()
-	tidy, err := proving.Admit(mode.Footprint, int64(c.Memory))
+	tidy, err := proving.Admit(f, int64(c.Memory))
 	if err != nil {
 		return nil, err
 	}
@@ -162,7 +179,7 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	}
 	defer file.Close()
 	read := func() ([]matrix.Matrix, error) {
-		traces, err := definition.TraceFile{Data: file, Size: file.Size}.Read(s, st.LogHeights, dev.For)
+		traces, err := definition.TraceFile{Data: file, Size: file.Size}.Read(s, st.LogHeights, o.Device.For)
 		if errors.Is(err, io.EOF) {
 			err = errors.New("the file became shorter while it was read")
 		}
@@ -176,14 +193,13 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 	if err != nil {
 		return nil, err
 	}
-	custom, err := proving.NewCustom(s, dev)
+	custom, err := proving.NewCustom(s, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer custom.Release()
-	plan := shard.DefaultPlan()
-	plan.LogShards = c.Shards
-	proof, contradiction := custom.ProveWithSeed(st, traces, seed, stark.Options{Device: dev, Plan: plan, Frugal: mode.Frugal, Begin: NotifyAll(tidy, watch.Begin)})
+	o.Begin = NotifyAll(tidy, watch.Begin)
+	proof, contradiction := custom.ProveChecked(st, traces, seed, o)
 	if !errors.Is(contradiction, stark.ErrContradiction) {
 		return proof, contradiction
 	}

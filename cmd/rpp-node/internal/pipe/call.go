@@ -91,7 +91,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	mode, err := c.chooseMode(key.Sys, st)
+	mode, err := c.chooseMode(key.Sys, st, q.action != actionCheck && c.usable())
 	if err != nil {
 		return nil, err
 	}
@@ -106,18 +106,30 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if q.action == actionCheck {
 		return nil, key.Diagnose(st, traces, c.watchClient().Err)
 	}
-	if mode.Notice != "" && c.version >= version2 {
-		_ = writeFrame(c.socket, frameNotice, []byte(mode.Notice)) // watchClient notices a client that has gone
+	c.notify(mode.Notice)
+	client := c.watchClient()
+	prove := func(card shard.Accelerator) ([]byte, error) {
+		return key.ProveChecked(st, traces, q.seed, stark.Options{
+			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: client.Err,
+			Begin: func(stage stark.Stage) {
+				if stage != stark.StageDone {
+					c.report(stage)
+				}
+				tidy(stage)
+			},
+		})
 	}
-	return key.ProveWithSeed(st, traces, q.seed, stark.Options{
-		Device: c.dev, Plan: shard.DefaultPlan(), Frugal: mode.Frugal, Stop: c.watchClient().Err,
-		Begin: func(stage stark.Stage) {
-			if stage != stark.StageDone {
-				c.report(stage)
-			}
-			tidy(stage)
-		},
-	})
+	if mode.GPU {
+		return c.onGPU(client, prove)
+	}
+	return prove(nil)
+}
+
+// notify sends the user a message, unless it is empty or the client's protocol has no notices.
+func (c *call) notify(notice string) {
+	if notice != "" && c.version >= version2 {
+		_ = writeFrame(c.socket, frameNotice, []byte(notice)) // watchClient notices a client that has gone
+	}
 }
 
 // stageSetUp precedes the prover's stages. The definition, the statement and the traces are read in it.

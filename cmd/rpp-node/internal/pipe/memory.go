@@ -33,8 +33,12 @@ func (s *Server) fits(need int64) error {
 
 // chooseMode selects frugal mode for a proof that does not fit otherwise. A shortage of available
 // memory may pass, so it is no reason to refuse the proof.
-func (c *call) chooseMode(s *system.System, st *verifier.Statement) (fit.Choice, error) {
-	mode := fit.Choose(s, st, c.dev.Workers(), c.LimitBytes, c.MemoryBytes)
+func (c *call) chooseMode(s *system.System, st *verifier.Statement, preferGPU bool) (fit.Choice, error) {
+	choose := fit.Choose
+	if preferGPU {
+		choose = fit.PreferGPU
+	}
+	mode := choose(s, st, c.dev.Workers(), c.LimitBytes, c.MemoryBytes)
 	// Asking for the available memory reads several files, which would slow a small proof down.
 	if !mode.Frugal && isLarge(mode.Footprint) {
 		info, err := c.traces.Stat()
@@ -43,7 +47,7 @@ func (c *call) chooseMode(s *system.System, st *verifier.Statement) (fit.Choice,
 		}
 		if available := c.Available(); available != 0 {
 			// The footprint includes the traces, whose memory the client has already taken.
-			mode = fit.Choose(s, st, c.dev.Workers(), available+info.Size())
+			mode = choose(s, st, c.dev.Workers(), c.LimitBytes, c.MemoryBytes, available+info.Size())
 		}
 	}
 	return mode, c.fits(mode.Footprint.Peak)

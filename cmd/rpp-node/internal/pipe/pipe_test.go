@@ -53,8 +53,12 @@ func start(t *testing.T) *client { return startWith(t, 0, 0) }
 
 // startWith starts an engine with a limit and an amount of available memory.
 func startWith(t *testing.T, limit, available int64) *client {
+	return serveWith(t, &Server{LimitBytes: limit, Available: func() int64 { return available }})
+}
+
+func serveWith(t *testing.T, server *Server) *client {
 	control, theirs := socketPair()
-	server := &Server{Code: func(error) string { return "E000-test" }, MemoryBytes: 256 << 20, LimitBytes: limit, Available: func() int64 { return available }}
+	server.Code, server.MemoryBytes = func(error) string { return "E000-test" }, 256<<20
 	c := &client{t, control, server, make(chan error, 1), version1}
 	go func() {
 		defer theirs.Close()

@@ -38,6 +38,8 @@ type Server struct {
 	Available func() int64
 	// Cluster proves the jobs that the client submits. If it is nil, nothing leaves this machine.
 	Cluster *Cluster
+	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
+	GPU *GPU
 
 	keys keyCache
 }

@@ -94,10 +94,8 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 		device.Rates[s.family+"/"+s.variant.KeyName()], times[name] = rate, 1000*float64(s.variant.Cells())/rate
 		device.Rates[s.family] = cmp.Or(device.Rates[s.family], rate) // for the family's other variants
 	}
-	if !scheduler.IsGPU(info.Kind) { // users' circuits are proved on the CPU, whose speed a GPU's samples do not show
-		if device.Rates[spec.Registered], err = d.Calibrate(ctx, spec.Registered); err != nil {
-			return remote.ContextError(ctx, err)
-		}
+	if device.Rates[spec.Registered], err = d.Calibrate(ctx, spec.Registered); err != nil {
+		return remote.ContextError(ctx, err)
 	}
 	r := &load.Recording{Fleets: []load.Fleet{{AtMS: time.Now().UnixMilli(), Limits: load.LimitsOf(scheduler.DefaultConfig()), Devices: []load.Device{device}}}}
 	if err := r.Settle(); err != nil {

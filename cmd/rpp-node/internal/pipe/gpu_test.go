@@ -1,0 +1,106 @@
+package pipe
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+)
+
+// fakeCard does its steps on the CPU. Like a real card, it takes one job at a time.
+type fakeCard struct {
+	t           *testing.T
+	lies        bool
+	busy, dirty atomic.Bool
+	jobs        atomic.Int32
+	part        *shard.Participant
+}
+
+func (c *fakeCard) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
+	if c.busy.Swap(true) || c.dirty.Swap(true) {
+		c.t.Error("the card is in use, or has not been wiped")
+	}
+	c.jobs.Add(1)
+	c.part = shard.NewParticipant(j, traces, device.NewCPU(1), shard.Part{})
+	return c
+}
+
+func (c *fakeCard) Do(s *shard.Step, at int) (shard.Result, error) {
+	results, err := c.part.Do(s, at)
+	if err != nil {
+		return shard.Result{}, err
+	}
+	if c.lies && s.Kind == shard.Query {
+		results[0].Digests[0][0]++
+	}
+	return results[0], nil
+}
+
+func (c *fakeCard) Terminal(*shard.Challenges, int) (field.E, error) {
+	return field.E{}, errors.New("the circuit has no lookups")
+}
+
+func (c *fakeCard) Release() {
+	c.part.Release()
+	c.busy.Store(false)
+}
+
+func (c *fakeCard) Usage() gpu.Usage { return gpu.Usage{} }
+func (c *fakeCard) Wipe()            { c.dirty.Store(false) }
+func (c *fakeCard) Close() error     { return nil }
+
+func startOnGPU(t *testing.T, g *GPU) *client {
+	c := serveWith(t, &Server{GPU: g, Available: func() int64 { return 0 }})
+	c.version = version2
+	return c
+}
+
+func proveRequest(j *job) []byte { return withSeed(j.request(actionProve), "") }
+
+func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
+	card := &fakeCard{t: t}
+	g := NewGPU(card, nil)
+	c, j := startOnGPU(t, g), newJob(12, 3, 0)
+	var calls sync.WaitGroup
+	for range 3 {
+		calls.Go(func() {
+			if a := c.proveWith(j, proveRequest(j)); len(a.notices) > 0 {
+				t.Errorf("notices: %q", a.notices)
+			}
+		})
+	}
+	calls.Wait()
+	if err := g.Close(); err != nil || card.jobs.Load() != 3 || card.dirty.Load() {
+		t.Errorf("%d jobs, wiped %v: %v", card.jobs.Load(), !card.dirty.Load(), err)
+	}
+}
+
+func wantNotice(t *testing.T, a answer, words string) {
+	t.Helper()
+	if len(a.notices) != 1 || !strings.Contains(a.notices[0], "made on the CPU") || !strings.Contains(a.notices[0], words) {
+		t.Errorf("the notices are %q, want one with %q", a.notices, words)
+	}
+}
+
+func TestEngineWithoutItsGPUProvesOnTheCPU(t *testing.T) {
+	c, j := startOnGPU(t, NewGPU(nil, gpu.ErrAbsent)), newJob(4, 3, 0)
+	wantNotice(t, c.proveWith(j, proveRequest(j)), gpu.ErrAbsent.Error())
+}
+
+func TestWrongGPUIsNotUsedAgain(t *testing.T) {
+	card := &fakeCard{t: t, lies: true}
+	c, j := startOnGPU(t, NewGPU(card, nil)), newJob(12, 3, 0)
+	if a := c.call(j, proveRequest(j)); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
+		t.Errorf("frame %d, %.200q", a.last, a.payload)
+	}
+	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); card.jobs.Load() != 1 {
+		t.Errorf("the card has had %d jobs", card.jobs.Load())
+	}
+}
