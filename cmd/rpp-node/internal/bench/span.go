@@ -50,6 +50,13 @@ type speedUp struct {
 	SpeedUp float64 `json:"speed_up"`
 }
 
+// predictSpeedUp compares a recording for so many cores with the work on one thread. One thread could run
+// the recorded tasks too, so the lesser work counts, and noise cannot give a speed-up above the cores.
+func predictSpeedUp(workMS float64, tasks span.Task, cores int) speedUp {
+	ms := millis(tasks.Time(cores))
+	return speedUp{cores, ms, min(workMS, millis(tasks.Work())) / ms}
+}
+
 // wholeProof makes one proof on a device, from its inputs to its bytes, and says when each stage begins.
 // Every call makes the same proof.
 type wholeProof func(dev *device.CPU, begin func(stage string)) error
@@ -90,8 +97,7 @@ func (p wholeProof) measure(dev *device.CPU) (*SpanFigures, error) {
 		if many, err = p.record(cores); err != nil {
 			return nil, err
 		}
-		ms := millis(many.Whole().Time(cores))
-		f.SpeedUps = append(f.SpeedUps, speedUp{cores, ms, f.WorkMS / ms})
+		f.SpeedUps = append(f.SpeedUps, predictSpeedUp(f.WorkMS, many.Whole(), cores))
 	}
 	f.SpanMS = millis(many.Whole().Span())
 	f.Parallelism = f.WorkMS / f.SpanMS

@@ -24,7 +24,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// TestSpanGate checks the work/span of two large proofs. At full size, which needs two idle cores, it
+// TestSpanGate checks the work/span of large proofs. At full size, which needs two idle cores, it
 // also checks that the model predicts the speed-up from one thread to two.
 func TestSpanGate(t *testing.T) {
 	testenv.Gate(t, "gate-span")
@@ -33,8 +33,13 @@ func TestSpanGate(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		least float64
+		timed bool
 		proof func(*testing.T, *device.CPU) wholeProof
-	}{{"state/block-512", 40, blockProof}, {"poseidon2-2^17", 100, poseidon2Proof}} {
+	}{
+		{"state/block-512", 40, true, blockProof},
+		{"poseidon2-2^17", 100, false, poseidon2Proof(17)}, // timing it would take more than a minute
+		{"poseidon2-2^15", 40, true, poseidon2Proof(15)},
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			two := device.NewCPU(2)
 			proof := c.proof(t, two)
@@ -44,7 +49,7 @@ func TestSpanGate(t *testing.T) {
 				check(t, err)
 				return rec.Whole()
 			}
-			timed := testenv.FullSize(t) && runtime.GOMAXPROCS(0) >= 2
+			timed := c.timed && testenv.FullSize(t) && runtime.GOMAXPROCS(0) >= 2
 			var works, predicted, measured []float64
 			for len(works) == 0 || timed && len(works) < 3 {
 				// The recording of one worker is an ordinary proof, because it has no parallel loops.
@@ -55,7 +60,7 @@ func TestSpanGate(t *testing.T) {
 					start = time.Now()
 					check(t, proof.run(two))
 					measured = append(measured, alone/output.MillisSince(start))
-					predicted = append(predicted, work/millis(record(2).Time(2)))
+					predicted = append(predicted, predictSpeedUp(work, record(2), 2).SpeedUp)
 				}
 			}
 			work, longest := slices.Min(works), millis(record(slices.Max(modelledCores)).Span())
@@ -98,13 +103,15 @@ func blockProof(t *testing.T, dev *device.CPU) wholeProof {
 	return familyProof(f.Name, w.Binary(), &proving.Keys{VK: vk, PK: pk}, 0)
 }
 
-// poseidon2Proof is the proof of 'rpp-node bench --circuit poseidon2 --log-rows 17'.
-func poseidon2Proof(t *testing.T, dev *device.CPU) wholeProof {
-	b, err := circuit.BenchmarkByName("poseidon2")
-	check(t, err)
-	profile, hash, err := cli.ProfileAndHash("bench", "poseidon2")
-	check(t, err)
-	s, err := system.New(new(b.Build(field.KoalaBear)), field.ExtOf(field.KoalaBear, profile.Degree), hash, key.Params(profile), nil)
-	check(t, err)
-	return benchmarkProof(b, stark.NewKey(s, dev), b.LogHeights(17), proving.Options{Plan: shard.DefaultPlan()})
+// poseidon2Proof is the proof of 'rpp-node bench --circuit poseidon2 --log-rows N'.
+func poseidon2Proof(logRows int) func(*testing.T, *device.CPU) wholeProof {
+	return func(t *testing.T, dev *device.CPU) wholeProof {
+		b, err := circuit.BenchmarkByName("poseidon2")
+		check(t, err)
+		profile, hash, err := cli.ProfileAndHash("bench", "poseidon2")
+		check(t, err)
+		s, err := system.New(new(b.Build(field.KoalaBear)), field.ExtOf(field.KoalaBear, profile.Degree), hash, key.Params(profile), nil)
+		check(t, err)
+		return benchmarkProof(b, stark.NewKey(s, dev), b.LogHeights(logRows), proving.Options{Plan: shard.DefaultPlan()})
+	}
 }
