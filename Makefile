@@ -233,6 +233,11 @@ gate-slow: ## make one of four workers ten times slower; the jobs may take at mo
 gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
 	@.ci/kubernetes
 
+# This gate is not in GATES: Oclgrind needs minutes even for the smallest proof, so only scripts/nightly.sh runs it.
+.PHONY: gate-gpu-races
+gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)
+	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu TestRacesGate
+
 # This gate is not in GATES either: it has no small size, so only scripts/nightly.sh runs it.
 .PHONY: gate-aggregate
 gate-aggregate: ## aggregate 1 to 64 proofs, refuse a bad child in every place, and time each kind of node

@@ -17,6 +17,7 @@ steps=(
   'arm64=ALL=1 make arm64'
   'fuzz=make fuzz FUZZTIME=30s'
   'gates=make gates'
+  'gpu-races=make gate-gpu-races'
   'aggregate=make gate-aggregate'
   'span=make gate-span'
   'demo=make demo'
