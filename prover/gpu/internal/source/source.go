@@ -95,9 +95,14 @@ func (p Program) Text() string {
 	if p.base != nil {
 		t.field(p.base)
 	}
-	if t.userHash(p) {
-		return t.String()
+	if !t.userHash(p) {
+		t.module(p)
 	}
+	return t.String()
+}
+
+// module adds the constants and the kernels of a program's module.
+func (t *text) module(p Program) {
 	switch p.Module {
 	case NTT:
 		t.roots(p.base)
@@ -117,5 +122,4 @@ func (p Program) Text() string {
 	if t.include(string(p.Module) + ".cl"); p.Module == Poseidon2 || p.Module == Keccak {
 		t.include("tree.cl")
 	}
-	return t.String()
 }
