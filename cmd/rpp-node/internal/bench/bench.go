@@ -173,8 +173,12 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 		return offline.ExplainMemoryLimit(err)
 	}
 	start = time.Now()
-	traces := emptyTraces(&built, heights, profile.LogBlowup, room)
-	publics := b.FillOn(f, traces, dev.For)
+	w := &stark.Witness{Traces: emptyTraces(&built, heights, profile.LogBlowup, room), Publics: make([][]field.Elem, len(heights))}
+	if b.Defer != nil && shard.FillsPermutations(accelerator, f) {
+		w.Deferred = b.Defer(f, w.Traces, dev.For)
+	} else {
+		w.Publics = b.FillOn(f, w.Traces, dev.For)
+	}
 	r := Result{
 		Circuit: c.Circuit, LogRows: c.LogRows, LogHeights: heights, Columns: offline.DescribeSystem(&built).Columns, Field: c.Field, Profile: c.Profile,
 		Hash: c.Hash, Device: on, Threads: dev.Workers(), TraceMS: output.MillisSince(start), Revision: buildinfo.Revision(),
@@ -193,7 +197,12 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	cpu, _ := host.ResourceUsage()
 	start = time.Now()
-	p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, stark.Options{Device: dev, Plan: plan, Begin: offline.NotifyAll(keep, watch.Begin), Consume: true, Frugal: c.Frugal, Accelerator: accelerator})
+	p, err := stark.Prove(k, w, stark.Options{Device: dev, Plan: plan, Begin: offline.NotifyAll(keep, watch.Begin), Consume: true, Frugal: c.Frugal, Accelerator: accelerator})
+	for _, d := range w.Deferred {
+		if d != nil {
+			d.Given.Put()
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -212,7 +221,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 		return err
 	}
 	r.DecodeMS = output.MillisSince(start)
-	if err := verifier.Verify(s, &verifier.Statement{LogHeights: heights, Publics: publics}, decoded); err != nil {
+	if err := verifier.Verify(s, &verifier.Statement{LogHeights: heights, Publics: w.Publics}, decoded); err != nil {
 		return err
 	}
 	r.VerifyMS = output.MillisSince(start)

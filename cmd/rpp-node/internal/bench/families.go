@@ -154,7 +154,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 		}
 		witness = w.Binary()
 		start := time.Now()
-		in, err := proving.Prepare(f.Name, witness)
+		in, err := proving.PrepareOn(dev, f.Name, witness)
 		if err != nil {
 			return nil, err
 		}
