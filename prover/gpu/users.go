@@ -36,15 +36,17 @@ func (d *Device) declines(j *shard.Job) error {
 	return nil
 }
 
-// userLimit is the most memory that the job of a user's circuit may take. A job may always take the device's
-// share of the card: if that is not free, another program is to blame. It may take more only if that is free,
-// and if its worker has expected so from its peak on a CPU (see Admits), because the other slots must make room.
+// userLimit is the most memory that the job of a user's circuit may take. That is the device's share of the card,
+// or more if the worker has expected so from the job's peak on a CPU (see Admits) and has emptied the other slots.
+// It is never more than is free, unless so little is free that the card is of no use to any job.
 func (d *Device) userLimit(j *shard.Job) int64 {
+	const leastBytes = 2 * 4 * (smallWords + scratchWords)
 	limit := d.share()
-	if expected := 2 * (&stark.Key{Sys: j.Sys}).Footprint(j.LogHeights, 1, true, true).Peak; limit < expected && expected <= Room(d.Info) {
-		if free, err := d.driver.Available(); err == nil {
-			limit = max(limit, min(expected, d.liveBytes+d.idleBytes+free-spareBytes))
-		}
+	if expected := 2 * (&stark.Key{Sys: j.Sys}).Footprint(j.LogHeights, 1, true, true).Peak; expected <= Room(d.Info) {
+		limit = max(limit, expected)
+	}
+	if free, err := d.driver.Available(); err == nil { // plan reports the error
+		limit = min(limit, max(d.liveBytes+d.idleBytes+free-spareBytes, leastBytes))
 	}
 	if d.BufferBytes > 0 { // one buffer may be most of the job
 		limit = min(limit, d.BufferBytes)

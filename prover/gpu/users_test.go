@@ -35,15 +35,23 @@ import (
 // TestUsersGate shares one device between its parts, because each device compiles its kernels again.
 func TestUsersGate(t *testing.T) {
 	d := open(t)
-	suites, tasks := goldenCircuits(t, d)
+	// PoCL compiles slowly, so at a small scale only the stand-in runs the programs for BabyBear.
+	leftOut := func(f *field.Field) bool {
+		return f == field.BabyBear && d.Emulated && d.Model != standInModel && !testenv.FullSize(t)
+	}
+	suites, tasks := goldenCircuits(t, d, leftOut)
 	for seed := range max(120/testenv.Scale(t), 12) { // the first 12 have each field with each hash suite
-		fuzzUser(t, d, seed)
+		if e := userExam(t, seed); !leftOut(e.x.Base) {
+			compareExam(t, d, e, fmt.Sprint("seed ", seed))
+		}
 	}
 	t.Run("hiding", func(t *testing.T) { testHiding(t, d) })
 	t.Run("extremes", func(t *testing.T) { testExtremes(t, d) })
 	t.Run("declined", func(t *testing.T) { testDeclined(t, d) })
 	t.Run("blame", func(t *testing.T) { testBlame(t, d) })
-	wantAllKernels(t, d, slices.DeleteFunc(source.Programs(), func(p source.Program) bool { return !p.ForUsers() }))
+	if !leftOut(field.BabyBear) {
+		wantAllKernels(t, d, slices.DeleteFunc(source.Programs(), func(p source.Program) bool { return !p.ForUsers() }))
+	}
 	fmt.Printf("gpu users suites=%d tasks=%d\n", suites, tasks)
 }
 
@@ -96,7 +104,7 @@ func (o order) same(t *testing.T, d *Device) []byte {
 
 // goldenCircuits proves the golden definitions, and a scene for each hash suite and format that these leave
 // out. It returns the number of hash suites that the GPU has run, and its tasks.
-func goldenCircuits(t *testing.T, d *Device) (suites, tasks int) {
+func goldenCircuits(t *testing.T, d *Device, leftOut func(*field.Field) bool) (suites, tasks int) {
 	paths, err := filepath.Glob("../definition/testdata/*.circuit")
 	must(t, err)
 	hashes, formats := map[merkle.Kind]bool{}, map[string]bool{}
@@ -110,8 +118,8 @@ func goldenCircuits(t *testing.T, d *Device) (suites, tasks int) {
 		must(t, err)
 		st, err := definition.DecodeStatement(read(".statement"), s)
 		must(t, err)
-		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(s) != nil || len(j.CutHeights()) == 0 {
-			continue // there is nothing for a GPU
+		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(s) != nil || len(j.CutHeights()) == 0 || leftOut(s.Ext.Base) {
+			continue // the GPU has no part in it
 		}
 		if !bytes.Equal(newOrder(t, s, st, read(".traces")).same(t, d), read(".proof")) {
 			t.Errorf("%s: the proof differs from the golden proof", path)
@@ -136,8 +144,8 @@ func goldenCircuits(t *testing.T, d *Device) (suites, tasks int) {
 	return len(hashes), tasks
 }
 
-// fuzzUser compares each step of a random exam with the CPU, and then the proof of a GPU that keeps the quotient.
-func fuzzUser(t *testing.T, d *Device, seed int) {
+// userExam draws the exam of a user's circuit.
+func userExam(t *testing.T, seed int) *exam {
 	rng, e := rand.New(rand.NewPCG(uint64(seed), 1)), fuzzedExam(seed)
 	if e.hash = merkle.Kind(seed % 4); seed%3 == 2 && seed%2 == 0 { // the exam's field is BabyBear
 		e.x = field.BabyBear5
@@ -164,8 +172,22 @@ func fuzzUser(t *testing.T, d *Device, seed int) {
 			e.draw = draw
 		}
 	}
-	if err := d.examine(e); err != nil {
-		t.Fatalf("seed %d: %v", seed, err)
+	if !testenv.FullSize(t) {
+		for i := range e.logs {
+			e.logs[i], e.widths[i] = min(e.logs[i], 6), 3+e.widths[i]%36
+		}
+	}
+	e.fri.LogFinalPolyLen = rng.IntN(max(slices.Min(e.logs)-1, 1))
+	return e
+}
+
+// compareExam compares the GPU's proof with the CPU's. At full size it also compares each step, in which the
+// GPU does not keep the quotient.
+func compareExam(t *testing.T, d *Device, e *exam, name string) {
+	if testenv.FullSize(t) {
+		if err := d.examine(e); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
 	}
 	k, w, err := e.set()
 	must(t, err)
@@ -176,8 +198,8 @@ func fuzzUser(t *testing.T, d *Device, seed int) {
 		must(t, err)
 		proofs[i] = k.Sys.Codec().Encode(nil, proof)
 	}
-	if wantOnGPU(t, d, fmt.Sprint("seed ", seed)); !bytes.Equal(proofs[0], proofs[1]) {
-		t.Errorf("seed %d: the proof differs from that of the CPU", seed)
+	if wantOnGPU(t, d, name); !bytes.Equal(proofs[0], proofs[1]) {
+		t.Errorf("%s: the proof differs from that of the CPU", name)
 	}
 }
 
@@ -232,8 +254,10 @@ func testHiding(t *testing.T, d *Device) {
 	sc := newScene(field.KoalaBear4, 6, 3, true)
 	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
 	o := sc.order(t)
+	d.Trim() // so that the launches below wipe only what this proof has used
+	d.Usage()
 	first := o.same(t, d)
-	wantOnGPU(t, d, "hiding")
+	launches := wantOnGPU(t, d, "hiding").Launches / 2
 	for words, idle := range d.idle {
 		for _, b := range idle {
 			left := d.download(b, 0, words)
@@ -242,10 +266,33 @@ func testHiding(t *testing.T, d *Device) {
 			}
 		}
 	}
+
+	sound, left := d.driver, 0
+	d.driver = faulty{sound, func(driver.Kernel, []driver.Arg) error {
+		if left--; left == -1 {
+			return errors.New("fallen off the bus")
+		}
+		return nil
+	}}
+	for part := range 6 {
+		at := part * launches / 8
+		left = at
+		if got, err := o.inCluster(d); !bytes.Equal(got, first) || d.Usage().Fallbacks != 1 {
+			t.Errorf("after a failure of launch %d, the CPU does not finish the same proof: %v", at, err)
+		}
+	}
+	d.driver = sound
+
 	if o.Seed[0]++; bytes.Equal(o.same(t, d), first) {
 		t.Error("another seed gives the same proof")
 	}
 	wantOnGPU(t, d, "another seed")
+	if d.Model != standInModel || testenv.FullSize(t) { // the masks need two passes of the NTT, and many blocks of the key stream
+		tall := newScene(field.KoalaBear4, source.TileBits+1, 2, true)
+		tall.protocol = sc.protocol
+		tall.order(t).same(t, d)
+		wantOnGPU(t, d, "a tall table")
+	}
 }
 
 // Circuits at the edges of what a GPU supports stay within their Footprint.
@@ -303,6 +350,18 @@ func testDeclined(t *testing.T, d *Device) {
 	steep.table.AssertEqual(steep.table.Main(0).Square().Square(), steep.table.Main(1).Square().Square())
 	check(steep, "more chunks")
 	check(newScene(field.KoalaBear8, 5, 2, true), "") // the prover does not offer it to the device
+
+	// Another program leaves 200 MiB, which is enough for other jobs.
+	key := newScene(field.KoalaBear4, 5, 2, true).order(t).Key
+	d.Trim()
+	crowded := watch(d)
+	crowded.free = 200 << 20
+	d.Take(shard.NewJob(key.Sys, key.Prep, key.Programs, []int{18}, nil, lowCrown), nil).Release()
+	d.driver = crowded.Driver
+	if u := d.Usage(); u.Failure != "" || !strings.Contains(u.Declined, "may take only 184 MiB") {
+		t.Errorf("on a crowded card: %+v", u)
+	}
+
 	defer func(bytes int64) { d.MemoryBytes = bytes }(d.MemoryBytes)
 	d.MemoryBytes = 1 << 20
 	check(newScene(field.KoalaBear4, 5, 2, true), "may take only")
