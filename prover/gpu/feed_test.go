@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -130,7 +131,8 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 }
 
 // release builds testdata/hosttime in the source of baseRelease. It returns a function that makes a warm proof
-// with that program, on a card that takes no time, and returns the host's CPU time.
+// with that program, on a card that takes no time, and returns the host's CPU time. The program records
+// its tape in the background until the function is first called.
 func (f *feeding) release() func() time.Duration {
 	dir := f.TempDir()
 	must(f.T, os.WriteFile(filepath.Join(dir, "witness"), f.witness, 0o600))
@@ -139,26 +141,34 @@ func (f *feeding) release() func() time.Duration {
 	if out, err := build.CombinedOutput(); err != nil {
 		f.Fatalf("building %s, which a shallow clone lacks: %v\n%s", baseRelease, err, out)
 	}
-	start := func(mode string) func() time.Duration {
-		c := exec.Command("./hosttime", "witness", fmt.Sprint(small.Chain))
+	command := func(mode string) *exec.Cmd {
+		c := exec.CommandContext(f.Context(), "./hosttime", "witness", fmt.Sprint(small.Chain))
 		c.Dir, c.Env, c.Stderr = dir, append(os.Environ(), "GOMAXPROCS=1", mode+"=tape"), os.Stderr
-		in, err := c.StdinPipe()
-		must(f.T, err)
-		out, err := c.StdoutPipe()
-		must(f.T, cmp.Or(err, c.Start()))
-		f.Cleanup(func() { must(f.T, cmp.Or(in.Close(), c.Wait())) })
-		answers := bufio.NewReader(out)
-		return func() (d time.Duration) {
-			_, asked := fmt.Fprintln(in)
-			_, answered := fmt.Fscanln(answers, &d)
-			must(f.T, cmp.Or(asked, answered))
-			return d
-		}
+		return c
 	}
-	start("RECORD")()
-	prove := start("REPLAY")
-	prove()
-	return prove
+	recorder, player := command("RECORD"), command("REPLAY")
+	recorder.Stdin = strings.NewReader("\n")
+	must(f.T, recorder.Start())
+	in, err := player.StdinPipe()
+	must(f.T, err)
+	out, err := player.StdoutPipe()
+	must(f.T, err)
+	answers := bufio.NewReader(out)
+	prove := func() (d time.Duration) {
+		_, asked := fmt.Fprintln(in)
+		_, answered := fmt.Fscanln(answers, &d)
+		must(f.T, cmp.Or(asked, answered))
+		return d
+	}
+	return func() time.Duration {
+		if player.Process == nil {
+			must(f.T, recorder.Wait())
+			must(f.T, player.Start())
+			f.Cleanup(func() { player.Wait() }) // The end of the test has killed it.
+			prove()
+		}
+		return prove()
+	}
 }
 
 func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(values))[len(values)/2] }
@@ -168,6 +178,10 @@ func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(va
 // caches. A replay fails if the launches and downloads do not match the recording.
 func feedGate(t *testing.T) {
 	f, tape := newFeeding(t), filepath.Join(t.TempDir(), "tape")
+	turns, release := 1, func() time.Duration { return 0 }
+	if testenv.FullSize(t) {
+		turns, release = 9, f.release()
+	}
 	want := f.prove(cpu, nil)
 	f.tape(tape, 0)
 	defer f.tape("", 0)
@@ -178,10 +192,6 @@ func feedGate(t *testing.T) {
 	t.Logf("%+v", n)
 	f.logKernels(warm.Calls)
 
-	turns, release := 1, func() time.Duration { return 0 }
-	if testenv.FullSize(t) {
-		turns, release = 9, f.release()
-	}
 	var busy []float64
 	var kernels time.Duration
 	var bases, works, spans []time.Duration
