@@ -109,6 +109,7 @@ type QuarantineDevice struct {
 	Device DeviceID
 	Worker WorkerID
 	Reason string
+	Card   DeviceID // see DeviceView.Card
 }
 
 // QuarantineNode: propose it.

@@ -185,7 +185,7 @@ func (s *Scheduler) judgeAlone(j *job) bool {
 // conclude blames whoever made the rejected proof, unless r repeats it: then all devices
 // agree and the fault is not theirs.
 func (s *Scheduler) conclude(j *job, r result) {
-	if j.sampling() && (s.quarantine.devices[r.device] || s.quarantine.workers[r.worker]) {
+	if j.sampling() && s.barred(r.device, r.worker) {
 		s.anew(j, 1, "the device was quarantined while its proof waited for the sample check")
 		return
 	}

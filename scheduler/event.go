@@ -58,6 +58,10 @@ type Device struct {
 	Rates map[string]float64
 	// Build is the program that computes; empty means the worker's.
 	Build string
+	// UUID identifies its GPU, if it has one whose driver reports that.
+	UUID string
+	// SetAside says that its GPU has failed, so that it proves on the CPU for now.
+	SetAside bool
 }
 
 // Resident is a part that a worker still has from an earlier session.
@@ -213,7 +217,8 @@ type ReferenceResult struct {
 // whose own journals it contradicts.
 type Audited struct{ Crew, False []DeviceID }
 
-// DeviceQuarantined: Raft holds the quarantine, ours or an operator's.
+// DeviceQuarantined: Raft holds the quarantine, ours or an operator's. Device is the name of a device or of a
+// card (see DeviceView.Card). The quarantine covers every slot of the same GPU.
 type DeviceQuarantined struct{ Device DeviceID }
 
 // DeviceLifted ends it.

@@ -11,6 +11,28 @@ func IsGPU(kind string) bool {
 	return strings.HasPrefix(kind, "cuda") || strings.HasPrefix(kind, "opencl")
 }
 
+// UUIDPrefix begins the UUID of every GPU.
+const UUIDPrefix = "GPU-"
+
+// sharesGPU tells whether two devices are slots of one GPU. They then have the same worker, so they never check
+// each other: hedges, samples and disputes all ask another worker.
+func (d *device) sharesGPU(e *device) bool {
+	return d.worker == e.worker && d.kind == e.kind && IsGPU(d.kind)
+}
+
+// card names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker
+// vouches for the UUID, and it must not be able to have the GPU of another worker quarantined.
+func (d *device) card() DeviceID {
+	if d.uuid == "" {
+		return ""
+	}
+	return DeviceID(string(d.worker.id) + "/" + d.uuid)
+}
+
+func (id DeviceID) isCardOf(w WorkerID) bool {
+	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
+}
+
 // sampled tells whether a proof is to be repeated by another worker before its release: a GPU's wrong node
 // can give a proof that verifies. The job's identifier, a digest, chooses; so every leader chooses alike.
 func (s *Scheduler) sampled(j *job, r result) bool {

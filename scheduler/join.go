@@ -71,8 +71,10 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if d.build != build {
 			d.drained, d.verified = false, false // it may agree now
 		}
-		d.kind, d.build, d.threads, d.memory = o.Kind, build, o.Threads, o.MemoryBytes
-		d.quarantined = s.quarantine.holds(d)
+		if d.uuid != o.UUID || d.aside != o.SetAside {
+			d.cellTimes = nil // they were measured on other hardware
+		}
+		d.kind, d.build, d.threads, d.memory, d.uuid, d.aside = o.Kind, build, o.Threads, o.MemoryBytes, o.UUID, o.SetAside
 		d.failures, d.restUntil = 0, time.Time{}
 		s.calibrate(d, o)
 	}
@@ -80,6 +82,9 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if !offered[d.id] {
 			s.dropDevice(d, "the worker reconnected without the device")
 		}
+	}
+	for _, d := range w.devices {
+		d.quarantined = s.quarantine.holds(d)
 	}
 }
 

@@ -39,7 +39,7 @@ func (s *Scheduler) plan(j *job, first *device) (crew []*device, share float64, 
 	}
 	idle := []*device{first}
 	for _, d := range s.devices {
-		if d != first && s.seats(d, j) && s.linked(first.worker, d.worker) {
+		if d != first && s.seats(d, j) && s.linked(first.worker, d.worker) && !slices.ContainsFunc(idle, d.sharesGPU) {
 			idle = append(idle, d)
 		}
 	}

@@ -29,16 +29,43 @@ func newQuarantine() quarantine {
 	}
 }
 
-func (q *quarantine) holds(d *device) bool { return q.devices[d.id] || q.workers[d.worker.id] }
+func (q *quarantine) holds(d *device) bool { return q.entry(d) != "" || q.workers[d.worker.id] }
+
+// entry returns the name under which a device is quarantined: its own, that of its card, or that of another
+// slot of its GPU. It returns "" if there is none.
+func (q *quarantine) entry(d *device) DeviceID {
+	if q.devices[d.id] {
+		return d.id
+	}
+	if card := d.card(); card != "" && q.devices[card] {
+		return card
+	}
+	for _, e := range d.worker.devices {
+		if d.sharesGPU(e) && q.devices[e.id] {
+			return e.id
+		}
+	}
+	return ""
+}
+
+// barred tells whether a device is quarantined. Its worker need not offer it any more.
+func (s *Scheduler) barred(id DeviceID, w WorkerID) bool {
+	d := s.byID[id]
+	return s.quarantine.devices[id] || s.quarantine.workers[w] || d != nil && d.quarantined
+}
 
 // accuse proposes a device's quarantine, and its node's if it is not the first there.
 func (s *Scheduler) accuse(id DeviceID, w WorkerID, reason string) {
-	if s.quarantine.devices[id] || s.quarantine.workers[w] {
+	if s.barred(id, w) {
 		return
 	}
 	s.counters.DevicesQuarantined++
 	s.note(Decision{Kind: "quarantine-device", Device: id, Reason: reason})
-	s.do(QuarantineDevice{Device: id, Worker: w, Reason: reason})
+	a := QuarantineDevice{Device: id, Worker: w, Reason: reason}
+	if d := s.byID[id]; d != nil {
+		a.Card = d.card()
+	}
+	s.do(a)
 	s.deviceQuarantined(id)
 	if n := s.quarantinedOf(w); n >= s.config.NodeDevices {
 		reason := fmt.Sprintf("the node has %s in quarantine", plural(n, "device"))
@@ -48,13 +75,22 @@ func (s *Scheduler) accuse(id DeviceID, w WorkerID, reason string) {
 	}
 }
 
+// quarantinedOf counts the quarantined devices of a worker. The slots of a GPU count once. A card counts even if it
+// is no longer offered, or a worker could avoid the quarantine of its node by reporting ever new UUIDs.
 func (s *Scheduler) quarantinedOf(id WorkerID) int {
+	w := s.workers[id]
+	if w == nil {
+		return 0
+	}
 	n := 0
-	if w := s.workers[id]; w != nil {
-		for _, d := range w.devices {
-			if d.quarantined {
-				n++
-			}
+	for i, d := range w.devices {
+		if d.quarantined && !slices.ContainsFunc(w.devices[:i], d.sharesGPU) {
+			n++
+		}
+	}
+	for card := range s.quarantine.devices { // a sum: any order
+		if card.isCardOf(id) && !slices.ContainsFunc(w.devices, func(d *device) bool { return d.card() == card }) {
+			n++
 		}
 	}
 	return n
@@ -64,12 +100,12 @@ func (s *Scheduler) deviceQuarantined(id DeviceID) {
 	if len(s.quarantine.devices) < quarantinesMax {
 		s.quarantine.devices[id] = true
 	}
-	s.review(s.byID[id])
+	s.reviewWorker(id.worker())
 }
 
 func (s *Scheduler) deviceLifted(id DeviceID) {
 	delete(s.quarantine.devices, id)
-	s.review(s.byID[id])
+	s.reviewWorker(id.worker())
 }
 
 func (s *Scheduler) workerQuarantined(id WorkerID) {
@@ -94,7 +130,7 @@ func (s *Scheduler) reviewWorker(id WorkerID) {
 
 // review brings a device's standing up to date with the quarantines.
 func (s *Scheduler) review(d *device) {
-	if d == nil || d.quarantined == s.quarantine.holds(d) {
+	if d.quarantined == s.quarantine.holds(d) {
 		return
 	}
 	d.quarantined = !d.quarantined

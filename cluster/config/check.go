@@ -101,6 +101,8 @@ func (c *Config) checkDevices() error {
 	switch {
 	case d.Count < -1 || d.Count > 64:
 		return wrong("devices.count", "%d: want -1 to 64", d.Count)
+	case d.GPUSlots < 0 || d.GPUSlots > MaxGPUSlots:
+		return wrong("devices.gpu_slots", "%d: want 0 to %d", d.GPUSlots, MaxGPUSlots)
 	case d.Threads < 0 || d.Threads > 1024:
 		return wrong("devices.threads", "%d: want 0 to 1024", d.Threads)
 	case d.Memory != 0 && d.Memory < 64<<20:

@@ -106,9 +106,15 @@ func (a *assessment) member(m *rppv1.Member) {
 		a.add(Degraded, NodeQuarantine, m.Name, "%s is quarantined", m.Name)
 		return
 	}
+	listed := map[string]bool{} // UUIDs: the slots of a GPU are one finding
 	for _, d := range m.Devices {
-		if d.Quarantined {
+		switch {
+		case !d.Quarantined || listed[d.Uuid]:
+		case d.Uuid == "":
 			a.add(Degraded, DeviceQuarantine, d.Name, "%s is quarantined", d.Name)
+		default:
+			listed[d.Uuid] = true
+			a.add(Degraded, DeviceQuarantine, d.Name, "%s is quarantined, with all slots of its GPU %s (%s)", d.Name, d.Kind, d.Uuid)
 		}
 	}
 }

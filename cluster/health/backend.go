@@ -81,6 +81,10 @@ type GPUDevice struct {
 	Fallbacks   uint64  `json:"fallbacks"`
 	UUID        string  `json:"uuid"`
 	PCI         string  `json:"pci_address"`
+	// Slots names the devices that share the GPU. Name is the first of them.
+	Slots []string `json:"slots"`
+	// SetAside says why the GPU is out of service after a failure. It is empty while the GPU is in service.
+	SetAside string `json:"set_aside"`
 }
 
 // Recovery is something that put itself right.

@@ -32,6 +32,7 @@ const (
 	ClockAhead  Cause = "clock-ahead"
 	KeysMissing Cause = "keys-missing"
 	GPUMissing  Cause = "gpu-missing"
+	GPUFailing  Cause = "gpu-failing"
 	DeviceStuck Cause = "device-stuck"
 	Certificate Cause = "certificate"
 	OverBudget  Cause = "over-budget"
@@ -63,6 +64,8 @@ var remedies = map[Cause]string{
 		"leader sets the cluster's clock back",
 	KeysMissing: "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
 	GPUMissing:  "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
+	GPUFailing: "check with 'nvidia-smi' and the kernel log of NAME whether another program holds the GPU's memory or the GPU has " +
+		"a fault; the node tests the GPU again by itself",
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",
 	Certificate: "see \"A certificate ends\" in the runbook",
 	OverBudget:  "run 'rpp-node diag latency', and read the log of NAME",

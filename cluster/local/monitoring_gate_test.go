@@ -44,6 +44,7 @@ func TestMonitoringGate(t *testing.T) {
 	panels := w.panels()
 	w.proverFails()
 	w.familyIsFrozen()
+	w.deviceIsQuarantined()
 	w.workerIsGone()
 	w.votersAreGone()
 	w.prometheus.cleared(w.ctx, t)
@@ -107,7 +108,8 @@ func newWatched(t *testing.T) *watched {
 		targets = append(targets, w.Node(name).APIAddress())
 	}
 	w.prometheus = startPrometheus(w.ctx, t, filepath.Join(dir, "prometheus"), targets)
-	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted", "RppVerifiersDisagree")
+	w.prometheus.fires(w.ctx, t, "RppTamperedProofAccepted", "RppVerifiersDisagree", "RppGPUFailing")
+	w.prometheus.other.SetGPUAside("0", false)
 	return w
 }
 
@@ -223,6 +225,20 @@ func (w *watched) familyIsFrozen() {
 	w.prometheus.fires(w.ctx, w.t, "RppFamilyFrozen", "RppSubmissionsRefused")
 	w.asOperator("lifting the incident", func(ctx context.Context, o *caller.Caller) error {
 		_, err := o.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: "drill"}))
+		return err
+	})
+}
+
+// deviceIsQuarantined has an operator quarantine the only device for a while.
+func (w *watched) deviceIsQuarantined() {
+	w.t.Helper()
+	w.asOperator("quarantining the device", func(ctx context.Context, o *caller.Caller) error {
+		_, err := o.Incidents.Quarantine(ctx, connect.NewRequest(&rppv1.QuarantineRequest{Kind: "device", Subject: "worker-1/0", Reason: "a drill"}))
+		return err
+	})
+	w.prometheus.fires(w.ctx, w.t, "RppDeviceQuarantined")
+	w.asOperator("lifting the quarantine", func(ctx context.Context, o *caller.Caller) error {
+		_, err := o.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: "worker-1/0"}))
 		return err
 	})
 }

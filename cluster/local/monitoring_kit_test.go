@@ -39,7 +39,8 @@ func findPrometheus(t *testing.T) string {
 // prometheus is a process of it.
 type prometheus struct {
 	api   string
-	fired map[string]bool // alerts by name
+	fired map[string]bool  // alerts by name
+	other *metrics.Metrics // of a node that does not exist; see harness
 }
 
 // startPrometheus runs Prometheus with the configuration of deploy/prometheus, as the auditor
@@ -57,7 +58,8 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 	for _, a := range targets {
 		c += "          - " + a + "\n"
 	}
-	c += "  - job_name: harness\n    static_configs: [{targets: ['" + harness(t) + "']}]\n"
+	other, otherAddress := harness(t)
+	c += "  - job_name: harness\n    static_configs: [{targets: ['" + otherAddress + "']}]\n"
 	config := filepath.Join(dir, "prometheus.yml")
 	for file, b := range map[string][]byte{config: []byte(c), filepath.Join(dir, "alerts.yml"): monitoring.RuleFile(monitoring.Alerts(pace))} {
 		if err := os.WriteFile(file, b, 0o600); err != nil {
@@ -83,7 +85,7 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 			t.Log(lastLines(log.String(), 20))
 		}
 	})
-	p := &prometheus{api: "http://" + address + "/api/v1/", fired: map[string]bool{}}
+	p := &prometheus{api: "http://" + address + "/api/v1/", fired: map[string]bool{}, other: other}
 	poll.Until(ctx, t, "Prometheus scrapes every node", 40*time.Second, func() error {
 		var up []sample
 		if err := p.query(ctx, `up == 1`, &up); err != nil {
@@ -97,17 +99,20 @@ func startPrometheus(ctx context.Context, t *testing.T, auditor string, targets 
 	return p
 }
 
-// harness exports the metrics of a node that has accepted a tampered proof and has seen the verifiers
-// disagree. A healthy cluster causes neither; the tests of package node and TestAggregates cause them.
-func harness(t *testing.T) string {
-	m := metrics.New(metrics.Options{})
+// harness exports the metrics of a node that has accepted a tampered proof, has seen the verifiers disagree, and has
+// set a GPU aside. This cluster causes none of that; the tests of package node, TestAggregates and TestGPUWorkerGate do.
+func harness(t *testing.T) (m *metrics.Metrics, address string) {
+	m = metrics.New(metrics.Options{})
 	m.TamperAccepted()
 	m.VerifiersDisagreed()
+	m.SetGPU("0", 0.5)
+	m.GPUWork("0", 30, 1)
+	m.SetGPUAside("0", true)
 	registry := client.NewRegistry()
 	registry.MustRegister(m)
 	s := httptest.NewServer(promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	t.Cleanup(s.Close)
-	return s.Listener.Addr().String()
+	return m, s.Listener.Addr().String()
 }
 
 // get asks Prometheus' API.

@@ -124,6 +124,7 @@ func (m *Metrics) ReceiptCame(outcome string) {
 // members is who else is there and which keys they hold.
 type members struct {
 	gossip, coverage *prometheus.GaugeVec
+	quarantined      *prometheus.GaugeVec
 	voters, alive    prometheus.Gauge
 }
 
@@ -133,6 +134,8 @@ func (m *Metrics) newMembers() members {
 		coverage: m.gauges("rpp_cluster_key_coverage_ratio", "Fraction of nodes that hold every current key of a family. Only the leader exports it, and only for families that have keys.", "proof"),
 		voters:   m.gauge("rpp_cluster_voters", "Number of voters in the Raft configuration, as this voter sees it."),
 		alive:    m.gauge("rpp_cluster_voters_alive", "Number of voters that gossip reports as alive, including this voter."),
+
+		quarantined: m.gauges("rpp_cluster_quarantined", "Number of devices and of nodes in the quarantine list. Only voters export it.", "kind"),
 	}
 	for _, l := range liveness {
 		g.gossip.WithLabelValues(l)
@@ -143,6 +146,12 @@ func (m *Metrics) newMembers() members {
 // SetMembers says how many nodes are alive, suspect, dead or left.
 func (m *Metrics) SetMembers(state string, count int) {
 	m.members.gossip.WithLabelValues(liveness.of(state)).Set(float64(count))
+}
+
+// SetQuarantined says how many devices and how many nodes the quarantine list has.
+func (m *Metrics) SetQuarantined(devices, nodes int) {
+	m.members.quarantined.WithLabelValues("device").Set(float64(devices))
+	m.members.quarantined.WithLabelValues("node").Set(float64(nodes))
 }
 
 // SetVoters says how many voters there are, and how many of them are alive.

@@ -35,7 +35,7 @@ type proofs struct {
 	cacheHits, cacheMisses, cacheOut *prometheus.CounterVec
 	lastSuccess, lastError           prometheus.Gauge
 	crashes                          *prometheus.CounterVec
-	gpu                              *prometheus.GaugeVec
+	gpu, gpuAside                    *prometheus.GaugeVec
 	gpuTasks, gpuFallbacks           *prometheus.CounterVec
 	cpu                              *prometheus.CounterVec
 }
@@ -73,6 +73,8 @@ func (m *Metrics) newProofs() proofs {
 			"Number of device processes that ended without a result.", "reason"),
 		gpu: m.gauges("rpp_cluster_gpu_utilisation_ratio",
 			"Fraction of time that a GPU was computing. Absent if no GPU is used.", "gpu"),
+		gpuAside: m.gauges("rpp_cluster_gpu_set_aside",
+			"1 while a GPU is out of service after a failure, otherwise 0.", "gpu"),
 		gpuTasks: m.counters("rpp_cluster_gpu_tasks_total",
 			"Number of shard steps that a GPU has computed.", "gpu"),
 		gpuFallbacks: m.counters("rpp_cluster_gpu_fallbacks_total",
@@ -163,6 +165,16 @@ func (m *Metrics) DeviceCrashed(reason string) {
 // SetGPU says how busy a GPU is, by its index. Nobody calls it when GPUs are off.
 func (m *Metrics) SetGPU(index string, ratio float64) {
 	m.proofs.gpu.WithLabelValues(gpus.of(index)).Set(ratio)
+}
+
+// SetGPUAside says whether a GPU is out of service after a failure.
+func (m *Metrics) SetGPUAside(index string, aside bool) {
+	g := m.proofs.gpuAside.WithLabelValues(gpus.of(index))
+	if aside {
+		g.Set(1)
+	} else {
+		g.Set(0)
+	}
 }
 
 // GPUWork says what a GPU has done while the node has run.

@@ -18,29 +18,57 @@ import (
 const calibrateTimeout = 30 * time.Second
 
 // calibrate measures each device on the families of which no rate is remembered, all
-// devices at once, as they will work.
+// devices at once, as they will work. Of a GPU it measures only the first slot, which has room
+// for every sample.
 func (w *Worker) calibrate() {
 	var all sync.WaitGroup
 	for _, d := range w.books.Devices {
-		all.Go(func() {
-			if scheduler.IsGPU(d.Kind) {
-				for _, f := range circuit.Families() {
-					rates := variantRates(&f, func(sample string) float64 { return w.measure(d, sample) })
-					w.update(func() { maps.Copy(d.Rates, rates) })
-				}
-				if rate := w.measure(d, spec.Registered); rate > 0 {
-					w.update(func() { d.Rates[spec.Registered] = rate })
-				}
-				return
-			}
-			for _, family := range w.cfg.Families {
-				if rate := w.measure(d, family); rate > 0 {
-					w.update(func() { d.Rates[family] = rate })
-				}
-			}
-		})
+		switch {
+		case !scheduler.IsGPU(d.Kind):
+			all.Go(func() { w.calibrateCPU(d, d.Rates) })
+		case !d.FurtherSlot:
+			all.Go(func() { w.calibrateGPU(d) })
+		}
 	}
 	all.Wait()
+}
+
+func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
+	for _, family := range w.cfg.Families {
+		if rate := w.measure(d, family); rate > 0 {
+			w.update(func() { rates[family] = rate })
+		}
+	}
+}
+
+// calibrateGPU measures a GPU for all its slots. If the GPU is set aside meanwhile, it measures the CPU instead.
+// The CPU's rates then also stand in for those of the GPU, until proofs correct them.
+func (w *Worker) calibrateGPU(d *workerstate.Device) {
+	aside := func() bool { reason, _ := SetAside(w.cfg.Devices[d.Index]); return reason != "" }
+	for _, f := range circuit.Families() {
+		if aside() {
+			break
+		}
+		rates := variantRates(&f, func(sample string) float64 { return w.measure(d, sample) })
+		w.update(func() { maps.Copy(d.Rates, rates) })
+	}
+	if !aside() {
+		if rate := w.measure(d, spec.Registered); rate > 0 {
+			w.update(func() { d.Rates[spec.Registered] = rate })
+		}
+	}
+	if aside() {
+		w.calibrateCPU(d, d.AsideRates)
+	}
+	w.update(func() {
+		for family, rate := range d.AsideRates {
+			d.Rates[family] = cmp.Or(d.Rates[family], rate)
+		}
+		for _, e := range d.Siblings {
+			maps.Copy(e.Rates, d.Rates)
+			maps.Copy(e.AsideRates, d.AsideRates)
+		}
+	})
 }
 
 // measure returns cells a second on a sample, 0 if that fails.

@@ -19,7 +19,7 @@ import (
 func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
 	calls := w.call(p)
-	in.task = &Task{Spec: p.Spec, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone}
+	in.task = &Task{Spec: p.Spec, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone, Exclusive: p.Exclusive()}
 	var err error
 	if len(p.Spec.Children) > 0 {
 		in.task.Witness, err = w.children(p, g)

@@ -110,6 +110,12 @@ type Stickable interface {
 	Stuck() (stuck bool, changed <-chan struct{})
 }
 
+// Fallible is a Device that proves on the CPU while its GPU is set aside.
+type Fallible interface {
+	// SetAside says why the GPU is set aside, or returns "". The channel is closed when that may have changed.
+	SetAside() (reason string, changed <-chan struct{})
+}
+
 // ErrBusy is a device's answer that it has something better to do.
 var ErrBusy = errors.New("worker: the device is busy")
 
@@ -121,6 +127,8 @@ type Task struct {
 	TimeLimit time.Duration // 0 for none
 	// Alone asks for a device in which nothing of other tasks is left.
 	Alone bool
+	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.
+	Exclusive bool
 	// Of a proof that is split: Links lead to the helpers, or to the conductor.
 	Role  device.Role
 	Links []Link
@@ -130,6 +138,9 @@ type Task struct {
 	// WitnessFile is the sealed memory file that replaces Witness in an attached job. The worker closes it.
 	WitnessFile *os.File
 }
+
+// MaxDevices bounds the devices of a worker.
+const MaxDevices = workerstate.MaxDevices
 
 // Info is what a device is, Result what it makes.
 type (

@@ -111,6 +111,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		if dev, ok := w.cfg.Devices[d.Index].(Stickable); ok {
 			w.tasks.Go(func() { w.watchStuck(d, dev) })
 		}
+		w.tasks.Go(func() { w.watchGPU(d) })
 	}
 	w.calibrate()
 	w.update(func() { w.calibrated = true })

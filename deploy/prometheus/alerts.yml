@@ -169,3 +169,22 @@ groups:
           summary: "{{ $labels.instance }} is unhealthy"
           description: "The node is running but cannot serve requests. 'rpp-node validator health' on its machine shows the reason."
           runbook_url: docs/runbook.md#the-cluster-is-degraded
+      - alert: RppGPUFailing
+        expr: |
+          max_over_time(rpp_cluster_gpu_set_aside[5m]) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "GPU {{ $labels.gpu }} of {{ $labels.instance }} has failed"
+          description: "The node proves on its CPU until the GPU passes a test. 'rpp-node cluster status' names the GPU and shows the error."
+          runbook_url: docs/runbook.md#a-gpu-is-failing
+      - alert: RppDeviceQuarantined
+        expr: |
+          max by (kind) (rpp_cluster_quarantined > 0 and on (instance) rpp_cluster_raft_leader == 1)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a {{ $labels.kind }} is quarantined"
+          description: "It gets no work until an operator lifts the quarantine. 'rpp-node cluster quarantine list' shows the reason."
+          runbook_url: docs/runbook.md#a-device-is-quarantined

@@ -3,6 +3,7 @@ package leaderstate
 import (
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -68,6 +69,9 @@ var orders = map[scheduler.Order]internalv1.Order{
 	scheduler.CancelStale:   internalv1.Order_ORDER_CANCEL_STALE,
 }
 
+// gpuUUID matches the UUID of a GPU, which becomes a part of quarantine entries.
+var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
+
 // joined reads a worker's Hello. The devices' names must be the worker's own.
 func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, Shares: h.Shares}
@@ -82,6 +86,9 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		if rates := len(d.Rates) + len(d.VariantRates); len(d.Kind) > maxNameBytes || rates > maxRates {
 			return e, fault.New(fault.CodeTooBig, "hello.devices: %s has a kind of %d bytes and %d rates, but the limits are %d and %d", d.Name, len(d.Kind), rates, maxNameBytes, maxRates)
 		}
+		if d.Uuid != "" && !gpuUUID.MatchString(d.Uuid) {
+			return e, fault.New(fault.CodeField, "hello.devices: %s has the malformed UUID %.64q", d.Name, d.Uuid)
+		}
 		if d.Stuck {
 			continue
 		}
@@ -91,6 +98,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		}
 		e.Devices = append(e.Devices, scheduler.Device{
 			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: claimed(d),
+			UUID: d.Uuid, SetAside: d.SetAside,
 		})
 	}
 	seen := map[scheduler.Fence]bool{}

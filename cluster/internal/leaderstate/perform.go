@@ -64,10 +64,23 @@ func (t *Term) performProposal(a scheduler.Action) {
 	case scheduler.CloseIntake:
 		t.propose(&fsm.CloseIntake{Tenant: a.Tenant, UntilMS: a.Until.UnixMilli(), Reason: a.Reason})
 	case scheduler.QuarantineDevice:
-		t.propose(&fsm.QuarantineDevice{Device: string(a.Device), Node: t.nodeOf(a.Worker), Reason: a.Reason})
+		t.quarantineDevice(a)
 	case scheduler.QuarantineNode:
 		t.propose(&fsm.QuarantineNode{Node: t.nodeOf(a.Worker), Reason: a.Reason})
 	}
+}
+
+// quarantineDevice proposes the quarantine of a device, or of its card if that is possible. The scheduler has
+// noted the device's name. It must hold the name in the entry instead, because a lift will give that name.
+func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
+	c := &fsm.QuarantineDevice{Node: t.nodeOf(a.Worker), Reason: a.Reason}
+	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.Card)) })
+	if c.Device != string(a.Device) {
+		c.Reason = fsm.ClipReason(fmt.Sprintf("as device %s: %s", a.Device, a.Reason))
+		t.step(scheduler.DeviceQuarantined{Device: a.Card})
+		t.step(scheduler.DeviceLifted{Device: a.Device})
+	}
+	t.propose(c)
 }
 
 // failJob proposes the scheduler's verdict on a job. The input of a node or an import has been verified, so

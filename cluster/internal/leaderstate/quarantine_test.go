@@ -2,6 +2,7 @@ package leaderstate
 
 import (
 	"testing"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -159,4 +160,38 @@ func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
 	r.state = fsm.New("c") // the job is forgotten, and the term has not heard of that yet
 	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
 	r.wantState("job", scheduler.JobEnded)
+}
+
+// A wrong GPU is quarantined by its UUID, but only once no leader of an earlier release can follow.
+func TestWrongGPUIsQuarantinedByItsUUID(t *testing.T) {
+	const uuid = "GPU-0123abcd-0000-1111-2222-333344445555"
+	for finalised, subject := range map[bool]string{false: "a/0", true: "a/" + uuid} {
+		r, h := newRig(t), hello("a")
+		if finalised {
+			for _, v := range r.voters {
+				r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CommandVersion})
+			}
+			r.commit(&fsm.Finalise{Version: fsm.CommandVersion})
+		}
+		h.Devices[0].Kind, h.Devices[0].Uuid = "cuda:0", uuid
+		a := r.open("a", "a", h)
+		r.submit("job")
+		report := ending(r.granted(a), internalv1.Outcome_OUTCOME_UNAVAILABLE)
+		report.Code = string(fault.CodeWrongResult)
+		r.hand(a, report)
+		c, _ := proposal[*fsm.QuarantineDevice](r)
+		if c.Device != subject {
+			t.Fatalf("finalised %v: the subject is %q, want %q", finalised, c.Device, subject)
+		}
+		r.commit(c)
+		a = r.open("a", "a", h)
+		r.wait(time.Second)
+		none(t, sent(r, a, grants))
+		r.commit(&fsm.LiftQuarantine{Kind: fsm.QuarantinedDevice, Subject: subject})
+		r.granted(a)
+
+		h.Devices[0].Uuid = "1"
+		_, err := NewSession(idOf("a"), "a", helloMessage(h))
+		wantCode(t, "a UUID that looks like the number of a device", err, fault.CodeField)
+	}
 }

@@ -39,7 +39,7 @@ func (p Pace) window(d time.Duration) string { return promDuration(p.of(d)) }
 
 // Alerts are all alerts.
 func Alerts(p Pace) []Alert {
-	list := slices.Concat(proofAlerts(p), clusterAlerts(), healthAlerts(p))
+	list := slices.Concat(proofAlerts(p), clusterAlerts(), healthAlerts(p), deviceAlerts(p))
 	for i := range list {
 		list[i].For = p.of(list[i].For)
 	}

@@ -119,6 +119,12 @@ func clusterBoard() Board {
 			{Title: "Time until certificates expire", Unit: "s", Queries: line("min by (certificate) (rpp_cluster_certificate_end_seconds - time())", "{{certificate}}")},
 			{Title: "CPU use", Unit: "short", Description: "Cores in use.", Queries: line(rate("rpp_cluster_cpu_seconds_total", "", "role"), "{{role}}")},
 			{Title: "Device crashes", Unit: "short", Queries: line("sum by (reason) (rpp_cluster_device_crashes_total)", "{{reason}}")},
+			{Title: "Quarantined devices and nodes", Unit: "short", Limit: 1, Queries: line("max by (kind) (rpp_cluster_quarantined"+ofLeader+")", "{{kind}}")},
+			{Title: "GPU utilisation", Unit: "percentunit", Description: "Empty if no node uses a GPU.",
+				Queries: line("rpp_cluster_gpu_utilisation_ratio", "{{instance}}, GPU {{gpu}}")},
+			{Title: "GPU failures", Unit: "short", Limit: 1, Description: "A GPU that fails is set aside, and the CPU proves its jobs. Empty if no node uses a GPU.", Queries: []Query{
+				{"sum by (instance) (rpp_cluster_gpu_set_aside)", "set aside on {{instance}}"},
+				{"sum(increase(rpp_cluster_gpu_fallbacks_total[" + interval + "]))", "proofs that a GPU did not finish"}}},
 			{Title: "Voter receipts", Unit: "ops", Description: "The voters' answers when the leader asks whether a proof may be released.",
 				Queries: line(rate("rpp_cluster_receipts_total", "", "outcome"), "{{outcome}}")},
 			{Title: "API requests", Unit: "reqps", Queries: line(rate("rpp_api_requests_total", "", "code"), "{{code}}")},

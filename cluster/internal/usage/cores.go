@@ -13,8 +13,12 @@ const MaxCores = 1024
 // Machines says by their names where workers run, as far as they have said so.
 type Machines map[string]*rppv1.Machine
 
-// share is how many cores a device has alone, and while all are busy.
-type share struct{ alone, together float64 }
+// share is how many cores a CPU device has alone, and while all are busy. For a slot of a GPU, it is the number of
+// slots that share the GPU and its threads.
+type share struct {
+	alone, together float64
+	slots           int
+}
 
 // divide finds the devices that take cores from each other. Each spreads its threads evenly over
 // its cores, and a core that is wanted more than once is divided in proportion.
@@ -43,9 +47,14 @@ func (on Machines) divide(devices []*device) map[*device]share {
 	shares := map[*device]share{}
 	for _, d := range devices {
 		var s share
-		spread(d, func(wanted *float64, wants float64) { s = share{s.alone + wants, s.together + wants/max(1, *wanted)} })
+		spread(d, func(wanted *float64, wants float64) {
+			s = share{alone: s.alone + wants, together: s.together + wants/max(1, *wanted)}
+		})
 		if s.together < 0.999*s.alone { // more than rounding
 			shares[d] = s
+		}
+		if len(d.slots) > 1 {
+			shares[d] = share{slots: len(d.slots)}
 		}
 	}
 	return shares
@@ -54,6 +63,13 @@ func (on Machines) divide(devices []*device) map[*device]share {
 // keeps is how much of a rate is left while all are busy. It goes by the cores that the proofs
 // behind the rate have used: those that ran side by side have paid already.
 func (s share) keeps(proofs sums) float64 {
+	if s.slots > 0 { // A GPU is credited only with the throughput that it has shown.
+		abreast := 1.0
+		if proofs.wall > 0 {
+			abreast = proofs.abreast / proofs.wall
+		}
+		return min(abreast/float64(s.slots), 1)
+	}
 	used := s.alone
 	if proofs.wall > 0 {
 		used = min(used, proofs.cpu/proofs.wall)

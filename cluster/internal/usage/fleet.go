@@ -13,7 +13,22 @@ type device struct {
 	worker scheduler.WorkerID
 	came   time.Time
 	queue  []*lease
-	freed  time.Time // when its last attempt ended
+	freed  time.Time     // when its last attempt ended
+	took   time.Duration // how long that attempt ran
+	slots  []*device     // of its GPU, including itself; none for a CPU device
+}
+
+// abreast estimates how many slots of its GPU were busy, on average, during a proof that has just ended.
+func (d *device) abreast(now time.Time, wall time.Duration) float64 {
+	count := 1.0
+	for _, e := range d.slots {
+		if e != d && wall > 0 {
+			began := now.Add(-wall)
+			before := min(e.took, e.freed.Sub(began)) // its previous attempt
+			count += min(1, (max(before, 0)+e.running(now)).Seconds()/wall.Seconds())
+		}
+	}
+	return count
 }
 
 // running is how long it has been at its first lease.
@@ -31,6 +46,15 @@ func (r *Recorder) joined(now time.Time, e scheduler.WorkerJoined) {
 		}
 		r.devices[o.ID].Device = load.Device{
 			Name: string(o.ID), Kernels: o.Kind, Threads: o.Threads, MemoryBytes: o.MemoryBytes, Splits: e.Shares, Rates: o.Rates,
+		}
+	}
+	for _, o := range e.Devices {
+		d := r.devices[o.ID]
+		d.slots = nil
+		for _, other := range e.Devices {
+			if other.Kind == o.Kind && scheduler.IsGPU(o.Kind) {
+				d.slots = append(d.slots, r.devices[other.ID])
+			}
 		}
 	}
 }

@@ -58,6 +58,7 @@ func (r *Recorder) reported(now time.Time, e scheduler.Report) {
 		}
 		if a.Share > 0 {
 			s.cells, s.wall, s.cpu = float64(l.job.Cells)*a.Share, a.Wall.Duration().Seconds(), max(e.CPU, 0).Seconds()
+			s.abreast = s.wall * l.device.abreast(now, a.Wall.Duration())
 		}
 		if l.first {
 			a.Transit = load.Millis(held - a.Wall.Duration())
@@ -85,6 +86,7 @@ func (r *Recorder) cut(now time.Time, f scheduler.Fence, outcome string) {
 
 func (r *Recorder) attempted(now time.Time, l *lease, a load.Attempt, s sums) {
 	a.Device, s.busy, l.device.freed = l.device.Name, a.Wall.Duration().Seconds(), now
+	l.device.took = a.Wall.Duration()
 	r.recent.add(now, account{a.Device, l.job.Key}, s)
 	l.job.Attempts = append(l.job.Attempts, a)
 	if len(l.job.Attempts) > load.MaxAttempts {

@@ -137,6 +137,33 @@ func TestSharedCores(t *testing.T) {
 	}
 }
 
+// Two slots that have taken turns say nothing about the throughput of both together.
+func TestCapacityOfAGPUIsWhatItsSlotsHaveShown(t *testing.T) {
+	for together, want := range map[bool]float64{false: 3600, true: 7200} {
+		r := newRig()
+		slot := scheduler.Device{ID: "a/0", Kind: "cuda:0", Rates: map[string]float64{"state": 1e6}}
+		other := slot
+		other.ID = "a/1"
+		r.after(0, scheduler.WorkerJoined{Worker: "a", Devices: []scheduler.Device{slot, other}})
+		grants := []scheduler.Grant{r.submit(1)}
+		if together {
+			grants = append(grants, r.submit(2))
+		}
+		r.now = r.now.Add(time.Second)
+		for _, g := range grants {
+			r.after(0, scheduler.Report{Worker: g.Worker, Device: g.Device, Job: g.Job, Fence: g.Fence, Outcome: scheduler.Proved, Wall: time.Second})
+			r.after(0, scheduler.JobFinished{ID: g.Job, Released: true})
+		}
+		s := &rppv1.StatusResponse{Members: []*rppv1.Member{{Name: "a"}}}
+		for _, d := range r.View().Devices {
+			s.Members[0].Devices = append(s.Members[0].Devices, &rppv1.Device{Name: string(d.ID), Rates: d.Rates})
+		}
+		if r.Describe(r.now, s); math.Abs(s.Capacity.MostPerHour/want-1) > 0.01 {
+			t.Errorf("together %v: at most %v proofs an hour, want %v", together, s.Capacity.MostPerHour, want)
+		}
+	}
+}
+
 func TestShelf(t *testing.T) {
 	must := func(err error) {
 		if t.Helper(); err != nil {

@@ -12,10 +12,11 @@ const windowSpan = 15 * time.Minute
 type account struct{ device, key string }
 
 // sums have times in seconds. Of a device, cells, wall and cpu are of the proofs that tell its speed.
-type sums struct{ proofs, busy, cells, wall, cpu float64 }
+// abreast is wall, with each proof multiplied by the number of slots of its GPU that were busy.
+type sums struct{ proofs, busy, cells, wall, cpu, abreast float64 }
 
 func (s sums) plus(t sums) sums {
-	return sums{s.proofs + t.proofs, s.busy + t.busy, s.cells + t.cells, s.wall + t.wall, s.cpu + t.cpu}
+	return sums{s.proofs + t.proofs, s.busy + t.busy, s.cells + t.cells, s.wall + t.wall, s.cpu + t.cpu, s.abreast + t.abreast}
 }
 
 type minute struct {

@@ -75,8 +75,9 @@ func New(cfg Config) (*Books, error) {
 		if b.device(info.Name) != nil {
 			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
 		}
-		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}})
+		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, AsideRates: map[string]float64{}})
 	}
+	b.groupSlots()
 	return b, nil
 }
 

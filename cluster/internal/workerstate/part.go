@@ -68,6 +68,12 @@ type Info struct {
 	Threads int
 	// MemoryBytes is the most that a task may take, 0 for no limit.
 	MemoryBytes int64
+	// UUID identifies its GPU, if it has one whose driver reports that.
+	UUID string
+	// ShareBytes is 0 unless its GPU has several slots, which are the devices with the same Kind. A task that
+	// takes more than this runs alone on the GPU. Only the first slot accepts such a task.
+	ShareBytes  int64
+	FurtherSlot bool // it is not the first slot
 }
 
 // Device is a device with its queue.
@@ -75,6 +81,10 @@ type Device struct {
 	Info
 	Index int
 	Rates map[string]float64 // cells a second, by family
+	// AsideRates replace Rates while its GPU is set aside.
+	AsideRates map[string]float64
+	// Siblings are the other slots of its GPU.
+	Siblings []*Device
 	// Stage and ResidentBytes are for heartbeats. Whoever runs a part writes them, at any time.
 	Stage         atomic.Pointer[string]
 	ResidentBytes atomic.Int64
@@ -82,15 +92,24 @@ type Device struct {
 	queue []*Part // oldest first
 	busy  *Part
 	stuck bool
+	aside bool // its GPU is set aside
 }
 
 // Busy is the part that runs, if any does; Waiting counts those behind it.
 func (d *Device) Busy() *Part  { return d.busy }
 func (d *Device) Waiting() int { return len(d.queue) }
 
-// Next is the part to run next: the oldest whose inputs are here, or known to be missing.
-// One that must be alone waits until it is.
+// Next is the part to run next, unless that has to wait for another slot of the GPU.
 func (d *Device) Next() *Part {
+	if p := d.ready(); p != nil && !p.waitsForGPU() {
+		return p
+	}
+	return nil
+}
+
+// ready is the oldest part whose inputs are here, or known to be missing. One that must be
+// alone waits until it is.
+func (d *Device) ready() *Part {
 	for _, p := range d.queue {
 		if p.fetched && (!p.Alone || len(d.queue) == 1) {
 			return p
@@ -115,10 +134,10 @@ func (d *Device) learn(family string, cells uint64, took time.Duration) {
 		return
 	}
 	rate := float64(cells) / took.Seconds()
-	if old, ok := d.Rates[family]; ok {
+	if old, ok := d.rates()[family]; ok {
 		rate = old + (rate-old)*learning
 	}
-	d.Rates[family] = rate
+	d.rates()[family] = rate
 }
 
 // learning is the weight of the last part in a rate.

@@ -35,7 +35,7 @@ type Session struct {
 func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
-		Rates: map[string]float64{}, VariantRates: map[string]float64{},
+		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.aside,
 	}
 	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
 		o.Supports = uint64(capability.GPU)
@@ -43,7 +43,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	if d.stuck {
 		o.Stuck, o.MemoryBytes = true, 1
 	}
-	for key, rate := range d.Rates {
+	for key, rate := range d.rates() {
 		if strings.Contains(key, "/") {
 			o.VariantRates[key] = rate
 		} else {

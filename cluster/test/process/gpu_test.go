@@ -3,10 +3,14 @@
 package process
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +21,8 @@ import (
 )
 
 // failing makes a release whose GPU fails or is killed halfway through a proof when the test says so. Its Keccak
-// is wrong in one node of a hundred, but in no tree as small as those of the known answers.
+// is wrong in one node of a hundred, but in no tree as small as those of the known answers. A GPU that is
+// set aside is tested again when the test says so.
 var failing = slices.Concat(stopping, []patch{
 	{"prover/gpu/air.go", "import (", "import (\n\"os\"\n\"syscall\"\n\"time\""},
 	{"prover/gpu/air.go", "j, out := r.job,", `notes := os.Getenv("` + stopsEnv + `") + "/"
@@ -31,6 +36,17 @@ var failing = slices.Concat(stopping, []patch{
 		syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	}
 	j, out := r.job,`},
+	{"cluster/worker/child/card.go", "import (", "import (\n\"os\""},
+	{"cluster/worker/child/card.go", "after: time.After", `after: func(time.Duration) <-chan time.Time {
+		over := make(chan time.Time)
+		go func() {
+			for os.Remove(os.Getenv("` + stopsEnv + `")+"/retest") != nil {
+				time.Sleep(50 * time.Millisecond)
+			}
+			close(over)
+		}()
+		return over
+	}`},
 	{"prover/gpu/internal/source/source.go", "import (", "import (\n\"strings\""},
 	{"prover/gpu/internal/source/source.go", "return t.String()", `if p.Module == Keccak {
 		return strings.Replace(t.String(), "tree[at + i] = s[i]", "tree[at + i] = s[i] ^ (items > 512 && i == 0 && s[1] % 100 == 0)", 1)
@@ -48,23 +64,91 @@ func (s *sharing) gpuOf(p *process) health.GPU {
 	return status.Backend["plonky3"].GPU
 }
 
-// restartOnGPU starts a worker again, and tells it to use the GPU.
-func (s *sharing) restartOnGPU(p *process) {
+// restartOnGPU starts a worker again, and tells it to use a GPU.
+func (s *sharing) restartOnGPU(p *process, gpu string) {
 	s.must(p.terminate(time.Minute))
-	s.must(p.start("--device", os.Getenv("RPP_TEST_GPU")))
+	s.must(p.start("--device", gpu))
 	s.must(p.awaitReady(5 * time.Minute))
 	s.must(s.await("a calibrated worker", 5*time.Minute, func() bool { return strings.Contains(p.words(), `msg="session with the leader" `) }))
 }
 
-// A GPU worker among processors: it proves, shares a proof, fails, is killed, computes wrongly, is switched off.
+// awaitAside waits until the node, its metrics and the cluster all say that its GPU is set aside, or all say that it is
+// not. The findings must name the GPU.
+func (s *sharing) awaitAside(p *process, aside bool) {
+	d := s.gpuOf(p).Devices[0]
+	names := func(f health.Finding) bool {
+		return f.Cause == health.GPUFailing && f.Level == health.Degraded && strings.Contains(f.Reason, d.Kind) && strings.Contains(f.Reason, d.UUID)
+	}
+	s.must(s.await(fmt.Sprint("reports that the GPU is set aside: ", aside), 5*time.Minute, func() bool {
+		var own health.Health
+		page, err := p.page("/health")
+		metrics, _ := p.page("/metrics")
+		cluster, unknown := s.clusterStatus()
+		return err == nil && unknown == nil && json.Unmarshal(page, &own) == nil && slices.ContainsFunc(own.Findings, names) == aside &&
+			slices.ContainsFunc(health.FromMessages(cluster.Findings), names) == aside &&
+			strings.Contains(string(metrics), `rpp_cluster_gpu_set_aside{gpu="0"} 1`) == aside
+	}))
+}
+
+// cpuTicks is the CPU time of a process and of all children that it has had, in clock ticks.
+func cpuTicks(pid int) (ticks int) {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	if fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:])); len(fields) > 14 {
+		for _, f := range fields[11:15] { // utime, stime, cutime, cstime
+			n, _ := strconv.Atoi(f)
+			ticks += n
+		}
+	}
+	for _, child := range childrenOf(pid) {
+		ticks += cpuTicks(child)
+	}
+	return ticks
+}
+
+// busyCard restarts a CPU worker on a card whose memory another program holds: the known answers fit, but no proof
+// does. It returns the CPU time of the worker's jobs, divided by that of as many jobs before.
+func (s *sharing) busyCard(p *process) (ratio float64) {
+	full := testenv.Scale(s.t) == 1
+	jobs := func() float64 {
+		s.only(1)
+		pid, devices := p.life().cmd.Process.Pid, p.children()
+		before := cpuTicks(pid)
+		for range map[bool]int{false: 2, true: 100}[full] { // many, because grinding takes a random time
+			s.prove("pruning", nil)
+		}
+		if now := p.children(); !slices.Equal(now, devices) {
+			s.t.Errorf("the worker's processes were %v, and are now %v", devices, now)
+		}
+		return float64(cpuTicks(pid) - before)
+	}
+	onCPU, libraries := jobs(), os.Getenv("LD_LIBRARY_PATH")
+	s.t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(s.t))
+	s.t.Setenv("FREE_MIB", "3")
+	s.restartOnGPU(p, "cuda:0")
+	s.t.Setenv("LD_LIBRARY_PATH", libraries)
+	s.must(os.Unsetenv("FREE_MIB"))
+	s.awaitAside(p, true)
+	if ratio = jobs() / onCPU; full && ratio > 1.2 {
+		s.t.Errorf("with a busy card, jobs take %.2f times the CPU time of a CPU worker; the limit is 1.2", ratio)
+	}
+	if d := s.gpuOf(p).Devices[0]; d.UUID == "" || d.PCI == "" || d.SetAside == "" || d.Fallbacks > 0 {
+		s.t.Errorf("a busy card: %+v", d)
+	}
+	return ratio
+}
+
+// A GPU worker among CPU workers: its card is busy; then it proves, shares a proof, fails, returns, is killed, computes
+// wrongly, and is switched off.
 func TestGPUWorkerGate(t *testing.T) {
-	if os.Getenv("RPP_TEST_GPU") == "" {
+	gpu := os.Getenv("RPP_TEST_GPU")
+	if gpu == "" {
 		testenv.SkipToStep(t, "make gate-gpu")
 	}
 	s := newSharing(t, &shardTally{digests: 1}, failing)
 	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")
 	note := func(name string) { s.must(os.WriteFile(filepath.Join(s.notes, name), nil, 0o600)) }
-	s.restartOnGPU(card)
+	ratio := s.busyCard(card)
+	s.restartOnGPU(card, gpu)
 	tasks := uint64(0)
 	for _, workers := range []int{1, 2} {
 		s.only(workers)
@@ -82,6 +166,9 @@ func TestGPUWorkerGate(t *testing.T) {
 	if page, err := card.page("/metrics"); len(leases) != 1 || !strings.Contains(string(page), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
 		t.Errorf("a failure: %v, %+v, %v", err, s.gpuOf(card), leases)
 	}
+	s.awaitAside(card, true)
+	note("retest")
+	s.awaitAside(card, false)
 
 	note("kill")
 	leases = s.leases(s.prove("pruning", func([]byte) {
@@ -110,14 +197,15 @@ func TestGPUWorkerGate(t *testing.T) {
 	}
 	tasks = s.gpuOf(card).Devices[0].Tasks
 	s.prove("pruning", nil)
-	if q := s.quarantined(); len(q) != 1 || q[0].Subject != "worker-1/0" || s.gpuOf(card).Devices[0].Tasks != tasks || s.n.wrong != before || right != 1 {
+	if q := s.quarantined(); len(q) != 1 || q[0].Subject != "worker-1/"+cmp.Or(s.gpuOf(card).Devices[0].UUID, "0") || s.gpuOf(card).Devices[0].Tasks != tasks || s.n.wrong != before || right != 1 {
 		t.Errorf("wrong nodes: %v, %+v", q, s.gpuOf(card))
 	}
 
 	t.Setenv(health.GPUSwitch, "1")
-	s.restartOnGPU(card)
+	s.restartOnGPU(card, gpu)
 	if page, err := card.page("/metrics"); err != nil || strings.Contains(string(page), "gpu") || !strings.Contains(s.gpuOf(card).Reason, health.GPUSwitch) {
 		t.Errorf("switched off: %v, %+v", err, s.gpuOf(card))
 	}
-	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d\n", s.n.runs, right, jobs, s.n.wrong-before)
+	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d busy_card_cpu_ratio=%.2f\n",
+		s.n.runs, right, jobs, s.n.wrong-before, ratio)
 }

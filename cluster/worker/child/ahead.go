@@ -31,7 +31,7 @@ func (p *process) next(t *worker.Task) {
 		return
 	}
 	_ = p.drop()
-	if t != nil && !t.Alone && t.Role == device.Whole && t.WitnessFile == nil && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
+	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
 		p.early = t
 	}
 }
@@ -134,7 +134,15 @@ func (p *process) calibrate(family string) (device.Message, error) {
 	if err := device.Write(p.in, &device.Calibrate{Family: family}); err != nil {
 		return nil, err
 	}
-	return p.answer(p.lastID + 1)
+	m, err := p.answer(p.lastID + 1)
+	if work, ok := m.(*device.GPUWork); ok {
+		if m, err = p.answer(p.lastID + 1); err == nil {
+			if f, ok := m.(*device.Failed); ok {
+				f.Usage.GPU = *work
+			}
+		}
+	}
+	return m, err
 }
 
 func keyOf(t *worker.Task) device.HeldKey { return device.KeyOf(t.Spec) }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -34,6 +35,9 @@ type Options struct {
 	// GPUBytes, for a GPU, is offered in place of MemoryBytes: the peak on a processor of the largest proof
 	// that fits. Its process has time to compile kernels, and no RLIMIT_DATA, which counts what drivers map.
 	GPUBytes int64
+	// Card, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
+	Card       *Card
+	CPUCommand []string
 	// Nice is its priority; the worker's own threads go first.
 	Nice int
 	CPUs []int // that it may run on; empty for all
@@ -66,6 +70,7 @@ type Device struct {
 	fed    atomic.Pointer[process] // current, for Next
 	gone   evictions
 	stuck  stuckState
+	tests  sync.WaitGroup // of its GPU
 	ctx    context.Context
 	cancel context.CancelFunc
 }
@@ -81,9 +86,10 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	}
 	d := &Device{o: o, turn: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
-	p, err := d.start(ctx)
+	p, err := d.startProcess(ctx)
 	if err != nil {
 		d.cancel()
+		d.tests.Wait()
 		return nil, err
 	}
 	d.own(p)
@@ -92,6 +98,9 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels
+	}
+	if o.Card != nil {
+		o.Card.add(d)
 	}
 	d.turn <- struct{}{}
 	return d, nil
@@ -117,6 +126,11 @@ func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage strin
 	defer d.release()
 	if t.Alone {
 		d.retire()
+	}
+	if t.Exclusive {
+		if err := d.o.Card.vacate(ctx, d); err != nil {
+			return nil, err
+		}
 	}
 	for {
 		r, err := d.attempt(ctx, t, begin)
@@ -154,7 +168,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	})
 	p.over(t)
 	if err == nil {
-		return d.answered(p, m)
+		return d.answered(p, t, m)
 	}
 	switch {
 	case errors.Is(err, errStale):
@@ -197,6 +211,9 @@ func (d *Device) crashed(p *process, err error) *device.Error {
 	f.Usage = p.usage()
 	d.failed()
 	d.o.Log.Error("device process failed", "device", d.o.Name, "outcome", f.Outcome.String(), "reason", f.Reason)
+	if p.onGPU && f.Outcome == device.Crashed && d.failures >= gpuCrashesMax {
+		d.setAside(f.Reason, "")
+	}
 	return f
 }
 
@@ -226,6 +243,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		p.reported += m.Usage.CPU
 		return float64(m.Usage.Cells) / m.Usage.Wall.Seconds(), nil
 	case *device.Failed:
+		d.distrust(m.Usage.GPU, family, "")
 		return 0, failure(m)
 	}
 	return 0, d.confused(p, m)
@@ -283,20 +301,20 @@ func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func
 }
 
 // answered turns a process's answer into the caller's.
-func (d *Device) answered(p *process, m device.Message) (*worker.Result, error) {
+func (d *Device) answered(p *process, t *worker.Task, m device.Message) (*worker.Result, error) {
 	switch m := m.(type) {
 	case *device.Proved:
 		if m.ID == d.waited {
 			d.failures = 0
 			p.reported += m.Usage.CPU
-			d.distrust(m.Usage, "")
+			d.distrust(m.Usage.GPU, t.Spec.Family, "")
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
 		if m.ID == d.waited || m.ID == 0 {
 			d.failures = 0
 			p.reported += m.Usage.CPU
-			d.distrust(m.Usage, m.Code)
+			d.distrust(m.Usage.GPU, t.Spec.Family, m.Code)
 			return nil, failure(m)
 		}
 	}
@@ -304,9 +322,12 @@ func (d *Device) answered(p *process, m device.Message) (*worker.Result, error) 
 }
 
 // distrust lets a process go whose GPU has failed or erred: a driver's errors last, and the next process
-// begins with known answers.
-func (d *Device) distrust(u device.Usage, code string) {
-	if u.GPU.Failure != "" || code == string(fault.CodeWrongResult) {
+// begins with known answers. A GPU that has failed on a sample or a family is set aside.
+func (d *Device) distrust(w device.GPUWork, sample, code string) {
+	if w.Failure != "" {
+		d.setAside(w.Failure, sample)
+	}
+	if w.Failure != "" || code == string(fault.CodeWrongResult) {
 		d.retire()
 	}
 }
@@ -332,10 +353,12 @@ func (d *Device) Close() error {
 		_, _ = d.adopt(<-d.starting) // to end it
 	}
 	d.retire()
+	d.tests.Wait()
 	return nil
 }
 
 var (
 	_ worker.Device    = (*Device)(nil)
 	_ worker.Stickable = (*Device)(nil)
+	_ worker.Fallible  = (*Device)(nil)
 )

@@ -6,6 +6,9 @@
 // package determines whether it crashed or ran out of memory. A new process is started when the next task
 // needs one, after a backoff that grows while processes keep failing.
 //
+// A GPU is a Card. Each of its slots is a Device. When the GPU fails, the slots prove with CPU processes, and
+// one goroutine tests the GPU from time to time in a process of its own, until it passes.
+//
 // Each process has one goroutine that waits for it to exit and one that reads its standard error. Both
 // exit with the process, and Close ends the process.
 package child

@@ -11,6 +11,10 @@ const (
 	// startTimeout is how long a process may take to be ready.
 	startTimeout    = 10 * time.Second
 	gpuStartTimeout = 5 * time.Minute
+	// gpuTestTimeout is how long the test of a GPU that is set aside may take, after its process is ready.
+	gpuTestTimeout = 2 * time.Minute
+	// gpuCrashesMax processes that crash in a row set their GPU aside. One crash may be the fault of a job.
+	gpuCrashesMax = 3
 	// closeTimeout is how long an idle process may take to end by itself.
 	closeTimeout = time.Second
 	// killTimeout is how long a killed process may take to end before the device counts as stuck.

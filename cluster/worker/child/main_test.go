@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -38,6 +39,9 @@ func TestMain(m *testing.M) {
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
 	o := device.Options{Threads: threads, MemoryLimit: limit, KeyBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}
+	if slices.Contains(os.Args, gpuArgument) {
+		o.GPU = newPlantedGPU()
+	}
 	if err := device.Serve(in, out, o); err != nil {
 		fmt.Fprintln(os.Stderr, "device:", err)
 	}

@@ -24,6 +24,7 @@ type process struct {
 	files *os.File // the socket on which it receives memory files
 	words *words
 	ready device.Ready
+	onGPU bool // it uses the GPU of Options.Card
 	ahead
 	// reported is the processor time that its answers told of.
 	reported time.Duration
@@ -39,13 +40,17 @@ type process struct {
 }
 
 // start starts a process and waits until it is ready.
-func (d *Device) start(ctx context.Context) (*process, error) {
-	p := &process{words: &words{log: d.o.Log}, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
+func (d *Device) start(ctx context.Context, onGPU bool) (*process, error) {
+	o := d.o
+	if o.Card != nil && !onGPU {
+		o.Command, o.GPUBytes = o.CPUCommand, 0
+	}
+	p := &process{words: &words{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
 	p.gone = &d.gone
-	p.cmd = exec.Command(d.o.Command[0], d.o.Command[1:]...)
-	p.cmd.Env = append(slices.Clone(d.o.Env), "GOTRACEBACK=single")
-	if d.o.Threads > 0 {
-		p.cmd.Env = append(p.cmd.Env, "GOMAXPROCS="+strconv.Itoa(d.o.Threads))
+	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
+	p.cmd.Env = append(slices.Clone(o.Env), "GOTRACEBACK=single")
+	if o.Threads > 0 {
+		p.cmd.Env = append(p.cmd.Env, "GOMAXPROCS="+strconv.Itoa(o.Threads))
 	}
 	p.cmd.Stderr = p.words
 	p.cmd.WaitDelay = closeTimeout
@@ -71,7 +76,7 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 	itsOut.Close()
 	itsFiles.Close()
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", d.o.Command[0], err), p.in.Close(), p.out.Close(), p.files.Close())
+		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.in.Close(), p.out.Close(), p.files.Close())
 	}
 	go func() {
 		p.cmd.Wait() // the state tells more than its error
@@ -79,15 +84,15 @@ func (d *Device) start(ctx context.Context) (*process, error) {
 		close(p.done)
 	}()
 	patience := startTimeout
-	if d.o.GPUBytes > 0 {
+	if o.GPUBytes > 0 {
 		patience = gpuStartTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if err := p.settle(ctx, d.o); err != nil {
+	if err := p.settle(ctx, o); err != nil {
 		p.end()
 		words := p.words.last()
-		return nil, fmt.Errorf("child: %s did not become ready: %w: %s", d.o.Command[0], err, words)
+		return nil, fmt.Errorf("child: %s did not become ready: %w: %s", o.Command[0], err, words)
 	}
 	return p, nil
 }

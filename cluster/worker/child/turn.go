@@ -35,7 +35,10 @@ func (d *Device) process(ctx context.Context) (*process, error) {
 			d.lose(p)
 			d.failed()
 		default:
-			return p, nil
+			if p.onGPU == d.wantsGPU() {
+				return p, nil
+			}
+			d.retire()
 		}
 	}
 	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
@@ -55,7 +58,7 @@ func (d *Device) process(ctx context.Context) (*process, error) {
 		done := make(chan started, 1)
 		d.starting = done
 		go func() {
-			p, err := d.start(d.ctx)
+			p, err := d.startProcess(d.ctx)
 			done <- started{p, err}
 		}()
 	}

@@ -34,6 +34,7 @@ func (s *server) calibrate(c *Calibrate) error {
 	if s.gpu != nil {
 		if w := s.gpu.work(0); w.Failure != "" {
 			err = errors.New(w.Failure)
+			_ = s.write(w) // A broken pipe shows when the answer is written.
 		}
 	}
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"rpp-node/prover/challenger"
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
@@ -19,7 +20,8 @@ type GPU interface {
 	Solve(p challenger.Puzzle, s *system.System, bits int, from, to uint32) (uint32, error)
 	// Tally says what it has done after it was last asked: tasks, and why the processor had to take over.
 	Tally() (tasks int, failure string)
-	// Trim gives its buffers back.
+	// Wipe overwrites its buffers, and keeps them. Trim also gives them back.
+	Wipe()
 	Trim()
 }
 
@@ -44,6 +46,19 @@ func (g *timedGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
 func (g *timedGPU) Do(s *shard.Step, at int) (shard.Result, error) {
 	defer g.count(g.now())
 	return g.Accelerated.Do(s, at)
+}
+
+// Start implements shard.Starter.
+func (g *timedGPU) Start(s *shard.Step, shards []int, host device.Device) {
+	if job, ok := g.Accelerated.(shard.Starter); ok {
+		defer g.count(g.now())
+		job.Start(s, shards, host)
+	}
+}
+
+// FillsPermutations implements shard.PermutingAccelerator.
+func (g *timedGPU) FillsPermutations(f *field.Field) bool {
+	return shard.FillsPermutations(g.GPU, f)
 }
 
 func (g *timedGPU) count(began time.Time) { g.busy += max(g.now().Sub(began), 0) }

@@ -36,6 +36,10 @@ type Options struct {
 // fresh pages cost as much as a small proof, and one task often follows another.
 const idleAfter = 2 * time.Second
 
+// gpuKept is how much longer a GPU device keeps its buffers, which it only overwrites after idleAfter. To
+// allocate them again would take about as long as a proof.
+const gpuKept = 5 * time.Minute
+
 // stageEvery is the least time between two stages that are told: each wakes the worker,
 // which costs a small proof more than it is worth, and heartbeats, which pass them on, are
 // rarer. The answer lists them all.
@@ -60,7 +64,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 	}
 	box := intake{came: make(chan struct{}, 1)}
 	go box.read(in)
-	idle := time.NewTimer(idleAfter)
+	idle, wiped := time.NewTimer(idleAfter), false
 	for {
 		select {
 		case <-box.came:
@@ -75,15 +79,24 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 					return err
 				}
 			}
+			wiped = false
 			if idle.Reset(idleAfter); s.seatOf != (spec.ID{}) {
 				idle.Reset(seatKept)
 			}
 		case <-idle.C:
 			s.leave()
-			if s.gpu != nil {
+			switch {
+			case s.gpu == nil:
+				memory.Trim()
+			case wiped:
 				s.gpu.Trim()
+				memory.Trim()
+			default:
+				s.gpu.Wipe()
+				memory.Wipe()
+				wiped = true
+				idle.Reset(gpuKept)
 			}
-			memory.Trim()
 			debug.FreeOSMemory()
 		}
 	}

@@ -21,6 +21,7 @@ func (b broken) Take(*shard.Job, []matrix.Matrix) shard.Accelerated { return b }
 func (b broken) Terminal(*shard.Challenges, int) (field.E, error)   { return field.E{}, b.err }
 func (b broken) Do(*shard.Step, int) (shard.Result, error)          { return shard.Result{}, b.err }
 func (broken) Release()                                             {}
+func (broken) Wipe()                                                {}
 func (broken) Trim()                                                {}
 
 func (b broken) Solve(challenger.Puzzle, *system.System, int, uint32, uint32) (uint32, error) {

@@ -19,12 +19,13 @@ func Open(name string) (*gpu.Device, error) {
 }
 
 // Serve is device.Serve on standard input and output, with the GPU of that name if there is one. A GPU
-// gives known answers first.
-func Serve(name string, o device.Options) error {
+// gives known answers first. slots is the number of processes that share it.
+func Serve(name string, slots int, o device.Options) error {
 	if name != "" {
 		d, err := Open(name)
 		if err == nil {
 			defer d.Close()
+			d.Share(slots)
 			err = d.Check(field.KoalaBear)
 			d.Usage() // which is no task's
 		}
@@ -43,5 +44,9 @@ func (s served) Kind() string { return s.Name }
 
 func (s served) Tally() (tasks int, failure string) {
 	u := s.Usage()
+	if u.Failure != "" && u.Predicted > gpu.Room(s.Info) { // A job that could never fit says nothing against the GPU.
+		fmt.Fprintln(os.Stderr, "the CPU has made a proof that is too large for the GPU:", u.Failure)
+		return u.Tasks, ""
+	}
 	return u.Tasks, u.Failure
 }

@@ -473,3 +473,52 @@ tests:
       - eval_time: 8m
         alertname: RppNodeUnhealthy
         exp_alerts: []
+  # A GPU fails after two minutes, and passes its test a minute later.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_gpu_set_aside{instance="w",gpu="1"}'
+        values: '0x8 1x4 0x40'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RppGPUFailing
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: RppGPUFailing
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: w
+              gpu: "1"
+            exp_annotations:
+              summary: "GPU 1 of w has failed"
+              description: "The node proves on its CPU until the GPU passes a test. 'rpp-node cluster status' names the GPU and shows the error."
+              runbook_url: docs/runbook.md#a-gpu-is-failing
+      - eval_time: 9m
+        alertname: RppGPUFailing
+        exp_alerts: []
+  # A device is quarantined for three minutes.
+  - interval: 15s
+    input_series:
+      - series: 'rpp_cluster_raft_leader{instance="a"}'
+        values: '1x40'
+      - series: 'rpp_cluster_quarantined{instance="a",kind="device"}'
+        values: '1x12 0x20'
+      - series: 'rpp_cluster_quarantined{instance="a",kind="node"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 45s
+        alertname: RppDeviceQuarantined
+        exp_alerts: []
+      - eval_time: 1m15s
+        alertname: RppDeviceQuarantined
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              kind: device
+            exp_annotations:
+              summary: "a device is quarantined"
+              description: "It gets no work until an operator lifts the quarantine. 'rpp-node cluster quarantine list' shows the reason."
+              runbook_url: docs/runbook.md#a-device-is-quarantined
+      - eval_time: 4m
+        alertname: RppDeviceQuarantined
+        exp_alerts: []

@@ -1,9 +1,11 @@
 package devices
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -66,6 +68,27 @@ func (dh *Host) GPUHealth() health.GPU {
 		d := &h.Devices[i]
 		m := dh.gpus.meters[d.Kind]
 		d.Tasks, d.Fallbacks, d.Utilisation = m.tasks, m.fallbacks, m.then(dh.Self.Now(), 0)
+		for _, slot := range dh.devices {
+			if info := slot.Info(); info.Kind == d.Kind {
+				d.Slots = append(d.Slots, info.Name)
+				d.SetAside, _ = worker.SetAside(slot)
+			}
+		}
 	}
 	return h
+}
+
+// failingGPUs reports each GPU that is set aside.
+func (dh *Host) failingGPUs() (list []health.Finding) {
+	for _, d := range dh.GPUHealth().Devices {
+		if d.SetAside == "" {
+			continue
+		}
+		names := slices.DeleteFunc([]string{"device " + d.Name, d.Model, d.UUID, d.PCI}, func(s string) bool { return s == "" })
+		list = append(list, health.Finding{
+			Level: health.Degraded, Cause: health.GPUFailing,
+			Reason: fmt.Sprintf("the GPU %s (%s) has failed, so the CPU proves its jobs: %s", d.Kind, strings.Join(names, ", "), d.SetAside),
+		})
+	}
+	return list
 }

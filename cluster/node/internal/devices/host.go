@@ -93,9 +93,10 @@ func (dh *Host) Run(ctx context.Context) {
 	}
 }
 
-// Findings reports stuck devices, and GPUs that are configured but not in use. GPUs that are switched off are not
-// a finding.
-func (dh *Host) Findings() (list []health.Finding) {
+// Findings reports stuck devices, and GPUs that are configured but missing or set aside. GPUs that are switched off
+// are not a finding.
+func (dh *Host) Findings() []health.Finding {
+	list := dh.failingGPUs()
 	if missing := dh.GPUs.Missing; missing != "" {
 		list = append(list, health.Finding{Level: health.Degraded, Cause: health.GPUMissing, Reason: "a configured GPU is missing: " + missing})
 	}

@@ -22,6 +22,11 @@ func (o observed) Stuck() (stuck bool, changed <-chan struct{}) {
 	return false, nil
 }
 
+// SetAside implements worker.Fallible.
+func (o observed) SetAside() (reason string, changed <-chan struct{}) {
+	return worker.SetAside(o.Device)
+}
+
 // Run runs a task on the device and records the result.
 func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {
 	began := o.dh.Self.Now()

@@ -1,6 +1,7 @@
 package incidents
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
 )
 
 // ListQuarantine lists the quarantine entries.
@@ -43,6 +45,9 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 	if m, err := svc.View.Member(req.Subject); err == nil && req.Kind == fsm.QuarantinedNode.String() {
 		req.Subject = m.ID.String() // the subject may be the node's name
 	}
+	if req.Kind == fsm.QuarantinedDevice.String() { // the entry may name the device's card, or another slot of it
+		req.Subject = cmp.Or(string(svc.device(ctx, req.Subject).QuarantinedAs), req.Subject)
+	}
 	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
 		if k.String() == req.Kind {
 			_, err := svc.Commit.Propose(ctx, caller, &fsm.LiftQuarantine{Kind: k, Subject: req.Subject, Tenant: req.Tenant})
@@ -68,6 +73,11 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	if w, ok := c.(*fsm.QuarantineWitness); ok {
 		resp.Subject = w.Witness.String()
 	}
+	if q, ok := c.(*fsm.QuarantineDevice); ok {
+		card := svc.device(ctx, q.Device).Card
+		svc.Machine.View(func(s *fsm.State) { q.Device = s.DeviceSubject(q.Device, string(card)) })
+		resp.Subject = q.Device
+	}
 	ended := func() (total uint64) {
 		svc.Machine.View(func(s *fsm.State) { total = s.Counters().Totals.Quarantined })
 		return total
@@ -81,15 +91,23 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	return resp, nil
 }
 
+// device finds a connected device by its name or by the name of its card. It returns zeros if there is none.
+func (svc *Service) device(ctx context.Context, name string) scheduler.DeviceView {
+	view, _ := svc.Leader.View(ctx)
+	for _, d := range view.Devices {
+		if string(d.ID) == name || d.Card != "" && string(d.Card) == name {
+			return d
+		}
+	}
+	return scheduler.DeviceView{}
+}
+
 // unmatched returns a warning if a quarantine command matches nothing that the cluster knows. The entry is still
 // added, because it also applies to future jobs and devices.
 func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning string) {
 	if c, ok := c.(*fsm.QuarantineDevice); ok {
-		view, _ := svc.Leader.View(ctx)
-		for _, d := range view.Devices {
-			if string(d.ID) == c.Device {
-				return ""
-			}
+		if svc.device(ctx, c.Device).ID != "" {
+			return ""
 		}
 		return fmt.Sprintf("no device %s is connected; 'rpp-node cluster status' lists the devices", c.Device)
 	}

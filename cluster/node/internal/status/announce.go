@@ -74,7 +74,9 @@ func (loc *Local) Meta(level health.Level) gossip.Meta {
 	m := BaseMeta(loc.Self, level)
 	for _, i := range loc.Devices.Infos() {
 		m.Devices++
-		m.Threads += uint16(i.Threads)
+		if !i.FurtherSlot { // the slots of a GPU share their threads
+			m.Threads += uint16(i.Threads)
+		}
 		m.BestDevice = max(m.BestDevice, deviceKind(i.Kind))
 	}
 	m.Weight = uint32(m.Threads) * 100

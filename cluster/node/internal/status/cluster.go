@@ -233,7 +233,7 @@ func (cl *Cluster) deviceStates(resp *rppv1.StatusResponse, v *leaderstate.View)
 		}
 		m := &rppv1.Device{
 			Name: string(d.ID), Kind: d.Kind, Threads: uint32(d.Threads), Queued: uint32(len(d.Waiting)),
-			Quarantined: d.Standing == "quarantined", Rates: d.Rates,
+			Quarantined: d.Standing == "quarantined", Rates: d.Rates, Uuid: d.UUID,
 		}
 		if !d.Usable() {
 			m.Standing = d.Standing

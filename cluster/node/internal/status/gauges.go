@@ -59,6 +59,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	for i, d := range cl.Devices.GPUHealth().Devices {
 		m.SetGPU(strconv.Itoa(i), d.Utilisation)
 		m.GPUWork(strconv.Itoa(i), d.Tasks, d.Fallbacks)
+		m.SetGPUAside(strconv.Itoa(i), d.SetAside != "")
 	}
 	cl.Identity.SetGauges(m)
 	cl.Stores.SetGauges(m)
@@ -76,12 +77,17 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	}
 	var jobs fsm.Totals
 	aggregations := map[fsm.JobState]int{fsm.Accepted: 0, fsm.Released: 0, fsm.Failed: 0, fsm.Cancelled: 0}
+	quarantined := map[fsm.QuarantineKind]int{}
 	cl.Machine.View(func(s *fsm.State) {
+		for _, q := range s.Quarantine() {
+			quarantined[q.Kind]++
+		}
 		jobs = s.Counters().Totals
 		for _, a := range s.Aggregations("") {
 			aggregations[a.State]++
 		}
 	})
+	m.SetQuarantined(quarantined[fsm.QuarantinedDevice], quarantined[fsm.QuarantinedNode])
 	for state, count := range aggregations {
 		m.SetAggregations(state.String(), count)
 	}

@@ -22,7 +22,8 @@ type quarantineAddCmd struct {
 }
 
 func (c *quarantineAddCmd) Help() string {
-	return "A quarantined device or worker gets no work. A quarantined spec (the description of one job) is refused " +
+	return "A quarantined device or worker gets no work. The quarantine of a GPU device covers all slots of the GPU, and " +
+		"follows its UUID. A quarantined spec (the description of one job) is refused " +
 		"for one tenant. A quarantined witness is refused for every tenant: its jobs end, and new jobs are " +
 		"refused. Identify a witness by its digest, which 'validator proofs get' shows, or by the ID of a job that" +
 		" uses it.\n\nA quarantine lasts until you lift it, even after restarts and leader changes.\n\nExamples:\n" +
@@ -46,7 +47,7 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 			fmt.Fprintf(e.Err, "warning: the entry was added, but it matches nothing yet: %s\n", resp.Msg.Warning)
 		}
 		if resolved := resp.Msg.Subject; resolved != "" && resolved != subject {
-			subject = resolved + " of job " + subject
+			subject = resolved + map[string]string{"witness": " of job ", "device": " of device "}[c.Kind] + subject
 		}
 		return c.Show(e, resp.Msg, "%s %s is now in quarantine; this ended %d jobs", c.Kind, subject, resp.Msg.Ended)
 	})

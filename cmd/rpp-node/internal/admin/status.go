@@ -149,7 +149,12 @@ func printMembers(w io.Writer, members []*rppv1.Member) error {
 func present(m *rppv1.Member) bool { return m.Liveness == "alive" }
 
 func printDevices(w io.Writer, s *rppv1.StatusResponse) error {
-	t := output.NewTable(w, "DEVICE", "KERNELS", "THREADS", "QUEUED", "RUNNING", "CELLS/S")
+	header := []string{"DEVICE", "KERNELS", "THREADS", "QUEUED", "RUNNING", "CELLS/S"}
+	hasUUID := func(d *rppv1.Device) bool { return d.Uuid != "" }
+	if slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return slices.ContainsFunc(m.Devices, hasUUID) }) {
+		header = append(header, "GPU")
+	}
+	t := output.NewTable(w, header...)
 	for _, m := range s.Members {
 		if m.Liveness == "left" {
 			continue
@@ -161,7 +166,7 @@ func printDevices(w io.Writer, s *rppv1.StatusResponse) error {
 			} else if m.Liveness == "dead" {
 				running = "its worker is dead"
 			}
-			t.Row(d.Name, d.Kind, d.Threads, d.Queued, running, rateRange(d))
+			t.Row([]any{d.Name, d.Kind, d.Threads, d.Queued, running, rateRange(d), d.Uuid}[:len(header)]...)
 		}
 	}
 	return t.Flush()

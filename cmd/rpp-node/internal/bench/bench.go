@@ -30,9 +30,10 @@ import (
 
 // Cmd measures: a circuit, the families, or two builds in turns.
 type Cmd struct {
-	Run      benchRunCmd      `cmd:"" default:"withargs" help:"Prove and verify one benchmark circuit, and report the time of each stage."`
-	Families benchFamiliesCmd `cmd:"" help:"Measure proving and verification times for sample witnesses of the built-in circuit families."`
-	Compare  benchCompareCmd  `cmd:"" help:"Compare the speed and memory of two builds of rpp-node, or of rpp-node and Plonky3's example prover."`
+	Run        benchRunCmd        `cmd:"" default:"withargs" help:"Prove and verify one benchmark circuit, and report the time of each stage."`
+	Families   benchFamiliesCmd   `cmd:"" help:"Measure proving and verification times for sample witnesses of the built-in circuit families."`
+	Throughput benchThroughputCmd `cmd:"" help:"Measure the proofs per second of this machine or of a GPU, with several proofs in flight."`
+	Compare    benchCompareCmd    `cmd:"" help:"Compare the speed and memory of two builds of rpp-node, or of rpp-node and Plonky3's example prover."`
 }
 
 // benchRunCmd proves and verifies one benchmark circuit and reports where the time went.

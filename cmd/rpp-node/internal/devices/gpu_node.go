@@ -64,8 +64,8 @@ func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 	}
 	for _, name := range names {
 		log.Info("checking a GPU", "gpu", name)
-		i, err := CheckGPU(name)
-		if err != nil {
+		var i gpu.Info
+		if err := askGPUs(&i, "check", name); err != nil {
 			reasons = append(reasons, name+": "+err.Error())
 			continue
 		}
@@ -82,12 +82,6 @@ func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 		log.Warn("the node is running without a GPU that it is configured to use", "reason", about.Reason)
 	}
 	return cards, about
-}
-
-// CheckGPU runs the self-test of a GPU in a process of its own, and describes the GPU.
-func CheckGPU(name string) (i gpu.Info, err error) {
-	err = askGPUs(&i, "check", name)
-	return i, err
 }
 
 // discover names the GPUs to use when the configuration lists none, and says why any may be missing.

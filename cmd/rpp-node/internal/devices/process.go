@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -28,6 +29,7 @@ type ProcessCmd struct {
 	Threads int          `default:"0"`
 	Memory  cli.ByteSize `name:"memory-limit"`
 	Keys    cli.ByteSize `name:"key-cache"`
+	Slots   int          `name:"gpu-slots" default:"1"`
 }
 
 func (c *ProcessCmd) Run(e *cli.Env) error {
@@ -40,7 +42,7 @@ func (c *ProcessCmd) Run(e *cli.Env) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
 	host.IgnoreHangup()
 	host.DisableCoreDumps()
-	return gpus.Serve(gpu.Name(e.Device), device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
+	return gpus.Serve(gpu.Name(e.Device), c.Slots, device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyBytes: int64(c.Keys), Now: time.Now})
 }
 
 // Share describes the resources that one device of a node may use.
@@ -49,7 +51,6 @@ type Share struct {
 	Threads int
 	Memory  int64
 	Keys    int64 // memory for keys that are not in use
-	GPURoom int64 // memory of the card, if the device is one
 }
 
 // Shares divides the machine's cores and memory among a node's devices, except where the
@@ -74,21 +75,35 @@ func Shares(d config.Devices, worker bool, cards int) Share {
 
 // Open starts a device process of this program.
 func Open(ctx context.Context, name, kernel string, s Share, log *slog.Logger) (worker.Device, error) {
+	return open(ctx, s.options(name, kernel, log))
+}
+
+// options describes a device that runs the kernels with the given name. Its command lacks the program.
+func (s Share) options(name, kernel string, log *slog.Logger) child.Options {
+	return child.Options{
+		Name: name, Command: s.arguments(kernel), Env: os.Environ(), Threads: s.Threads, MemoryBytes: s.Memory, Nice: child.DefaultNice, Log: log, Now: time.Now,
+	}
+}
+
+func (s Share) arguments(kernel string) []string {
+	list := []string{"--device", kernel, "device", "--threads", strconv.Itoa(s.Threads)}
+	if s.Memory > 0 {
+		list = append(list, fmt.Sprintf("--memory-limit=%dB", s.Memory))
+	}
+	if s.Keys > 0 {
+		list = append(list, fmt.Sprintf("--key-cache=%dB", s.Keys))
+	}
+	return list
+}
+
+// open starts a device, with this program in front of the options' commands.
+func open(ctx context.Context, o child.Options) (worker.Device, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	command := []string{self, "--device", kernel, "device", "--threads", strconv.Itoa(s.Threads)}
-	if s.Memory > 0 {
-		command = append(command, fmt.Sprintf("--memory-limit=%dB", s.Memory))
-	}
-	if s.Keys > 0 {
-		command = append(command, fmt.Sprintf("--key-cache=%dB", s.Keys))
-	}
-	d, err := child.Open(ctx, child.Options{
-		Name: name, Command: command, Env: os.Environ(), Threads: s.Threads, MemoryBytes: s.Memory, Nice: child.DefaultNice, Log: log, Now: time.Now,
-		GPUBytes: gpu.Admits(s.GPURoom, s.Memory),
-	})
+	o.Command, o.CPUCommand = slices.Insert(o.Command, 0, self), slices.Insert(o.CPUCommand, 0, self)
+	d, err := child.Open(ctx, o)
 	if err != nil {
 		return nil, err
 	}

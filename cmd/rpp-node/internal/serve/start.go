@@ -26,7 +26,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/gpu"
 )
 
 // StartCmd runs a voter.
@@ -226,25 +225,18 @@ func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
 	log := nodeLog(e, k.Log).With("node", m.Name)
 	cards, about := devices.NodeGPUs(k.Devices, log)
 	s := devices.Shares(k.Devices, m.Role == identity.Worker.String(), len(cards))
-	name := func(i int) string { return fmt.Sprintf("%s/%d", m.Name, i) }
-	for i := range cards {
-		about.Devices[i].Name = name(s.Count + i)
-	}
 	s.Keys = int64(k.Store.KeyCache)
+	layout := devices.NewLayout(m.Name, e.CPUDevice(), s, cards, k.Devices.GPUSlots)
+	for i := range cards {
+		about.Devices[i].Name = layout.Name(s.Count + i)
+	}
 	n, err := node.Open(context.Background(), node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Listen: hosts.Listen, Dial: transport.TCP,
-		Device: func(ctx context.Context, i int) (worker.Device, error) {
-			if i < s.Count {
-				return devices.Open(ctx, name(i), e.CPUDevice(), s, log)
-			}
-			card, s := cards[i-s.Count], s
-			s.GPURoom = gpu.Room(card)
-			return devices.Open(ctx, name(i), card.Name, s, log)
-		},
+		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
 		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
 		MemoryBytes: host.TotalMemory(),
-		Devices:     s.Count + len(cards), GPUs: about, Peers: peers,
+		Devices:     layout.Count(), GPUs: about, Peers: peers,
 	})
 	if err != nil {
 		return nil, exit.StartUpError(err)

@@ -1,0 +1,41 @@
+package workerstate
+
+import "slices"
+
+// groupSlots tells each slot of a GPU about the others.
+func (b *Books) groupSlots() {
+	for _, d := range b.Devices {
+		for _, e := range b.Devices {
+			if d != e && d.ShareBytes > 0 && d.Kind == e.Kind {
+				d.Siblings = append(d.Siblings, e)
+			}
+		}
+	}
+}
+
+// Exclusive reports whether the part needs more memory than a slot's share, so that it runs alone on its GPU.
+func (p *Part) Exclusive() bool { return p.Device.ShareBytes > 0 && p.peakBytes > p.Device.ShareBytes }
+
+// waitsForGPU reports whether a part of another slot must end first. If one of two parts is exclusive, they run
+// in the order of their fences, so that neither large nor small parts can starve.
+func (p *Part) waitsForGPU() bool {
+	excludes := func(q *Part) bool { return q != nil && (p.Exclusive() || q.Exclusive()) }
+	return slices.ContainsFunc(p.Device.Siblings, func(d *Device) bool {
+		next := d.ready()
+		return excludes(d.busy) || excludes(next) && next.fence.Compare(p.fence) < 0
+	})
+}
+
+// SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
+// offers the rates of the hardware that proves now.
+func (b *Books) SetAside(d *Device, aside bool) (changed bool) {
+	changed, d.aside = d.aside != aside, aside
+	return changed
+}
+
+func (d *Device) rates() map[string]float64 {
+	if d.aside {
+		return d.AsideRates
+	}
+	return d.Rates
+}

@@ -1,0 +1,39 @@
+package worker
+
+import (
+	"errors"
+
+	"rpp-node/cluster/internal/workerstate"
+)
+
+// errSpeedChanged ends a session so that the next one offers the speed that a device has now.
+var errSpeedChanged = errors.New("worker: a GPU was set aside, or has returned to service")
+
+// SetAside says why a device's GPU is set aside, or returns "". The channel is closed when that may have changed.
+func SetAside(d Device) (reason string, changed <-chan struct{}) {
+	if f, ok := d.(Fallible); ok {
+		return f.SetAside()
+	}
+	return "", nil
+}
+
+// watchGPU tells the leader when a device changes between its GPU and the CPU. The leader learns of a worker's
+// devices only when a session begins, so each change ends the session. All parts continue.
+func (w *Worker) watchGPU(d *workerstate.Device) {
+	for {
+		reason, changed := SetAside(w.cfg.Devices[d.Index])
+		if changed == nil {
+			return
+		}
+		w.update(func() {
+			if w.books.SetAside(d, reason != "") && w.endSession != nil {
+				w.endSession(errSpeedChanged)
+			}
+		})
+		select {
+		case <-changed:
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package child
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/circuit"
+)
+
+// Card is a GPU, which one or more devices share as its slots.
+type Card struct {
+	uuid       string
+	shareBytes int64
+	after      func(time.Duration) <-chan time.Time // tests replace it
+
+	mu      sync.Mutex
+	state   workerstate.Card // guarded by mu
+	changed chan struct{}    // guarded by mu; closed when the GPU leaves or enters service
+	slots   []*Device        // guarded by mu; in the order in which they were opened
+}
+
+// NewCard returns a GPU that is in service. The arguments become UUID and ShareBytes in the Info of its slots.
+func NewCard(uuid string, shareBytes int64) *Card {
+	return &Card{uuid: uuid, shareBytes: shareBytes, after: time.After, changed: make(chan struct{})}
+}
+
+func (c *Card) add(d *Device) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	d.info.UUID, d.info.ShareBytes, d.info.FurtherSlot = c.uuid, c.shareBytes, len(c.slots) > 0
+	c.slots = append(c.slots, d)
+}
+
+// vacate ends the processes of all slots but one. That gives back all their memory, on the GPU and on the host.
+func (c *Card) vacate(ctx context.Context, except *Device) error {
+	c.mu.Lock()
+	slots := slices.Clone(c.slots)
+	c.mu.Unlock()
+	for _, d := range slots {
+		if d == except {
+			continue
+		}
+		if err := d.acquire(ctx); err != nil {
+			return err
+		}
+		d.retire()
+		d.release()
+	}
+	return nil
+}
+
+// update changes the state of the GPU, and returns the pause before its next test.
+func (c *Card) update(change func(*workerstate.Card)) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	inService := c.state.Failure() == ""
+	if change(&c.state); inService != (c.state.Failure() == "") {
+		close(c.changed)
+		c.changed = make(chan struct{})
+	}
+	return c.state.Pause()
+}
+
+// SetAside implements worker.Fallible.
+func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
+	c := d.o.Card
+	if c == nil {
+		return "", nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.state.Failure(), c.changed
+}
+
+// wantsGPU reports whether the device is a slot of a GPU that is in service.
+func (d *Device) wantsGPU() bool {
+	reason, _ := d.SetAside()
+	return d.o.Card != nil && reason == ""
+}
+
+// startProcess starts the process that the device needs now. If the process of a GPU does not become ready, the GPU
+// is set aside.
+func (d *Device) startProcess(ctx context.Context) (*process, error) {
+	if d.wantsGPU() {
+		p, err := d.start(ctx, true)
+		if err == nil || ctx.Err() != nil {
+			return p, err
+		}
+		d.setAside(err.Error(), "")
+	}
+	return d.start(ctx, false)
+}
+
+// setAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
+func (d *Device) setAside(reason, sample string) {
+	if d.o.Card == nil {
+		return
+	}
+	var first bool
+	pause := d.o.Card.update(func(c *workerstate.Card) { first = c.Failed(d.o.Now(), reason) })
+	if !first {
+		return
+	}
+	log := d.o.Log.With("gpu", d.o.Kind, "uuid", d.o.Card.uuid)
+	log.Warn("a GPU has failed and is set aside; its devices prove on the CPU", "error", reason, "next_test_in", pause)
+	family, _, _ := strings.Cut(sample, "/")
+	if _, err := circuit.ByName(family); err != nil {
+		sample = circuit.Families()[0].Name
+	}
+	d.tests.Go(func() { d.retest(sample, pause, log) })
+}
+
+// retest tests the GPU after each pause, until it passes or the device is closed.
+func (d *Device) retest(sample string, pause time.Duration, log *slog.Logger) {
+	for {
+		select {
+		case <-d.o.Card.after(pause):
+		case <-d.ctx.Done():
+			return
+		}
+		err := d.test(sample)
+		if d.ctx.Err() != nil {
+			return
+		}
+		if err == nil {
+			log.Info("a GPU has passed its test and is in service again")
+			d.o.Card.update(func(c *workerstate.Card) { c.TestPassed(d.o.Now()) })
+			return
+		}
+		pause = d.o.Card.update(func(c *workerstate.Card) { c.TestFailed(err.Error()) })
+		log.Warn("a GPU has failed its test and stays set aside", "error", err, "next_test_in", pause)
+	}
+}
+
+// test proves a sample on the GPU, in a process of its own, so that no job waits for it. The known answers alone would
+// not do: they also fit a GPU whose memory is nearly full.
+func (d *Device) test(sample string) error {
+	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
+		return errors.New(errStuck().Reason)
+	}
+	p, err := d.start(d.ctx, true)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(d.ctx, gpuTestTimeout)
+	defer cancel()
+	defer context.AfterFunc(ctx, p.kill)()
+	m, err := p.calibrate(sample)
+	if err != nil {
+		p.end()
+		return errors.New(p.ended().failure().Reason)
+	}
+	p.close()
+	// A sample that is too large for this slot says nothing against the GPU, which has given the known answers.
+	if f, ok := m.(*device.Failed); ok && (f.Outcome != device.Declined || f.Usage.GPU.Failure != "") {
+		return errors.New(f.Reason)
+	}
+	return nil
+}

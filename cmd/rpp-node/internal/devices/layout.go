@@ -1,0 +1,108 @@
+package devices
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/child"
+	"rpp-node/cmd/internal/gpus"
+	"rpp-node/prover/gpu"
+)
+
+const (
+	// By default a GPU has up to defaultSlotsMax slots, of which each has at least slotThreads of its threads and accepts
+	// jobs of slotBytes. That is enough for the default variant of every family.
+	defaultSlotsMax = 4
+	slotThreads     = 2
+	slotBytes       = 1 << 30
+	// slotBytesMin is what a slot must accept even if the number of slots is configured.
+	slotBytesMin = 64 << 20
+	// contextBytes estimates the GPU memory that the driver takes for each further process.
+	contextBytes = 512 << 20
+)
+
+// Layout lists the devices of a node in the order of their numbers: the CPU devices, the first slot of each GPU, and then
+// the further slots. So the number of slots never changes the hardware behind the first names.
+//
+// A slot is a process that makes one proof at a time. The GPU runs the kernels of one slot while the others work on the
+// CPU. Every slot may use all threads of its GPU's share, so that a proof on an idle GPU takes no longer for it.
+type Layout struct {
+	node    string
+	kernels string // of the CPU
+	share   Share
+	slots   []slot
+}
+
+type slot struct {
+	*card
+	first bool
+}
+
+type card struct {
+	gpu.Info
+	slots  int
+	shared *child.Card
+}
+
+// NewLayout divides each GPU into the configured number of slots, or into the default number if that is 0.
+// A GPU gets fewer slots if there is no memory for them.
+func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured int) *Layout {
+	l := &Layout{node: node, kernels: cpuKernels, share: s}
+	var further []slot
+	for _, i := range cards {
+		wanted, least := configured, int64(slotBytesMin)
+		if wanted == 0 {
+			wanted, least = min(defaultSlotsMax, s.Threads/slotThreads), slotBytes
+		}
+		c := &card{Info: i, slots: max(min(wanted, (worker.MaxDevices-s.Count)/len(cards)), 1)}
+		for c.slots > 1 && s.admits(i, c.slots) < least {
+			c.slots--
+		}
+		shareBytes := int64(0)
+		if c.slots > 1 {
+			shareBytes = s.admits(i, c.slots)
+		}
+		c.shared = child.NewCard(i.UUID, shareBytes)
+		l.slots = append(l.slots, slot{c, true})
+		for range c.slots - 1 {
+			further = append(further, slot{c, false})
+		}
+	}
+	l.slots = append(l.slots, further...)
+	return l
+}
+
+// admits returns the predicted memory of the largest job that each of so many slots of a GPU can prove at the same time.
+func (s Share) admits(i gpu.Info, slots int) int64 {
+	n := int64(slots)
+	return gpu.Admits(gpu.Room(i)/n-(n-1)*contextBytes, s.Memory/n)
+}
+
+// Count returns the number of devices.
+func (l *Layout) Count() int { return l.share.Count + len(l.slots) }
+
+// Name returns the name of a device.
+func (l *Layout) Name(index int) string { return fmt.Sprintf("%s/%d", l.node, index) }
+
+// Open starts a device. The devices must be opened in the order of their numbers.
+func (l *Layout) Open(ctx context.Context, index int, log *slog.Logger) (worker.Device, error) {
+	return open(ctx, l.options(index, log))
+}
+
+func (l *Layout) options(index int, log *slog.Logger) child.Options {
+	s := l.share
+	if index < s.Count {
+		return s.options(l.Name(index), l.kernels, log)
+	}
+	at := l.slots[index-s.Count]
+	admits := s.admits(at.Info, 1) // The first slot also takes the jobs that need the whole GPU.
+	if !at.first {
+		admits, s.Memory = s.admits(at.Info, at.slots), s.Memory/int64(at.slots)
+	}
+	o := s.options(l.Name(index), gpus.Handle(at.Info), log)
+	o.Command = append(o.Command, fmt.Sprint("--gpu-slots=", at.slots))
+	o.Kind, o.GPUBytes, o.Card, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
+	return o
+}

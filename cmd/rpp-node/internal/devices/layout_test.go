@@ -1,0 +1,56 @@
+package devices
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/prover/gpu"
+)
+
+func cardsOf(count int, bytes int64) (list []gpu.Info) {
+	for i := range count {
+		list = append(list, gpu.Info{Name: fmt.Sprint("cuda:", i), UUID: fmt.Sprint("GPU-", i), MemoryBytes: bytes})
+	}
+	return list
+}
+
+func TestNumberOfSlots(t *testing.T) {
+	for _, c := range []struct {
+		threads, configured int
+		hostGiB, cardGiB    int64
+		want                int
+	}{
+		{2, 0, 64, 24, 1}, {6, 0, 64, 24, 3}, {64, 0, 64, 24, 4}, {64, 0, 6, 24, 2}, {64, 0, 64, 8, 2}, {64, 0, 64, 2, 1},
+		{1, 8, 64, 80, 8}, {64, 1, 64, 24, 1}, {64, 8, 64, 4, 3},
+	} {
+		s := Share{Threads: c.threads, Memory: c.hostGiB << 30}
+		if got := NewLayout("w", "cpu", s, cardsOf(1, c.cardGiB<<30), c.configured).Count(); got != c.want {
+			t.Errorf("%+v: %d slots", c, got)
+		}
+	}
+	if got := NewLayout("w", "cpu", Share{Count: 1}, cardsOf(16, 80<<30), 8).Count(); got > worker.MaxDevices {
+		t.Errorf("%d devices are more than a worker may have", got)
+	}
+}
+
+func TestSlotsKeepTheNamesAndTheLargestJobOfAGPU(t *testing.T) {
+	s, cards := Share{Count: 1, Threads: 8, Memory: 32 << 30}, cardsOf(2, 24<<30)
+	one, l := NewLayout("w", "cpu", s, cards, 1), NewLayout("w", "cpu", s, cards, 2)
+	var kinds []string
+	for i := range l.Count() {
+		o := l.options(i, nil)
+		kinds = append(kinds, o.Name+" "+o.Command[1])
+		if i < one.Count() {
+			if before := one.options(i, nil); o.GPUBytes != before.GPUBytes || !slices.Equal(o.CPUCommand, before.CPUCommand) {
+				t.Errorf("%s has changed from %+v to %+v", o.Name, before, o)
+			}
+		} else if first := l.options(i-len(cards), nil); o.Card != first.Card || 2*o.GPUBytes > first.GPUBytes || 2*o.MemoryBytes != s.Memory {
+			t.Errorf("%s does not have half of %s: %+v", o.Name, first.Name, o)
+		}
+	}
+	if want := []string{"w/0 cpu", "w/1 GPU-0", "w/2 GPU-1", "w/3 GPU-0", "w/4 GPU-1"}; !slices.Equal(kinds, want) {
+		t.Errorf("%q, want %q", kinds, want)
+	}
+}

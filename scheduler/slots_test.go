@@ -1,0 +1,95 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+)
+
+// withCards is the hello of worker a. Each of its GPUs has two slots, and the first slots come first.
+func withCards(uuids ...string) WorkerJoined {
+	e := WorkerJoined{Worker: "a", Shares: true}
+	for i := range 2 * len(uuids) {
+		card := i % len(uuids)
+		e.Devices = append(e.Devices, Device{
+			ID: DeviceID(fmt.Sprint("a/", i)), Kind: fmt.Sprint("cuda:", card), UUID: uuids[card], Threads: 1, MemoryBytes: 2 << 30,
+		})
+	}
+	return e
+}
+
+func (f *fleet) wantQuarantined(t *testing.T, when string, want ...DeviceID) {
+	t.Helper()
+	var got []DeviceID
+	for _, d := range f.devices {
+		if d.quarantined {
+			got = append(got, d.id)
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%s: %v are quarantined, want %v", when, got, want)
+	}
+}
+
+func TestQuarantineCoversTheSlotsOfACardAndFollowsIt(t *testing.T) {
+	f := newFleet(0, nil)
+	f.step(withCards("GPU-x", "GPU-y"))
+	f.step(DeviceQuarantined{"a/2"})
+	f.wantQuarantined(t, "by the name of a slot", "a/0", "a/2")
+	f.step(DeviceLifted{"a/2"})
+	f.step(DeviceQuarantined{"a/GPU-x"})
+	f.step(DeviceQuarantined{"b/GPU-y"})
+	f.wantQuarantined(t, "by UUID", "a/0", "a/2")
+	f.step(withCards("GPU-y", "GPU-x"))
+	f.wantQuarantined(t, "after the cards have changed places", "a/1", "a/3")
+	f.step(DeviceLifted{"a/GPU-x"})
+	f.wantQuarantined(t, "after the lift")
+}
+
+func TestNodeIsQuarantinedForTwoCardsAndNotForTwoSlots(t *testing.T) {
+	for _, uuids := range [][]string{{"GPU-x", "GPU-y"}, {"GPU-y"}} {
+		f := newFleet(0, nil)
+		f.step(withCards("GPU-x", "GPU-y"))
+		f.step(DeviceQuarantined{"a/GPU-x"})
+		if f.accuse("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantinedOf("a") != 1 {
+			t.Errorf("one card counts as %d devices", f.quarantinedOf("a"))
+		}
+		f.step(withCards(uuids...))
+		if f.accuse("a/1", "a", "wrong"); !f.quarantine.workers["a"] {
+			t.Errorf("with the cards %v, a second wrong card does not quarantine the node", uuids)
+		}
+	}
+}
+
+func TestSlotsOfACardDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
+	f := newFleet(0, nil)
+	f.config.RepeatEvery = 1
+	f.step(withCards("GPU-x"))
+	grants := f.step(cuttable(1, State, 40e6))
+	wantGrants(t, grants, 1, "no idle device can help")
+	for range 60 {
+		f.at = f.at.Add(time.Second)
+		if more := f.step(Heartbeat{Worker: "a", Devices: []DeviceState{{Device: grants[0].Device, Running: grants[0].Fence}}}); len(more) > 0 {
+			t.Fatalf("a late proof is hedged: %+v", more)
+		}
+	}
+	if more := f.step(reportOf(grants[0], Proved)); len(more) > 0 || f.jobs[JobID{1}].state != JobAssembled {
+		t.Errorf("the sample is %s, and repeated by %+v", f.jobs[JobID{1}].state, more)
+	}
+}
+
+func TestRatesChangeWhenACardIsSetAside(t *testing.T) {
+	f := newFleet(0, nil)
+	for _, c := range []struct {
+		aside         bool
+		offered, want float64
+	}{{false, 1e8, 1e8}, {false, 2e8, 1e8}, {true, 1e7, 1e7}, {false, 2e8, 2e8}} {
+		e := withCards("GPU-x")
+		e.Devices[0].SetAside, e.Devices[0].Rates = c.aside, map[string]float64{"state": c.offered}
+		f.step(e)
+		if got := f.View().Devices[0].Rates["state"]; got != c.want {
+			t.Errorf("%+v: the rate is %v", c, got)
+		}
+	}
+}
