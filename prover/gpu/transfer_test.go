@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 )
 
 // watched is a driver with little memory, that counts the waits and can fail in one of them.
@@ -64,6 +65,11 @@ func (w *watched) Wait() error {
 func examProver(t *testing.T, logShards int) func(shard.Accelerator) string {
 	e := standardExam(field.KoalaBear4, merkle.Keccak)
 	e.plan.LogShards = logShards
+	return proverOf(t, e)
+}
+
+// proverOf is examProver for any exam.
+func proverOf(t *testing.T, e *exam) func(shard.Accelerator) string {
 	k, w, err := e.set()
 	must(t, err)
 	t.Cleanup(k.Release)
@@ -91,9 +97,26 @@ func TestWaits(t *testing.T) {
 
 // The CPU makes the same proof whichever wait fails, also while only the GPU has the quotient.
 func TestFailingWait(t *testing.T) {
-	d, prove := open(t), examProver(t, 1)
+	failEachWait(t, open(t), examProver(t, 1))
+}
+
+// In a hiding proof, the CPU masks the tables of the crown while only the GPU has the lookup columns and the
+// quotient of the others.
+func TestHidingWithCrown(t *testing.T) {
+	e := standardExam(field.KoalaBear4, merkle.Keccak)
+	e.logs, e.widths, e.protocol = []int{6, 5}, []int{3, 3}, new(system.DefaultProtocol(e.hash, e.fri))
+	e.protocol.Format, e.protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	e.plan = shard.Plan{LogCrown: e.logs[1] + 1 + e.fri.LogBlowup} // the committed height of the shorter table
+	failEachWait(t, open(t), proverOf(t, e))
+}
+
+// failEachWait compares the CPU's proof with that of a sound device, and with those in which one wait fails.
+func failEachWait(t *testing.T, d *Device, prove func(shard.Accelerator) string) {
 	w, want := watch(d), prove(nil)
-	prove(d)
+	if prove(d) != want {
+		t.Error("the proof differs from that of the CPU")
+	}
+	wantOnGPU(t, d, "no failure")
 	for at := range w.waits {
 		w.waits, w.failsAt = 0, at+1
 		same := prove(d) == want

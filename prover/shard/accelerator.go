@@ -47,6 +47,7 @@ func (p *ParticipantOf[T]) fallBack(err error) bool {
 	}
 	p.away.Release()
 	p.dropLookups() // they lack the tables that are cut
+	p.dropMasked()  // likewise
 	p.away, p.heldAway = nil, nil
 	return true
 }

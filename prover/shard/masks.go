@@ -97,6 +97,7 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 
 // masked returns the masked matrices of a commitment, and makes them at the first call. For a
 // participant that is alone they have room for their extension, and they replace their source.
+// The matrices that an accelerator makes stay empty, because the participant may not have their source.
 func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
@@ -104,7 +105,11 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	k, mats := masker{p.job, p.dev}, p.job.Round(kind).Mats
 	source, last := p.unmasked(kind)
 	out := make([]matrix.Matrix, len(mats))
+	away := func(mat int) bool { return p.away != nil && p.job.Sharded(&mats[mat]) }
 	for i := range mats {
+		if away(i) {
+			continue
+		}
 		room := 1 << mats[i].LogHeight
 		if p.part.Alone && !p.frugal(kind, i) {
 			room = 1 << p.job.LDELog(&mats[i])
@@ -114,6 +119,7 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	}
 	for i, m := range mats {
 		switch {
+		case away(i):
 		case kind == system.Random:
 			k.fill(out[i].Values, stream(mask.Polynomial, kind, i))
 		case kind != system.Quotient:
@@ -129,6 +135,14 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	}
 	p.maskedValues[kind] = out
 	return out
+}
+
+// dropMasked gives the masked matrices back. They are made again where they are needed.
+func (p *ParticipantOf[T]) dropMasked() {
+	for _, mats := range p.maskedValues {
+		putAll(mats)
+	}
+	clear(p.maskedValues)
 }
 
 // interleaveZeros returns preprocessed columns with a row of zeros after each row. The columns are

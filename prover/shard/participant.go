@@ -233,10 +233,7 @@ func (p *ParticipantOf[T]) Release() {
 	for _, t := range p.trees {
 		t.Release()
 	}
-	for _, mats := range p.maskedValues {
-		putAll(mats)
-	}
-	p.maskedValues = nil
+	p.dropMasked()
 	putAll(p.lookups)
 	if p.ownChunks {
 		putAll(p.chunks)
