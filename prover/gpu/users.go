@@ -46,6 +46,7 @@ func (d *Device) userLimit(j *shard.Job) int64 {
 		limit = max(limit, expected)
 	}
 	if free, err := d.driver.Available(); err == nil { // plan reports the error
+		free = min(free, d.MemoryBytes) // a driver that does not know gives the largest number
 		limit = min(limit, max(d.liveBytes+d.idleBytes+free-spareBytes, leastBytes))
 	}
 	if d.BufferBytes > 0 { // one buffer may be most of the job

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -365,6 +366,17 @@ func testDeclined(t *testing.T, d *Device) {
 	defer func(bytes int64) { d.MemoryBytes = bytes }(d.MemoryBytes)
 	d.MemoryBytes = 1 << 20
 	check(newScene(field.KoalaBear4, 5, 2, true), "may take only")
+}
+
+// OpenCL gives no bound on the free memory. The buffers that a device has kept must not lower the limit then.
+func TestUserLimitWithoutBound(t *testing.T) {
+	o := newScene(field.KoalaBear4, 5, 2, true).order(t)
+	j := shard.NewJob(o.Key.Sys, nil, o.Key.Programs, o.Statement.LogHeights, nil, lowCrown)
+	d := newDevice(Info{MemoryBytes: 8 << 30}, &watched{free: math.MaxInt64})
+	d.idleBytes = 1 << 30
+	if got, want := d.userLimit(j), Room(d.Info); got != want {
+		t.Errorf("the limit is %d bytes, want %d", got, want)
+	}
 }
 
 // A trace that breaks its constraints names its row, and only a wrong kernel is the fault of the GPU.
