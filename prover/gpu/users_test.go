@@ -158,7 +158,7 @@ func userExam(t *testing.T, seed int) *exam {
 		p.Format, p.Hiding = system.Format08, system.Hiding{RandomCodewords: e.x.D + rng.IntN(3), Salt: salts[rng.IntN(4)], FoldSalt: salts[rng.IntN(4)]}
 		e.logs, e.widths = e.logs[:min(len(e.logs), 3)], e.widths[:min(len(e.logs), 3)]
 		for i := range e.logs {
-			e.logs[i] = 6 + e.logs[i]%2
+			e.logs[i] = 6 + e.logs[i]%3
 		}
 	}
 	e.logs[0] = max(e.logs[0], 3) // so that a table is cut
@@ -175,8 +175,15 @@ func userExam(t *testing.T, seed int) *exam {
 	}
 	if !testenv.FullSize(t) {
 		for i := range e.logs {
-			e.logs[i], e.widths[i] = min(e.logs[i], 6), 3+e.widths[i]%36
+			e.logs[i], e.widths[i] = min(e.logs[i], 7-min(i, 1)), 3+e.widths[i]%36
 		}
+	}
+	if seed%2 == 1 { // only the tallest tables are cut, and the CPU makes the others
+		e.plan.LogCrown = slices.Max(e.logs) + e.fri.LogBlowup - 1
+		if p.Hiding != (system.Hiding{}) {
+			e.plan.LogCrown++
+		}
+		e.fri.CapHeight, p.FoldCapHeight = rng.IntN(e.plan.LogCrown+1), rng.IntN(e.plan.LogCrown+1)
 	}
 	e.fri.LogFinalPolyLen = rng.IntN(max(slices.Min(e.logs)-1, 1))
 	return e
