@@ -136,6 +136,21 @@ func TestGPUWhoseProcessesDieIsSetAside(t *testing.T) {
 	}
 }
 
+func TestCrashesOfATenantsCircuitDoNotSetTheGPUAside(t *testing.T) {
+	r := newTestedCard().slot(t)
+	r.plant(t, "panic")
+	task, _ := circuitTask(t)
+	for range gpuCrashesMax {
+		var failed *device.Error
+		if _, err := r.Run(t.Context(), task, nil); !errors.As(err, &failed) || failed.Outcome != device.Crashed {
+			t.Fatalf("no crash: %v", err)
+		}
+	}
+	if reason, _ := r.SetAside(); reason != "" {
+		t.Errorf("set aside: %s", reason)
+	}
+}
+
 func TestExclusiveTaskEndsTheProcessesOfOtherSlots(t *testing.T) {
 	c := newTestedCard()
 	first, second := c.slot(t), c.slot(t)

@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/spec"
 )
 
 // Options say how the processes of a device run.
@@ -185,7 +186,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 			Reason: fmt.Sprintf("the proof did not finish within %s", t.TimeLimit),
 		}
 	}
-	return nil, d.crashed(p, err)
+	return nil, d.crashedOn(p, t.Spec.Family, err)
 }
 
 // converse talks with a process, which is ended if ctx ends or the device is closed
@@ -211,7 +212,14 @@ func (d *Device) crashed(p *process, err error) *device.Error {
 	f.Usage = p.usage()
 	d.failed()
 	d.o.Log.Error("device process failed", "device", d.o.Name, "outcome", f.Outcome.String(), "reason", f.Reason)
-	if p.onGPU && f.Outcome == device.Crashed && d.failures >= gpuCrashesMax {
+	return f
+}
+
+// crashedOn is crashed for a process that was proving a family or a sample. Several crashes in a row set its GPU aside.
+// A tenant's circuit never does, because the attempts of one job may be all of those crashes.
+func (d *Device) crashedOn(p *process, family string, err error) *device.Error {
+	f := d.crashed(p, err)
+	if p.onGPU && family != spec.Registered && f.Outcome == device.Crashed && d.failures >= gpuCrashesMax {
 		d.setAside(f.Reason, "")
 	}
 	return f
@@ -236,7 +244,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		if ctx.Err() != nil {
 			return 0, ctx.Err()
 		}
-		return 0, d.crashed(p, err)
+		return 0, d.crashedOn(p, family, err)
 	}
 	switch m := m.(type) {
 	case *device.Measured:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"strings"
 
 	"rpp-node/cluster/api"
@@ -45,8 +46,8 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 	if m, err := svc.View.Member(req.Subject); err == nil && req.Kind == fsm.QuarantinedNode.String() {
 		req.Subject = m.ID.String() // the subject may be the node's name
 	}
-	if req.Kind == fsm.QuarantinedDevice.String() { // the entry may name the device's card, or another slot of it
-		req.Subject = cmp.Or(string(svc.device(ctx, req.Subject).QuarantinedAs), req.Subject)
+	if req.Kind == fsm.QuarantinedDevice.String() {
+		req.Subject = svc.deviceEntry(ctx, req.Subject)
 	}
 	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
 		if k.String() == req.Kind {
@@ -89,6 +90,19 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	svc.Recorder.Record(caller, "quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
 	resp.Ended = uint32(ended() - before)
 	return resp, nil
+}
+
+// deviceEntry returns the subject of the entry that a lift of this name removes. That is the name itself if the list
+// has it. Otherwise the entry may name the device's card, or another slot of that card.
+func (svc *Service) deviceEntry(ctx context.Context, name string) string {
+	var listed bool
+	svc.Machine.View(func(s *fsm.State) {
+		listed = slices.ContainsFunc(s.Quarantine(), func(q fsm.Quarantine) bool { return q.Kind == fsm.QuarantinedDevice && q.Subject == name })
+	})
+	if listed {
+		return name
+	}
+	return cmp.Or(string(svc.device(ctx, name).QuarantinedAs), name)
 }
 
 // device finds a connected device by its name or by the name of its card. It returns zeros if there is none.
