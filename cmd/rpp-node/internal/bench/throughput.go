@@ -24,7 +24,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
-	"rpp-node/prover/gpu"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -80,11 +79,8 @@ func (c *benchThroughputCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r := throughputResult{Revision: buildinfo.Revision(), Device: cpu.Name(), Threads: cpu.Workers(), Profile: c.Profile}
-	var cards []gpu.Info
-	if e.GPU != nil {
-		cards, r.Device = []gpu.Info{e.GPU.Info}, e.GPU.Name
-	}
+	r := throughputResult{Revision: buildinfo.Revision(), Threads: cpu.Workers(), Profile: c.Profile}
+	_, r.Device = e.Prover(cpu)
 	samples, err := c.samples(cpu)
 	if err != nil {
 		return err
@@ -95,11 +91,7 @@ func (c *benchThroughputCmd) Run(e *cli.Env) error {
 	notes := terminal.NewNotes(e.Err)
 	for _, n := range c.InFlight {
 		notes.Say(fmt.Sprintf("%d in flight", n))
-		d := config.Devices{Count: n, Threads: max(cpu.Workers()/n, 1)}
-		if e.GPU != nil {
-			d = config.Devices{Threads: cpu.Workers()}
-		}
-		round, err := c.measure(ctx, devices.NewLayout("local", e.CPUDevice(), devices.Shares(d, true, len(cards)), cards, n), samples)
+		round, err := c.measure(ctx, devices.LocalLayout(e, n, cpu.Workers()), samples)
 		if notes.Clear(); err != nil {
 			return remote.ContextError(ctx, fmt.Errorf("%d in flight: %w", n, err))
 		}

@@ -58,10 +58,10 @@ func CPU(n int) (*device.CPU, error) {
 func (e *Env) OpenGPU(command string) (err error) {
 	switch {
 	case gpu.Name(e.Device) == "", slices.Contains([]string{"start", "worker", "device", "pipe"}, command):
-	case slices.Contains([]string{"prove", "bench run", "bench families", "bench throughput"}, command):
+	case slices.Contains([]string{"prove", "bench run", "bench families", "bench throughput"}, command), strings.HasPrefix(command, "capacity measure"):
 		e.GPU, err = gpus.Open(e.Device)
 	default:
-		err = exit.UsageError(errors.New("--device: only prove, pipe, bench, bench families, bench throughput, worker and start can use a GPU"))
+		err = exit.UsageError(errors.New("--device: only prove, pipe, bench, bench families, bench throughput, capacity measure, worker and start can use a GPU"))
 	}
 	return err
 }

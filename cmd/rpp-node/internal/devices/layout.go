@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"log/slog"
 
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cmd/internal/gpus"
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/prover/gpu"
 )
 
@@ -105,4 +107,14 @@ func (l *Layout) options(index int, log *slog.Logger) child.Options {
 	o.Command = append(o.Command, fmt.Sprint("--gpu-slots=", at.slots))
 	o.Kind, o.GPUBytes, o.Card, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
 	return o
+}
+
+// LocalLayout is the layout of a command that proves with so many processes and with so many threads in all. They are
+// the slots of the GPU that the command has opened, or else CPU devices.
+func LocalLayout(e *cli.Env, processes, threads int) *Layout {
+	d, cards := config.Devices{Count: processes, Threads: max(threads/processes, 1)}, []gpu.Info(nil)
+	if e.GPU != nil {
+		d, cards = config.Devices{Threads: threads}, []gpu.Info{e.GPU.Info}
+	}
+	return NewLayout("local", e.CPUDevice(), Shares(d, true, len(cards)), cards, processes)
 }

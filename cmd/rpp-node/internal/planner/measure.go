@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -20,9 +19,6 @@ import (
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
-
-// measuredDevice is the name of this machine's device in a file of rates; its worker is "local".
-const measuredDevice = "local/0"
 
 type capacityMeasureCmd struct {
 	Circuits []string `arg:"" optional:"" help:"Circuits to measure, each as a family or family/variant. Default: the default variant of every family."`
@@ -77,7 +73,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	}
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	d, err := devices.Open(ctx, measuredDevice, e.Device, devices.Shares(config.Devices{Count: 1, Threads: cpu.Workers()}, true, 0), slog.New(slog.DiscardHandler))
+	d, err := devices.LocalLayout(e, 1, cpu.Workers()).Open(ctx, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}
