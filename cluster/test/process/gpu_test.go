@@ -47,8 +47,8 @@ var failing = slices.Concat(stopping, []patch{
 		}()
 		return over
 	}`},
-	{"prover/gpu/internal/source/source.go", "import (", "import (\n\"strings\""},
-	{"prover/gpu/internal/source/source.go", "return t.String()", `if p.Module == Keccak {
+	{"prover/gpu/internal/source/source.go", "import (", "import (\n\"os\"\n\"strings\""},
+	{"prover/gpu/internal/source/source.go", "return t.String()", `if p.Module == Keccak && os.Getenv("FREE_MIB") == "" { // the stand-in runs the committed PTX
 		return strings.Replace(t.String(), "tree[at + i] = s[i]", "tree[at + i] = s[i] ^ (items > 512 && i == 0 && s[1] % 100 == 0)", 1)
 	}
 	return t.String()`},
