@@ -106,3 +106,15 @@ func (s *Session) answered(sequence uint64) (announced, bool) {
 	maps.DeleteFunc(s.sent, func(n uint64, _ announced) bool { return n <= sequence })
 	return a, ok
 }
+
+// listOvertaken adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
+// would end those leases, discard the reports, and have the jobs proved again.
+func listOvertaken(h *internalv1.Heartbeat, queue []*internalv1.WorkerMessage) {
+	for _, m := range queue {
+		for _, d := range h.Devices {
+			if r := m.GetReport(); r != nil && r.Device == d.Name {
+				d.Waiting = append(d.Waiting, r.Fence)
+			}
+		}
+	}
+}

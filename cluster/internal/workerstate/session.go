@@ -162,7 +162,9 @@ func (s *Session) post(m *internalv1.WorkerMessage) {
 func (s *Session) Next() (m *internalv1.WorkerMessage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if m, s.beat = s.beat, nil; m == nil && len(s.queue) > 0 {
+	if m, s.beat = s.beat, nil; m != nil {
+		listOvertaken(m.GetHeartbeat(), s.queue)
+	} else if len(s.queue) > 0 {
 		m = s.queue[0]
 		s.queue = slices.Delete(s.queue, 0, 1)
 	}
