@@ -60,7 +60,7 @@ func (e ended) Read(p []byte) (int, error) {
 // decodeBulk fills a request from the body that readBulk has read.
 func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if m, ok := req.Any().(proto.Message); ok {
+		if m, ok := req.Any().(proto.Message); ok && callOf(ctx).bulk != nil {
 			if err := unmarshalSharing(callOf(ctx).bulk, m); err != nil {
 				return nil, connect.NewError(connect.CodeInvalidArgument, fmt.Errorf("unmarshal message: %w", err))
 			}

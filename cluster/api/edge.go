@@ -82,7 +82,8 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		}
 		return s.forward(w, r, rt, caller, address)
 	}
-	if !rt.manyRequests() {
+	single := !rt.manyRequests()
+	if single {
 		if err := limitBody(w, r, rt, ticket); err != nil {
 			return err
 		}
@@ -91,7 +92,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	if err != nil {
 		return err
 	}
-	if !rt.manyRequests() {
+	if single { // after the charge, so that a refused request is not read
 		c.readBulk(r)
 	}
 	if s.mux.ServeHTTP(w, r); c.ended != "" {

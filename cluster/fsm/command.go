@@ -189,7 +189,7 @@ var commands = map[kind]func() Command{
 	kindDropCircuit:       func() Command { return new(DropCircuit) },
 	kindSetCircuitPolicy:  func() Command { return new(SetCircuitPolicy) },
 	kindNoteFetched:       func() Command { return new(NoteFetched) },
-	kindSubmitRegistered:  func() Command { return &SubmitJob{readSecurity: true} },
+	kindSubmitRegistered:  func() Command { return new(submitRegistered) },
 	kindSubmitAggregation: func() Command { return new(SubmitAggregation) },
 	kindSubmitNode:        func() Command { return new(SubmitNode) },
 	kindFailAggregation:   func() Command { return new(FailAggregation) },
@@ -247,6 +247,9 @@ func decode(b []byte) (Command, error) {
 	r.End()
 	if err := r.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", ErrMalformed, c, err)
+	}
+	if registered, ok := c.(*submitRegistered); ok {
+		return &registered.SubmitJob, nil
 	}
 	return c, nil
 }

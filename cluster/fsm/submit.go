@@ -17,31 +17,34 @@ type SubmitJob struct {
 	IdempotencyKey string
 	Statement
 	Demand
-
-	readSecurity bool // set only while a command of the kind kindSubmitRegistered is decoded
 }
 
 // kind tells the two encodings apart. The first has no room for the security of a job, or for Attached.
 func (c *SubmitJob) kind() kind {
-	if c.readSecurity || c.Attached || c.IsRegistered() && c.hasSecurity() {
+	if c.Attached || c.IsRegistered() && c.hasSecurity() {
 		return kindSubmitRegistered
 	}
 	return kindSubmitJob
 }
 
-func (c *SubmitJob) walk(w *wire.Coder) {
+func (c *SubmitJob) walk(w *wire.Coder) { c.walkAs(w, c.kind()) }
+
+// submitRegistered decodes a SubmitJob of the second encoding. An empty SubmitJob would read the first.
+type submitRegistered struct{ SubmitJob }
+
+func (*submitRegistered) kind() kind           { return kindSubmitRegistered }
+func (c *submitRegistered) walk(w *wire.Coder) { c.walkAs(w, c.kind()) }
+
+func (c *SubmitJob) walkAs(w *wire.Coder, k kind) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
 	c.Statement.walk(w)
 	c.Demand.walk(w)
-	if c.kind() != kindSubmitRegistered {
+	if k != kindSubmitRegistered {
 		return
 	}
 	c.walkSecurity(w)
 	w.Bool(&c.Attached, "attached")
-	if w.Reading() {
-		c.readSecurity = false
-	}
 	if c.kind() != kindSubmitRegistered || !c.IsRegistered() {
 		w.Fail("security", "missing, or not of a registered circuit")
 	}

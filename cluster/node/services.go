@@ -94,7 +94,7 @@ func (n *Node) wireJobs() {
 	}
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
-		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Stores: n.stores, Telemetry: n.telemetry,
+		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
 		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}

@@ -17,7 +17,7 @@ func VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
 // states. The caller must still check that the chains of its record start where they should. Every
 // error wraps [ErrRejected].
 func (v *Verifier) VerifyAggregate(file []byte, chain uint64) (*aggregate.Verified, error) {
-	a, err := aggregate.NewSet(chain).Verify(file)
+	a, err := aggregate.SetOf(chain).Verify(file)
 	if err == nil {
 		err = a.CheckMinVersion(v.MinVersion)
 	}

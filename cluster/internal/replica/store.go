@@ -125,6 +125,7 @@ func (rep *Replica) read(ctx context.Context, kind artifact.Kind, digest fsm.Dig
 	if err := rep.Fetch(ctx, kind, digest); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", kind, digest, err)
 	}
+	rep.Observer.Recovered(kind.String(), digest.String())
 	b, err = rep.Artifacts.Get(artifact.Digest(digest))
 	return b, ArtifactError(err)
 }

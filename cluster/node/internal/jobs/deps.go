@@ -6,7 +6,6 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/system"
-	"rpp-node/store/artifact"
 )
 
 // Circuits is the part of keys.Circuits that this package uses.
@@ -47,7 +46,7 @@ type Recorder interface {
 type Replica interface {
 	Admit(bytes int64) error
 	DiskError(err error) error
-	Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error
+	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
 	StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error
 }
 

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"context"
-	"errors"
 	"strconv"
 	"strings"
 
@@ -17,10 +16,8 @@ import (
 	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/self"
-	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/prover/proving"
-	"rpp-node/store/artifact"
 )
 
 // Service implements JobService. Slots limits how many witnesses are parsed concurrently.
@@ -32,7 +29,6 @@ type Service struct {
 	Keys       *keys.Cache
 	Catalog    *catalog.Catalog
 	Slots      *fairqueue.Queue
-	Stores     *storage.Stores
 	Telemetry  *telemetry.Telemetry
 	Circuits   Circuits
 	Commit     Committer
@@ -215,13 +211,7 @@ func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1
 		}
 	}
 	d := job.Release.ProofDigest
-	b, err := js.Stores.Artifacts.Get(artifact.Digest(d))
-	if errors.Is(err, artifact.ErrNotFound) || errors.Is(err, artifact.ErrCorrupt) {
-		if err = js.Replica.Fetch(ctx, artifact.Proof, d); err == nil {
-			js.Telemetry.Tracker.Recovered("proof", d.String())
-			b, err = js.Stores.Artifacts.Get(artifact.Digest(d))
-		}
-	}
+	b, err := js.Replica.Proof(ctx, d)
 	if err != nil {
 		return nil, replica.ArtifactError(err)
 	}
