@@ -45,7 +45,7 @@ func TestLargePieces(t *testing.T) {
 		batch := n.db.NewBatch()
 		for i := range w.chunks {
 			w.chunks[i] = digestOf(chunkOf(b, i))
-			setChunk(batch, w.digest, w.instance, i, w.stored(i, chunkOf(b, i)))
+			setChunk(batch, w.digest, w.instance, i, w.stored(nil, i, chunkOf(b, i)))
 		}
 		r := w.record()
 		r.file = false

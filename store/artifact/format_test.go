@@ -106,7 +106,7 @@ func TestGoldenSealed(t *testing.T) {
 		t.Fatal(err)
 	}
 	chunk := []byte("a chunk of a witness")
-	got := append(bytes.Clone(key.wrapped), key.seal(chunk, about, 7, 2, 3)...)
+	got := append(bytes.Clone(key.wrapped), key.seal(nil, chunk, about, 7, 2, 3)...)
 	file := filepath.Join("testdata", "sealed.v1.bin")
 	if *update {
 		if err := os.WriteFile(file, got, 0o644); err != nil {

@@ -85,10 +85,10 @@ func whereabouts(d Digest, instance uint64) []byte {
 	return binary.LittleEndian.AppendUint64(d[:], instance)
 }
 
-// seal encrypts a chunk. count is the number of chunks of the whole.
-func (k *dataKey) seal(chunk []byte, d Digest, instance uint64, i, count int) []byte {
+// seal appends an encrypted chunk to buffer. count is the number of chunks of the whole.
+func (k *dataKey) seal(buffer, chunk []byte, d Digest, instance uint64, i, count int) []byte {
 	nonce, data := chunkContext(d, instance, i, count)
-	return k.aead.Seal(make([]byte, 0, len(chunk)+tagBytes), nonce, chunk, data)
+	return k.aead.Seal(buffer, nonce, chunk, data)
 }
 
 func (k *dataKey) open(sealed []byte, d Digest, instance uint64, i, count int) ([]byte, error) {

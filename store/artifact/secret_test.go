@@ -195,7 +195,7 @@ func TestSealedChunksDoNotMove(t *testing.T) {
 	open := func(wrapped []byte, d Digest, instance uint64, i, count int) error {
 		k, err := s.unwrap(wrapped, d, instance)
 		if err == nil {
-			_, err = k.open(key.seal(plain, Digest{1}, 7, 2, 3), d, instance, i, count)
+			_, err = k.open(key.seal(nil, plain, Digest{1}, 7, 2, 3), d, instance, i, count)
 		}
 		return err
 	}

@@ -103,6 +103,12 @@ func (w *Writer) forget() {
 // ChunkCount is the number of chunks to write: all of ChunkBytes, but the last.
 func (w *Writer) ChunkCount() int { return len(w.state) }
 
+// sealBuffer holds one encrypted chunk.
+type sealBuffer [ChunkBytes + tagBytes]byte
+
+// sealBuffers are reused, because the page faults of a new buffer cost almost as much as the encryption.
+var sealBuffers = sync.Pool{New: func() any { return new(sealBuffer) }}
+
 // WriteChunk writes chunk i, which no other call may have written. It returns before the
 // disk has synced: only Commit promises.
 func (w *Writer) WriteChunk(i int, data []byte) error {
@@ -113,7 +119,11 @@ func (w *Writer) WriteChunk(i int, data []byte) error {
 		return err
 	}
 	sum := blake3.Sum256(data)
-	err := w.write(i, w.stored(i, data))
+	buffer := sealBuffers.Get().(*sealBuffer)
+	err := w.write(i, w.stored(buffer[:0], i, data))
+	if err == nil { // a failed write may still be reading the buffer
+		sealBuffers.Put(buffer)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if err != nil {
@@ -152,12 +162,12 @@ func (w *Writer) take(i int) error {
 	return nil
 }
 
-// stored is what the disk gets of a chunk.
-func (w *Writer) stored(i int, data []byte) []byte {
+// stored returns the bytes that the disk gets for a chunk. It encrypts a witness into buffer, which may be nil.
+func (w *Writer) stored(buffer []byte, i int, data []byte) []byte {
 	if w.key == nil {
 		return data
 	}
-	return w.key.seal(data, w.digest, w.instance, i, len(w.state))
+	return w.key.seal(buffer, data, w.digest, w.instance, i, len(w.state))
 }
 
 // Commit makes the artifact exist, if the chunks together have the digest that they were
@@ -252,7 +262,7 @@ func (w *Writer) publish(only []byte, replaced *record) error {
 		deleteInstance(batch, d, replaced.instance)
 	}
 	if only != nil && !inFile(w.sizeBytes) {
-		setChunk(batch, d, w.instance, 0, w.stored(0, only))
+		setChunk(batch, d, w.instance, 0, w.stored(nil, 0, only))
 	}
 	if w.key != nil {
 		batch.Set(tableDataKey.instanceKey(d, w.instance), w.key.wrapped)
@@ -284,7 +294,7 @@ func (w *Writer) finishFile(only []byte) error {
 	case w.file != nil:
 		return w.file.Finish()
 	case only != nil && inFile(w.sizeBytes):
-		return w.s.db.WriteFile(fileName(w.digest, w.instance), w.stored(0, only))
+		return w.s.db.WriteFile(fileName(w.digest, w.instance), w.stored(nil, 0, only))
 	}
 	return nil
 }
