@@ -126,7 +126,8 @@ func costliestCircuits(t *testing.T) []zeros {
 	}
 	tall := func(logRows int) zeros { return zeros{name: "prove", logRows: logRows, nodes: nodes} }
 	return []zeros{
-		{name: "decode", nodes: nodes, constraints: registered.MaxConstraints >> shift},
+		// The most nodes and the most constraints together would leave no bytes for the rest of the definition.
+		{name: "decode", nodes: nodes, constraints: (registered.MaxConstraints - 64) >> shift},
 		wide(largest(registered.MaxColumns, wide) >> shift),
 		{name: "grind", logRows: 20 - shift, grinding: registered.MaxPoWBits - shift - shift/4},
 		tall(min(largest(22, tall), 22-shift)),
