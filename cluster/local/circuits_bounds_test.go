@@ -125,11 +125,14 @@ func costliestCircuits(t *testing.T) []zeros {
 		return zeros{name: "verify", logRows: 10, width: width, nodes: nodes, queries: registered.MaxQueries}
 	}
 	tall := func(logRows int) zeros { return zeros{name: "prove", logRows: logRows, nodes: nodes} }
+	grinding := func(logRows int) zeros {
+		return zeros{name: "grind", logRows: logRows, grinding: registered.MaxPoWBits - shift - shift/4}
+	}
 	return []zeros{
 		// The most nodes and the most constraints together would leave no bytes for the rest of the definition.
 		{name: "decode", nodes: nodes, constraints: (registered.MaxConstraints - 64) >> shift},
 		wide(largest(registered.MaxColumns, wide) >> shift),
-		{name: "grind", logRows: 20 - shift, grinding: registered.MaxPoWBits - shift - shift/4},
+		grinding(min(largest(20, grinding), 20-shift)),
 		tall(min(largest(22, tall), 22-shift)),
 	}
 }
