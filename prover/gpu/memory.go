@@ -19,7 +19,7 @@ type pool struct {
 	unwiped              map[driver.Buffer]bool  // allocated by a job since they were last overwritten
 	liveBytes, idleBytes int64
 
-	slots int64 // the number of Devices that share the card
+	slots int   // the number of Devices that share the card
 	room  int64 // the pool frees its idle buffers rather than grow beyond so many bytes
 }
 
@@ -35,6 +35,8 @@ const (
 	pageWords = 1 << 10
 	// spareBytes of the free memory are left to the driver, for kernels that it has yet to load.
 	spareBytes = 16 << 20
+	// contextBytes estimates the memory that the driver takes for each further process.
+	contextBytes = 512 << 20
 	// smallWords is what Footprint allows for partial pages, constants and samples.
 	smallWords = 2 << 20
 )
@@ -45,12 +47,18 @@ func Room(i Info) int64 {
 	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
 }
 
+// SlotRoom is the memory that each of so many processes may take when all of them use the card.
+func SlotRoom(i Info, slots int) int64 {
+	n := int64(slots)
+	return max(Room(i)/n-(n-1)*contextBytes, 0)
+}
+
 // Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
-// most an equal part of Room. A single job may take more than that, if the memory is free.
-func (d *Device) Share(slots int) { d.slots = int64(max(slots, 1)) }
+// most its SlotRoom. A single job may take more than that, if the memory is free.
+func (d *Device) Share(slots int) { d.slots = max(slots, 1) }
 
 // share is the most that the pool keeps between jobs.
-func (d *Device) share() int64 { return Room(d.Info) / d.slots }
+func (d *Device) share() int64 { return SlotRoom(d.Info, d.slots) }
 
 // plan sets the room for a job with the given Footprint, from what the pool holds and what is free now. It fails
 // a job that cannot fit. Small jobs use little of the Footprint's fixed allowances, so these need not be free.

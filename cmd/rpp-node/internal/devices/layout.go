@@ -21,8 +21,6 @@ const (
 	slotBytes       = 1 << 30
 	// slotBytesMin is what a slot must accept even if the number of slots is configured.
 	slotBytesMin = 64 << 20
-	// contextBytes estimates the GPU memory that the driver takes for each further process.
-	contextBytes = 512 << 20
 )
 
 // Layout lists the devices of a node in the order of their numbers: the CPU devices, the first slot of each GPU, and then
@@ -78,8 +76,7 @@ func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured in
 
 // admits returns the predicted memory of the largest job that each of so many slots of a GPU can prove at the same time.
 func (s Share) admits(i gpu.Info, slots int) int64 {
-	n := int64(slots)
-	return gpu.Admits(gpu.Room(i)/n-(n-1)*contextBytes, s.Memory/n)
+	return gpu.Admits(gpu.SlotRoom(i, slots), s.Memory/int64(slots))
 }
 
 // Count returns the number of devices.
