@@ -2,10 +2,10 @@ package challenger
 
 import (
 	"errors"
-	"sync"
 	"sync/atomic"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 )
 
 // grindChunk witnesses are tried by a worker before it asks for more.
@@ -16,7 +16,7 @@ var ErrUnsolvable = errors.New("challenger: no field element solves the proof of
 
 // Grind implements Transcript.
 func (t *Live) Grind(label string, bits int, workers int) field.Elem {
-	return t.GrindOn(label, bits, goroutines(workers))
+	return t.GrindOn(label, bits, parallel.On(workers))
 }
 
 // GrindOn is Grind on the caller's workers. each calls body over ranges that cover [0, n), perhaps
@@ -33,18 +33,6 @@ func (t *Live) GrindOn(label string, bits int, each func(n int, body func(from, 
 	w := f.FromUint(found)
 	t.CheckWitness(label, bits, w)
 	return w
-}
-
-// goroutines returns a loop that gives an equal range to each of so many goroutines, at least one.
-func goroutines(workers int) func(n int, body func(from, to int)) {
-	return func(n int, body func(from, to int)) {
-		var wg sync.WaitGroup
-		parts := max(1, min(workers, n))
-		for k := range parts {
-			wg.Go(func() { body(k*n/parts, (k+1)*n/parts) })
-		}
-		wg.Wait()
-	}
 }
 
 // smallest is the smallest witness in [begin, end), or end. An index of the loop stands for one chunk,

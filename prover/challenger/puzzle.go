@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/keccak"
 	"rpp-node/prover/merkle"
 )
@@ -34,7 +35,7 @@ func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, worke
 	if bits < 1 || bits > MaxBits || from > to || to > f.Modulus() || !s.resume(p) {
 		return 0, ErrPuzzle
 	}
-	return uint32(smallest(s, bits, uint64(from), uint64(to), goroutines(workers))), nil
+	return uint32(smallest(s, bits, uint64(from), uint64(to), parallel.On(workers))), nil
 }
 
 // State is for searches on other devices: the words of the sponge before the permutation that takes a

@@ -2,8 +2,8 @@ package gpu
 
 import (
 	"rpp-node/prover/device"
-	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
@@ -72,9 +72,8 @@ func (r *run) chunkMask(m *system.Mat, mat, n int) matrix.Matrix {
 	sum := matrix.GetZero(n, m.Width)
 	for other := mat - m.Chunk; other < mat; other++ {
 		t := draw(other)
-		r.workers().For(pieces(len(sum.Values), copyWords), func(a, b int) {
-			part := func(values []field.Elem) []field.Elem { return values[a*copyWords : min(b*copyWords, len(values))] }
-			r.x.Base.SubVec(part(sum.Values), part(sum.Values), part(t.Values))
+		parallel.Blocks(r.workers().For, len(sum.Values), copyWords, func(from, to int) {
+			r.x.Base.SubVec(sum.Values[from:to], sum.Values[from:to], t.Values[from:to])
 		})
 		t.Put()
 	}

@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/internal/parallel"
 )
 
 // Sizes of the staging area and of the copies through it.
@@ -90,9 +91,7 @@ func (d *Device) copyWords(dst, src []uint32) {
 		copy(dst, src)
 		return
 	}
-	d.host.For(pieces(len(dst), copyWords), func(from, to int) {
-		copy(dst[from*copyWords:min(to*copyWords, len(dst))], src[from*copyWords:])
-	})
+	parallel.Blocks(d.host.For, len(dst), copyWords, func(from, to int) { copy(dst[from:to], src[from:]) })
 }
 
 // download returns a slice that holds words of a buffer after the next wait. The buffer may be freed at once.

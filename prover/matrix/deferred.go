@@ -1,6 +1,10 @@
 package matrix
 
-import "sync"
+import (
+	"sync"
+
+	"rpp-node/prover/internal/parallel"
+)
 
 // Deferred stands for the cells of a trace that have not been written yet. Each row of the trace begins
 // with the columns of one or more Poseidon2 permutations of width 16, which follow from their inputs.
@@ -25,10 +29,6 @@ func (d *Deferred) Complete(trace Matrix, loop func(n int, body func(from, to in
 		return
 	}
 	d.completed.Do(func() {
-		height := trace.Height()
-		loop((height+completedRows-1)/completedRows, func(from, to int) {
-			from, to = from*completedRows, min(to*completedRows, height)
-			d.Fill(trace.Rows(from, to), d.Given.Rows(from, to))
-		})
+		parallel.Blocks(loop, trace.Height(), completedRows, func(from, to int) { d.Fill(trace.Rows(from, to), d.Given.Rows(from, to)) })
 	})
 }

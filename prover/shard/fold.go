@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle/tree"
 )
@@ -28,7 +29,7 @@ func codewordRows[T field.Element](each tree.For, x field.Arithmetic[T], word []
 
 // pack copies the first d coefficients of each value to dst.
 func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
-	inBlocks(each, len(values), lightValues, func(from, to int) {
+	parallel.Blocks(each, len(values), lightValues, func(from, to int) {
 		if d == field.Stride[T]() {
 			copy(dst[from*d:], field.Flatten(values[from:to]))
 			return
@@ -44,7 +45,7 @@ func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
 func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], word []T, log, logArity, from int, beta T) []T {
 	out := make([]T, len(word)>>logArity)
 	folder := fri.NewFolderOf(x, log, logArity, beta)
-	inBlocks(dev.For, len(out), foldRows, func(a, b int) {
+	parallel.Blocks(dev.For, len(out), foldRows, func(a, b int) {
 		folder.FoldRows(out[a:b], word[a<<logArity:b<<logArity], from+a)
 	})
 	return out
@@ -60,11 +61,6 @@ const foldRows = 256
 
 // lightValues values are copied or scaled at a time; fewer are not worth a second core.
 const lightValues = 1 << 13
-
-// inBlocks calls body over ranges that cover [0, n) and begin at multiples of size.
-func inBlocks(each tree.For, n, size int, body func(from, to int)) {
-	each((n+size-1)/size, func(a, b int) { body(a*size, min(b*size, n)) })
-}
 
 type wordKey struct{ log, shard int }
 
@@ -83,7 +79,7 @@ func (p *ParticipantOf[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 		word = FoldWordOf(p.dev, p.x, before, key.log+a, a, shard*(len(before)>>a), beta)
 		if slices.Contains(j.CutHeights(), key.log) {
 			input := p.reduce(seen, key.log, shard)
-			inBlocks(p.dev.For, len(word), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], input[from:to], a, beta) })
+			parallel.Blocks(p.dev.For, len(word), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], input[from:to], a, beta) })
 			delete(p.reduced, key) // only a step that comes again needs it
 		}
 	}

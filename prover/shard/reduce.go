@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
@@ -48,7 +49,7 @@ func (p *ParticipantOf[T]) reduce(seen *SeenOf[T], h, shard int) []T {
 	if p.reduced[key] == nil {
 		word := make([]T, 1<<(h-p.job.Plan.LogShards))
 		if !p.extendReduced(word, seen, h, shard) {
-			inBlocks(p.dev.For, len(word), 4*lightValues, func(from, to int) { clear(word[from:to]) })
+			parallel.Blocks(p.dev.For, len(word), 4*lightValues, func(from, to int) { clear(word[from:to]) })
 			p.reducer(seen, h, shard).AddTo(word, h, shard*len(word), p.ch.Zeta)
 		}
 		p.reduced[key] = word

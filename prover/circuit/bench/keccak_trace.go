@@ -5,6 +5,7 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/keccak"
 	"rpp-node/prover/matrix"
 )
@@ -18,7 +19,7 @@ type KeccakState = [25]uint64
 // more rows.
 func KeccakTrace(f *field.Field, inputs []KeccakState, logRows, workers int) matrix.Matrix {
 	m := matrix.New(1<<logRows, KeccakWidth)
-	fillKeccakTable(f, m, inputs, onWorkers(workers))
+	fillKeccakTable(f, m, inputs, parallel.On(workers))
 	return m
 }
 

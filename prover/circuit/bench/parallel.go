@@ -1,41 +1,24 @@
 package bench
 
 import (
-	"sync"
-
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 )
 
 // ForRanges cuts [0, n) into at most workers ranges of nearly equal length and runs body
 // on each, one goroutine a range; it returns when all have. Below two workers it runs on
 // the caller's goroutine.
-func ForRanges(n, workers int, body func(from, to int)) {
-	workers = min(workers, n)
-	if workers < 2 {
-		body(0, n)
-		return
-	}
-	var wg sync.WaitGroup
-	for k := range workers {
-		wg.Go(func() { body(k*n/workers, (k+1)*n/workers) })
-	}
-	wg.Wait()
-}
+func ForRanges(n, workers int, body func(from, to int)) { parallel.On(workers)(n, body) }
 
 // Loop calls body over disjoint ranges that cover [0, n), possibly at the same time. The method For of a
 // device is a Loop.
 type Loop = func(n int, body func(from, to int))
 
-// onWorkers returns the loop that runs ForRanges with so many workers.
-func onWorkers(workers int) Loop {
-	return func(n int, body func(from, to int)) { ForRanges(n, workers, body) }
-}
-
 // WithFill returns the benchmark with a Fill that calls its FillOn.
 func (b Benchmark) WithFill() Benchmark {
 	b.Fill = func(f *field.Field, traces []matrix.Matrix, workers int) [][]field.Elem {
-		return b.FillOn(f, traces, onWorkers(workers))
+		return b.FillOn(f, traces, parallel.On(workers))
 	}
 	return b
 }

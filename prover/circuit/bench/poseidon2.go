@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 )
 
@@ -37,7 +38,7 @@ func Poseidon2Trace(f *field.Field, width, perRow int, inputs []field.Elem, work
 		panic(fmt.Sprintf("bench: %d input elements, want a power of two of rows of %d·%d", len(inputs), perRow, width))
 	}
 	m := matrix.New(rows, perRow*p.Width())
-	p.fillTable(m, onWorkers(workers), func(i int, dst []field.Elem) { copy(dst, inputs[i*width:]) })
+	p.fillTable(m, parallel.On(workers), func(i int, dst []field.Elem) { copy(dst, inputs[i*width:]) })
 	return m
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 )
 
@@ -64,7 +65,7 @@ func TestDeferredSample(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := []matrix.Matrix{matrix.New(want[0].Height(), want[0].Width)}
-			b.Defer(f, got, onWorkers(3))[0].Complete(got[0], onWorkers(3))
+			b.Defer(f, got, parallel.On(3))[0].Complete(got[0], parallel.On(3))
 			if !slices.Equal(got[0].Values, want[0].Values) {
 				t.Errorf("%s over %s with 2^%d rows: another trace", b.Name, f.Name(), logRows)
 			}

@@ -32,3 +32,28 @@ func Each(n int, do func(i int)) {
 func Chunks(n, size int, do func(from, to int)) {
 	Each((n+size-1)/size, func(i int) { do(i*size, min((i+1)*size, n)) })
 }
+
+// Loop calls body over disjoint ranges that cover [0, n), possibly at the same time, and returns when all calls have.
+type Loop = func(n int, body func(from, to int))
+
+// On returns the loop that gives an equal range to each of so many goroutines. Below two workers, it runs on the
+// caller's goroutine.
+func On(workers int) Loop {
+	return func(n int, body func(from, to int)) {
+		parts := min(workers, n)
+		if parts < 2 {
+			body(0, n)
+			return
+		}
+		var all sync.WaitGroup
+		for k := range parts {
+			all.Go(func() { body(k*n/parts, (k+1)*n/parts) })
+		}
+		all.Wait()
+	}
+}
+
+// Blocks has a loop call body over ranges that cover [0, n) and begin at multiples of size.
+func Blocks(loop Loop, n, size int, body func(from, to int)) {
+	loop((n+size-1)/size, func(a, b int) { body(a*size, min(b*size, n)) })
+}
