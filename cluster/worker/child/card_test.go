@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
@@ -148,6 +149,23 @@ func TestCrashesOfATenantsCircuitDoNotSetTheGPUAside(t *testing.T) {
 	}
 	if reason, _ := r.SetAside(); reason != "" {
 		t.Errorf("set aside: %s", reason)
+	}
+}
+
+func TestHangingGPUIsSetAside(t *testing.T) {
+	r := newTestedCard().slot(t)
+	r.plant(t, "hang")
+	tenants, _ := circuitTask(t)
+	builtIn := small(t).task
+	for _, task := range []*worker.Task{tenants, &builtIn} {
+		task.TimeLimit = 50 * time.Millisecond
+		var failed *device.Error
+		if _, err := r.Run(t.Context(), task, nil); !errors.As(err, &failed) || failed.Outcome != device.TimeLimit {
+			t.Fatalf("%s: the time limit was not reached: %v", task.Spec.Family, err)
+		}
+		if reason, _ := r.SetAside(); (reason != "") != (task == &builtIn) {
+			t.Errorf("%s: set aside for %q", task.Spec.Family, reason)
+		}
 	}
 }
 

@@ -181,12 +181,19 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	case !p.exited():
 		return nil, errStuck()
 	case limited.Err() != nil:
-		return nil, &device.Error{
-			Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(),
-			Reason: fmt.Sprintf("the proof did not finish within %s", t.TimeLimit),
-		}
+		return nil, d.timedOut(p, t)
 	}
 	return nil, d.crashedOn(p, t.Spec.Family, err)
+}
+
+// timedOut returns the error for a task that has exceeded its time limit, and sets a hanging GPU aside. The GPU is not
+// blamed for a tenant's circuit, or for a shared proof, which may have waited for another device.
+func (d *Device) timedOut(p *process, t *worker.Task) *device.Error {
+	reason := fmt.Sprintf("the proof did not finish within %s", t.TimeLimit)
+	if p.onGPU && t.Role == device.Whole && !t.Spec.IsRegistered() {
+		d.setAside(reason, "")
+	}
+	return &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: reason}
 }
 
 // converse talks with a process, which is ended if ctx ends or the device is closed
