@@ -163,7 +163,9 @@ func TestGPUWorkerGate(t *testing.T) {
 	s.only(1)
 	note("fail")
 	leases := s.leases(s.prove("pruning", nil))["prove"]
-	if page, err := card.page("/metrics"); len(leases) != 1 || !strings.Contains(string(page), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
+	// The worker opens a new session when it sets the GPU aside, so the timeline may show the lease once for each session.
+	survived := len(leases) > 0 && len(leases) <= 2 && !strings.HasPrefix(leases[0].Outcome, "crashed") && leases[len(leases)-1].Outcome == "proved"
+	if page, err := card.page("/metrics"); !survived || !strings.Contains(string(page), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
 		t.Errorf("a failure: %v, %+v, %v", err, s.gpuOf(card), leases)
 	}
 	s.awaitAside(card, true)
