@@ -18,7 +18,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
 )
 
 // Options say how the processes of a device run.
@@ -180,20 +179,15 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return nil, ctx.Err()
 	case !p.exited():
 		return nil, errStuck()
-	case limited.Err() != nil:
-		return nil, d.timedOut(p, t)
 	}
-	return nil, d.crashedOn(p, t.Spec.Family, err)
-}
-
-// timedOut returns the error for a task that has exceeded its time limit, and sets a hanging GPU aside. The GPU is not
-// blamed for a tenant's circuit, or for a shared proof, which may have waited for another device.
-func (d *Device) timedOut(p *process, t *worker.Task) *device.Error {
-	reason := fmt.Sprintf("the proof did not finish within %s", t.TimeLimit)
-	if p.onGPU && t.Role == device.Whole && !t.Spec.IsRegistered() {
-		d.setAside(reason, "")
+	var f *device.Error
+	if limited.Err() != nil {
+		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: fmt.Sprintf("the proof did not finish within %s", t.TimeLimit)}
+	} else {
+		f = d.crashed(p, err)
 	}
-	return &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: p.usage(), Reason: reason}
+	d.judgeGPU(p, t.Spec.Family, t.Role, f.Usage, f)
+	return nil, f
 }
 
 // converse talks with a process, which is ended if ctx ends or the device is closed
@@ -222,16 +216,6 @@ func (d *Device) crashed(p *process, err error) *device.Error {
 	return f
 }
 
-// crashedOn is crashed for a process that was proving a family or a sample. Several crashes in a row set its GPU aside.
-// A tenant's circuit never does, because the attempts of one job may be all of those crashes.
-func (d *Device) crashedOn(p *process, family string, err error) *device.Error {
-	f := d.crashed(p, err)
-	if p.onGPU && family != spec.Registered && f.Outcome == device.Crashed && d.failures >= gpuCrashesMax {
-		d.setAside(f.Reason, "")
-	}
-	return f
-}
-
 // Calibrate measures the device on a family's sample, in cells a second.
 func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) {
 	if err := d.acquire(ctx); err != nil {
@@ -251,14 +235,17 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		if ctx.Err() != nil {
 			return 0, ctx.Err()
 		}
-		return 0, d.crashedOn(p, family, err)
+		f := d.crashed(p, err)
+		d.judgeGPU(p, family, device.Whole, f.Usage, f)
+		return 0, f
 	}
 	switch m := m.(type) {
 	case *device.Measured:
 		p.reported += m.Usage.CPU
 		return float64(m.Usage.Cells) / m.Usage.Wall.Seconds(), nil
 	case *device.Failed:
-		d.distrust(m.Usage.GPU, family, "")
+		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
+		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
 		return 0, failure(m)
 	}
 	return 0, d.confused(p, m)
@@ -322,29 +309,19 @@ func (d *Device) answered(p *process, t *worker.Task, m device.Message) (*worker
 		if m.ID == d.waited {
 			d.failures = 0
 			p.reported += m.Usage.CPU
-			d.distrust(m.Usage.GPU, t.Spec.Family, "")
+			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, nil)
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
 		if m.ID == d.waited || m.ID == 0 {
 			d.failures = 0
 			p.reported += m.Usage.CPU
-			d.distrust(m.Usage.GPU, t.Spec.Family, m.Code)
-			return nil, failure(m)
+			f := failure(m)
+			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, f)
+			return nil, f
 		}
 	}
 	return nil, d.confused(p, m)
-}
-
-// distrust lets a process go whose GPU has failed or erred: a driver's errors last, and the next process
-// begins with known answers. A GPU that has failed on a sample or a family is set aside.
-func (d *Device) distrust(w device.GPUWork, sample, code string) {
-	if w.Failure != "" {
-		d.setAside(w.Failure, sample)
-	}
-	if w.Failure != "" || code == string(fault.CodeWrongResult) {
-		d.retire()
-	}
 }
 
 // confused ends a process that answers what it was not asked.
@@ -354,7 +331,7 @@ func (d *Device) confused(p *process, m device.Message) *device.Error {
 	return d.crashed(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
 }
 
-func failure(m *device.Failed) error {
+func failure(m *device.Failed) *device.Error {
 	return &device.Error{Outcome: m.Outcome, Code: fault.Code(m.Code), Reason: m.Reason, Usage: m.Usage}
 }
 

@@ -1,0 +1,25 @@
+package child
+
+import (
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/spec"
+)
+
+// judgeGPU decides whether the GPU is to blame for how a process has ended its work on a family or a sample.
+// f is the failure to judge, or nil. A process whose GPU has failed or erred is ended, because a driver's errors last,
+// and the next process begins with known answers.
+func (d *Device) judgeGPU(p *process, family string, role device.Role, usage device.Usage, f *device.Error) {
+	switch {
+	case usage.GPU.Failure != "":
+		d.setAside(usage.GPU.Failure, family)
+		d.retire()
+	case f == nil:
+	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
+		d.retire()
+	case !p.onGPU || family == spec.Registered: // A tenant's circuit may itself be slow, or crash in every attempt.
+	case f.Outcome == device.TimeLimit && role == device.Whole, // A shared proof may have waited for another device.
+		f.Outcome == device.Crashed && d.failures >= gpuCrashesMax:
+		d.setAside(f.Reason, "")
+	}
+}
