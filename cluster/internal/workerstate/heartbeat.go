@@ -108,7 +108,8 @@ func (s *Session) answered(sequence uint64) (announced, bool) {
 }
 
 // listOvertaken adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
-// would end those leases, discard the reports, and have the jobs proved again.
+// would end those leases, discard the reports, and have the jobs proved again. A large report that has left the
+// queue may still be in transit; package pacing lists it from then on, because only it knows when the report has arrived.
 func listOvertaken(h *internalv1.Heartbeat, queue []*internalv1.WorkerMessage) {
 	for _, m := range queue {
 		for _, d := range h.Devices {
