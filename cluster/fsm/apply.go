@@ -14,6 +14,8 @@ type Result struct {
 	Request *Request
 	// Circuit is the registration that a PutCircuit made or found.
 	Circuit *Circuit
+	// Partial says that a PutCircuit or a DropCircuit has only forgotten jobs, and must be proposed again.
+	Partial bool
 	// Aggregation is the aggregation that the command was about, as it is now.
 	Aggregation *Aggregation
 	// Expired is how much an Expire has removed. If it is not zero, another may find more.

@@ -145,16 +145,16 @@ func BenchmarkApplyDuringSnapshot(b *testing.B) {
 
 // BenchmarkExpire is the largest Expire: 4096 jobs out of 100,000.
 func BenchmarkExpire(b *testing.B) {
-	var index uint64
 	for b.Loop() {
 		b.StopTimer()
 		l := crowd(b, 100_000)
 		for i := range maxForgotten {
 			l.must(b, cancel(large(i).Tenant, large(i).IdempotencyKey))
 		}
-		index = l.index + 1
+		l.nowMS += 2 * defaultRetention.Milliseconds()
+		l.must(b, &Configure{Configuration: l.s.Configuration()}) // A leap of the clock needs two commands.
 		b.StartTimer()
-		if r := Apply(l.s, index, &Expire{Header{NowMS: 1 << 40}}); r.Expired != maxForgotten {
+		if r := l.must(b, &Expire{}); r.Expired != maxForgotten {
 			b.Fatal(r)
 		}
 	}
@@ -166,5 +166,19 @@ func BenchmarkCompact(b *testing.B) {
 	for b.Loop() {
 		l.s.all.dead = len(l.s.all.entries)
 		l.s.all.trim()
+	}
+}
+
+// BenchmarkDropCircuit is the longest removal of a circuit: its jobs are the newest of a full state.
+func BenchmarkDropCircuit(b *testing.B) {
+	for b.Loop() {
+		b.StopTimer()
+		l := circuitLab()
+		l.finishJobs(b, 2, 0, maxFinishedJobs-maxForgotten)
+		l.finishJobs(b, 1, maxFinishedJobs-maxForgotten, maxFinishedJobs)
+		b.StartTimer()
+		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Changes) <= maxForgotten {
+			b.Fatalf("%d changes", len(r.Changes))
+		}
 	}
 }

@@ -327,3 +327,39 @@ func TestBackupsKeepStoredCircuits(t *testing.T) {
 	is(2, Failed, func(j *Job) bool { return j.Code == fault.CodeLost })(t, l, Result{})
 	l.sound(t)
 }
+
+// finishJobs registers a circuit of tenant a, and submits and cancels the jobs with the given numbers.
+func (l *lab) finishJobs(t testing.TB, circuit, from, to int) {
+	l.must(t, putCircuit("a", circuit))
+	for i := from; i < to; i++ {
+		c := submitCircuit(i, "a", circuit)
+		l.must(t, c)
+		l.must(t, cancel(c.Tenant, c.IdempotencyKey))
+	}
+}
+
+func TestRemovalForgetsABoundedNumberOfJobs(t *testing.T) {
+	for _, c := range []Command{&DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}, putSized("a", 3, 200<<20)} {
+		l := circuitLab()
+		l.finishJobs(t, 2, 0, 1)
+		l.finishJobs(t, 1, 1, maxForgotten+2)
+		l.accept(t, putSized("a", 1, 250<<20))
+		for i, circuit := range []int{2, 4, 5} { // They fill the quota, and their live jobs protect them.
+			l.accept(t, putSized("a", circuit, 250<<20), submitCircuit(2*maxForgotten+i, "a", circuit))
+		}
+		l.pass(t, VerdictLifetime)
+		for _, left := range []int{1, 0} {
+			r := l.must(t, c)
+			if _, finished := l.s.CircuitJobs("a", circuitID(1)); finished != left || r.Partial != (left > 0) || l.has("a", 1) != r.Partial {
+				t.Fatalf("%T leaves %d jobs, want %d; partial: %t", c, finished, left, r.Partial)
+			}
+			if _, registers := c.(*PutCircuit); l.has("a", 3) != (registers && !r.Partial) {
+				t.Errorf("%T, partial: %t, but the new circuit is registered: %t", c, r.Partial, l.has("a", 3))
+			}
+			l.sound(t)
+		}
+		if _, finished := l.s.CircuitJobs("a", circuitID(2)); finished != 1 {
+			t.Errorf("%T forgets the job of another circuit", c)
+		}
+	}
+}

@@ -1,9 +1,6 @@
 package fsm
 
 import (
-	"maps"
-	"slices"
-
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/wire"
 )
@@ -63,8 +60,8 @@ func (c *PutCircuit) apply(t *change) *fault.Error {
 	if err != nil {
 		return err
 	}
-	for _, e := range evicted {
-		t.removeCircuit(e.key())
+	if !t.removeCircuits(evicted...) {
+		return nil
 	}
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	old := t.circuits[key]
@@ -103,19 +100,40 @@ func (c *DropCircuit) apply(t *change) *fault.Error {
 	if err := t.notFrozen(RegisteredFamily); err != nil && !t.ofCircuit[key].none() {
 		return err // an incident may have to recheck the proofs
 	}
-	t.removeCircuit(key)
-	t.event(Event{Kind: CircuitsChanged})
+	if t.removeCircuits(t.circuits[key]) {
+		t.event(Event{Kind: CircuitsChanged})
+	}
 	return nil
 }
 
-// removeCircuit forgets a circuit that has no live job. Its finished jobs go too, because a voter could
-// not verify their proofs without it.
-func (t *change) removeCircuit(key circuitKey) {
-	inOrder := func(a, b JobID) int { return compareJobs(t.jobs[a], t.jobs[b]) }
-	for _, id := range slices.SortedFunc(maps.Keys(t.ofCircuit[key].finished), inOrder) {
-		t.forget(t.jobs[id])
+// removeCircuits forgets circuits that have no live job, and reports whether it has done so. Their finished jobs go
+// first, because a voter could not verify their proofs without them. If there are more of these than one command may
+// forget, the oldest go, the circuits stay, and the result is Partial.
+func (t *change) removeCircuits(circuits ...*Circuit) bool {
+	keys, count := map[circuitKey]bool{}, 0
+	for _, c := range circuits {
+		keys[c.key()] = true
+		count += len(t.ofCircuit[c.key()].finished)
 	}
-	delete(t.circuits, key)
+	var oldest []*Job
+	for j := range t.ended.jobs() {
+		if len(oldest) == min(count, maxForgotten) {
+			break
+		}
+		if key, ok := j.circuitKey(); ok && keys[key] {
+			oldest = append(oldest, j)
+		}
+	}
+	for _, j := range oldest {
+		t.forget(j)
+	}
+	if t.result.Partial = count > maxForgotten; t.result.Partial {
+		return false
+	}
+	for key := range keys {
+		delete(t.circuits, key)
+	}
+	return true
 }
 
 func (s *State) checkIdle(key circuitKey) *fault.Error {

@@ -40,7 +40,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	if err := svc.Replica.StoreCircuit(ctx, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
-	result, err := svc.Commit.Propose(ctx, caller, put)
+	result, err := svc.complete(ctx, caller, put)
 	if err != nil {
 		return nil, err
 	}

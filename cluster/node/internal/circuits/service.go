@@ -66,11 +66,27 @@ func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 	if err != nil {
 		return nil, err
 	}
-	if _, err := svc.Commit.Propose(ctx, caller, &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}); err != nil {
+	if result, err := svc.complete(ctx, caller, &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}); err != nil {
+		if result != nil { // Proofs were deleted, although the circuit stays.
+			svc.Recorder.Record(caller, "circuit.remove", fingerprint.String(), "tenant", req.Tenant, "partial", "true")
+		}
 		return nil, err
 	}
 	svc.Recorder.Record(caller, "circuit.remove", fingerprint.String(), "tenant", req.Tenant)
 	return &rppv1.RemoveCircuitResponse{Circuit: circuit}, nil
+}
+
+// complete proposes a command until its result is not partial. With an error, it returns the last partial result, if any.
+func (svc *Service) complete(ctx context.Context, caller api.Caller, c fsm.Command) (last *fsm.Result, _ error) {
+	for {
+		result, err := svc.Commit.Propose(ctx, caller, c)
+		if err != nil {
+			return last, err
+		}
+		if last = result; !last.Partial {
+			return last, nil
+		}
+	}
 }
 
 func (svc *Service) find(ctx context.Context, tenant string, fingerprint fsm.Digest) (found *rppv1.Circuit, err error) {
