@@ -51,8 +51,11 @@ const (
 	MinPartialRounds, MaxPartialRounds = 8, 64
 )
 
-// MaxCells bounds the work of one proof (Job.Cost.Cells). It is a few minutes of one core.
+// MaxCells bounds the work of one proof (Job.Cost.Cells).
 const MaxCells = 1 << 31
+
+// MaxWorkNanoseconds is the CPU time that MaxCells stand for on one AVX2 core.
+const MaxWorkNanoseconds = MaxCells * cellCost
 
 var (
 	// ErrLimit is wrapped by the errors for a circuit or a job that exceeds one of the limits.

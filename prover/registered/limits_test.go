@@ -134,6 +134,30 @@ func TestPrepareRefuses(t *testing.T) {
 	}
 }
 
+// A node takes several times as long if its operand has left the caches, and a constraint is folded once for each
+// coefficient of the extension.
+func TestCellsCountSlowNodesAndConstraints(t *testing.T) {
+	sum := func(operand func(node int32) int32) uint64 {
+		sc := newScene(2)
+		for table := &sc.tables[0]; len(table.Nodes) < MaxNodes; {
+			n := int32(len(table.Nodes))
+			table.Nodes = append(table.Nodes, air.Node{Op: air.OpAdd, A: n - 1, B: operand(n)})
+		}
+		return Cells(sc.system(), []int{16})
+	}
+	if near, far := sum(func(int32) int32 { return 0 }), sum(func(n int32) int32 { return n / 2 }); far < 2*near {
+		t.Errorf("%d cells with distant operands, want at least twice %d", far, near)
+	}
+	constraints := func(degree int) uint64 {
+		sc := newScene(2)
+		sc.degree, sc.tables[0].Constraints = degree, make([]air.NodeID, MaxConstraints)
+		return Cells(sc.system(), []int{16})
+	}
+	if four, eight := constraints(4), constraints(8); 2*eight < 3*four {
+		t.Errorf("%d cells for an extension of degree 8, want at least 1.5 times %d", eight, four)
+	}
+}
+
 func TestCellsCountAllWork(t *testing.T) {
 	count := func(change func(*scene)) uint64 {
 		sc := newScene(2)

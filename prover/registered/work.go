@@ -14,6 +14,7 @@ import (
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
 // calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
+// constraintCost and missCost were measured separately, on tables of 2^20 constraints or nodes.
 const (
 	// cellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
 	cellCost = 100
@@ -33,9 +34,14 @@ const (
 
 	// For each row of the quotient:
 	quotientRowCost = 36   // times the degree of the extension
-	nodeCost        = 0.44 // for each node and each constraint
+	nodeCost        = 0.44 // for each node
+	constraintCost  = 0.19 // for each constraint, times the degree of the extension
 	messageCost     = 0.4  // for each message of a lookup, times the square of the extension's degree
 	fieldCost       = 0.25 // for each field of a message, times the degree of the extension
+
+	// missCost is added for each node of a table that keeps uncachedValues values of a row live. These exceed the
+	// processor's caches, so a node waits for its operand. A table with fewer live values pays its share.
+	missCost, uncachedValues = 0.8, 1 << 18
 
 	// compileCost is for each operation. The first job of a circuit on a device pays it.
 	compileCost = 400
@@ -64,7 +70,8 @@ func Cells(s *system.System, logHeights []int) uint64 {
 // tableCost is the cost of reading a table's trace, and of evaluating its constraints and lookups.
 func tableCost(s *system.System, table, logHeight int) float64 {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
-	row := quotientRowCost*d + nodeCost*float64(len(t.Nodes)+len(t.Constraints)) + extendCost*float64(t.Periodic)
+	node := nodeCost + missCost*min(1, float64(liveVectors(s, t))/uncachedValues)
+	row := quotientRowCost*d + node*float64(len(t.Nodes)) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
 	traceRow := traceCellCost * float64(t.Width)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
