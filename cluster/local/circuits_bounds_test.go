@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
@@ -124,7 +125,7 @@ func costliestCircuits(t *testing.T) []zeros {
 	wide := func(width int) zeros {
 		return zeros{name: "verify", logRows: 10, width: width, nodes: nodes, queries: registered.MaxQueries}
 	}
-	tall := func(logRows int) zeros { return zeros{name: "prove", logRows: logRows, nodes: nodes} }
+	tall := func(logRows int) zeros { return zeros{name: "prove", logRows: logRows, nodes: nodes, scattered: true} }
 	grinding := func(logRows int) zeros {
 		return zeros{name: "grind", logRows: logRows, grinding: registered.MaxPoWBits - shift - shift/4}
 	}
@@ -141,9 +142,16 @@ func costliestCircuits(t *testing.T) []zeros {
 // a built-in family, and another tenant proves its own circuit.
 func costliest(t *testing.T) (figures string) {
 	const quietJobs = 2 // of each of the two tenants
-	_, w := start(t, 3, 2)
-	ctx, stop := context.WithTimeout(t.Context(), time.Hour)
+	// The defaults must do. With the short leases of the other tests, one stall of the machine would restart a long proof.
+	_, w := start(t, 3, 2, func(o *Options) {
+		o.Adapt = func(_ string, c *config.Config) { c.Limits.QueueWait = config.Duration(time.Hour) }
+	})
+	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
+	if deadline, ok := t.Deadline(); ok { // The work is fixed, so only the timeout of the test bounds its time.
+		defer time.AfterFunc(time.Until(deadline)*9/10, stop).Stop()
+	}
+	began := time.Now()
 	w.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
 	loud, family, own := w.validator(ctx, t, "loud"), w.validator(ctx, t, "family"), w.validator(ctx, t, "own")
 	small, costly := zeros{name: "small"}, costliestCircuits(t)
@@ -152,6 +160,11 @@ func costliest(t *testing.T) (figures string) {
 	for _, z := range costly {
 		r := z.request(t)
 		r.Name = z.name
+		_, job, err := registered.PrepareAttached(z.system(t), "loud", z.statement(0), [32]byte{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("%+v has %.0f%% of the most work", z, 100*float64(job.Cost.Cells)/registered.MaxCells)
 		flood.Go(func() error {
 			for round := 0; ; {
 				r.Statement = z.statement(round)
@@ -174,6 +187,7 @@ func costliest(t *testing.T) (figures string) {
 				}
 				if round++; round == 1 {
 					kindsReleased.Add(1)
+					t.Logf("the first job of %q was released after %s", r.Name, time.Since(began).Round(time.Second))
 				}
 				loudJobs.Add(1)
 			}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -175,14 +176,20 @@ func errorOf[T any](_ T, err error) error { return err }
 type zeros struct {
 	name                                        string // of the table
 	logRows, width, nodes, constraints, queries int
-	grinding                                    int // bits, at every place
+	grinding                                    int  // bits, at every place
+	scattered                                   bool // each term is a random earlier sum, so that few operands are in the processor's caches
 }
 
 func (z zeros) system(t *testing.T) *system.System {
 	t.Helper()
 	table := air.Table{Name: z.name, Width: max(z.width, 1), Packed: true, MaxDegree: air.NoDegreeHint, Nodes: []air.Node{{Op: air.OpMain}}}
-	for len(table.Nodes) < z.nodes {
-		table.Nodes = append(table.Nodes, air.Node{Op: air.OpAdd, A: int32(len(table.Nodes) - 1)})
+	random := rand.New(rand.NewPCG(1, 1))
+	for n := int32(1); int(n) < z.nodes; n++ {
+		sum := air.Node{Op: air.OpAdd, A: n - 1}
+		if z.scattered {
+			sum.B = random.Int32N(n)
+		}
+		table.Nodes = append(table.Nodes, sum)
 	}
 	table.Constraints = slices.Repeat([]air.NodeID{air.NodeID(len(table.Nodes) - 1)}, max(z.constraints, 1))
 	params := fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: max(z.queries, 1), CommitPoWBits: z.grinding, QueryPoWBits: z.grinding}
