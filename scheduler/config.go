@@ -98,6 +98,8 @@ type Config struct {
 	// An attempt may take TimeLimitFactor times its prediction, within the bounds.
 	TimeLimitFactor            float64
 	TimeLimitMin, TimeLimitMax time.Duration
+	// CircuitTimeLimit replaces TimeLimitMax for the jobs of tenants' own circuits, unless it is zero.
+	CircuitTimeLimit time.Duration
 
 	// DecisionsMax is how many decisions View remembers.
 	DecisionsMax int
@@ -168,6 +170,7 @@ func (c Config) Validate() error {
 		{"HedgeSlack", c.HedgeSlack, 0, time.Hour},
 		{"TimeLimitMin", c.TimeLimitMin, time.Second, durationMax},
 		{"TimeLimitMax", c.TimeLimitMax, c.TimeLimitMin, durationMax},
+		{"CircuitTimeLimit", c.circuitTimeLimit(), time.Second, durationMax},
 	}
 	for _, d := range durations {
 		if d.value < d.min || d.value > d.max {

@@ -127,6 +127,7 @@ func (s *Scheduler) conducted(l *lease, r Report) bool {
 	if r.Outcome != Crashed && r.Outcome != OutOfMemory && r.Outcome != TimeLimit {
 		return false
 	}
+	j.timedOut = j.timedOut || r.Outcome == TimeLimit
 	j.avoid(l.device)
 	s.setApart(l.device.id)
 	for _, id := range j.crew {

@@ -118,7 +118,7 @@ func (s *Scheduler) feedLimit(j *job) time.Duration {
 			return limit
 		}
 	}
-	return limit + s.config.TimeLimitMax
+	return limit + max(s.config.TimeLimitMax, s.config.circuitTimeLimit())
 }
 
 // feedFailed takes the report that a witness did not arrive intact.

@@ -60,6 +60,7 @@ type job struct {
 	outgrown uint64
 	invalid  []DeviceID // devices that found the witness invalid
 	suspect  []WorkerID // on which it crashed or ran out of time, each once
+	timedOut bool       // an attempt has reached its time limit
 	// alone: suspected, so that it runs with nothing beside it.
 	alone       bool
 	attempts    int // that count against AttemptsMax

@@ -121,6 +121,7 @@ const (
 	CodeCallerAbsent   = "caller-absent"
 	CodeBadFeed        = "bad-feed"
 	CodeFeedStalled    = "feed-stalled"
+	CodeTimeLimit      = "time-limit"
 
 	CodeQueueFull    = "queue-full"
 	CodeTenantQuota  = "tenant-quota"

@@ -11,6 +11,12 @@ const registeredFamily = "registered"
 // aggregateFamily is the first name in the rate key of the node of an aggregation.
 const aggregateFamily = "aggregate"
 
+// registered reports whether the job is of a tenant's own circuit.
+func (j *job) registered() bool {
+	family, _, _ := strings.Cut(j.RateKey, "/")
+	return family == registeredFamily
+}
+
 type workKey struct {
 	class Class
 	rate  int

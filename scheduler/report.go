@@ -54,8 +54,10 @@ func (s *Scheduler) report(r Report) {
 		s.invalid(j, d, r)
 	case OutOfMemory:
 		s.short(j, d, r.Reason)
-	case Crashed, TimeLimit:
+	case Crashed:
 		s.suspect(j, d, r.Outcome, r.Reason)
+	case TimeLimit:
+		s.outOfTime(l, r.Reason)
 	case BadFeed, FeedStalled:
 		s.feedFailed(l, r)
 	default:

@@ -111,17 +111,6 @@ func (s *Scheduler) standingCount() int {
 	return n
 }
 
-// overran ends a part that its worker should have ended: it runs longer than its limit.
-func (s *Scheduler) overran(l *lease) {
-	s.cancel(l, "the job exceeded its time limit")
-	if l.split() {
-		l.job.splits = splitsMax
-		s.again(l.job, "a participant exceeded its time limit")
-		return
-	}
-	s.suspect(l.job, l.device, TimeLimit, "the worker did not stop the job")
-}
-
 // quarantineSpec proposes the quarantine and ends the job.
 func (s *Scheduler) quarantineSpec(j *job, reason string) {
 	s.end(j, reason)

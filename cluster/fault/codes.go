@@ -129,6 +129,8 @@ const (
 	CodeVerifiersDisagree Code = "C421-verifiers-disagree"
 	// CodeAggregateSet means that an aggregate or an aggregation belongs to a set of programs that the node cannot use.
 	CodeAggregateSet Code = "C422-aggregate-set"
+	// CodeTimeLimit means that the proof of a user's circuit did not finish within the time limit.
+	CodeTimeLimit Code = "C423-time-limit"
 )
 
 // Codes C5xx are about the cluster and its nodes.
@@ -251,6 +253,7 @@ var codes = map[Code]struct {
 	CodeCallerAbsent:   {Conflict, "submit the job again, and keep the program running until the proof is released"},
 	CodeBadFeed:        {Rejected, "submit the job again, and do not change the traces until the proof is released"},
 	CodeFeedStalled:    {Conflict, "check the network between the caller and the cluster, then submit the job again"},
+	CodeTimeLimit:      {Conflict, "use fewer rows or grinding bits, or ask an operator for a faster worker or a higher devices.circuit_time_limit"},
 
 	CodeNoAggregation:     {NotFound, "check the ID; a finished aggregation is deleted after the retention period"},
 	CodeNoHistory:         {NotFound, "check the name; the first aggregation that names a history creates it"},

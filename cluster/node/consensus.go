@@ -139,7 +139,7 @@ func schedulerConfig(s *self.Self) scheduler.Config {
 	l := s.Config.Limits
 	c.SplitMax, c.SplitCells, c.SplitBandwidth = l.SplitMax, uint64(l.SplitCells), float64(l.SplitMbit)*1e6/8
 	c.RepeatEvery, c.DeviceWait = l.GPURepeat, time.Duration(l.WaitForWorker)
-	c.TimeLimitMax = time.Duration(s.Config.Devices.TimeLimit)
+	c.TimeLimitMax, c.CircuitTimeLimit = time.Duration(s.Config.Devices.TimeLimit), time.Duration(s.Config.Devices.CircuitTimeLimit)
 	c.TimeLimitMin = min(c.TimeLimitMin, c.TimeLimitMax)
 	return c
 }

@@ -19,7 +19,7 @@ import (
 func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	in := &inputs{}
 	calls := w.call(p)
-	in.task = &Task{Spec: p.Spec, TimeLimit: shorterLimit(p.TimeLimit, w.cfg.TimeLimit), Alone: p.Alone, Exclusive: p.Exclusive()}
+	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
 	var err error
 	if len(p.Spec.Children) > 0 {
 		in.task.Witness, err = w.children(p, g)
@@ -104,7 +104,11 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 	return nil
 }
 
-// shorterLimit returns the shorter of two time limits, of which 0 means none.
-func shorterLimit(a, b time.Duration) time.Duration {
-	return min(cmp.Or(a, b), cmp.Or(b, a))
+// timeLimit returns the shorter of the leader's and the worker's time limit for a part. 0 means none.
+func (w *Worker) timeLimit(p *part) time.Duration {
+	own := w.cfg.TimeLimit
+	if p.Spec.IsRegistered() {
+		own = w.cfg.CircuitTimeLimit
+	}
+	return min(cmp.Or(p.TimeLimit, own), cmp.Or(own, p.TimeLimit))
 }

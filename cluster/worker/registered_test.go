@@ -49,3 +49,20 @@ func TestRegisteredCircuitComesUnderTheLease(t *testing.T) {
 		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_UNAVAILABLE)
 	})
 }
+
+func TestRegisteredCircuitHasItsOwnTimeLimit(t *testing.T) {
+	change := func(c *Config) {
+		c.Circuits, c.Cost = leasedCircuits{}, new(proving.Predictor).Cost
+		c.TimeLimit, c.CircuitTimeLimit = time.Minute, time.Hour
+	}
+	bubbleWith(t, change, func(r *rig) {
+		g := registeredGrant(1)
+		g.TimeLimitMs = (2 * time.Hour).Milliseconds()
+		r.connect().grant(g)
+		r.dev.set(func() {
+			if got := r.dev.tasks[0].TimeLimit; got != time.Hour {
+				r.t.Errorf("the task has the time limit %s", got)
+			}
+		})
+	})
+}

@@ -89,6 +89,7 @@ var failureCodes = map[string]fault.Code{
 	scheduler.CodeCallerAbsent:   fault.CodeCallerAbsent,
 	scheduler.CodeBadFeed:        fault.CodeBadFeed,
 	scheduler.CodeFeedStalled:    fault.CodeFeedStalled,
+	scheduler.CodeTimeLimit:      fault.CodeTimeLimit,
 }
 
 func failureCode(code string) fault.Code {

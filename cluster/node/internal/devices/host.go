@@ -72,7 +72,8 @@ func (dh *Host) Open() error {
 		Version: dh.Self.Version, Build: dh.Self.Build, Commands: fsm.CommandVersion, AggregateSet: set[:],
 		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
 		Relays: dh.offers(), Devices: dh.devices, TimeLimit: time.Duration(dh.Self.Config.Devices.TimeLimit),
-		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
+		CircuitTimeLimit: time.Duration(dh.Self.Config.Devices.CircuitTimeLimit),
+		Families:         quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Chance: random.Float64,
 	})
 	if err != nil {
 		dh.closeDevices()

@@ -1,0 +1,57 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
+
+// timeLimit is how long an attempt at the job may run on the device. If a tenant's circuit has run out of time
+// before, its prediction no longer counts.
+func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
+	most := s.config.TimeLimitMax
+	if j.registered() {
+		if most = s.config.circuitTimeLimit(); j.timedOut {
+			return most
+		}
+	}
+	return min(max(scale(float64(d.run(j))*s.config.TimeLimitFactor), s.config.TimeLimitMin), most)
+}
+
+func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
+
+// overran ends a part that its worker should have ended: it runs longer than its limit.
+func (s *Scheduler) overran(l *lease) {
+	s.cancel(l, "the job exceeded its time limit")
+	if l.split() {
+		l.job.splits, l.job.timedOut = splitsMax, true
+		s.again(l.job, "a participant exceeded its time limit")
+		return
+	}
+	s.outOfTime(l, "the worker did not stop the job")
+}
+
+// outOfTime handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of hanging.
+// A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one more attempt
+// if more time or another worker could help, and then fails. It is not quarantined, so that it can be submitted again
+// with a higher limit.
+func (s *Scheduler) outOfTime(l *lease, said string) {
+	j, d := l.job, l.device
+	if !j.registered() {
+		s.suspect(j, d, TimeLimit, said)
+		return
+	}
+	reason := fmt.Sprintf("%s on %s", TimeLimit, d.id)
+	if said != "" {
+		reason += ": " + clip(said)
+	}
+	s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
+	s.setback(j, d)
+	hopeless := l.timeLimit == s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.timedOut || !s.another(j))
+	j.timedOut = true
+	if hopeless || j.attempts >= s.config.AttemptsMax {
+		s.fail(j, CodeTimeLimit, reason)
+		return
+	}
+	s.again(j, reason+"; the next attempt runs alone, with the longest time limit")
+}

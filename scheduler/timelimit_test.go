@@ -1,0 +1,79 @@
+package scheduler
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+// Every attempt at the job reaches its time limit.
+func TestJobThatNeverFinishes(t *testing.T) {
+	const circuit, short, long = "registered/f/h", 1, 1 << 40
+	for name, c := range map[string]struct {
+		key     string
+		cells   uint64
+		workers []WorkerID
+		limits  []time.Duration // of the attempts
+		code    string          // empty for a quarantine
+	}{
+		"a long circuit on one worker":     {circuit, long, []WorkerID{"w"}, []time.Duration{time.Hour}, CodeTimeLimit},
+		"a long circuit on three workers":  {circuit, long, []WorkerID{"w", "x", "y"}, []time.Duration{time.Hour, time.Hour}, CodeTimeLimit},
+		"a short circuit on one worker":    {circuit, short, []WorkerID{"w"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
+		"a short circuit on three workers": {circuit, short, []WorkerID{"w", "x", "y"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
+		"a built-in family":                {"k", long, []WorkerID{"w", "x", "y"}, slices.Repeat([]time.Duration{10 * time.Minute}, 3), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := DefaultConfig()
+			config.HoldOff, config.SplitMax, config.TimeLimitMax, config.CircuitTimeLimit = 0, 1, 10*time.Minute, time.Hour
+			s := New(config, 1, start)
+			for _, w := range c.workers {
+				s.Step(start, joinOf(w, 1))
+			}
+			j := jobNumber(0)
+			j.RateKey, j.Cells = c.key, c.cells
+			var limits []time.Duration
+			var workers []WorkerID
+			code, quarantined := "", false
+			for events := []Event{JobAccepted{Job: j}}; len(events) > 0; events = events[1:] {
+				for _, a := range s.Step(start, events[0]) {
+					switch a := a.(type) {
+					case Grant:
+						limits, workers = append(limits, a.TimeLimit), append(workers, a.Worker)
+						events = append(events, Report{Worker: a.Worker, Device: a.Device, Job: a.Job, Fence: a.Fence, Outcome: TimeLimit})
+					case Fail:
+						code = a.Code
+					case QuarantineSpec:
+						quarantined = true
+					case QuarantineDevice:
+						t.Errorf("%+v", a)
+					}
+				}
+			}
+			if !slices.Equal(limits, c.limits) || code != c.code || quarantined != (c.code == "") {
+				t.Errorf("the attempts had the limits %v, and ended with the code %q; quarantined: %t", limits, code, quarantined)
+			}
+			if len(slices.Compact(workers)) != min(len(limits), len(c.workers)) {
+				t.Errorf("a worker had the job twice although there was another: %v", workers)
+			}
+		})
+	}
+}
+
+// A device that hangs does not fail a tenant's job while a second attempt is still running.
+func TestTimeLimitSparesAHedge(t *testing.T) {
+	config := DefaultConfig()
+	config.HoldOff, config.SplitMax = 0, 1
+	s := New(config, 1, start)
+	s.Step(start, joinOf("w", 1))
+	spec := jobNumber(0)
+	spec.RateKey, spec.Cells = "registered/f/h", 1<<40
+	s.Step(start, JobAccepted{Job: spec})
+	s.Step(start, joinOf("x", 1))
+	j := s.jobs[spec.ID]
+	first, second := j.leases[0], s.grant(j, s.devices[1], "hedge", "")
+	s.Step(start, Report{Worker: "w", Device: first.device.id, Job: j.ID, Fence: first.fence, Outcome: TimeLimit})
+	s.Step(start, Report{Worker: "x", Device: second.device.id, Job: j.ID, Fence: second.fence, Outcome: Proved})
+	if j.state != JobAssembled {
+		t.Errorf("the job is %s: %s", j.state, j.decision)
+	}
+}
