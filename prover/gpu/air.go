@@ -25,8 +25,8 @@ func (r *run) interpret(kernel string, e shard.Evaluation, table int, mats []vie
 		periodic.view = mats[0]
 	}
 	rows := launchRows(r.job, p, to-from)
-	code, scalars, scratch := r.upload(p.Code), r.upload(field.Words(e.Program.Scalars(e.Publics))), r.alloc(rows*p.Registers)
-	defer r.free(code, scalars, scratch)
+	code, scalars, scratch := constantsOf(p.Code), constantsOf(field.Words(e.Program.Scalars(e.Publics))), r.alloc(rows*p.Registers)
+	defer r.free(scratch)
 	for ; from < to; from += rows {
 		args := []any{code, len(p.Code) / 4, scalars, scratch, p.Registers, mats[0], mats[1], mats[2],
 			periodic.view, periodicPlace(r.job, table), periodic.shift, from, r.job.LogHeights[table]}
@@ -65,8 +65,7 @@ func (r *run) quotient(values driver.Buffer, first, table, from, to int) {
 		}
 	}
 	e := j.Constraints(table, &r.seen.Challenges, r.terminals[table])
-	coefficients := r.upload(field.Words(slices.Concat(e.Coefficients...)))
-	defer r.free(coefficients)
+	coefficients := constantsOf(field.Words(slices.Concat(e.Coefficients...)))
 	r.interpret("quotient", e, table, mats, from, to,
 		j.Sys.LogCosets(), r.x.Base.RootInv(j.LogHeights[table]), r.twiddles, coefficients, e.Program.Outputs(), values, first)
 }

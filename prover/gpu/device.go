@@ -18,6 +18,7 @@ type Device struct {
 	kernels  map[kernelKey]driver.Kernel
 	pool
 	staging
+	batch
 	err     error // the job's first
 	usage   Usage
 	samples sequence // chooses the leaves to audit
@@ -72,28 +73,34 @@ func (d *Device) kernel(p source.Program, name string) (k driver.Kernel, err err
 	return d.kernels[key], err
 }
 
-// launch runs so many items of a kernel for each column.
+// launch queues so many items of a kernel for each column.
 func (d *Device) launch(p source.Program, name string, items, columns int, args ...any) {
 	if d.err != nil || items == 0 {
 		return
 	}
 	k, err := d.kernel(p, name)
-	if err == nil {
-		d.usage.Launches++
-		d.queued = true
-		err = d.driver.Launch(k, pieces(items, source.Group), columns, appendArgs(appendArgs(nil, items), args...))
-	}
 	if err != nil {
 		d.err = fmt.Errorf("kernel %s: %w", name, err)
+		return
+	}
+	if d.reserve(args); d.err == nil {
+		d.queued = true
+		d.enqueue(call{name, k, pieces(items, source.Group), columns, d.appendArgs(d.appendArgs(nil, items), args...)})
 	}
 }
 
-func appendArgs(list []driver.Arg, args ...any) []driver.Arg {
+func (d *Device) appendArgs(list []driver.Arg, args ...any) []driver.Arg {
 	for _, a := range args {
 		arg := driver.Arg{Bytes: 4}
 		switch a := a.(type) {
 		case view:
-			list = appendArgs(list, a.buffer, a.row, a.column, a.down, a.across)
+			list = d.appendArgs(list, a.buffer, a.row, a.column, a.down, a.across)
+			continue
+		case *constants:
+			list = d.appendArgs(list, d.in.buffer, d.in.place(a))
+			continue
+		case result:
+			list = d.appendArgs(list, d.out.buffer, d.out.place(a))
 			continue
 		case driver.Buffer:
 			arg = driver.Arg{Value: uint64(a), Bytes: 8}

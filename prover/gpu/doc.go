@@ -6,8 +6,9 @@
 // committed order. Only the results of steps are copied back. As a check, the CPU hashes samples of
 // every Merkle tree again.
 //
-// The code of a step only queues work: kernels, and copies through pinned memory (transfer.go). The
-// host waits once, when the result of the step is asked for.
+// The code of a step only queues work: kernels, and copies through pinned memory (transfer.go). Small
+// inputs and results are copied in batches (batch.go). The host waits once, when the result of the step
+// is asked for.
 //
 // The first error of a job is kept. Later calls do nothing, so the code within a step does not need
 // to check for errors.

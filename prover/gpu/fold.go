@@ -33,10 +33,9 @@ func (r *run) reduce(h, at int) driver.Buffer {
 					inverses = append(inverses, r.ratios(field.E{}, x.One(), z, at*n, (at+1)*n))
 				}
 			}
-			alphas, claims := r.uploadExt(x.Powers(c.Alpha, m.Width)...), r.uploadExt(pairs...)
+			alphas, claims := r.extConstants(x.Powers(c.Alpha, m.Width)...), r.extConstants(pairs...)
 			r.launch(source.FRI.For(x), "reduce", n, 1, word.buffer, r.part(r.commitment(round.Kind).mats[i], at), m.Width,
 				alphas, claims, len(pairs)/2, inverses[0], inverses[len(inverses)-1])
-			r.free(alphas, claims)
 		}
 	}
 	r.free(inverses...)
@@ -62,8 +61,7 @@ func (r *run) codeword(rounds, at int) driver.Buffer {
 	for level := range arity + 1 {
 		squares = append(squares, r.x.Exp2(r.seen.Betas[rounds-1], level))
 	}
-	betas := r.uploadExt(squares...)
-	defer r.free(betas)
+	betas := r.extConstants(squares...)
 	for level := range arity {
 		n := r.length(log + arity - 1 - level)
 		half := r.alloc(n * r.x.D)

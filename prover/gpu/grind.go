@@ -15,9 +15,9 @@ func (d *Device) Solve(p challenger.Puzzle, s *system.System, bits int, from, to
 	if err != nil {
 		return 0, err
 	}
-	best, state := d.upload([]uint32{to}), d.upload(words)
-	defer d.free(best, state)
-	d.hash(h, "grind", int(to-from), best, state, at, int(from), 1<<bits-1)
+	best := d.newWord(to)
+	defer d.free(best)
+	d.hash(h, "grind", int(to-from), best, constantsOf(words), at, int(from), 1<<bits-1)
 	nonce := d.download(best, 0, 1)
 	d.wait()
 	return uint32(nonce[0]), d.err

@@ -13,16 +13,14 @@ import (
 
 // hasher is the program for one use of a hash function: leaves, nodes or grinding.
 type hasher struct {
-	program source.Program
-	perm    *poseidon2.Perm // if the program reads the round constants from a buffer
+	program   source.Program
+	constants *constants // the round constants, unless they are compiled in
 }
 
 // hash launches a kernel of a hasher.
 func (d *Device) hash(h hasher, kernel string, items int, args ...any) {
-	if h.perm != nil {
-		constants := d.upload(source.RoundConstants(h.perm))
-		defer d.free(constants)
-		args = append(args, constants)
+	if h.constants != nil {
+		args = append(args, h.constants)
 	}
 	d.launch(h.program, kernel, items, 1, args...)
 }
@@ -33,7 +31,7 @@ func anyPoseidon2(x *field.Ext, width int, perm *poseidon2.Perm) hasher {
 	if width == merkle.NodeWidth {
 		module = source.Poseidon2W16
 	}
-	return hasher{module.For(x), cmp.Or(perm, poseidon2.New(x.Base, width))}
+	return hasher{module.For(x), constantsOf(source.RoundConstants(cmp.Or(perm, poseidon2.New(x.Base, width))))}
 }
 
 // treeHashers returns the hashers of a system's trees over traces, or of FRI's own trees.

@@ -36,7 +36,7 @@ func (r *run) awaitTerminals() {
 func (r *run) lookups(v view, table int) {
 	r.commitment(system.Main)
 	t, trace := &r.job.Sys.Circuit.Tables[table], r.unextended[table]
-	prep, sound := r.newColumns(trace.height, t.PrepWidth), r.upload([]uint32{1})
+	prep, sound := r.newColumns(trace.height, t.PrepWidth), r.newWord(1)
 	defer r.free(trace.buffer, prep.buffer, sound)
 	if t.PrepWidth > 0 {
 		r.ship(matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}, ntt.Natural, prep)

@@ -37,7 +37,7 @@ const (
 	spareBytes = 16 << 20
 	// contextBytes estimates the memory that the driver takes for each further process.
 	contextBytes = 512 << 20
-	// smallWords is what Footprint allows for partial pages, constants and samples.
+	// smallWords is what Footprint allows for partial pages, and for the constants and results of a batch.
 	smallWords = 2 << 20
 )
 
@@ -76,6 +76,7 @@ func (d *Device) plan(need int64) {
 
 // reclaim takes back all buffers of a job that has ended.
 func (d *Device) reclaim() {
+	d.batch = batch{}
 	d.free(slices.Collect(maps.Keys(d.live))...)
 	if d.idleBytes > d.share() {
 		d.freeIdle()
@@ -140,6 +141,7 @@ func (d *Device) despiteFailure(do func()) {
 
 // wipeIdle overwrites the buffers that no job has, and waits until that is done.
 func (d *Device) wipeIdle() {
+	d.submit()
 	for words, idle := range d.idle {
 		for _, b := range idle {
 			if !d.unwiped[b] {

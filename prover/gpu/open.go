@@ -25,8 +25,7 @@ func (r *run) ratios(a, b, z field.E, from, to int) driver.Buffer {
 	for k := 1; k < x.D; k++ {
 		conjugates = times(conjugates, minus, x.Frobenius(z, k))
 	}
-	polynomials, out := r.uploadExt(slices.Concat(times(conjugates, a, b), times(conjugates, minus, z))...), r.alloc((to-from)*x.D)
-	defer r.free(polynomials)
+	polynomials, out := r.extConstants(slices.Concat(times(conjugates, a, b), times(conjugates, minus, z))...), r.alloc((to-from)*x.D)
 	r.launch(source.FRI.For(x), "ratios", to-from, 1, out, polynomials, r.twiddles, from)
 	return out
 }
@@ -71,6 +70,7 @@ func (r *run) weigh(v view, weights driver.Buffer) []field.E {
 	parts := r.alloc(count * v.width * r.x.D)
 	defer r.free(parts)
 	r.launch(p, "weigh", count, v.width, parts, v, v.height, v.width, weights)
-	r.launch(p, "total", v.width*r.x.D, 1, parts, count)
-	return r.downloadExt(parts, v.width)
+	sums, words := r.extResult(v.width)
+	r.launch(p, "total", len(words), 1, words, parts, count)
+	return sums
 }

@@ -82,6 +82,9 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 	for _, at := range shards {
 		r.queue(s, at)
 	}
+	if s.Kind != shard.Query { // the queries of all trees are started together, and make one batch
+		r.submit()
+	}
 }
 
 // Do implements shard.Accelerated. It waits for the GPU at most once, for all steps that have been started.

@@ -11,11 +11,11 @@ import (
 
 // Sizes of the staging area and of the copies through it.
 const (
-	blockWords   = 2 << 20 // pinned at a time
-	maxBlocks    = 16      // if they are full, the host waits for the GPU
-	alignWords   = 64      // every copy begins at a multiple
-	overlapWords = 1 << 16 // a smaller upload is not worth an event
-	copyWords    = 1 << 15 // a worker of the host copies so many at a time
+	blockWords  = 2 << 20 // pinned at a time
+	maxBlocks   = 16      // if they are full, the host waits for the GPU
+	alignWords  = 64      // every copy begins at a multiple
+	directWords = 1 << 16 // a smaller download joins the results of its batch
+	copyWords   = 1 << 15 // a worker of the host copies so many at a time
 )
 
 // staging is the pinned host memory through which all copies go, so that none makes the host wait. The
@@ -65,14 +65,16 @@ func (d *Device) pin() bool {
 
 // upload returns a new buffer with these words. The caller may change them at once.
 func (d *Device) upload(words []uint32) driver.Buffer {
+	d.submit()
 	b := d.alloc(len(words))
-	d.uploadTo(b, words)
+	d.send(b, words)
 	return b
 }
 
-// uploadTo fills the beginning of a buffer that has just been allocated.
-func (d *Device) uploadTo(b driver.Buffer, words []uint32) {
-	overlap := len(words) >= overlapWords && !d.busy[b]
+// send fills the beginning of a buffer that no launch has used since it was allocated. If earlier kernels do
+// not use the buffer either, the copy runs beside them.
+func (d *Device) send(b driver.Buffer, words []uint32) {
+	overlap := !d.busy[b]
 	for at := 0; at < len(words); {
 		pinned := d.stage(len(words) - at)
 		if d.err != nil {
@@ -103,15 +105,34 @@ func (d *Device) download(b driver.Buffer, from, count int) []field.Elem {
 
 // downloadTo is download into the caller's slice.
 func (d *Device) downloadTo(out []field.Elem, b driver.Buffer, from int) {
-	for words := field.Words(out); len(words) > 0; {
-		pinned := d.stage(len(words))
+	if len(out) < directWords {
+		d.launch(moving, "fetch", len(out), 1, result(out), b, from)
+		return
+	}
+	d.submit()
+	d.receive(b, from, field.Words(out))
+}
+
+// receive downloads consecutive words of a buffer into slices, which are not empty.
+func (d *Device) receive(b driver.Buffer, from int, to ...[]uint32) {
+	end := from
+	for _, words := range to {
+		end += len(words)
+	}
+	for from < end {
+		pinned := d.stage(end - from)
 		if d.err != nil {
 			return
 		}
 		d.usage.Downloaded += 4 * int64(len(pinned))
 		d.err = d.driver.Download(pinned, b, from)
-		d.arrivals = append(d.arrivals, arrival{words, pinned})
-		words, from = words[len(pinned):], from+len(pinned)
+		for from += len(pinned); len(pinned) > 0; {
+			n := min(len(pinned), len(to[0]))
+			d.arrivals = append(d.arrivals, arrival{to[0], pinned[:n]})
+			if pinned, to[0] = pinned[n:], to[0][n:]; len(to[0]) == 0 {
+				to = to[1:]
+			}
+		}
 	}
 }
 
@@ -121,7 +142,7 @@ func (d *Device) then(sequel func()) { d.sequels = append(d.sequels, sequel) }
 
 // wait completes all downloads. It does not wait for the GPU if there are none.
 func (d *Device) wait() {
-	if len(d.arrivals) > 0 {
+	if d.collect(); len(d.arrivals) > 0 {
 		d.drain()
 	}
 	for _, sequel := range d.sequels {
@@ -144,8 +165,10 @@ func (d *Device) drain() {
 	for _, a := range d.arrivals {
 		copy(a.to, a.pinned)
 	}
-	d.arrivals, d.used, d.queued = nil, 0, false
-	clear(d.busy)
+	d.arrivals, d.used, d.queued = nil, 0, d.in != nil
+	if !d.queued { // launches that are still held may use the buffers that have been freed
+		clear(d.busy)
+	}
 }
 
 // wipeStaging overwrites what copies have left in the staging area.

@@ -94,11 +94,12 @@ func userWords(j *shard.Job) int {
 			passing = max(passing, programWords(j, table))
 		}
 	}
-	// pick rounds its buffer up to a power of two. It then also exceeds the parts of a short matrix's opening.
-	picked := 2 * max(s.FRI.NumQueries, auditPaths) * widest
+	// The outbox holds the picked rows while other buffers are in use. The parts of a short matrix's opening are
+	// no larger than those rows.
+	picked := max(s.FRI.NumQueries, auditPaths) * widest
 	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
 	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
-	return salts + max(passing, picked) + rows
+	return salts + max(passing, picked) + picked + rows
 }
 
 // programWords bounds the buffers with which the interpreter evaluates a table, beyond scratchWords.

@@ -1,8 +1,6 @@
 package gpu
 
 import (
-	"math/bits"
-
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
@@ -41,7 +39,14 @@ func (d *Device) newColumns(height, width int) view {
 
 var moving = source.Move.For(nil)
 
-func (d *Device) wipe(v view) { d.launch(moving, "wipe", v.height, v.width, v) }
+func (d *Device) wipe(v view) { d.launch(moving, "set", v.height, v.width, v, 0) }
+
+// newWord returns a new buffer that begins with a word.
+func (d *Device) newWord(word uint32) driver.Buffer {
+	v := d.newColumns(1, 1)
+	d.launch(moving, "set", 1, 1, v, int(word))
+	return v.buffer
+}
 
 // arrange copies a matrix into the first rows of another, and reverses so many bits of each row's number: all
 // or none.
@@ -61,36 +66,36 @@ func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
 	}
 }
 
-// pickWords is the least size of the buffers of pick.
-const pickWords = 1 << 16
-
-// pick downloads some rows. Their number differs from proof to proof, so its buffers have only a few sizes:
-// a device that has made one proof then allocates nothing for the next.
+// pick downloads some rows.
 func (d *Device) pick(v view, rows []uint32) matrix.Matrix {
-	roomy := func(words int) driver.Buffer { return d.alloc(max(pickWords, 1<<bits.Len(uint(words)))) }
-	list, out := roomy(len(rows)), roomy(len(rows)*v.width)
-	defer d.free(list, out)
-	d.uploadTo(list, rows)
-	d.launch(moving, "pick", len(rows)*v.width, 1, out, v, v.width, list)
-	return matrix.Matrix{Width: v.width, Values: d.download(out, 0, len(rows)*v.width)}
+	out := make(result, len(rows)*v.width)
+	d.launch(moving, "pick", len(out), 1, out, v, v.width, constantsOf(rows))
+	return matrix.Matrix{Width: v.width, Values: out}
 }
 
-func (r *run) uploadExt(values ...field.E) driver.Buffer {
-	return r.upload(field.Words(shard.CodewordRows(r.x, values, 0).Values))
+// extConstants is constantsOf for elements of the extension.
+func (r *run) extConstants(values ...field.E) *constants {
+	return constantsOf(field.Words(shard.CodewordRows(r.x, values, 0).Values))
 }
 
-// downloadExt is download for elements of the extension.
-func (r *run) downloadExt(b driver.Buffer, count int) []field.E {
+// extResult returns elements of the extension, and the result from which they are taken at the next wait.
+func (r *run) extResult(count int) ([]field.E, result) {
 	out := make([]field.E, count)
 	if r.x.D == field.Stride[field.E]() {
-		r.downloadTo(field.Flatten(out), b, 0)
-		return out
+		return out, field.Flatten(out)
 	}
-	words := r.download(b, 0, count*r.x.D)
+	words := make(result, count*r.x.D)
 	r.then(func() {
 		for i := range out {
 			copy(out[i][:r.x.D], words[i*r.x.D:])
 		}
 	})
+	return out, words
+}
+
+// downloadExt is download for elements of the extension.
+func (r *run) downloadExt(b driver.Buffer, count int) []field.E {
+	out, words := r.extResult(count)
+	r.downloadTo(words, b, 0)
 	return out
 }

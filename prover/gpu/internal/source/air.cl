@@ -4,7 +4,7 @@
 
 // The program's matrices are a, b and c. The place `periodic` names its periodic columns d instead, each row of
 // which serves 2^shift committed rows.
-#define PROGRAM GLOBAL const uint4 *code, uint length, IN scalars, OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), \
+#define PROGRAM GLOBAL const uint4 *code, uint codeAt, uint length, GIVEN(scalars), OUT scratch, uint registers, VIEW(a), VIEW(b), VIEW(c), \
   VIEW(d), uint periodic, uint shift, uint first, uint bits
 
 // The first NEAR registers of a program are in shared memory, and the others are in the buffer scratch.
@@ -37,6 +37,7 @@
 // 16-byte word, one step before it is needed.
 #define RUN(output)                                                            \
   uint last = 0;                                                               \
+  code += codeAt / 4, SEEK(scalars);                                           \
   uint4 ahead = code[0];                                                       \
   LOOP(pc, length) {                                                           \
     const uint4 instruction = ahead;                                           \
@@ -53,14 +54,14 @@
 
 // quotient multiplies each output by its coefficient in the row's chunk, and adds the products. end is the
 // last point of the trace domain.
-KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, IN coefficients, uint outputs, OUT to, uint from) {
+KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, GIVEN(coefficients), uint outputs, OUT to, uint from) {
   ROW(blowup);
   uint point = mul(GENERATOR, twiddles[r]), notFirst = sub(point, ONE), notLast = sub(point, end);
   uint both = mul(sub(power(point, 1u << bits), ONE), inverse(mul(notFirst, notLast)));
   regs[0] = mul(both, notLast);
   regs[GROUP] = mul(both, notFirst);
   regs[2 * GROUP] = notLast;
-  coefficients += (r >> bits) * outputs * D;
+  coefficients += coefficientsAt + (r >> bits) * outputs * D;
   ulong sum[D];
   EACH(e, D) sum[e] = 0;
   RUN(EACH(e, D) sum[e] = plus(sum[e], x, coefficients[k * D + e]))

@@ -36,6 +36,12 @@
 #define VIEW(m) OUT m, uint m##Row, uint m##Column, uint m##Down, uint m##Across
 #define AT(m, r, c) m[(ulong)(m##Row + (r)) * m##Down + (ulong)(m##Column + (c)) * m##Across]
 
+// Small inputs and results lie in buffers that many launches share. Each has two arguments, the buffer and a
+// position in it. SEEK moves the pointer to that position.
+#define GIVEN(p) IN p, uint p##At
+#define RESULT(p) OUT p, uint p##At
+#define SEEK(p) p += p##At
+
 INLINE uint least(uint a, uint b) { return a < b ? a : b; }
 
 INLINE uint swapped(uint x) { return x << 24 | (x & 0xff00u) << 8 | (x >> 8 & 0xff00u) | x >> 24; }

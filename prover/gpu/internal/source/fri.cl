@@ -14,8 +14,9 @@ INLINE void addProduct(uint *sum, const uint *a, IN b) {
 
 // ratios evaluates a quotient of two polynomials of degree D at committed rows: one over the extension,
 // then one over the base field, each from its highest coefficient.
-KERNEL ratios(uint items, OUT to, IN polynomials, IN twiddles, uint first) {
+KERNEL ratios(uint items, OUT to, GIVEN(polynomials), IN twiddles, uint first) {
   TAKE(i);
+  SEEK(polynomials);
   uint x = mul(GENERATOR, twiddles[first + i]), below = 0, above[D];
   EACH(e, D) above[e] = 0;
   LOOP(k, D + 1) {
@@ -38,18 +39,20 @@ KERNEL weigh(uint items, OUT parts, VIEW(m), uint height, uint width, IN weights
   EACH(e, D) parts[(i * width + COLUMN) * D + e] = reduced(sum[e]);
 }
 
-// total adds all parts to the first.
-KERNEL total(uint items, OUT parts, uint count) {
+// total adds up the parts.
+KERNEL total(uint items, RESULT(to), IN parts, uint count) {
   TAKE(i);
+  SEEK(to);
   uint sum = 0;
   for (uint k = 0; k < count; k++) sum = add(sum, parts[k * items + i]);
-  parts[i] = sum;
+  to[i] = sum;
 }
 
 // reduce adds start·(sum - Σ α^c·m[c])/(z - x) to a codeword, for one point z or two. claims has start and
 // sum of each; here and next have 1/(z - x).
-KERNEL reduce(uint items, OUT word, VIEW(m), uint width, IN alphas, IN claims, uint points, IN here, IN next) {
+KERNEL reduce(uint items, OUT word, VIEW(m), uint width, GIVEN(alphas), GIVEN(claims), uint points, IN here, IN next) {
   TAKE(r);
+  SEEK(alphas), SEEK(claims);
   ulong at = (ulong)r * D, row[D];
   uint sum[D];
   EACH(e, D) row[e] = 0, sum[e] = word[at + e];
@@ -68,8 +71,9 @@ KERNEL reduce(uint items, OUT word, VIEW(m), uint width, IN alphas, IN claims, u
 
 // fold halves a codeword with betas[level], by the inverse twiddles. With roll, it adds an input times the
 // next of them.
-KERNEL fold(uint items, OUT to, IN word, IN twiddles, uint first, IN betas, uint level, IN input, uint roll) {
+KERNEL fold(uint items, OUT to, IN word, IN twiddles, uint first, GIVEN(betas), uint level, IN input, uint roll) {
   TAKE(i);
+  SEEK(betas);
   ulong at = (ulong)i * D;
   uint even[D], odd[D], over = mul(twiddles[2 * (first + i)], HALF);
   EACH(e, D) {

@@ -1,8 +1,8 @@
-// Kernels that only move or clear words.
+// Kernels that only move or set words.
 
-KERNEL wipe(uint items, VIEW(m)) {
+KERNEL set(uint items, VIEW(m), uint word) {
   TAKE(r);
-  AT(m, r, COLUMN) = 0;
+  AT(m, r, COLUMN) = word;
 }
 
 // arrange copies a matrix into another layout. If bits is not 0, that many bits of each row's number are
@@ -23,7 +23,15 @@ KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
 }
 
 // pick copies the listed rows, one after another.
-KERNEL pick(uint items, OUT to, VIEW(from), uint width, IN rows) {
+KERNEL pick(uint items, RESULT(to), VIEW(from), uint width, GIVEN(rows)) {
   TAKE(i);
+  SEEK(to), SEEK(rows);
   to[i] = AT(from, rows[i / width], i % width);
+}
+
+// fetch copies consecutive words.
+KERNEL fetch(uint items, RESULT(to), IN from, uint first) {
+  TAKE(i);
+  SEEK(to);
+  to[i] = from[(ulong)first + i];
 }

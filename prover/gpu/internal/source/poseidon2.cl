@@ -46,7 +46,7 @@ INLINE uint shifted(uint sum, uint x, uint d) {
 // A user's circuit has any round constants. Every kernel receives them as its last argument, in the
 // layout of RoundConstants.
 #define STATE WIDTH
-#define CONSTANTS , IN constants
+#define CONSTANTS , GIVEN(constants)
 MIX(mixAny, WIDTH)
 
 INLINE void permuteWith(uint *s, IN constants) {
@@ -56,7 +56,7 @@ INLINE void permuteWith(uint *s, IN constants) {
   ROUNDS(WIDTH, mixAny, full, partial, external, internal, DIAGONAL)
 }
 
-#define permute(s) permuteWith(s, constants)
+#define permute(s) permuteWith(s, constants + constantsAt)
 #if WIDTH == 16
 #define compress(s) permute(s)
 #endif

@@ -50,8 +50,9 @@ KERNEL nodes(uint items, OUT tree, uint rows CONSTANTS) {
 
 #ifdef drawn
 // grind lowers best to the smallest nonce after which the bits of the mask are zero.
-KERNEL grind(uint items, OUT best, IN state, uint at, uint first, uint mask CONSTANTS) {
+KERNEL grind(uint items, OUT best, GIVEN(state), uint at, uint first, uint mask CONSTANTS) {
   TAKE(n);
+  SEEK(state);
   uint s[STATE], nonce = mul(first + n, R_SQUARED);
   EACH(i, STATE) s[i] = state[i] ^ (i == at ? nonce : 0);
   if ((drawn(s, at) & mask) == 0) LOWER(best, first + n);
