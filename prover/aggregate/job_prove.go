@@ -89,7 +89,7 @@ func (k *Key) prove(run *program.Run, r *Record, o proving.Options) ([]byte, err
 	proof, err := k.loaded.prove(run, how)
 	switch {
 	case err == nil && o.Accelerator != nil:
-		err = verifier.VerifyBytes(k.loaded.key.Sys, st, proof, codec.MaxProofBytes)
+		err = verifier.VerifyBytesOn(o.Device.For, k.loaded.key.Sys, st, proof, codec.MaxProofBytes)
 	case !errors.Is(err, stark.ErrContradiction) && !errors.Is(err, stark.ErrResult):
 		return proof, err
 	}

@@ -144,9 +144,11 @@ func (e *encoder[T]) exts(v []T) {
 
 func (e *encoder[T]) elems(v []field.Elem) {
 	e.length(len(v))
+	b := slices.Grow(e.b, field.WordBytes*len(v)) // a local slice needs no write barriers
 	for _, c := range v {
-		e.b = field.AppendWord(e.b, c)
+		b = field.AppendWord(b, c)
 	}
+	e.b = b
 }
 
 func (e *encoder[T]) optionalExts(v []T) {

@@ -63,21 +63,22 @@ func (s *session[T]) fold() ([][]field.Elem, error) {
 // openRounds checks that the rounds' trees contain the rows that were folded.
 func (s *session[T]) openRounds(opened [][]field.Elem) error {
 	n, h := len(s.indices), s.logMax
-	at := append(s.ints.Take(n, 0)[:0], s.indices...)
-	row, rows := s.rows.Take(n, 0), s.queries.Take(n, 0)
+	list := make([]treeOpening, len(s.arities))
 	for i, a := range s.arities {
 		h -= a
 		width := s.Ext.D << a
-		for q := range at {
-			at[q] >>= a
+		at, row, rows := s.ints.Take(n, 0), s.rows.Take(n, 0), s.queries.Take(n, 0)
+		for q, index := range s.indices {
+			at[q] = index >> (s.logMax - h)
 			row[q] = opened[i][q*width:][:width]
 			rows[q] = row[q : q+1]
 		}
 		shape := merkle.Shape{LogHeights: []int{h}, Widths: []int{width}}
 		in := codec.BatchOpening{Rows: rows, Siblings: s.p.Rounds[i].Siblings, Salts: s.p.Rounds[i].Salts}
-		if err := s.open(s.folds, &shape, s.p.Commits[i], at, &in); err != nil {
-			return fmt.Errorf("%w: round %d: %w", ErrRoundOpening, i, err)
-		}
+		list[i] = s.opening(s.folds, shape, s.p.Commits[i], at, &in)
+	}
+	if i, err := s.checkOpenings(list); err != nil {
+		return fmt.Errorf("%w: round %d: %w", ErrRoundOpening, i, err)
 	}
 	return nil
 }

@@ -51,14 +51,17 @@ type VerifierOf[T field.Element] struct {
 	Folds *Trees
 	// Salt is the number of elements after each row in the trees over the inputs.
 	Salt int
+	// Loop, such as a device's method For, checks several Merkle trees at the same time. It may be nil, and the
+	// result does not depend on it.
+	Loop func(n int, body func(from, to int))
 
-	ints    slab.Slab[int]
-	elems   slab.Slab[field.Elem]
-	exts    slab.Slab[T]
-	rows    slab.Slab[[]field.Elem]
-	queries slab.Slab[[][]field.Elem]
-	powers  field.PowersOf[T]
-	checker merkle.Checker
+	ints     slab.Slab[int]
+	elems    slab.Slab[field.Elem]
+	exts     slab.Slab[T]
+	rows     slab.Slab[[]field.Elem]
+	queries  slab.Slab[[][]field.Elem]
+	powers   field.PowersOf[T]
+	checkers []merkle.Checker
 }
 
 // Verify checks that the claims of all rounds hold, given that the transcript has
@@ -250,9 +253,9 @@ func (s *session[T]) claimed() [][][][]T {
 }
 
 func (s *session[T]) openInputs() error {
-	at := s.ints.Take(len(s.indices), 0)
-	for i := range s.p.Inputs {
-		r, in := &s.rounds[i], &s.p.Inputs[i]
+	list := make([]treeOpening, len(s.p.Inputs))
+	for i := range list {
+		r, in, at := &s.rounds[i], &s.p.Inputs[i], s.ints.Take(len(s.indices), 0)
 		shape := merkle.Shape{LogHeights: s.ints.Take(len(r.Mats), 0)[:0], Widths: s.ints.Take(len(r.Mats), 0)[:0]}
 		for j, m := range r.Mats {
 			shape.LogHeights = append(shape.LogHeights, m.LogHeight)
@@ -261,10 +264,10 @@ func (s *session[T]) openInputs() error {
 		for q, idx := range s.indices {
 			at[q] = idx >> (s.logMax - shape.LogMax())
 		}
-		trees := Trees{s.Suite, s.Params.CapHeight, s.Salt}
-		if err := s.open(trees, &shape, r.Cap, at, in); err != nil {
-			return fmt.Errorf("%w: commitment %d: %w", ErrInputOpening, i, err)
-		}
+		list[i] = s.opening(Trees{s.Suite, s.Params.CapHeight, s.Salt}, shape, r.Cap, at, in)
+	}
+	if i, err := s.checkOpenings(list); err != nil {
+		return fmt.Errorf("%w: commitment %d: %w", ErrInputOpening, i, err)
 	}
 	return nil
 }

@@ -13,7 +13,10 @@ func (p *Prepared) accelerate(k *Keys, chainID uint64, want [][]field.Elem, o Op
 	if o.Frugal {
 		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
 	}
-	return Accelerate(o, func(o Options) (*Made, error) { return k.verified(p.whole(k, chainID, want, o)) })
+	return Accelerate(o, func(o Options) (*Made, error) {
+		made, err := p.whole(k, chainID, want, o)
+		return k.verified(o.Device, made, err)
+	})
 }
 
 // Accelerate makes an attempt, which returns ErrFault if its proof is spoiled. The accelerator of the

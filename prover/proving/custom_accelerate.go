@@ -48,7 +48,7 @@ func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, se
 	o.Consume = false
 	proof, spoiled := c.prove(w, o)
 	if spoiled == nil {
-		spoiled = verifier.VerifyBytes(c.Sys, st, proof, definition.MaxProofBytes)
+		spoiled = verifier.VerifyBytesOn(o.Device.For, c.Sys, st, proof, definition.MaxProofBytes)
 	} else if !endsWithoutProof(spoiled) {
 		return nil, spoiled
 	}

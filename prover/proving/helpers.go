@@ -71,16 +71,17 @@ func (p *Prepared) share(k *Keys, chainID uint64, want [][]field.Elem, o Options
 		return nil, err
 	}
 	helpers.Conduct(&s.seat)
-	return k.verified(p.conduct(k, chainID, &stark.Witness{Traces: s.traces, Publics: s.seat.Job.Publics}, want, o, stark.Options{
+	made, err := p.conduct(k, chainID, &stark.Witness{Traces: s.traces, Publics: s.seat.Job.Publics}, want, o, stark.Options{
 		Own: s.seat.Part, Runner: func(*shard.Job, *shard.Participant) shard.Runner { return helpers },
-	}))
+	})
+	return k.verified(o.Device, made, err)
 }
 
 // verified judges a proof to which other devices have contributed.
-func (k *Keys) verified(made *Made, err error) (*Made, error) {
+func (k *Keys) verified(dev device.Device, made *Made, err error) (*Made, error) {
 	if err == nil {
 		f := made.File
-		err = verifier.VerifyBytes(k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
+		err = verifier.VerifyBytesOn(dev.For, k.PK.Sys, &verifier.Statement{LogHeights: f.LogHeights, Publics: f.Publics}, f.Proof, codec.MaxProofBytes)
 	} else if !errors.Is(err, stark.ErrResult) {
 		return nil, err
 	}

@@ -119,7 +119,7 @@ func (r *Order) verified(attempt func(Options) ([]byte, error), o Options) (proo
 	proof, err = attempt(o)
 	switch {
 	case err == nil:
-		if err = verifier.VerifyBytes(r.Key.Sys, r.Statement, proof, container.MaxRegisteredProofBytes); err == nil {
+		if err = verifier.VerifyBytesOn(o.Device.For, r.Key.Sys, r.Statement, proof, container.MaxRegisteredProofBytes); err == nil {
 			return proof, nil
 		}
 	case !endsWithoutProof(err):

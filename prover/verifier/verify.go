@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 )
@@ -26,13 +27,19 @@ type Statement struct {
 
 // VerifyBytes decodes a proof of at most limit bytes and verifies it.
 func VerifyBytes(s *system.System, st *Statement, b []byte, limit int) error {
-	if s.Ext.Wide() {
-		return verifyBytes[field.E8](s, st, b, limit)
-	}
-	return verifyBytes[field.E](s, st, b, limit)
+	return VerifyBytesOn(nil, s, st, b, limit)
 }
 
-func verifyBytes[T field.Element](s *system.System, st *Statement, b []byte, limit int) error {
+// VerifyBytesOn is VerifyBytes with a loop, such as a device's method For, that makes independent checks at
+// the same time. The result is the same with every loop.
+func VerifyBytesOn(loop func(n int, body func(from, to int)), s *system.System, st *Statement, b []byte, limit int) error {
+	if s.Ext.Wide() {
+		return verifyBytes[field.E8](loop, s, st, b, limit)
+	}
+	return verifyBytes[field.E](loop, s, st, b, limit)
+}
+
+func verifyBytes[T field.Element](loop parallel.Loop, s *system.System, st *Statement, b []byte, limit int) error {
 	pool := &memories[field.Stride[T]()]
 	m, ok := pool.Get().(*memory[T])
 	if !ok {
@@ -42,9 +49,11 @@ func verifyBytes[T field.Element](s *system.System, st *Statement, b []byte, lim
 	if err != nil {
 		return reject(err)
 	}
+	m.fri.Loop = loop
 	if err := newVerification(s, st, p, &m.fri).run(); err != nil {
 		return reject(err)
 	}
+	m.fri.Loop = nil // the pool must not keep a device alive
 	pool.Put(m)
 	return nil
 }
@@ -103,10 +112,12 @@ func (v *verification[T]) run() error {
 	if err != nil {
 		return err
 	}
-	if err := v.fri.Verify(v.t, v.openings(claim.Point.Zeta), &v.p.FRI); err != nil {
-		return err
+	checks := [...]func() error{
+		func() error { return v.fri.Verify(v.t, v.openings(claim.Point.Zeta), &v.p.FRI) },
+		func() error { return v.CheckClaim(claim) },
 	}
-	return v.CheckClaim(claim)
+	_, err = parallel.FirstError(v.fri.Loop, len(checks), func(_, i int) error { return checks[i]() })
+	return err
 }
 
 // replay absorbs the proof up to ζ and draws the challenges.

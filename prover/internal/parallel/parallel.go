@@ -57,3 +57,25 @@ func On(workers int) Loop {
 func Blocks(loop Loop, n, size int, body func(from, to int)) {
 	loop((n+size-1)/size, func(a, b int) { body(a*size, min(b*size, n)) })
 }
+
+// FirstError has a loop call check for 0 to n-1, and returns the lowest i whose call fails, with its error. Calls that
+// may run at the same time get different numbers below n as worker. A nil loop makes the calls in order.
+func FirstError(loop Loop, n int, check func(worker, i int) error) (int, error) {
+	if loop == nil {
+		loop = On(1)
+	}
+	errs := make([]error, n)
+	loop(n, func(from, to int) {
+		for i := from; i < to; i++ {
+			if errs[i] = check(from, i); errs[i] != nil {
+				return
+			}
+		}
+	})
+	for i, err := range errs {
+		if err != nil {
+			return i, err
+		}
+	}
+	return n, nil
+}
