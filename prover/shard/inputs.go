@@ -3,6 +3,7 @@ package shard
 import (
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/device"
+	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
@@ -20,10 +21,10 @@ func (j *Job) Mask(dev device.Device, purpose mask.Purpose, k system.RoundKind, 
 func (j *Job) SaltRows(dev device.Device, id TreeID, mat, first, height int) matrix.Matrix {
 	const piece = mask.BlockElements // rows, so that a piece consists of whole blocks
 	salts := matrix.Get(height, j.Trees(id).Salt)
-	dev.For((height+piece-1)/piece, func(a, b int) {
+	parallel.Blocks(dev.For, height, piece, func(start, end int) {
 		reader := j.saltReader(id, mat, first, height)
-		for from := a * piece; from < min(b*piece, height); from += piece {
-			to := min(from+piece, height)
+		for from := start; from < end; from += piece {
+			to := min(from+piece, end)
 			copy(salts.Rows(from, to).Values, reader.Rows(from, to).Values)
 		}
 	})

@@ -16,9 +16,9 @@ func (l Loop) Chunks(n, size int, do func(from, to int)) {
 		parallel.Chunks(n, size, do)
 		return
 	}
-	l((n+size-1)/size, func(first, end int) {
-		for i := first; i < end; i++ {
-			do(i*size, min((i+1)*size, n))
+	parallel.Blocks(l, n, size, func(from, to int) {
+		for ; from < to; from += size {
+			do(from, min(from+size, to))
 		}
 	})
 }
