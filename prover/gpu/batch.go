@@ -53,8 +53,9 @@ type outbox struct {
 
 // batch is the inbox and the outbox that are being filled. Either is nil until a launch needs it.
 type batch struct {
-	in  *inbox
-	out *outbox
+	in    *inbox
+	out   *outbox
+	spare []uint32 // the memory of the last inbox
 }
 
 // padded is the space that constants take. The interpreter loads four words at a time, which must be aligned.
@@ -82,7 +83,7 @@ func (d *Device) reserve(args []any) {
 	// The inbox comes second, because both collect and alloc may submit it.
 	if given && (d.in == nil || len(d.in.words)+missing > d.live[d.in.buffer]) {
 		d.submit()
-		d.in = &inbox{buffer: box(all)}
+		d.in = &inbox{buffer: box(all), words: d.spare}
 	}
 }
 
@@ -120,7 +121,7 @@ func (d *Device) submit() {
 		return
 	}
 	d.send(in.buffer, in.words)
-	d.in = nil
+	d.in, d.spare = nil, in.words[:0]
 	for _, c := range in.held {
 		d.enqueue(c)
 	}

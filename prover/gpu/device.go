@@ -19,9 +19,10 @@ type Device struct {
 	pool
 	staging
 	batch
-	err     error // the job's first
-	usage   Usage
-	samples sequence // chooses the leaves to audit
+	err      error // the job's first
+	usage    Usage
+	takeTurn func() (give func()) // nil unless the card is shared
+	samples  sequence             // chooses the leaves to audit
 }
 
 func newDevice(info Info, d driver.Driver) *Device {
@@ -54,6 +55,16 @@ type Usage struct {
 func (d *Device) Usage() (u Usage) {
 	u, d.usage = d.usage, u
 	return u
+}
+
+// Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
+// most its SlotRoom. A single job may take more than that, if the memory is free.
+//
+// The Devices take turns at committing to their traces, which is the longest step of a proof. Otherwise their
+// proofs would catch up with each other there, and then leave the card idle together. A Device calls takeTurn
+// before that step, and the function that takeTurn returns after it.
+func (d *Device) Share(slots int, takeTurn func() (give func())) {
+	d.slots, d.takeTurn = max(slots, 1), takeTurn
 }
 
 // Close wipes the device's memory and lets it go.

@@ -109,6 +109,11 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 	path, clock := filepath.Join(f.TempDir(), "trace"), &loopClock{now: f.hostTime}
 	var got []byte
 	f.card.samples = 0 // A replay must audit the same leaves as the recorded proof.
+	var turns []feed.Call
+	f.card.Share(proofsInFlight, func() func() {
+		turns = append(turns, feed.Call{At: f.hostTime(), Kind: feed.TakeTurn})
+		return func() { turns = append(turns, feed.Call{At: f.hostTime(), Kind: feed.GiveTurn}) }
+	})
 	f.trace(path)
 	p.Host = span.Record(f.hostTime, func(r *span.Recorder) {
 		clock.Recorder = r
@@ -120,6 +125,8 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 	must(f.T, err)
 	p.Calls, err = feed.Parse(string(text))
 	must(f.T, err)
+	p.Calls = append(p.Calls, turns...)
+	slices.SortStableFunc(p.Calls, func(a, b feed.Call) int { return cmp.Compare(a.At, b.At) })
 	u, n := f.card.Usage(), feed.Count(p.Calls, nil)
 	if !bytes.Equal(got, want) || u.Tasks == 0 || u.Fallbacks > 0 {
 		f.Fatalf("the card has not made the CPU's proof: %+v", u)

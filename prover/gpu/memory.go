@@ -53,10 +53,6 @@ func SlotRoom(i Info, slots int) int64 {
 	return max(Room(i)/n-(n-1)*contextBytes, 0)
 }
 
-// Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
-// most its SlotRoom. A single job may take more than that, if the memory is free.
-func (d *Device) Share(slots int) { d.slots = max(slots, 1) }
-
 // share is the most that the pool keeps between jobs.
 func (d *Device) share() int64 { return SlotRoom(d.Info, d.slots) }
 

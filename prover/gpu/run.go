@@ -36,7 +36,8 @@ type run struct {
 	words       map[wordKey]driver.Buffer
 	searched    search
 
-	started map[taskKey]*shard.Result // complete after the next wait
+	started  map[taskKey]*shard.Result // complete after the next wait
+	giveTurn func()                    // nil unless the job has the turn (see Share)
 }
 
 // taskKey is a step for one shard.
@@ -65,6 +66,7 @@ func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 
 // Release implements shard.Accelerated. After a hiding proof, it wipes the device.
 func (r *run) Release() {
+	r.endTurn()
 	r.arrivals, r.sequels, r.host = nil, nil, nil
 	if r.reclaim(); r.job.Sys.Hides() {
 		r.Wipe()
@@ -91,7 +93,8 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
 	out := r.queue(s, at)
 	delete(r.started, taskKey{s, at})
-	if r.wait(); r.err == nil && s.Kind == shard.Grind {
+	r.wait()
+	if r.endTurn(); r.err == nil && s.Kind == shard.Grind {
 		out.Nonce, err = r.grind(s, at)
 	}
 	if err = cmp.Or(r.err, err); err != nil {
@@ -109,6 +112,9 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 	}
 	out = new(shard.Result)
 	r.started[taskKey{s, at}] = out
+	if s.Kind == shard.Commit && s.Tree.Round == system.Main && r.takeTurn != nil && r.commitments[system.Main] == nil {
+		r.giveTurn = r.takeTurn()
+	}
 	switch r.seen = s.Seen; s.Kind {
 	case shard.Commit, shard.CommitFold:
 		t := r.subtree(s.Tree, at)
@@ -129,6 +135,14 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 		r.query(out, s, at)
 	}
 	return out
+}
+
+// endTurn lets the next Device of the card commit to its traces.
+func (r *run) endTurn() {
+	if r.giveTurn != nil {
+		r.giveTurn()
+		r.giveTurn = nil
+	}
 }
 
 // part is a shard's rows of a matrix.

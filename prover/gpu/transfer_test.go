@@ -9,19 +9,21 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 
-// watched is a driver with little memory, that counts the waits and can fail in one of them.
+// watched is a driver with little memory, that counts the waits and the copies, and can fail in a wait.
 type watched struct {
 	driver.Driver
 	free, claimed  int64 // bytes that Alloc can give, and how many more Available claims
 	sizes          map[driver.Buffer]int64
 	pins           int // blocks that Pin can give
 	waits, failsAt int
+	copies         int
 }
 
 func watch(d *Device) *watched {
@@ -52,6 +54,16 @@ func (w *watched) Pin(words int) ([]uint32, error) {
 		return nil, errors.New("out of pinned memory")
 	}
 	return w.Driver.Pin(words)
+}
+
+func (w *watched) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
+	w.copies++
+	return w.Driver.Upload(dst, at, pinned, overlap)
+}
+
+func (w *watched) Download(pinned []uint32, src driver.Buffer, at int) error {
+	w.copies++
+	return w.Driver.Download(pinned, src, at)
 }
 
 func (w *watched) Wait() error {
@@ -195,8 +207,60 @@ func TestShare(t *testing.T) {
 	if prove(d); d.idleBytes == 0 {
 		t.Error("a device that has the card to itself keeps nothing")
 	}
-	d.Share(int(Room(d.Info)/d.idleBytes) * 2)
+	d.Share(int(Room(d.Info)/d.idleBytes)*2, nil)
 	if prove(d); d.usage.Fallbacks > 0 || d.idleBytes > 0 {
 		t.Errorf("%d bytes are kept: %+v", d.idleBytes, d.usage)
+	}
+}
+
+// A job has the turn for one wait, and gives it back even if that wait fails.
+func TestTurn(t *testing.T) {
+	d, prove := open(t), examProver(t, 2)
+	w := watch(d)
+	for _, w.failsAt = range []int{0, 1} {
+		var waits []int // before each turn was taken or given
+		w.waits = 0
+		d.Share(2, func() func() {
+			waits = append(waits, w.waits)
+			return func() { waits = append(waits, w.waits) }
+		})
+		if prove(d); !slices.Equal(waits, []int{0, 1}) {
+			t.Errorf("with a failure in wait %d, the turn was taken and given after %v waits", w.failsAt, waits)
+		}
+	}
+}
+
+// Constants and results arrive whole and in order, also if they exceed a box or the staging area, and they need few copies.
+func TestBatches(t *testing.T) {
+	d := open(t)
+	w := watch(d)
+	w.pins = 1
+	table := sampleMatrix(field.KoalaBear4, 1000, 3)
+	v := byRows(d.upload(field.Words(table.Values)), table.Height(), table.Width)
+	defer d.free(v.buffer)
+	pickAll := func(counts ...int) {
+		var lists [][]uint32
+		var picked []matrix.Matrix
+		for _, n := range counts {
+			rows := make([]uint32, n)
+			for i := range rows {
+				rows[i] = uint32((n + 7*i) % table.Height())
+			}
+			lists, picked = append(lists, rows), append(picked, d.pick(v, rows))
+		}
+		d.wait()
+		must(t, d.err)
+		for k, rows := range lists {
+			for i, row := range rows {
+				if !slices.Equal(picked[k].Row(i), table.Row(int(row))) {
+					t.Fatalf("list %d of %v: row %d is wrong", k, counts, i)
+				}
+			}
+		}
+	}
+	pickAll(5, boxWords/4, boxWords/4, boxWords+1, 1, 3*boxWords, 2)
+	w.copies = 0
+	if pickAll(1, 2, 3, 0, 500, 7); w.copies != 2 {
+		t.Errorf("%d copies, want one upload and one download", w.copies)
 	}
 }

@@ -36,7 +36,6 @@ var failing = slices.Concat(stopping, []patch{
 		syscall.Kill(os.Getpid(), syscall.SIGKILL)
 	}
 	j, out := r.job,`},
-	{"cluster/worker/child/card.go", "import (", "import (\n\"os\""},
 	{"cluster/worker/child/card.go", "after: time.After", `after: func(time.Duration) <-chan time.Time {
 		over := make(chan time.Time)
 		go func() {

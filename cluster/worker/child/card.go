@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -24,6 +25,7 @@ type Card struct {
 	state   workerstate.Card // guarded by mu
 	changed chan struct{}    // guarded by mu; closed when the GPU leaves or enters service
 	slots   []*Device        // guarded by mu; in the order in which they were opened
+	turn    *os.File         // guarded by mu; nil until a process needs it; the garbage collector closes it
 }
 
 // NewCard returns a GPU that is in service. The arguments become UUID and ShareBytes in the Info of its slots.
@@ -36,6 +38,16 @@ func (c *Card) add(d *Device) {
 	defer c.mu.Unlock()
 	d.info.UUID, d.info.ShareBytes, d.info.FurtherSlot = c.uuid, c.shareBytes, len(c.slots) > 0
 	c.slots = append(c.slots, d)
+}
+
+// turnFile returns the file by which the processes of the slots take turns on the GPU.
+func (c *Card) turnFile() (_ *os.File, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.turn == nil {
+		c.turn, err = device.NewTurnFile()
+	}
+	return c.turn, err
 }
 
 // vacate ends the processes of all slots but one. That gives back all their memory, on the GPU and on the host.

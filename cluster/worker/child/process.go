@@ -55,6 +55,14 @@ func (d *Device) start(ctx context.Context, onGPU bool) (*process, error) {
 	p.cmd.Stderr = p.words
 	p.cmd.WaitDelay = closeTimeout
 	p.cmd.SysProcAttr = attributes()
+	var shared []*os.File
+	if onGPU {
+		turn, err := o.Card.turnFile()
+		if err != nil {
+			return nil, err
+		}
+		shared = append(shared, turn)
+	}
 	itsIn, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -70,7 +78,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (*process, error) {
 	widen(in)
 	widen(out)
 	p.in, p.out, p.files = in, out, files
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = itsIn, itsOut, []*os.File{itsFiles}
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = itsIn, itsOut, append([]*os.File{itsFiles}, shared...)
 	err = p.cmd.Start()
 	itsIn.Close()
 	itsOut.Close()

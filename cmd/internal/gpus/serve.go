@@ -25,7 +25,9 @@ func Serve(name string, slots int, o device.Options) error {
 		d, err := Open(name)
 		if err == nil {
 			defer d.Close()
-			d.Share(slots)
+			if slots > 1 {
+				d.Share(slots, device.StandardTurn().Take)
+			}
 			err = d.Check(field.KoalaBear)
 			d.Usage() // which is no task's
 		}

@@ -61,6 +61,9 @@ func TestSimulate(t *testing.T) {
 	serial := func(d time.Duration, calls ...Call) Proof {
 		return Proof{span.Task{{Serial: d}}, []time.Duration{d}, calls}
 	}
+	turns := func(take, give time.Duration) Proof {
+		return serial(30*ms, Call{At: take, Kind: TakeTurn}, launch(30*ms), wait(30*ms), Call{At: give, Kind: GiveTurn})
+	}
 	loop := Proof{
 		span.Task{{Loop: slices.Repeat([]span.Task{{{Serial: 10 * ms}}}, 8)}, {}},
 		[]time.Duration{0, 80 * ms}, []Call{launch(80 * ms), wait(80 * ms)},
@@ -84,6 +87,8 @@ func TestSimulate(t *testing.T) {
 		{"a kernel awaits its upload", serial(0, upload, await, launch(0), wait(0)), plain, 8, 1, 1. / 3},
 		{"an upload overlaps a kernel", serial(0, upload, launch(0), wait(0)), plain, 8, 1, 0.5},
 		{"uploads share one engine", serial(0, upload, await, launch(0), wait(0)), plain, 8, 4, 0.5},
+		{"a turn is held during the host's work", turns(0, 30*ms), plain, 8, 4, 0.25},
+		{"a turn around the kernel costs nothing", turns(30*ms, 30*ms), plain, 8, 4, 1},
 		{"a loop on eight cores", loop, plain, 8, 1, 0.5},
 		{"a loop on two cores", loop, plain, 2, 1, 0.2},
 	} {

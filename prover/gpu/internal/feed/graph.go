@@ -23,6 +23,7 @@ const (
 	kernels
 	uploads
 	downloads
+	turn // stays taken after its activity, until an activity that gives it back has ended
 	resourceCount
 )
 
@@ -33,6 +34,7 @@ type activity struct {
 	resource resource
 	time     time.Duration
 	waits    int
+	gives    bool // the turn
 	next     []int
 }
 
@@ -83,6 +85,10 @@ func (p Proof) graph(card Card) graph {
 			before := min(max(left-(p.Ends[i]-c.At), 0), left)
 			host, left = g.add(core, before+card.Call, host), left-before
 			switch {
+			case c.Kind == TakeTurn:
+				host = g.add(delay, card.Wake, g.add(turn, 0, host))
+			case c.Kind == GiveTurn:
+				g[host].gives = true
 			case c.Kind == "wait":
 				host = g.add(delay, card.Wake, host, operations[c.Awaits])
 			case c.Blocks():
@@ -92,7 +98,7 @@ func (p Proof) graph(card Card) graph {
 			default:
 				streams[c.Stream] = g.add(engines[c.Kind], card.Time(c), host, streams[c.Stream])
 			}
-			if !c.Blocks() {
+			if c.ID != 0 {
 				operations[c.ID] = streams[c.Stream]
 			}
 		}

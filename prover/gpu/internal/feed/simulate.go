@@ -37,9 +37,10 @@ type simulation struct {
 //
 // Every resource serves the activity that has waited longest. The exception is that the card stays with
 // one process for as long as that process has a kernel ready. Kernels never overlap each other.
+// The processes share one turn, for which they wait without a limit.
 func Simulate(p Proof, card Card, cores, processes int) (r Result) {
 	s := &simulation{graph: p.graph(card), card: card, waits: make([][]int, processes)}
-	s.free = [...]int{delay: processes * len(s.graph), core: cores, kernels: 1, uploads: 1, downloads: 1}
+	s.free = [...]int{delay: processes * len(s.graph), core: cores, kernels: 1, uploads: 1, downloads: 1, turn: 1}
 	for i := range processes {
 		s.begin(i)
 	}
@@ -88,7 +89,12 @@ func (s *simulation) step() instance {
 	}
 	ended := s.running[len(s.running)-1]
 	s.running, s.now = s.running[:len(s.running)-1], ended.end
-	s.free[s.graph[ended.activity].resource]++
+	if a := s.graph[ended.activity]; a.resource != turn {
+		s.free[a.resource]++
+	}
+	if s.graph[ended.activity].gives {
+		s.free[turn]++
+	}
 	for _, next := range s.graph[ended.activity].next {
 		if s.waits[ended.process][next]--; s.waits[ended.process][next] == 0 {
 			r := s.graph[next].resource

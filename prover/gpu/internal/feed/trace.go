@@ -6,7 +6,10 @@ import (
 	"time"
 )
 
-// Call is a call of the driver.
+// These kinds of calls are not in the stand-in's trace. They take and give the turn that the processes of a card share.
+const TakeTurn, GiveTurn = "take", "give"
+
+// Call is a call of the driver, or a call for the turn.
 type Call struct {
 	At     time.Duration // the host's CPU time
 	Kind   string        // the word in the trace, such as "launch" or "wait"
@@ -27,8 +30,8 @@ type Work struct {
 	Loaded, Stored int64
 }
 
-// Blocks reports whether the host waits for the card during the call. That is so for every call that queues nothing.
-func (c Call) Blocks() bool { return c.ID == 0 }
+// Blocks reports whether the host may wait during the call. That is so for every call of the driver that queues nothing.
+func (c Call) Blocks() bool { return c.ID == 0 && c.Kind != GiveTurn }
 
 // Parse reads a trace, in which every launch must have run.
 func Parse(trace string) ([]Call, error) {
