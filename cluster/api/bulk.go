@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -19,22 +20,24 @@ const bulkBytes = 1 << 20
 
 // readBulk reads a large protobuf request of a known length into c, and leaves an empty body for connect. The
 // interceptor decodeBulk then fills the message.
-func (c *call) readBulk(r *http.Request) {
+func (c *call) readBulk(r *http.Request, buffers *spares) {
 	if r.ContentLength < bulkBytes || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
 		return
 	}
-	var err error
-	c.bulk, err = readDeclared(r.Body, r.ContentLength)
+	b, err := readDeclared(r.Body, int(r.ContentLength), buffers)
+	c.bulk, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
 	r.Body = ended{r.Body, err}
 }
 
 // readDeclared reads size bytes. It allocates the whole size only after a quarter has arrived, so a caller cannot
 // occupy memory by declaring a length.
-func readDeclared(r io.Reader, size int64) ([]byte, error) {
+func readDeclared(r io.Reader, size int, buffers *spares) ([]byte, error) {
 	var b []byte
-	for _, next := range []int64{size / 256, size / 64, size / 16, size / 4, size} {
-		grown := make([]byte, next)
-		if _, err := io.ReadFull(r, grown[copy(grown, b):]); err == io.EOF {
+	for _, next := range []int{size / 256, size / 64, size / 16, size / 4, size} {
+		grown := buffers.get(next)
+		arrived := copy(grown, b)
+		buffers.put(b)
+		if _, err := io.ReadFull(r, grown[arrived:]); err == io.EOF {
 			return nil, io.ErrUnexpectedEOF
 		} else if err != nil {
 			return nil, err

@@ -55,12 +55,12 @@ func TestReadDeclaredAllocatesAsBytesArrive(t *testing.T) {
 	sent := bytes.Repeat([]byte("0123456789"), 1000)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	_, err := readDeclared(bytes.NewReader(sent), declared)
+	_, err := readDeclared(bytes.NewReader(sent), declared, new(spares))
 	runtime.ReadMemStats(&after)
 	if allocated := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, io.ErrUnexpectedEOF) || allocated > declared/8 {
 		t.Errorf("a short body gave the error %v, and allocated %d bytes", err, allocated)
 	}
-	if b, err := readDeclared(bytes.NewReader(sent), int64(len(sent))); err != nil || !bytes.Equal(b, sent) {
+	if b, err := readDeclared(bytes.NewReader(sent), len(sent), new(spares)); err != nil || !bytes.Equal(b, sent) {
 		t.Errorf("a whole body gave %d bytes and the error %v", len(b), err)
 	}
 }

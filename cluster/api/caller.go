@@ -30,6 +30,7 @@ type call struct {
 	admission *admission
 	large     *ticket // see AdmitLargeAnswer
 	bulk      []byte  // see readBulk
+	recycle   func()  // see BodyRecycler; nil without bulk
 }
 
 // CallerOf finds the caller of the request that a handler serves.

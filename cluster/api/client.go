@@ -166,6 +166,12 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		scheme, host = "https", address
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
+	if u, ok := r.Context().Value(uploadKey{}).(*upload); ok {
+		r = r.WithContext(r.Context()) // connect keeps the original
+		if err := u.appendTo(r); err != nil {
+			return nil, err
+		}
+	}
 	return a.c.http.Do(r)
 }
 

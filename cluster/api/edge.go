@@ -93,7 +93,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return err
 	}
 	if single { // after the charge, so that a refused request is not read
-		c.readBulk(r)
+		c.readBulk(r, &s.spares)
 	}
 	if s.mux.ServeHTTP(w, r); c.ended != "" {
 		refund()

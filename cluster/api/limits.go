@@ -82,6 +82,10 @@ const (
 	largeBodyBytes = 128 << 20
 	peerBodyBytes  = 128 << 20
 
+	// spareBytes of buffers wait for further bodies, each for at most spareTime. The largest witness needs 86 MiB.
+	spareBytes = 96 << 20
+	spareTime  = time.Minute
+
 	// overloadRetry is when a refused caller should try again; electionRetry when there
 	// may be a leader.
 	overloadRetry = time.Second

@@ -88,6 +88,7 @@ type Server struct {
 	families  map[string]bool
 	admission *admission
 	recorded  *recorded
+	spares    spares
 	mux       *http.ServeMux
 	errors    *connect.ErrorWriter
 	httpLog   *log.Logger

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -55,15 +54,14 @@ type CircuitJob struct {
 	caller     *Caller
 	request    CircuitRequest
 	spec       *spec.Spec
-	submission *rppv1.SubmitRequest
-
-	// Only an attached job has these fields.
-	pieces [][]byte // the witness
-	size   int64
+	submission *rppv1.SubmitRequest // without the witness
+	pieces     [][]byte             // the witness
+	size       int64
 }
 
 // NewCircuitJob checks a request and computes its job's ID, without calling the cluster. The ID covers the definition,
-// the statement and the traces, so FetchCircuitProof can accept no other proof. Attached traces are not copied.
+// the statement and the traces, so FetchCircuitProof can accept no other proof. The traces are not copied, so a
+// stored job needs them until Submit has returned.
 func (c *Caller) NewCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	tenant, s := cmp.Or(r.Tenant, c.Identity.Tenant), r.Circuit.system
 	if tenant == "" {
@@ -84,19 +82,18 @@ func (c *Caller) NewCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 		size += int64(len(piece))
 	}
 	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
-	j := &CircuitJob{caller: c, request: r, submission: req}
+	j := &CircuitJob{caller: c, request: r, submission: req, pieces: pieces, size: size}
 	switch large := size > registered.MaxWitnessBytes; {
 	case r.Delivery == Attached || r.Delivery == Automatic && (large || s.Hides()):
 		digest := registered.Digest(pieces)
-		req.Statement, req.WitnessDigest, j.pieces, j.size = r.Statement, digest[:], pieces, size
+		req.Statement, req.WitnessDigest = r.Statement, digest[:]
 		j.spec, _, err = registered.PrepareAttached(s, tenant, r.Statement, digest)
 	case large:
 		err := fault.New(fault.CodeTooBig, "the statement and the traces have %d bytes, but a cluster stores at most %d", size, registered.MaxWitnessBytes)
 		err.Remedy = "attach the traces instead of storing them"
 		return nil, err
 	default:
-		req.Witness = slices.Concat(pieces...)
-		j.spec, _, err = registered.Prepare(s, tenant, req.Witness)
+		j.spec, _, err = registered.PrepareStored(s, tenant, r.Statement, registered.Digest(pieces))
 	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
@@ -113,7 +110,7 @@ func (j *CircuitJob) Attached() bool { return j.spec.Attached }
 // Submit submits the job, and registers its circuit if the cluster does not have it. It refuses an answer with
 // another ID.
 func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) {
-	resp, err := j.caller.submitRegistering(ctx, j.request.Circuit, j.request.Name, j.submission)
+	resp, err := j.submitRegistering(ctx)
 	if err != nil {
 		return nil, err
 	}

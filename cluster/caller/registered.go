@@ -5,6 +5,7 @@ import (
 
 	"connectrpc.com/connect"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
@@ -56,21 +57,22 @@ func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.Su
 	return job.Submit(ctx)
 }
 
-// submitRegistering submits a request, and registers its circuit whenever the cluster does not have it.
-func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name string, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+// submitRegistering submits the job, and registers its circuit whenever the cluster does not have it.
+func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitResponse, error) {
+	c, req := j.caller, j.submission
 	missing, get := false, &rppv1.GetCircuitRequest{Tenant: req.Tenant, Fingerprint: req.CircuitFingerprint}
-	if len(req.Witness) >= askFirstBytes {
+	if !j.Attached() && j.size >= askFirstBytes {
 		// After any other error, Submit decides.
 		_, err := c.Circuits.Get(ctx, connect.NewRequest(get))
 		missing = fault.Is(err, fault.CodeNoCircuit)
 	}
 	for try := 0; ; try++ {
 		if missing {
-			if _, err := c.RegisterCircuit(ctx, circuit, req.Tenant, name); err != nil {
+			if _, err := c.RegisterCircuit(ctx, j.request.Circuit, req.Tenant, j.request.Name); err != nil {
 				return nil, err
 			}
 		}
-		resp, err := c.submit(ctx, req)
+		resp, err := j.call(ctx)
 		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
 			if _, asked := c.Circuits.Get(ctx, connect.NewRequest(get)); fault.Is(asked, fault.CodeVersion) {
 				return nil, errOlderRelease("registered circuits")
@@ -80,6 +82,14 @@ func (c *Caller) submitRegistering(ctx context.Context, circuit *Circuit, name s
 			return resp, err
 		}
 	}
+}
+
+// call sends the submission, with the witness unless that is attached.
+func (j *CircuitJob) call(ctx context.Context) (*rppv1.SubmitResponse, error) {
+	if j.Attached() {
+		return j.caller.submit(ctx, j.submission)
+	}
+	return validSubmission(api.Upload(ctx, j.caller.Jobs.Submit, j.submission, j.pieces...))
 }
 
 // FetchCircuitProof is like FetchProofOf for a job of the given circuit. It does not need the cluster's copy of the

@@ -31,7 +31,11 @@ func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 }
 
 func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(req))
+	return validSubmission(c.Jobs.Submit(ctx, connect.NewRequest(req)))
+}
+
+// validSubmission takes the result of a submission, and refuses an answer without a valid job.
+func validSubmission(resp *connect.Response[rppv1.SubmitResponse], err error) (*rppv1.SubmitResponse, error) {
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"os"
 	"reflect"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -100,9 +99,7 @@ type commands struct {
 const gcPercent = 20
 
 func main() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-	}
+	cli.DefaultGCPercent(gcPercent)
 	memory.UseClock(time.Now)
 	os.Exit(run(os.Args[1:], &cli.Env{Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}))
 }

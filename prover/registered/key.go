@@ -86,6 +86,14 @@ func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 // The result has no soundness report, because the job's bits are known from Prepare. The witness may be a
 // read-only mapping: each table goes from there straight into the buffer in which the prover extends it.
 func (k *Key) Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error) {
+	if err := checkDigest(sp, witness); err != nil {
+		return nil, err
+	}
+	return k.MakeChecked(sp, witness, o)
+}
+
+// MakeChecked is Make for a witness that is known to have the digest in the spec.
+func (k *Key) MakeChecked(sp *spec.Spec, witness []byte, o proving.Options) (*proving.Made, error) {
 	order, in, err := k.order(sp, witness, o.Device.Workers())
 	if err != nil {
 		return nil, err
@@ -102,6 +110,9 @@ func (k *Key) Make(sp *spec.Spec, witness []byte, o proving.Options) (*proving.M
 
 // Help is proving.Seat.Help for a registered circuit.
 func (k *Key) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o proving.Options) error {
+	if err := checkDigest(sp, witness); err != nil {
+		return err
+	}
 	order, _, err := k.order(sp, witness, o.Device.Workers())
 	if err != nil {
 		return err
@@ -109,14 +120,19 @@ func (k *Key) Help(seat *proving.Seat, stream io.ReadWriteCloser, sp *spec.Spec,
 	return order.Help(seat, stream, o)
 }
 
-// order checks a witness against its spec.
+// checkDigest refuses a witness that the spec does not name.
+func checkDigest(sp *spec.Spec, witness []byte) error {
+	if d := blake3.Sum256(witness); d != sp.Witness {
+		return fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
+	}
+	return nil
+}
+
+// order checks a spec against the key, and a witness against the spec, except for its digest.
 func (k *Key) order(sp *spec.Spec, witness []byte, workers int) (*proving.Order, *inputs, error) {
 	s := k.custom.Sys
 	if err := checkSpec(s, k.fingerprint, sp); err != nil {
 		return nil, nil, err
-	}
-	if d := blake3.Sum256(witness); d != sp.Witness {
-		return nil, nil, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
 	}
 	in, err := readWitness(s, witness)
 	if err != nil {

@@ -49,6 +49,16 @@ func Prepare(s *system.System, tenant string, witness []byte) (*spec.Spec, Job, 
 // PrepareAttached is Prepare for an attached job, of whose witness only the statement and the digest
 // are known. The traces file in that witness must have no padding.
 func PrepareAttached(s *system.System, tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, Job, error) {
+	return prepareUnread(s, statementFile, &spec.Spec{Tenant: tenant, Witness: witnessDigest, Attached: true})
+}
+
+// PrepareStored is Prepare for a witness that WitnessPieces has returned, and whose size the caller has checked.
+func PrepareStored(s *system.System, tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, Job, error) {
+	return prepareUnread(s, statementFile, &spec.Spec{Tenant: tenant, Witness: witnessDigest})
+}
+
+// prepareUnread is prepare for a witness without padding, whose outline follows from its statement.
+func prepareUnread(s *system.System, statementFile []byte, sp *spec.Spec) (*spec.Spec, Job, error) {
 	if err := Check(s); err != nil {
 		return nil, Job{}, err
 	}
@@ -56,8 +66,7 @@ func PrepareAttached(s *system.System, tenant string, statementFile []byte, witn
 	if err != nil {
 		return nil, Job{}, blame(err)
 	}
-	in := &outline{statementFile, st, witnessBytes(s, statementFile, st.LogHeights)}
-	return prepare(s, in, &spec.Spec{Tenant: tenant, Witness: witnessDigest, Attached: true})
+	return prepare(s, &outline{statementFile, st, witnessBytes(s, statementFile, st.LogHeights)}, sp)
 }
 
 // prepare completes a spec that has its tenant, its witness digest and its kind.

@@ -72,9 +72,9 @@ func firstDamaged(r *record, b []byte) int {
 	return noChunk
 }
 
-// ReadChunk answers with one chunk, checked against the digest that the record has of it,
-// and with the number of chunks and the size of the whole. Whoever puts chunks together
-// checks the whole.
+// ReadChunk answers with one chunk, checked against its digest in the record or, if it is
+// encrypted, against its tag. It also returns the number of chunks and the size of the whole.
+// Whoever puts chunks together checks the whole.
 func (s *Store) ReadChunk(d Digest, i int) (data []byte, count int, sizeBytes int64, err error) {
 	err = s.withRecord(d, func(r *record) error {
 		key, err := s.dataKey(d, r)
@@ -177,13 +177,14 @@ func (s *Store) dataKey(d Digest, r *record) (*dataKey, error) {
 	return key, nil
 }
 
-// chunk reads chunk i and checks it against the record.
+// chunk reads chunk i and checks it. An encrypted chunk needs no digest: its tag covers its bytes, its artifact and
+// its place.
 func (s *Store) chunk(d Digest, r *record, key *dataKey, i int) ([]byte, error) {
 	data, err := s.stored(d, r, key, i)
 	if err != nil {
 		return nil, err
 	}
-	if blake3.Sum256(data) != r.chunks[i] {
+	if key == nil && blake3.Sum256(data) != r.chunks[i] {
 		return nil, &damage{i, errors.New("digest")}
 	}
 	return data, nil

@@ -24,7 +24,7 @@ type Server struct {
 }
 
 // StoreWitness checks a witness against its digest and stores it on this voter.
-func (srv *Server) StoreWitness(_ context.Context, _ api.Caller, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+func (srv *Server) StoreWitness(ctx context.Context, _ api.Caller, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
 	if srv.Replica.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters store witnesses")
 	}
@@ -33,6 +33,7 @@ func (srv *Server) StoreWitness(_ context.Context, _ api.Caller, req *internalv1
 		srv.Replica.Observer.Refused("witness", "", "digest mismatch")
 		return nil, fault.New(fault.CodeCorrupt, "witness: digest mismatch")
 	}
+	defer api.BodyRecycler(ctx)()
 	return &internalv1.StoreWitnessResponse{}, srv.Replica.StoreWitness(d, req.Witness)
 }
 

@@ -7,8 +7,6 @@ import (
 	"log/slog"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -86,7 +84,7 @@ func (rep *Replica) DiskError(err error) error {
 	return err
 }
 
-// StoreWitnessOn stores a witness on a voter, which may be this node.
+// StoreWitnessOn stores a witness on a voter, which may be this node. It does not read b after it has returned.
 func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fsm.JobID, digest fsm.Digest, b []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
 	defer cancel()
@@ -97,7 +95,7 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fs
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:]}))
+	_, err := api.Upload(ctx, c.Peer.StoreWitness, &internalv1.StoreWitnessRequest{Digest: digest[:], Job: job[:]}, b)
 	if err != nil {
 		return api.FromError(err)
 	}

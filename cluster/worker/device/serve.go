@@ -202,6 +202,9 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 	if t.Role != Whole {
 		return s.share(t, links, k, sp, o)
 	}
+	if circuit, ok := k.(circuitKey); ok && t.Attached { // The worker has checked the digest and sealed the file.
+		return encoded(circuit.MakeChecked(sp, t.Witness, o))
+	}
 	return k.Make(sp, t.Witness, o)
 }
 

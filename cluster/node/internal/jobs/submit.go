@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -211,11 +212,26 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured,
 		},
 	}
+	// The slowest voter may still be receiving the witness when the job has been accepted.
+	var readers atomic.Int32
+	readers.Add(1)
+	recycle := api.BodyRecycler(ctx)
+	leave := func() {
+		if readers.Add(-1) == 0 && o.spec.IsRegistered() && !o.spec.Attached { // Other jobs may refer to their request.
+			recycle()
+		}
+	}
+	defer leave()
 	return js.Leader.Submit(ctx, leader.Submission{
 		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes),
 		Propose: func() (*fsm.Result, error) { return js.Commit.Propose(ctx, caller, c) },
 		Store: func(voter fsm.NodeID, done func(error)) {
-			if !js.Tasks.Go(func(ctx context.Context) { done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness)) }) {
+			readers.Add(1)
+			store := func(ctx context.Context) {
+				defer leave()
+				done(js.Replica.StoreWitnessOn(ctx, voter, id, digest, o.witness))
+			}
+			if !js.Tasks.Go(store) {
 				done(fault.New(fault.CodeStarting, "the node is shutting down"))
 			}
 		},

@@ -95,7 +95,7 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 	}
 	if !job.Attached() {
 		c.large = len(r.Traces) > keptBytes
-		free()
+		defer free()
 		return id[:], whileUp(ctx, to, silentPatience, submit)
 	}
 	var held *attachment

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
-	"runtime/debug"
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -28,9 +26,7 @@ func (f *answerFlags) chance() capacity.Chance { return capacity.Chance{Seed: f.
 // simulating is interruptible for work that is all small objects, which gcPercent would collect
 // for most of the time.
 func simulating() (context.Context, func()) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(300)
-	}
+	cli.DefaultGCPercent(300)
 	return cli.SignalContext()
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"runtime/debug"
 	"time"
 
 	"rpp-node/cluster/bootstrap"
@@ -212,9 +211,7 @@ func runNode(e *cli.Env, k config.Config, f *runFlags) error {
 
 // openNode starts a node.
 func openNode(e *cli.Env, k config.Config, peers []string) (*node.Node, error) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(100) // a node holds little that is live, and makes no proofs itself
-	}
+	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return nil, err

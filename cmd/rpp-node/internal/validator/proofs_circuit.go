@@ -36,6 +36,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 		return err
 	}
 	secrecy.SilenceDumpSignals()
+	cli.DefaultGCPercent(200) // This command makes no proof, and maps the traces outside the heap.
 	r, free, err := owncircuit.Files{Circuit: c.Circuit, Statement: c.Statement, Traces: c.Traces}.Request()
 	if err != nil {
 		return err

@@ -1,0 +1,69 @@
+package api
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+)
+
+// spares keeps the buffers of large bodies for later requests. The page faults of a new buffer cost more than the
+// decryption of its bytes. A sync.Pool would rarely help: it keeps a single buffer for the core that returned it.
+type spares struct {
+	mu    sync.Mutex
+	list  []*spare // guarded by mu
+	bytes int      // guarded by mu; the capacity of all buffers in the list
+}
+
+type spare struct {
+	buffer []byte
+	expiry *time.Timer
+}
+
+// get returns a buffer of n bytes with unspecified contents. It occupies at most about twice that memory.
+func (s *spares) get(n int) []byte {
+	if n < bulkBytes {
+		return make([]byte, n)
+	}
+	if b := s.take(func(p *spare) bool { return n <= cap(p.buffer) && cap(p.buffer) <= 2*n }); b != nil {
+		return b[:n]
+	}
+	return make([]byte, n, n+slackBytes) // The next request may have a longer idempotency key, for example.
+}
+
+// put takes a buffer that nobody uses any more, and keeps it for spareTime if there is room.
+func (s *spares) put(b []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if cap(b) < bulkBytes || s.bytes+cap(b) > spareBytes {
+		return
+	}
+	p := &spare{buffer: b}
+	p.expiry = time.AfterFunc(spareTime, func() { s.take(func(other *spare) bool { return other == p }) })
+	s.list, s.bytes = append(s.list, p), s.bytes+cap(b)
+}
+
+// take removes the first buffer that suits, or returns nil.
+func (s *spares) take(suits func(*spare) bool) (b []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := slices.IndexFunc(s.list, suits)
+	if i < 0 {
+		return nil
+	}
+	p := s.list[i]
+	p.expiry.Stop()
+	b, p.buffer = p.buffer, nil // A stopped timer may stay reachable for a while.
+	s.list, s.bytes = slices.Delete(s.list, i, i+1), s.bytes-cap(b)
+	return b
+}
+
+// BodyRecycler returns a function that lets later requests overwrite the large byte fields of the request that a
+// handler serves. It may be called after the handler has returned, but only when nothing reads those fields any
+// more. If it is never called, their memory is left to the garbage collector.
+func BodyRecycler(ctx context.Context) func() {
+	if c := callOf(ctx); c.recycle != nil {
+		return c.recycle
+	}
+	return func() {}
+}

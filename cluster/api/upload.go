@@ -1,0 +1,81 @@
+package api
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+
+	"connectrpc.com/connect"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+)
+
+// Upload makes a unary call whose field "witness" consists of the given pieces, in place of the message's own value.
+// The pieces go from where they are into the connection, whereas protobuf would first copy them into a new buffer.
+// They are not read after Upload has returned, so they may be a mapping. The call must be one of a Client.
+func Upload[Request, Response any](
+	ctx context.Context, call func(context.Context, *connect.Request[Request]) (*connect.Response[Response], error), message *Request, witness ...[]byte,
+) (*connect.Response[Response], error) {
+	u := &upload{}
+	for _, piece := range witness {
+		u.size += int64(len(piece))
+	}
+	field := any(message).(proto.Message).ProtoReflect().Descriptor().Fields().ByName("witness")
+	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
+	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
+	defer u.end()
+	return call(context.WithValue(ctx, uploadKey{}, u), connect.NewRequest(message))
+}
+
+type uploadKey struct{}
+
+// upload is an encoded field that follows the encoded message in the body of each try of a call.
+type upload struct {
+	pieces [][]byte
+	size   int64
+
+	mu    sync.Mutex // held while the pieces are read
+	ended bool       // guarded by mu
+}
+
+// end stops all reading. The HTTP transport may still be sending a body after an early answer or a cancellation.
+func (u *upload) end() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.ended = true
+}
+
+// appendTo adds the field to the body of a request.
+func (u *upload) appendTo(r *http.Request) error {
+	var message []byte
+	if r.Body != nil {
+		defer r.Body.Close()
+		var err error
+		if message, err = io.ReadAll(r.Body); err != nil {
+			return err
+		}
+	}
+	r.ContentLength = int64(len(message)) + u.size
+	open := func() io.ReadCloser {
+		return io.NopCloser(&uploadBody{u, slices.Concat([][]byte{message}, u.pieces)})
+	}
+	r.Body, r.GetBody = open(), func() (io.ReadCloser, error) { return open(), nil }
+	return nil
+}
+
+type uploadBody struct {
+	upload *upload
+	unread net.Buffers
+}
+
+func (b *uploadBody) Read(p []byte) (int, error) {
+	b.upload.mu.Lock()
+	defer b.upload.mu.Unlock()
+	if b.upload.ended {
+		return 0, http.ErrBodyReadAfterClose
+	}
+	return b.unread.Read(p)
+}
