@@ -221,6 +221,40 @@ func TestEveryReadSetsAside(t *testing.T) {
 	}
 }
 
+// The chunks of a witness are not hashed when they are read, so their tags must reveal all damage.
+func TestTagsProtectTheChunksOfAWitness(t *testing.T) {
+	const stored = ChunkBytes + tagBytes
+	b := bytesOf(1, 3*ChunkBytes)
+	d := digestOf(b)
+	for name, damage := range map[string]func(file []byte){
+		"a flipped bit": func(file []byte) { file[stored+5] ^= 4 },
+		"a moved chunk": func(file []byte) { copy(file[stored:], file[2*stored:]) },
+	} {
+		for _, tagsOnly := range []bool{false, true} {
+			n := newNode(t)
+			if err := n.Store.put(Witness, d, b, tagsOnly); err != nil {
+				t.Fatal(err)
+			}
+			n.reopen()
+			n.expect(d, b)
+			if r, err := n.record(d); err != nil || r.tagsOnly != tagsOnly {
+				t.Fatalf("the record is %+v (%v)", r, err)
+			}
+			file := n.values(tableChunk)[0]
+			bad := bytes.Clone(file.value)
+			damage(bad)
+			n.spoil(file, bad)
+			if data, _, _, err := n.ReadChunk(d, 0); err != nil || !bytes.Equal(data, b[:ChunkBytes]) {
+				t.Errorf("%s: a sound chunk: %v", name, err)
+			}
+			if _, _, _, err := n.ReadChunk(d, 1); !errors.Is(err, ErrCorrupt) {
+				t.Errorf("%s: %v", name, err)
+			}
+			n.expect(d, nil)
+		}
+	}
+}
+
 // The whole is checked even where every chunk is what its record says.
 func TestRecordOfOtherChunks(t *testing.T) {
 	n := newNode(t)
@@ -252,7 +286,7 @@ func TestOtherVersion(t *testing.T) {
 	d := n.put(Proof, bytesOf(1, 50))
 	v := n.values(tableRecord)[0]
 	next := bytes.Clone(v.value[:len(v.value)-32])
-	next[0] = recordFile + 1
+	next[0] = recordSealed + 1
 	n.overwrite(v.key, seal(next, d))
 	if _, err := n.Get(d); !errors.Is(err, ErrVersion) || errors.Is(err, ErrCorrupt) {
 		t.Errorf("%v", err)

@@ -40,6 +40,13 @@ func sampleFileRecord() *record {
 	return r
 }
 
+func sampleSealedRecord() *record {
+	r := sampleRecord(Witness)
+	r.file, r.tagsOnly = true, true
+	clear(r.chunks)
+	return r
+}
+
 func samplePlan() Plan {
 	return Plan{CreatedMS: start.UnixMilli(), Items: []Item{
 		{Digest: Digest{1}, Instance: 7, Kind: Witness, Reason: Unreferenced, SizeBytes: 1000},
@@ -64,6 +71,7 @@ func samples() map[string]struct {
 	return map[string]sample{
 		"record-key":     {sampleRecord(Key).encode(about), sampleRecord(Key), func(b []byte) (any, error) { return decodeRecord(about, b) }},
 		"record-file":    {sampleFileRecord().encode(about), sampleFileRecord(), func(b []byte) (any, error) { return decodeRecord(about, b) }},
+		"record-sealed":  {sampleSealedRecord().encode(about), sampleSealedRecord(), func(b []byte) (any, error) { return decodeRecord(about, b) }},
 		"record-witness": {sampleRecord(Witness).encode(about), sampleRecord(Witness), func(b []byte) (any, error) { return decodeRecord(about, b) }},
 		"intent":         {i.encode(about), i, func(b []byte) (any, error) { return decodeIntent(about, b) }},
 		"evidence":       {e.encode(about), e, func(b []byte) (any, error) { return decodeEvidence(about, b) }},
@@ -198,6 +206,7 @@ func TestRefusedValues(t *testing.T) {
 		"too large":        changed(func(r *record) { r.sizeBytes = MaxKeyBytes + 1 }),
 		"a chunk too few":  changed(func(r *record) { r.chunks = r.chunks[1:] }),
 		"a chunk too many": changed(func(r *record) { r.chunks = append(r.chunks, [32]byte{}) }),
+		"no digests":       changed(func(r *record) { r.tagsOnly = true }),
 		"store key":        changed(func(r *record) { r.storeKey[7] = 1 }),
 	} {
 		if _, err := decodeRecord(about, b); err == nil || errors.Is(err, ErrVersion) {
@@ -261,7 +270,7 @@ func fuzz(f *testing.F, names []string, reseal func([]byte) []byte, again func(b
 func resealValue(b []byte) []byte { return seal(b[:len(b)-32], about) }
 
 func FuzzRecord(f *testing.F) {
-	fuzz(f, []string{"record-key", "record-witness"}, resealValue, func(b []byte) ([]byte, error) {
+	fuzz(f, []string{"record-key", "record-witness", "record-sealed"}, resealValue, func(b []byte) ([]byte, error) {
 		r, err := decodeRecord(about, b)
 		if err != nil {
 			return nil, err

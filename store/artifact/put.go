@@ -28,14 +28,20 @@ func (s *Store) Put(kind Kind, b []byte) (Digest, error) {
 }
 
 // PutChecked is Put for a caller who has made sure that b has the digest d.
-func (s *Store) PutChecked(kind Kind, d Digest, b []byte) error {
+func (s *Store) PutChecked(kind Kind, d Digest, b []byte) error { return s.put(kind, d, b, false) }
+
+// PutWitness is PutChecked for a witness, but does not hash each chunk. Releases that do not know
+// version 3 of the record cannot open the store afterwards.
+func (s *Store) PutWitness(d Digest, b []byte) error { return s.put(Witness, d, b, true) }
+
+func (s *Store) put(kind Kind, d Digest, b []byte, tagsOnly bool) error {
 	if err := kind.admit(int64(len(b))); err != nil {
 		return err
 	}
 	release := s.claims.claim(d)
 	if _, err := s.record(d); errors.Is(err, ErrNotFound) { // as most are: no need to look again
 		defer release()
-		return s.write(kind, d, b, nil)
+		return s.write(kind, d, b, nil, tagsOnly)
 	}
 	release()
 	if _, err := s.sound(d); err != nil {
@@ -45,14 +51,14 @@ func (s *Store) PutChecked(kind Kind, d Digest, b []byte) error {
 	defer release()
 	held, replaced, err := s.renew(d, kind)
 	if err == nil && !held {
-		err = s.write(kind, d, b, replaced)
+		err = s.write(kind, d, b, replaced, tagsOnly)
 	}
 	return err
 }
 
 // write stores bytes that are not there, but for a record to be replaced, or nil. The caller
 // has claimed the artifact.
-func (s *Store) write(kind Kind, d Digest, b []byte, replaced *record) error {
+func (s *Store) write(kind Kind, d Digest, b []byte, replaced *record, tagsOnly bool) error {
 	if len(b) <= ChunkBytes {
 		w, err := s.begin(kind, d, int64(len(b)))
 		if err != nil {
@@ -65,6 +71,7 @@ func (s *Store) write(kind Kind, d Digest, b []byte, replaced *record) error {
 	if err != nil {
 		return err
 	}
+	w.tagsOnly = tagsOnly
 	w.hashed = w.ChunkCount() // The caller has checked the digest of the whole.
 	for i := range w.ChunkCount() {
 		at := i * ChunkBytes

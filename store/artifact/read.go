@@ -62,6 +62,9 @@ func (s *Store) Get(d Digest) ([]byte, error) {
 
 // firstDamaged looks for the chunk to blame.
 func firstDamaged(r *record, b []byte) int {
+	if r.tagsOnly {
+		return noChunk
+	}
 	for i, want := range r.chunks {
 		size := chunkSize(r.sizeBytes, i)
 		if blake3.Sum256(b[:size]) != want {

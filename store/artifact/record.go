@@ -13,12 +13,14 @@ import (
 const (
 	recordPieces = 1 // in the table of pieces
 	recordFile   = 2 // in a file of their own
+	recordSealed = 3 // in a file, encrypted, and without digests in the record
 )
 
 // record makes an artifact exist: it is written in one step, after every chunk.
 type record struct {
 	kind      Kind
 	file      bool // the chunks are one
+	tagsOnly  bool // the chunks of a witness are checked by their tags alone, and their digests are zero
 	instance  uint64
 	sizeBytes int64
 	createdMS int64
@@ -33,8 +35,10 @@ const recordHeader = 1 + 1 + 8 + 8 + 8 + 8
 // speaks for no other artifact.
 func (r *record) encode(d Digest) []byte {
 	b := make([]byte, 0, recordHeader+32*len(r.chunks)+32)
-	version := byte(recordPieces)
-	if r.file {
+	version, digests := byte(recordPieces), r.chunks
+	if r.tagsOnly {
+		version, digests = recordSealed, nil
+	} else if r.file {
 		version = recordFile
 	}
 	b = append(b, version, byte(r.kind))
@@ -42,7 +46,7 @@ func (r *record) encode(d Digest) []byte {
 	b = binary.LittleEndian.AppendUint64(b, uint64(r.sizeBytes))
 	b = binary.LittleEndian.AppendUint64(b, uint64(r.createdMS))
 	b = append(b, r.storeKey[:]...)
-	for _, c := range r.chunks {
+	for _, c := range digests {
 		b = append(b, c[:]...)
 	}
 	return seal(b, d)
@@ -50,13 +54,14 @@ func (r *record) encode(d Digest) []byte {
 
 // decodeRecord accepts exactly what encode writes.
 func decodeRecord(d Digest, b []byte) (*record, error) {
-	b, err := unseal(b, d, recordFile, recordHeader)
+	b, err := unseal(b, d, recordSealed, recordHeader)
 	if err != nil {
 		return nil, fmt.Errorf("record: %w", err)
 	}
 	r := &record{
 		kind:      Kind(b[1]),
-		file:      b[0] == recordFile,
+		file:      b[0] >= recordFile,
+		tagsOnly:  b[0] == recordSealed,
 		instance:  binary.LittleEndian.Uint64(b[2:]),
 		sizeBytes: int64(binary.LittleEndian.Uint64(b[10:])),
 		createdMS: int64(binary.LittleEndian.Uint64(b[18:])),
@@ -69,6 +74,13 @@ func decodeRecord(d Digest, b []byte) (*record, error) {
 		return nil, errors.New("record: an unencrypted artifact names a store key")
 	}
 	digests := b[recordHeader:]
+	if r.tagsOnly {
+		if r.kind != Witness || len(digests) > 0 {
+			return nil, errors.New("record: version 3 is only for a witness, and has no chunk digests")
+		}
+		r.chunks = make([][32]byte, chunkCount(r.sizeBytes))
+		return r, nil
+	}
 	if len(digests) != 32*chunkCount(r.sizeBytes) {
 		return nil, fmt.Errorf("record: %d bytes of chunk digests for an artifact of %d bytes", len(digests), r.sizeBytes)
 	}

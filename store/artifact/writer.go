@@ -20,6 +20,7 @@ type Writer struct {
 	instance  uint64
 	storeKey  [8]byte
 	key       *dataKey    // of a witness
+	tagsOnly  bool        // as in record
 	file      *store.File // that the chunks go to, if they go to one in more than one step
 
 	mu     sync.Mutex // guards what follows
@@ -118,7 +119,10 @@ func (w *Writer) WriteChunk(i int, data []byte) error {
 	if err := w.take(i); err != nil {
 		return err
 	}
-	sum := blake3.Sum256(data)
+	var sum [32]byte
+	if !w.tagsOnly {
+		sum = blake3.Sum256(data)
+	}
 	buffer := sealBuffers.Get().(*sealBuffer)
 	err := w.write(i, w.stored(buffer[:0], i, data))
 	if err == nil { // a failed write may still be reading the buffer
@@ -238,7 +242,7 @@ func (w *Writer) sum() (Digest, error) {
 
 func (w *Writer) record() *record {
 	return &record{
-		kind: w.kind, file: inFile(w.sizeBytes), instance: w.instance, sizeBytes: w.sizeBytes,
+		kind: w.kind, file: inFile(w.sizeBytes), tagsOnly: w.tagsOnly, instance: w.instance, sizeBytes: w.sizeBytes,
 		createdMS: w.s.nowMS(), storeKey: w.storeKey, chunks: w.chunks,
 	}
 }
