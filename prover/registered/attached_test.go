@@ -40,7 +40,10 @@ func TestAttachedJobsGiveTheProofsOfLocalMode(t *testing.T) {
 			if err != nil || !sp.Attached || sp.ID() == stored.spec.ID() || job.Cost != stored.job.Cost || job.WitnessBytes != int64(len(stored.witness)) {
 				t.Fatalf("the attached job is %+v (%v), and the stored one is %+v", job, err, stored.job)
 			}
-			made := must(stored.key.Make(sp, readOnly(t, stored.witness), options()))
+			if same, _, err := PrepareStored(stored.sys, "acme", statement, stored.spec.Witness); err != nil || same.ID() != stored.spec.ID() {
+				t.Errorf("PrepareStored and Prepare give different jobs (%v)", err)
+			}
+			made := must(stored.key.MakeChecked(sp, readOnly(t, stored.witness), options()))
 			if err := Verify(stored.sys, sp, made.File.Encode()); err != nil {
 				t.Error(err)
 			}
