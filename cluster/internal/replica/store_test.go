@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/container"
 	"rpp-node/store"
@@ -27,7 +25,7 @@ func TestWitnessesKeepTheirOldRecordUntilTheUpgradeIsFinalised(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	db, err := store.Open(store.Options{FS: vfs.NewMem(), Dir: "data"})
+	db, err := store.Open(store.Options{Dir: t.TempDir()})
 	check(err)
 	defer db.Close()
 	sealer, err := artifact.NewSealer(make([]byte, artifact.StoreKeyBytes))
