@@ -22,6 +22,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
 )
 
@@ -68,7 +69,7 @@ func TestAttachedGate(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Minute)
 	defer cancel()
 	g := &attachedGate{fleet: newFleet(ctx, t)}
-	g.circuit, g.user = g.newNoiseCircuit(logRows), filepath.Join(g.dir, "user")
+	g.circuit, g.user = newNoiseCircuit(t, logRows, merkle.Keccak), filepath.Join(g.dir, "user")
 	debug.FreeOSMemory() // The worker needs the memory in which the trace was made.
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), g.user, "user", ""))
 	_, err := g.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))

@@ -5,6 +5,7 @@ package process
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -15,6 +16,10 @@ import (
 	"testing"
 	"time"
 
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
@@ -136,8 +141,33 @@ func (s *sharing) busyCard(p *process) (ratio float64) {
 	return ratio
 }
 
-// A GPU worker among CPU workers: its card is busy; then it proves, shares a proof, fails, returns, is killed, computes
-// wrongly, and is switched off.
+// proveCircuit has the first worker prove a user's circuit, and returns the proof file. Each call has its own tenant,
+// so that it makes a new job.
+func (s *sharing) proveCircuit(c *noiseCircuit, tenant string, delivery caller.Delivery) []byte {
+	ctx, cancel := context.WithTimeout(s.t.Context(), 5*time.Minute)
+	defer cancel()
+	s.only(1)
+	s.validator(tenant)
+	_, err := s.operator().Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	s.must(err)
+	r := caller.CircuitRequest{Statement: c.statement(0), Traces: make([]byte, c.size), Delivery: delivery}
+	r.Circuit, err = caller.NewCircuit(c.definition)
+	s.must(err)
+	_, err = c.traces.ReadAt(r.Traces, 0)
+	s.must(err)
+	j, err := s.access(tenant).NewCircuitJob(r)
+	s.must(err)
+	_, err = j.Submit(ctx)
+	s.must(err)
+	job, err := j.Wait(ctx, nil)
+	s.must(err)
+	file, err := s.access(tenant).FetchCircuitProof(ctx, r.Circuit, job.Id, job)
+	s.must(err)
+	return file
+}
+
+// A GPU worker among CPU workers: its card is busy; then it proves a user's circuit and a family, shares a proof, fails,
+// returns, is killed, computes wrongly, and is switched off.
 func TestGPUWorkerGate(t *testing.T) {
 	gpu := os.Getenv("RPP_TEST_GPU")
 	if gpu == "" {
@@ -146,9 +176,19 @@ func TestGPUWorkerGate(t *testing.T) {
 	s := newSharing(t, &shardTally{digests: 1}, failing)
 	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")
 	note := func(name string) { s.must(os.WriteFile(filepath.Join(s.notes, name), nil, 0o600)) }
+	noise := newNoiseCircuit(t, 12, merkle.Poseidon2)
+	onCPU := s.proveCircuit(noise, "cpu", caller.Stored)
 	ratio := s.busyCard(card)
 	s.restartOnGPU(card, gpu)
-	tasks := uint64(0)
+	tasks := s.gpuOf(card).Devices[0].Tasks
+	for tenant, delivery := range map[string]caller.Delivery{"stored": caller.Stored, "attached": caller.Attached} {
+		same := bytes.Equal(s.proveCircuit(noise, tenant, delivery), onCPU)
+		d := s.gpuOf(card).Devices[0]
+		if !same || d.Tasks <= tasks || d.Fallbacks > 0 {
+			t.Errorf("a user's circuit with %s traces: the proof is the CPU's: %t, %+v", tenant, same, d)
+		}
+		tasks = d.Tasks
+	}
 	for _, workers := range []int{1, 2} {
 		s.only(workers)
 		leases := s.leases(s.prove("pruning", nil))
