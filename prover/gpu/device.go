@@ -57,6 +57,10 @@ func (d *Device) Usage() (u Usage) {
 	return u
 }
 
+// TurnPatienceMillis is the longest that a Device should wait for its turn. Turns only improve the throughput, so a process
+// that hangs or has a very large proof must not hold up the others.
+const TurnPatienceMillis = 100
+
 // Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
 // most its SlotRoom. A single job may take more than that, if the memory is free.
 //

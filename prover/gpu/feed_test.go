@@ -201,12 +201,13 @@ func feedGate(t *testing.T) {
 
 	var busy []float64
 	var kernels time.Duration
-	var bases, works, spans []time.Duration
+	var bases, works, spans, turnWaits []time.Duration
 	for range turns {
 		bases = append(bases, release())
 		p := f.measure(want)
 		r := feed.Simulate(p, feed.H200, hostCores, proofsInFlight)
 		busy, kernels, works, spans = append(busy, r.Busy), r.Kernels, append(works, p.Host.Work()), append(spans, p.Host.Span())
+		turnWaits = append(turnWaits, r.TurnWait)
 		t.Logf("release %v; work %v, span %v; %+v", bases[len(bases)-1], p.Host.Work(), p.Host.Span(), r)
 	}
 	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f modelled_busy=%.2f\n",
@@ -216,6 +217,9 @@ func feedGate(t *testing.T) {
 	}
 	if !testenv.FullSize(t) {
 		return
+	}
+	if wait := median(turnWaits); wait.Milliseconds() > TurnPatienceMillis {
+		t.Errorf("a simulated process waits %v for its turn, but a real one stops waiting after %d ms", wait, TurnPatienceMillis)
 	}
 	share := median(spans).Seconds() / median(bases).Seconds()
 	fmt.Printf("gpu-host span_ms=%d work_ms=%d release_cpu_ms=%d span_share=%.2f modelled_kernels_ms=%d\n",

@@ -81,6 +81,9 @@ func (d *Device) reclaim() {
 
 // alloc returns a buffer with anything in it. It lives until the job ends, unless it is freed.
 func (d *Device) alloc(words int) (b driver.Buffer) {
+	if d.in != nil && d.live[d.in.buffer] > boxWords { // Footprint counts large constants only beside the buffers of their own launch
+		d.submit()
+	}
 	if d.err != nil {
 		return 0
 	}

@@ -93,8 +93,7 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
 	out := r.queue(s, at)
 	delete(r.started, taskKey{s, at})
-	r.wait()
-	if r.endTurn(); r.err == nil && s.Kind == shard.Grind {
+	if r.wait(); r.err == nil && s.Kind == shard.Grind {
 		out.Nonce, err = r.grind(s, at)
 	}
 	if err = cmp.Or(r.err, err); err != nil {
@@ -112,8 +111,8 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 	}
 	out = new(shard.Result)
 	r.started[taskKey{s, at}] = out
-	if s.Kind == shard.Commit && s.Tree.Round == system.Main && r.takeTurn != nil && r.commitments[system.Main] == nil {
-		r.giveTurn = r.takeTurn()
+	if s.Kind == shard.Commit && s.Tree.Round == system.Main && r.commitments[system.Main] == nil {
+		r.beginTurn()
 	}
 	switch r.seen = s.Seen; s.Kind {
 	case shard.Commit, shard.CommitFold:
@@ -135,6 +134,15 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 		r.query(out, s, at)
 	}
 	return out
+}
+
+// beginTurn takes the turn until the next wait has ended (see Share). A hiding proof goes without the turn, because
+// the other Devices would wait while the host derives its masks.
+func (r *run) beginTurn() {
+	if r.takeTurn != nil && !r.job.Sys.Hides() {
+		r.giveTurn = r.takeTurn()
+		r.then(r.endTurn) // after a failure, Release gives it back
+	}
 }
 
 // endTurn lets the next Device of the card commit to its traces.

@@ -259,6 +259,12 @@ func TestBatches(t *testing.T) {
 		}
 	}
 	pickAll(5, boxWords/4, boxWords/4, boxWords+1, 1, 3*boxWords, 2)
+	d.launch(moving, "pick", 1, 1, make(result, 1), v, 1, constantsOf(make([]uint32, 4*boxWords)))
+	d.free(d.alloc(1))
+	if live := d.liveBytes / 4; live > 2*boxWords {
+		t.Errorf("%d words are in use, so large constants stay beside later buffers", live)
+	}
+	d.wait()
 	w.copies = 0
 	if pickAll(1, 2, 3, 0, 500, 7); w.copies != 2 {
 		t.Errorf("%d copies, want one upload and one download", w.copies)

@@ -14,10 +14,6 @@ import (
 // standardTurn is the descriptor of that file in a device's process.
 const standardTurn = 4
 
-// turnPatience is the longest wait for the turn. Turns only improve the throughput, so a process that hangs or
-// has a very large proof must not hold up the others.
-const turnPatience = 100 * time.Millisecond
-
 // NewTurnFile returns a file for the processes of one GPU. It is the end of a pipe, which needs no writable
 // folder. Linux can lock it; on other systems the processes go without turns.
 func NewTurnFile() (*os.File, error) {
@@ -35,8 +31,8 @@ type Turn struct {
 	asked    sync.Mutex // held from the request for the file's lock until that lock is released
 }
 
-// StandardTurn returns the turn on the file that the worker has passed to this process.
-func StandardTurn() *Turn { return &Turn{file: standardTurn, patience: turnPatience} }
+// StandardTurn returns the turn on the file that the worker has passed to this process. Take waits for at most the given time.
+func StandardTurn(patience time.Duration) *Turn { return &Turn{file: standardTurn, patience: patience} }
 
 // Take waits until the process has the turn, or has waited for too long. It does not wait while a request
 // that took too long is still unanswered. The caller must call give once.

@@ -3,6 +3,7 @@ package gpus
 import (
 	"fmt"
 	"os"
+	"time"
 
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/worker/device"
@@ -26,7 +27,7 @@ func Serve(name string, slots int, o device.Options) error {
 		if err == nil {
 			defer d.Close()
 			if slots > 1 {
-				d.Share(slots, device.StandardTurn().Take)
+				d.Share(slots, device.StandardTurn(gpu.TurnPatienceMillis*time.Millisecond).Take)
 			}
 			err = d.Check(field.KoalaBear)
 			d.Usage() // which is no task's

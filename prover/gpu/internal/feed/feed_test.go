@@ -97,3 +97,11 @@ func TestSimulate(t *testing.T) {
 		}
 	}
 }
+
+// Each of four processes waits while the three others hold the turn for 10 ms each.
+func TestTurnWait(t *testing.T) {
+	calls := []Call{{Kind: TakeTurn}, {At: 10 * ms, Kind: GiveTurn}}
+	if r := Simulate(Proof{span.Task{{Serial: 10 * ms}}, []time.Duration{10 * ms}, calls}, plain, 8, 4); r.TurnWait != 30*ms {
+		t.Errorf("%+v, want a wait of 30 ms", r)
+	}
+}

@@ -14,12 +14,13 @@ type Result struct {
 	Busy     float64       // the share of the time in which a kernel runs
 	Kernels  time.Duration // of one proof
 	Interval time.Duration // from one proof to the next
+	TurnWait time.Duration // the longest wait for the turn
 }
 
 // instance is an activity of a process.
 type instance struct {
 	process, activity int
-	end               time.Duration
+	ready, end        time.Duration
 }
 
 type simulation struct {
@@ -49,6 +50,9 @@ func Simulate(p Proof, card Card, cores, processes int) (r Result) {
 		ended := s.step()
 		if a := s.graph[ended.activity]; a.resource == kernels && proofs >= earlierRounds*processes {
 			busy += min(a.time, s.now-from)
+		}
+		if s.graph[ended.activity].resource == turn && proofs >= earlierRounds*processes {
+			r.TurnWait = max(r.TurnWait, s.now-ended.ready)
 		}
 		if ended.activity == len(s.graph)-1 {
 			if proofs++; proofs == earlierRounds*processes {
@@ -98,7 +102,7 @@ func (s *simulation) step() instance {
 	for _, next := range s.graph[ended.activity].next {
 		if s.waits[ended.process][next]--; s.waits[ended.process][next] == 0 {
 			r := s.graph[next].resource
-			s.ready[r] = append(s.ready[r], instance{process: ended.process, activity: next})
+			s.ready[r] = append(s.ready[r], instance{process: ended.process, activity: next, ready: s.now})
 		}
 	}
 	return ended
