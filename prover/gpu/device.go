@@ -57,20 +57,6 @@ func (d *Device) Usage() (u Usage) {
 	return u
 }
 
-// TurnPatienceMillis is the longest that a Device should wait for its turn. Turns only improve the throughput, so a process
-// that hangs or has a very large proof must not hold up the others.
-const TurnPatienceMillis = 100
-
-// Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
-// most its SlotRoom. A single job may take more than that, if the memory is free.
-//
-// The Devices take turns at committing to their traces, which is the longest step of a proof. Otherwise their
-// proofs would catch up with each other there, and then leave the card idle together. A Device calls takeTurn
-// before that step, and the function that takeTurn returns after it.
-func (d *Device) Share(slots int, takeTurn func() (give func())) {
-	d.slots, d.takeTurn = max(slots, 1), takeTurn
-}
-
 // Close wipes the device's memory and lets it go.
 func (d *Device) Close() error {
 	d.Trim()

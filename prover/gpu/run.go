@@ -81,11 +81,18 @@ func (r *run) Release() {
 // Start implements shard.Starter.
 func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 	r.host = host
+	first := s.Kind == shard.Commit && s.Tree.Round == system.Main
+	if first {
+		r.beginTurn(len(shards))
+	}
 	for _, at := range shards {
 		r.queue(s, at)
 	}
 	if s.Kind != shard.Query { // the queries of all trees are started together, and make one batch
 		r.submit()
+	}
+	if !first {
+		r.endTurn()
 	}
 }
 
@@ -111,9 +118,6 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 	}
 	out = new(shard.Result)
 	r.started[taskKey{s, at}] = out
-	if s.Kind == shard.Commit && s.Tree.Round == system.Main && r.commitments[system.Main] == nil {
-		r.beginTurn()
-	}
 	switch r.seen = s.Seen; s.Kind {
 	case shard.Commit, shard.CommitFold:
 		t := r.subtree(s.Tree, at)
@@ -134,23 +138,6 @@ func (r *run) queue(s *shard.Step, at int) *shard.Result {
 		r.query(out, s, at)
 	}
 	return out
-}
-
-// beginTurn takes the turn until the next wait has ended (see Share). A hiding proof goes without the turn, because
-// the other Devices would wait while the host derives its masks.
-func (r *run) beginTurn() {
-	if r.takeTurn != nil && !r.job.Sys.Hides() {
-		r.giveTurn = r.takeTurn()
-		r.then(r.endTurn) // after a failure, Release gives it back
-	}
-}
-
-// endTurn lets the next Device of the card commit to its traces.
-func (r *run) endTurn() {
-	if r.giveTurn != nil {
-		r.giveTurn()
-		r.giveTurn = nil
-	}
 }
 
 // part is a shard's rows of a matrix.

@@ -213,19 +213,24 @@ func TestShare(t *testing.T) {
 	}
 }
 
-// A job has the turn for one wait, and gives it back even if that wait fails.
+// A job has the turn during its first wait, and gives it back even if that wait fails. A small job takes no turn.
 func TestTurn(t *testing.T) {
-	d, prove := open(t), examProver(t, 2)
-	w := watch(d)
-	for _, w.failsAt = range []int{0, 1} {
-		var waits []int // before each turn was taken or given
-		w.waits = 0
+	d, e := open(t), standardExam(field.KoalaBear4, merkle.Keccak)
+	w, tallest := watch(d), slices.Max(e.logs)+e.fri.LogBlowup
+	for _, c := range []struct {
+		levels, failsAt int
+		want            []int // the number of waits when the turn is taken, and when it is given back
+	}{{turnLevels, 0, []int{0, 1}}, {turnLevels, 1, []int{0, 1}}, {turnLevels - 1, 0, nil}} {
+		e.plan.LogCrown = tallest - c.levels
+		prove := proverOf(t, e)
+		var waits []int
+		w.waits, w.failsAt = 0, c.failsAt
 		d.Share(2, func() func() {
 			waits = append(waits, w.waits)
 			return func() { waits = append(waits, w.waits) }
 		})
-		if prove(d); !slices.Equal(waits, []int{0, 1}) {
-			t.Errorf("with a failure in wait %d, the turn was taken and given after %v waits", w.failsAt, waits)
+		if prove(d); !slices.Equal(waits, c.want) {
+			t.Errorf("%+v: the turn was taken and given back after %v waits", c, waits)
 		}
 	}
 }
