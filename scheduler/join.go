@@ -119,6 +119,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}
+	l.adopted = true
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells
 	if j.need() == 0 {

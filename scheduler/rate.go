@@ -108,8 +108,12 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 
 // believable is how long a part took, by its worker's word as far as our own clock bears it
 // out: no longer than since its grant, and no shorter than since it began, less what messages
-// and the parts before it may have taken.
+// and the parts before it may have taken. It is zero if the part began before it was adopted,
+// because our clock has then seen only the end of the work.
 func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
+	if l.adopted && wall > s.now.Sub(l.granted) {
+		return 0
+	}
 	least := s.now.Sub(l.start)/2 - wallSlack
 	if l.job.attached() && !l.begun { // the end of the feed is not known
 		least = 0

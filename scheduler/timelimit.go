@@ -6,16 +6,18 @@ import (
 	"time"
 )
 
-// timeLimit is how long an attempt at the job may run on the device. If a tenant's circuit has run out of time
-// before, its prediction no longer counts.
+// timeLimit is how long an attempt at the job may run on the device. All tenants' circuits share a rate, so other
+// circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
+// rate of one thread, and the longest time if it has run out of time before.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
-	most := s.config.TimeLimitMax
+	predicted, most := float64(d.run(j)), s.config.TimeLimitMax
 	if j.registered() {
 		if most = s.config.circuitTimeLimit(); j.timedOut {
 			return most
 		}
+		predicted = max(predicted, float64(j.Cells)/s.config.RateDefault*1e9)
 	}
-	return min(max(scale(float64(d.run(j))*s.config.TimeLimitFactor), s.config.TimeLimitMin), most)
+	return min(max(scale(predicted*s.config.TimeLimitFactor), s.config.TimeLimitMin), most)
 }
 
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }

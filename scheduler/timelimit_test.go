@@ -77,3 +77,34 @@ func TestTimeLimitSparesAHedge(t *testing.T) {
 		t.Errorf("the job is %s: %s", j.state, j.decision)
 	}
 }
+
+func TestTimeLimitOfACircuitCoversItsWorkAtAnyRate(t *testing.T) {
+	config := DefaultConfig()
+	config.HoldOff, config.SplitMax = 0, 1
+	s := New(config, 1, start)
+	join := joinOf("w", 1)
+	join.Devices[0].Rates[registeredFamily] = 1000 * config.RateDefault
+	s.Step(start, join)
+	j := jobNumber(0)
+	j.RateKey, j.Cells = "registered/f/h", uint64(60*config.RateDefault)
+	s.Step(start, JobAccepted{Job: j})
+	if got := s.jobs[j.ID].leases[0].timeLimit; got != 20*time.Minute {
+		t.Errorf("a minute of work has the time limit %s", got)
+	}
+}
+
+// A new leader sees only the last second of a long proof. A rate from that second would give later jobs too little time.
+func TestAdoptedProofDoesNotRaiseTheRate(t *testing.T) {
+	s := New(DefaultConfig(), 2, start)
+	spec := jobNumber(0)
+	spec.RateKey, spec.Cells = "k", 600_000
+	s.Step(start, JobAccepted{Job: spec})
+	join := joinOf("w", 1)
+	join.Resident = []Resident{{Job: spec.ID, Fence: Fence{1, 1}, Device: "w/0", Started: true}}
+	s.Step(start, join)
+	j, d := s.jobs[spec.ID], s.devices[0]
+	s.Step(start.Add(time.Second), Report{Worker: "w", Device: d.id, Job: j.ID, Fence: j.leases[0].fence, Outcome: Proved, Wall: 10 * time.Minute})
+	if j.state != JobAssembled || d.run(j) != 10*time.Minute {
+		t.Errorf("the job is %s, and is now predicted to take %s", j.state, d.run(j))
+	}
+}
