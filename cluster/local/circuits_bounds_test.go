@@ -142,9 +142,13 @@ func costliestCircuits(t *testing.T) []zeros {
 // a built-in family, and another tenant proves its own circuit.
 func costliest(t *testing.T) (figures string) {
 	const quietJobs = 2 // of each of the two tenants
-	// The defaults must do. With the short leases of the other tests, one stall of the machine would restart a long proof.
+	// With the short leases of the other tests, one stall of the machine would restart a long proof.
 	_, w := start(t, 3, 2, func(o *Options) {
-		o.Adapt = func(_ string, c *config.Config) { c.Limits.QueueWait = config.Duration(time.Hour) }
+		adapt, defaults := o.Adapt, config.Default().Advanced
+		o.Adapt = func(name string, c *config.Config) {
+			adapt(name, c)
+			c.Advanced.Lease, c.Advanced.Heartbeat = defaults.Lease, defaults.Heartbeat
+		}
 	})
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
