@@ -49,7 +49,8 @@ func (s *Scheduler) outOfTime(l *lease, said string) {
 	}
 	s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	s.setback(j, d)
-	hopeless := l.timeLimit == s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.timedOut || !s.another(j))
+	sole := !s.another(j) && !s.now.Before(s.joinUntil) // after an election, other workers may have yet to join
+	hopeless := l.timeLimit == s.config.circuitTimeLimit() && len(j.leases) == 0 && (j.timedOut || sole)
 	j.timedOut = true
 	if hopeless || j.attempts >= s.config.AttemptsMax {
 		s.fail(j, CodeTimeLimit, reason)

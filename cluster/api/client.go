@@ -14,6 +14,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
+	"rpp-node/cluster/internal/upload"
 )
 
 // ClientConfig is what a Client needs.
@@ -166,11 +167,9 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		scheme, host = "https", address
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
-	if u, ok := r.Context().Value(uploadKey{}).(*upload); ok {
-		r = r.WithContext(r.Context()) // connect keeps the original
-		if err := u.appendTo(r); err != nil {
-			return nil, err
-		}
+	r, err := upload.Complete(r)
+	if err != nil {
+		return nil, err
 	}
 	return a.c.http.Do(r)
 }

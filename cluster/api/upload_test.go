@@ -7,10 +7,12 @@ import (
 	"net/http"
 	"testing"
 
+	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/upload"
 )
 
 func TestEveryTryOfAnUploadHasTheWholeMessage(t *testing.T) {
@@ -32,11 +34,31 @@ func TestEveryTryOfAnUploadHasTheWholeMessage(t *testing.T) {
 		return answer(host, w, r)
 	}
 	virtual(t, a, false, func(c *Client) {
-		if _, err := Upload(ctx, c.Jobs.Submit, &rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}, pieces...); err != nil || len(a.asked) != 3 {
+		if _, err := upload.Call(ctx, c.Jobs.Submit, &rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}, pieces...); err != nil || len(a.asked) != 3 {
 			t.Errorf("%d tries ended with %v", len(a.asked), err)
 		}
 	})
 	if b, err := io.ReadAll(late); len(b) > 0 || err == nil {
 		t.Errorf("%d bytes could be read after the call (%v)", len(b), err)
 	}
+}
+
+// A transport that finds a worker at its address asks that worker for the leader, with the context of the upload.
+func TestOtherCallsGetNoUpload(t *testing.T) {
+	a := refusing(0, nil)
+	answer, sizes := a.answer, []int64(nil)
+	var client *Client
+	a.answer = func(host string, w http.ResponseWriter, r *http.Request) error {
+		if sizes = append(sizes, r.ContentLength); len(sizes) == 1 {
+			client.Keys.Coverage(r.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
+		}
+		return answer(host, w, r)
+	}
+	virtual(t, a, false, func(c *Client) {
+		client = c
+		_, err := upload.Call(ctx, c.Jobs.Submit, &rppv1.SubmitRequest{}, []byte("secret"))
+		if err != nil || len(sizes) != 2 || sizes[0] == 0 || sizes[1] != 0 {
+			t.Errorf("the bodies have %v bytes, want a witness and then nothing (%v)", sizes, err)
+		}
+	})
 }

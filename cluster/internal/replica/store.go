@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/upload"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 )
@@ -100,7 +101,7 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fs
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := api.Upload(ctx, c.Peer.StoreWitness, &internalv1.StoreWitnessRequest{Digest: digest[:], Job: job[:]}, b)
+	_, err := upload.Call(ctx, c.Peer.StoreWitness, &internalv1.StoreWitnessRequest{Digest: digest[:], Job: job[:]}, b)
 	if err != nil {
 		return api.FromError(err)
 	}

@@ -73,6 +73,9 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 		return nil, err
 	}
 	task := &worker.Task{Spec: s, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
+	if j.IsRegistered() {
+		task.TimeLimit = time.Duration(ref.Self.Config.Devices.CircuitTimeLimit)
+	}
 	if !j.IsNode() { // the catalog loads the children of a node
 		if task.Witness, err = ref.Replica.Witness(ctx, j.WitnessDigest); err != nil {
 			return nil, err

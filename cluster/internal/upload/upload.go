@@ -1,4 +1,4 @@
-package api
+package upload
 
 import (
 	"context"
@@ -13,13 +13,14 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Upload makes a unary call whose field "witness" consists of the given pieces, in place of the message's own value.
+// Call makes a unary call whose field "witness" consists of the given pieces, in place of the message's own value.
 // The pieces go from where they are into the connection, whereas protobuf would first copy them into a new buffer.
-// They are not read after Upload has returned, so they may be a mapping. The call must be one of a Client.
-func Upload[Request, Response any](
+// They are not read after Call has returned, so they may be a mapping. The call must be one of an api.Client.
+func Call[Request, Response any](
 	ctx context.Context, call func(context.Context, *connect.Request[Request]) (*connect.Response[Response], error), message *Request, witness ...[]byte,
 ) (*connect.Response[Response], error) {
-	u := &upload{}
+	request := connect.NewRequest(message)
+	u := &upload{request: request}
 	for _, piece := range witness {
 		u.size += int64(len(piece))
 	}
@@ -27,15 +28,16 @@ func Upload[Request, Response any](
 	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
 	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
 	defer u.end()
-	return call(context.WithValue(ctx, uploadKey{}, u), connect.NewRequest(message))
+	return call(context.WithValue(ctx, key{}, u), request)
 }
 
-type uploadKey struct{}
+type key struct{}
 
 // upload is an encoded field that follows the encoded message in the body of each try of a call.
 type upload struct {
-	pieces [][]byte
-	size   int64
+	request connect.AnyRequest
+	pieces  [][]byte
+	size    int64
 
 	mu    sync.Mutex // held while the pieces are read
 	ended bool       // guarded by mu
@@ -48,14 +50,20 @@ func (u *upload) end() {
 	u.ended = true
 }
 
-// appendTo adds the field to the body of a request.
-func (u *upload) appendTo(r *http.Request) error {
+// Complete returns the request with the witness of its Call, if it has any. Other calls with the same context get no
+// witness: they may go to a node that must not see it, such as a worker that is asked for the leader.
+func Complete(r *http.Request) (*http.Request, error) {
+	u, ok := r.Context().Value(key{}).(*upload)
+	if !ok || r.URL.Path != u.request.Spec().Procedure {
+		return r, nil
+	}
+	r = r.WithContext(r.Context()) // connect keeps the original
 	var message []byte
 	if r.Body != nil {
 		defer r.Body.Close()
 		var err error
 		if message, err = io.ReadAll(r.Body); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	r.ContentLength = int64(len(message)) + u.size
@@ -63,7 +71,7 @@ func (u *upload) appendTo(r *http.Request) error {
 		return io.NopCloser(&uploadBody{u, slices.Concat([][]byte{message}, u.pieces)})
 	}
 	r.Body, r.GetBody = open(), func() (io.ReadCloser, error) { return open(), nil }
-	return nil
+	return r, nil
 }
 
 type uploadBody struct {
