@@ -89,7 +89,7 @@ func NewClient(c ClientConfig) *Client {
 	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)
 	client.Audit = rppv1connect.NewAuditServiceClient(through, anywhere, options)
 	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
-	client.Peer = internalv1connect.NewPeerServiceClient(through, anywhere, options)
+	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(through, anywhere, options)}
 	client.Workers = internalv1connect.NewWorkerServiceClient(through, anywhere, options)
 	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options)
 	client.Health = grpchealth.NewClient(through, anywhere, options)

@@ -34,7 +34,7 @@ func TestEveryTryOfAnUploadHasTheWholeMessage(t *testing.T) {
 		return answer(host, w, r)
 	}
 	virtual(t, a, false, func(c *Client) {
-		if _, err := upload.Call(ctx, c.Jobs.Submit, &rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}, pieces...); err != nil || len(a.asked) != 3 {
+		if _, err := upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(&rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}), pieces...); err != nil || len(a.asked) != 3 {
 			t.Errorf("%d tries ended with %v", len(a.asked), err)
 		}
 	})
@@ -56,7 +56,7 @@ func TestOtherCallsGetNoUpload(t *testing.T) {
 	}
 	virtual(t, a, false, func(c *Client) {
 		client = c
-		_, err := upload.Call(ctx, c.Jobs.Submit, &rppv1.SubmitRequest{}, []byte("secret"))
+		_, err := upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(&rppv1.SubmitRequest{}), []byte("secret"))
 		if err != nil || len(sizes) != 2 || sizes[0] == 0 || sizes[1] != 0 {
 			t.Errorf("the bodies have %v bytes, want a witness and then nothing (%v)", sizes, err)
 		}

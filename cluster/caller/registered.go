@@ -89,7 +89,7 @@ func (j *CircuitJob) call(ctx context.Context) (*rppv1.SubmitResponse, error) {
 	if j.Attached() {
 		return j.caller.submit(ctx, j.submission)
 	}
-	return validSubmission(upload.Call(ctx, j.caller.Jobs.Submit, j.submission, j.pieces...))
+	return validSubmission(upload.Call(ctx, j.caller.Jobs.Submit, connect.NewRequest(j.submission), j.pieces...))
 }
 
 // FetchCircuitProof is like FetchProofOf for a job of the given circuit. It does not need the cluster's copy of the

@@ -7,12 +7,13 @@ import (
 	"log/slog"
 	"time"
 
+	"connectrpc.com/connect"
+
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/upload"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 )
@@ -101,7 +102,7 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, job fs
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := upload.Call(ctx, c.Peer.StoreWitness, &internalv1.StoreWitnessRequest{Digest: digest[:], Job: job[:]}, b)
+	_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:]}))
 	if err != nil {
 		return api.FromError(err)
 	}

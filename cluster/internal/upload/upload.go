@@ -17,14 +17,14 @@ import (
 // The pieces go from where they are into the connection, whereas protobuf would first copy them into a new buffer.
 // They are not read after Call has returned, so they may be a mapping. The call must be one of an api.Client.
 func Call[Request, Response any](
-	ctx context.Context, call func(context.Context, *connect.Request[Request]) (*connect.Response[Response], error), message *Request, witness ...[]byte,
+	ctx context.Context, call func(context.Context, *connect.Request[Request]) (*connect.Response[Response], error),
+	request *connect.Request[Request], witness ...[]byte,
 ) (*connect.Response[Response], error) {
-	request := connect.NewRequest(message)
 	u := &upload{request: request}
 	for _, piece := range witness {
 		u.size += int64(len(piece))
 	}
-	field := any(message).(proto.Message).ProtoReflect().Descriptor().Fields().ByName("witness")
+	field := request.Any().(proto.Message).ProtoReflect().Descriptor().Fields().ByName("witness")
 	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
 	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
 	defer u.end()

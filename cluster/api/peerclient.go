@@ -1,0 +1,23 @@
+package api
+
+import (
+	"context"
+	"maps"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
+	"rpp-node/cluster/internal/upload"
+)
+
+// peerClient is the generated client, except that it sends a witness without copying it.
+type peerClient struct {
+	internalv1connect.PeerServiceClient
+}
+
+func (p peerClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
+	rest := connect.NewRequest(&internalv1.StoreWitnessRequest{Digest: req.Msg.GetDigest(), Job: req.Msg.GetJob()})
+	maps.Copy(rest.Header(), req.Header())
+	return upload.Call(ctx, p.PeerServiceClient.StoreWitness, rest, req.Msg.GetWitness())
+}
