@@ -9,6 +9,7 @@ import (
 // Every attempt at the job reaches its time limit.
 func TestJobThatNeverFinishes(t *testing.T) {
 	const circuit, short, long = "registered/f/h", 1, 1 << 40
+	const afterElection = "a long circuit while other workers may still join"
 	for name, c := range map[string]struct {
 		key     string
 		cells   uint64
@@ -17,6 +18,7 @@ func TestJobThatNeverFinishes(t *testing.T) {
 		code    string          // empty for a quarantine
 	}{
 		"a long circuit on one worker":     {circuit, long, []WorkerID{"w"}, []time.Duration{time.Hour}, CodeTimeLimit},
+		afterElection:                      {circuit, long, []WorkerID{"w"}, []time.Duration{time.Hour, time.Hour}, CodeTimeLimit},
 		"a long circuit on three workers":  {circuit, long, []WorkerID{"w", "x", "y"}, []time.Duration{time.Hour, time.Hour}, CodeTimeLimit},
 		"a short circuit on one worker":    {circuit, short, []WorkerID{"w"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
 		"a short circuit on three workers": {circuit, short, []WorkerID{"w", "x", "y"}, []time.Duration{2 * time.Minute, time.Hour}, CodeTimeLimit},
@@ -25,9 +27,12 @@ func TestJobThatNeverFinishes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			config := DefaultConfig()
 			config.HoldOff, config.SplitMax, config.TimeLimitMax, config.CircuitTimeLimit = 0, 1, 10*time.Minute, time.Hour
-			s := New(config, 1, start)
+			s, now := New(config, 1, start), start.Add(config.JoinGrace)
+			if name == afterElection {
+				now = start
+			}
 			for _, w := range c.workers {
-				s.Step(start, joinOf(w, 1))
+				s.Step(now, joinOf(w, 1))
 			}
 			j := jobNumber(0)
 			j.RateKey, j.Cells = c.key, c.cells
@@ -35,7 +40,7 @@ func TestJobThatNeverFinishes(t *testing.T) {
 			var workers []WorkerID
 			code, quarantined := "", false
 			for events := []Event{JobAccepted{Job: j}}; len(events) > 0; events = events[1:] {
-				for _, a := range s.Step(start, events[0]) {
+				for _, a := range s.Step(now, events[0]) {
 					switch a := a.(type) {
 					case Grant:
 						limits, workers = append(limits, a.TimeLimit), append(workers, a.Worker)
