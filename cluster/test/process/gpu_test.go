@@ -5,7 +5,6 @@ package process
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -16,16 +15,13 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
 )
 
-// failing makes a release whose GPU fails or is killed halfway through a proof when the test says so. Its Keccak
+// failing makes a release whose GPU fails, pauses or is killed halfway through a proof when the test says so. Its Keccak
 // is wrong in one node of a hundred, but in no tree as small as those of the known answers. A GPU that is
 // set aside is tested again when the test says so.
 var failing = slices.Concat(stopping, []patch{
@@ -33,6 +29,11 @@ var failing = slices.Concat(stopping, []patch{
 	{"prover/gpu/air.go", "j, out := r.job,", `notes := os.Getenv("` + stopsEnv + `") + "/"
 	if r.job.LogMax() > 10 && os.Remove(notes+"fail") == nil {
 		_, r.err = r.kernel(moving, "none")
+	}
+	if r.job.LogMax() > 10 && os.Rename(notes+"pause", notes+"paused") == nil {
+		for _, err := os.Stat(notes + "paused"); err == nil; _, err = os.Stat(notes + "paused") {
+			time.Sleep(5 * time.Millisecond)
+		}
 	}
 	if r.job.LogMax() > 10 && os.Rename(notes+"kill", notes+"waits") == nil {
 		for _, err := os.Stat(notes + "waits"); err == nil; _, err = os.Stat(notes + "waits") {
@@ -141,33 +142,8 @@ func (s *sharing) busyCard(p *process) (ratio float64) {
 	return ratio
 }
 
-// proveCircuit has the first worker prove a user's circuit, and returns the proof file. Each call has its own tenant,
-// so that it makes a new job.
-func (s *sharing) proveCircuit(c *noiseCircuit, tenant string, delivery caller.Delivery) []byte {
-	ctx, cancel := context.WithTimeout(s.t.Context(), 5*time.Minute)
-	defer cancel()
-	s.only(1)
-	s.validator(tenant)
-	_, err := s.operator().Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
-	s.must(err)
-	r := caller.CircuitRequest{Statement: c.statement(0), Traces: make([]byte, c.size), Delivery: delivery}
-	r.Circuit, err = caller.NewCircuit(c.definition)
-	s.must(err)
-	_, err = c.traces.ReadAt(r.Traces, 0)
-	s.must(err)
-	j, err := s.access(tenant).NewCircuitJob(r)
-	s.must(err)
-	_, err = j.Submit(ctx)
-	s.must(err)
-	job, err := j.Wait(ctx, nil)
-	s.must(err)
-	file, err := s.access(tenant).FetchCircuitProof(ctx, r.Circuit, job.Id, job)
-	s.must(err)
-	return file
-}
-
-// A GPU worker among CPU workers: its card is busy; then it proves a user's circuit and a family, shares a proof, fails,
-// returns, is killed, computes wrongly, and is switched off.
+// A GPU worker among CPU workers: its card is busy; then it proves a user's circuit in two slots, proves a family, shares a
+// proof, fails, returns, is killed, computes wrongly, and is switched off.
 func TestGPUWorkerGate(t *testing.T) {
 	gpu := os.Getenv("RPP_TEST_GPU")
 	if gpu == "" {
@@ -176,19 +152,13 @@ func TestGPUWorkerGate(t *testing.T) {
 	s := newSharing(t, &shardTally{digests: 1}, failing)
 	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")
 	note := func(name string) { s.must(os.WriteFile(filepath.Join(s.notes, name), nil, 0o600)) }
-	noise := newNoiseCircuit(t, 12, merkle.Poseidon2)
-	onCPU := s.proveCircuit(noise, "cpu", caller.Stored)
+	s.only(1)
+	noise := newNoiseCircuit(t, turnLogRows, merkle.Poseidon2)
+	onCPU := s.submitCircuit(noise, "cpu", caller.Stored)()
 	ratio := s.busyCard(card)
+	s.twoSlots(card, gpu, noise, onCPU)
 	s.restartOnGPU(card, gpu)
 	tasks := s.gpuOf(card).Devices[0].Tasks
-	for tenant, delivery := range map[string]caller.Delivery{"stored": caller.Stored, "attached": caller.Attached} {
-		same := bytes.Equal(s.proveCircuit(noise, tenant, delivery), onCPU)
-		d := s.gpuOf(card).Devices[0]
-		if !same || d.Tasks <= tasks || d.Fallbacks > 0 {
-			t.Errorf("a user's circuit with %s traces: the proof is the CPU's: %t, %+v", tenant, same, d)
-		}
-		tasks = d.Tasks
-	}
 	for _, workers := range []int{1, 2} {
 		s.only(workers)
 		leases := s.leases(s.prove("pruning", nil))
