@@ -56,16 +56,16 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	page := readPage(t, "docs/performance.md")
 	hashes := []string{"Poseidon2 24", "Poseidon2 16", "Keccak lanes", "Keccak bytes"}
 	for _, c := range []struct {
-		sentence, heading string
-		columns           []string
+		row, heading string
+		columns      []string
 	}{
-		{"With AVX-512, proving takes %.2f to %.2f of", "Against Plonky3", []string{"AVX-512 ratio"}},
-		{"With AVX2, proving takes %.2f to %.2f of", "Against Plonky3", []string{"AVX2 ratio"}},
-		{"the Rust crate takes %.2f to %.2f of the tuned prover's time", "Tuned build", hashes},
-		{"%.2f to %.2f of the time of Plonky3's default build", "Default build", hashes},
+		{"AVX-512 with IFMA | commit `5dc50e5`, tuned | %.2f to %.2f |", "Against Plonky3", []string{"AVX-512 ratio"}},
+		{"AVX2 | commit `5dc50e5`, tuned | %.2f to %.2f |", "Against Plonky3", []string{"AVX2 ratio"}},
+		{"AVX2 | 0.8.0, tuned | %.2f to %.2f |", "Tuned build", hashes},
+		{"AVX2 | 0.8.0, default build | %.2f to %.2f |", "Default build", hashes},
 	} {
 		values := columnValues(t, page, c.heading, c.columns...)
-		if want := fmt.Sprintf(c.sentence, slices.Min(values), slices.Max(values)); !strings.Contains(readme, want) {
+		if want := fmt.Sprintf(c.row, slices.Min(values), slices.Max(values)); !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the table below %q", want, c.heading)
 		}
 	}
