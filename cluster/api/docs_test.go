@@ -117,9 +117,9 @@ func codesTable() string {
 	codes := fault.Codes()
 	slices.Sort(codes)
 	var b strings.Builder
-	b.WriteString("| code | HTTP | gRPC | remedy |\n|---|---|---|---|\n")
+	b.WriteString("| code | HTTP | gRPC |\n|---|---|---|\n")
 	for _, c := range codes {
-		fmt.Fprintf(&b, "| `%s` | %d | %s | %s |\n", c, statusOf(c), wires[fault.KindOf(c)].code, fault.New(c, "").Remedy)
+		fmt.Fprintf(&b, "| `%s` | %d | %s |\n", c, statusOf(c), wires[fault.KindOf(c)].code)
 	}
 	return b.String()
 }
