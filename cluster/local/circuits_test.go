@@ -124,6 +124,10 @@ func (c *circuitWorld) sameBytes(ctx context.Context, t *testing.T) {
 	}
 	g.check(t, must(program.ProveCircuit(ctx, client.CircuitRequest{Circuit: circuit, Statement: g.Statement, Traces: g.Traces}))(t))
 	g.check(t, must(program.Fetch(ctx, client.ID(c.jobs[0].Id)))(t)) // with the cluster's copy of the definition
+	g.check(t, must(program.FetchCircuit(ctx, circuit, client.ID(c.jobs[0].Id)))(t))
+	other := must(client.NewCircuit(c.all[1].definition))(t)
+	wantCode(t, "FetchCircuit with another circuit", errorOf(program.FetchCircuit(ctx, other, client.ID(c.jobs[0].Id))), fault.CodeProofRejected)
+	wantCode(t, "FetchCircuit of an unknown job", errorOf(program.FetchCircuit(ctx, circuit, client.ID{1})), fault.CodeNoJob)
 }
 
 func (c *circuitWorld) brokenTrace(ctx context.Context, t *testing.T) {
