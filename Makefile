@@ -89,7 +89,7 @@ release-check: ## check that a release is reproducible, signed and installable, 
 compat: ## check that the Go API, commands, JSON, protocol, metrics and stored data of each release still work
 	go run ./cmd/tools/compat
 	go test -run '^TestCompat' ./cmd/rpp-node
-	go test -run '^TestDataOfReleasesOpen$$' ./cluster/local
+	GATE=1 go test -run '^TestDataOfReleasesOpen$$' ./cluster/local
 
 .PHONY: test-manipulation
 test-manipulation: ## forge quorums and manipulate proofs of every family, and show why each attempt is rejected

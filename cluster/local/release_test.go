@@ -18,10 +18,14 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/load"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/audit"
 )
@@ -34,6 +38,7 @@ var released = map[string]struct {
 }{
 	"b6e17a1": {time.Date(2026, 12, 21, 10, 5, 30, 0, time.UTC), 1},
 	"37d3f8c": {time.Date(2026, 12, 26, 9, 40, 16, 0, time.UTC), 3},
+	"21cc05e": {time.Date(2026, 12, 28, 8, 35, 57, 0, time.UTC), 5},
 }
 
 // unpack writes an archive's files below a directory.
@@ -103,8 +108,13 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.endsDualControl(ctx, t)
 			}
 			w.goesOn(ctx, t)
-			w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
-			w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)
+			if release.logVersion >= 5 {
+				w.keepsCircuit(ctx, t, dir)
+				w.keepsHistory(ctx, t, dir)
+			} else {
+				w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
+				w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)
+			}
 			poll.Until(ctx, t, "every voter has announced what it reads", 30*time.Second, func() error {
 				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
@@ -121,7 +131,11 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				t.Errorf("finalised from %d to %d", f.Msg.Former, f.Msg.LogVersion)
 			}
 			w.goesOn(ctx, t)
-			w.refusesCircuits(ctx, t, fault.CodeCircuitsOff)
+			if release.logVersion >= 5 {
+				w.keepsPool(ctx, t, dir)
+			} else {
+				w.refusesCircuits(ctx, t, fault.CodeCircuitsOff)
+			}
 			w.refusesAggregates(ctx, t, fault.CodeNoJob, fault.CodeAggregateInput)
 			for _, node := range w.Names()[:3] { // one by one, from its own disk
 				if err := w.Stop(node); err != nil {
@@ -195,11 +209,7 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 		return err
 	})
 
-	b, err := os.ReadFile(filepath.Join(dir, "files", "load.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, err := load.Decode(b)
+	want, err := load.Decode(userFile(t, dir, "load.jsonl"))
 	if err != nil || len(want.Jobs) == 0 {
 		t.Fatalf("the load that the release exported has no jobs: %v", err)
 	}
@@ -230,6 +240,67 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	if list := keys.Msg.Validators; len(list) != 1 || list[0].Epoch != 5 {
 		t.Errorf("registered keys: %v, want those of epoch 5", list)
 	}
+}
+
+// userFile returns a file that the release wrote for its user.
+func userFile(t *testing.T, dir, name string) []byte {
+	t.Helper()
+	return must(os.ReadFile(filepath.Join(dir, "files", name)))(t)
+}
+
+// keepsCircuit fails unless the circuit is still registered, its job has the same proof, and a new job is proved.
+func (w *world) keepsCircuit(ctx context.Context, t *testing.T, dir string) {
+	t.Helper()
+	v := w.validator(ctx, t, "acme")
+	g := golden{definition: userFile(t, dir, "mine.circuit")}
+	g.Circuit = must(caller.NewCircuit(g.definition))(t)
+	g.Statement, g.Traces = userFile(t, dir, "mine.statement"), userFile(t, dir, "mine.traces")
+	if list := circuitsOf(ctx, t, v); len(list) != 1 || !bytes.Equal(list[0].Fingerprint, g.fingerprint()) {
+		t.Errorf("registered circuits: %v, want only %x", list, g.fingerprint())
+	}
+	job := must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "mine-1"})))(t).Msg.Job
+	if _, got, err := finishCircuit(ctx, v, g.Circuit, job.Id); err != nil || !bytes.Equal(got, userFile(t, dir, "mine.proof")) {
+		t.Errorf("the circuit's job does not have the proof that was released: %v", err)
+	}
+	if _, _, err := circuitProof(ctx, v, g.job(t, 1)); err != nil {
+		t.Errorf("a new job of the circuit: %v", err)
+	}
+}
+
+// keepsHistory fails unless the history has the same head, and the head verifies. With GATE set, as in `make compat`,
+// it also appends a proof, which costs a lift and a join.
+func (w *world) keepsHistory(ctx context.Context, t *testing.T, dir string) {
+	t.Helper()
+	a := &aggregateWorld{world: w, acme: w.validator(ctx, t, "acme")}
+	wantHead := func(file []byte, leaves int) {
+		t.Helper()
+		h, stated := a.history(ctx, t, "main"), must(aggregate.SetOf(0).Verify(file))(t)
+		if !bytes.Equal(a.fetch(ctx, t, h.Head.GetId()), file) || int(h.Leaves) != leaves || int(stated.Count) != leaves {
+			t.Errorf("the history %v does not have the expected head of %d proofs", h, leaves)
+		}
+	}
+	wantHead(userFile(t, dir, "main.aggregate"), 1)
+	if testenv.InGate() {
+		job := must(a.acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1"})))(t).Msg.Job
+		_, file := a.result(ctx, t, appendTo("main", job.Id))
+		wantHead(file, 2)
+	}
+}
+
+// keepsPool fails unless the pool has its name and its limit, and a worker can join it with the release's token.
+func (w *world) keepsPool(ctx context.Context, t *testing.T, dir string) {
+	t.Helper()
+	token := must(identity.ParseToken(string(bytes.TrimSpace(userFile(t, dir, "pool.token")))))(t)
+	worker := joining(t, token, "spot-1")
+	worker.Now = w.opt.Now
+	if err := joinFault(ctx, worker); err != nil {
+		t.Fatalf("joining the pool: %v", err)
+	}
+	tokens := must(w.op.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{})))(t).Msg.Tokens
+	if !slices.ContainsFunc(tokens, func(k *rppv1.Token) bool { return k.Pool == "spot" && k.Limit == 1 && k.Workers == 1 }) {
+		t.Errorf("tokens: %v, want the full pool spot", tokens)
+	}
+	w.remove(ctx, t, worker.Name)
 }
 
 // endsDualControl turns dual control off. That needs the request that the release left in its

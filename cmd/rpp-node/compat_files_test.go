@@ -63,15 +63,31 @@ func filesOfRelease(t *testing.T, release string) (dir string) {
 
 // This program reads the files that users keep outside a cluster, as a release wrote them.
 func TestCompatFiles(t *testing.T) {
-	dir := filesOfRelease(t, "37d3f8c")
+	readFiles(t, filesOfRelease(t, "37d3f8c"))
+	dir := filesOfRelease(t, "21cc05e")
+	readFiles(t, dir)
+	mine := filepath.Join(dir, "mine")
+	if err := errors.Join(
+		verifyFile(filepath.Join(dir, "main.aggregate")),
+		verifyFile(mine+".proof", "--circuit", mine+".circuit", "--statement", mine+".statement"),
+	); err != nil {
+		t.Error(err)
+	}
+}
+
+func verifyFile(args ...string) error {
+	var said strings.Builder
+	if code := run(append([]string{"verify"}, args...), &cli.Env{Out: &said, Err: &said}); code != exit.OK {
+		return fmt.Errorf("exit %d: %s", code, &said)
+	}
+	return nil
+}
+
+// readFiles reads the kinds of files that every release since 37d3f8c writes.
+func readFiles(t *testing.T, dir string) {
+	t.Helper()
 	for name, read := range map[string]func(file string) error{
-		"state.bundle": func(file string) error {
-			var said strings.Builder
-			if code := run([]string{"verify", file}, &cli.Env{Out: &said, Err: &said}); code != exit.OK {
-				return fmt.Errorf("exit %d: %s", code, &said)
-			}
-			return nil
-		},
+		"state.bundle": func(file string) error { return verifyFile(file) },
 		"evidence.tar.gz": func(file string) error {
 			f, err := os.Open(file)
 			if err != nil {

@@ -31,6 +31,14 @@ done
 "$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
+# A registered circuit with a released job, a history of one proof, and a pool with room for one worker.
+"$RPP" cluster circuits enable
+"$RPP" circuits sample files/mine
+submit --circuit files/mine.circuit --statement files/mine.statement --traces files/mine.traces \
+  --idempotency-key mine-1 -o files/mine.proof
+submit --family pruning --witness ../pruning.json --aggregate --history main -o files/main.aggregate
+token worker --pool spot --limit 1 --ttl 2160h > files/pool.token
+
 "$RPP" validator vrf rotate --epoch 5 --as validator-acme
 "$RPP" cluster remove gone
 "$RPP" keys rotate pruning

@@ -22,7 +22,10 @@ import (
 )
 
 // logVersions has the version of the log with which each release founds a cluster.
-var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3}
+var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5}
+
+// circuitsSince is the log version that introduced registered circuits.
+const circuitsSince = 5
 
 // releases returns the releases that the documentation lists.
 func releases(t *testing.T) []string {
@@ -54,7 +57,8 @@ func TestEveryReleaseIsRecorded(t *testing.T) {
 
 // A cluster of each release is upgraded node by node while validators submit, goes back to the
 // release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
-// proof verifies. Users' circuits are refused until the upgrade is finalised, and are proved afterwards.
+// proof verifies. Users' circuits are refused until the upgrade is finalised and they are enabled, and are proved
+// afterwards. If the release has the log version of this tree, finalising changes nothing.
 func TestUpgradeGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade")
 	today := build(t, "")
@@ -76,8 +80,12 @@ func upgrade(t *testing.T, release, today string) {
 	r.run(today, "circuits", "sample", "mine")
 	register := []string{"validator", "circuits", "register", "mine.circuit", "--as", "me"}
 	submit := []string{"validator", "proofs", "submit", "--circuit", "mine.circuit", "--statement", "mine.statement", "--traces", "mine.traces", "--as", "me"}
-	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
-	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", submit)
+	code, remedy := "C513-not-finalised", "rpp-node cluster finalise"
+	if former >= circuitsSince {
+		code, remedy = "C515-circuits-off", "rpp-node cluster circuits enable"
+	}
+	r.refused(today, code, remedy, register)
+	r.refused(today, code, remedy, submit)
 	moved := 0
 	for round, program := range []string{today, old, today} {
 		for _, name := range []string{"b", "c", "a", "w"} {
@@ -96,7 +104,7 @@ func upgrade(t *testing.T, release, today string) {
 			r.whole(program)
 			moved++
 			if round == 0 { // the leader may run either program
-				r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
+				r.refused(today, code, remedy, register)
 			}
 		}
 	}
@@ -115,8 +123,10 @@ func upgrade(t *testing.T, release, today string) {
 		return err
 	})
 	enable := []string{"cluster", "circuits", "enable", "--data", "a"}
-	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", register)
-	r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", enable)
+	r.refused(today, code, remedy, register)
+	if former < circuitsSince {
+		r.refused(today, code, remedy, enable)
+	}
 	poll.Until(r.t.Context(), r.t, "the worker has, too", poll.DefaultLimit, func() error {
 		b, err := r.command(today, "cluster", "finalise", "--data", "a", "--json").Output()
 		if err != nil {
@@ -131,6 +141,9 @@ func upgrade(t *testing.T, release, today string) {
 	r.run(today, enable...)
 	r.run(today, append(submit, "--retry", "--timeout", "2m", "-o", "mine.proof")...)
 	r.run(today, "verify", "mine.proof", "--circuit", "mine.circuit", "--statement", "mine.statement")
+	if former >= circuitsSince { // The release's client gets the proof too, and verifies it.
+		r.run(old, append(submit, "--retry", "--timeout", "2m", "-o", "old.proof")...)
+	}
 	time.Sleep(2 * time.Second) // and goes on
 	stop()
 	load.Wait()
@@ -140,11 +153,13 @@ func upgrade(t *testing.T, release, today string) {
 	fmt.Printf("upgrade release=%s moves=%d jobs=%d lost=%d\n", release, moved, r.proved, r.lost)
 }
 
-// build makes the program of a commit, or of this tree.
+// build makes the program of a commit, or of this tree. It inherits GOFLAGS, and -trimpath keeps the directory
+// out of the build cache's keys, so only the packages that differ from this tree are compiled.
 func build(t *testing.T, commit string) string {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "rpp-node")
-	c := exec.Command("go", "build", "-trimpath", "-o", out, "./"+program)
+	c := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-o", out, "./"+program)
+	c.Env = append(os.Environ(), "CGO_ENABLED=0")
 	c.Dir = filepath.Join("..", "..", "..")
 	if commit != "" {
 		dir := t.TempDir()
