@@ -11,14 +11,18 @@ import (
 // the call.
 type Batch struct {
 	db    *DB
-	batch *pebble.Batch
+	batch any // a *pebble.Batch; see pebbleOf
 	bytes int
 	err   error // the first write that was refused
 }
 
+func batchOf(b *Batch) *pebble.Batch { return b.batch.(*pebble.Batch) }
+
 // NewBatch begins a batch.
+//
+//go:noinline
 func (db *DB) NewBatch() *Batch {
-	return &Batch{db: db, batch: db.pdb.NewBatch()}
+	return &Batch{db: db, batch: pebbleOf(db).NewBatch()}
 }
 
 // Bytes is what the batch is charged so far, of MaxBatchBytes.
@@ -27,21 +31,21 @@ func (b *Batch) Bytes() int { return b.bytes }
 // Set writes a value. A write above a limit makes Commit fail.
 func (b *Batch) Set(key, value []byte) {
 	if b.charge(len(key), len(value)) {
-		b.note(b.batch.Set(key, value, nil))
+		b.note(batchOf(b).Set(key, value, nil))
 	}
 }
 
 // Delete removes a key; it need not be there.
 func (b *Batch) Delete(key []byte) {
 	if b.charge(len(key), 0) {
-		b.note(b.batch.Delete(key, nil))
+		b.note(batchOf(b).Delete(key, nil))
 	}
 }
 
 // DeleteRange removes the keys in [lower, upper).
 func (b *Batch) DeleteRange(lower, upper []byte) {
 	if b.charge(max(len(lower), len(upper)), 0) {
-		b.note(b.batch.DeleteRange(lower, upper, nil))
+		b.note(batchOf(b).DeleteRange(lower, upper, nil))
 	}
 }
 
@@ -77,25 +81,25 @@ func (b *Batch) Commit(sync bool) error {
 		return b.err
 	}
 	b.err = fmt.Errorf("%w: batch committed twice", errOptions)
-	return b.db.guard(func() error { return b.db.commit(b.batch, sync) })
+	return b.db.guard(func() error { return commit(pebbleOf(b.db), batchOf(b), sync) })
 }
 
-func (db *DB) commit(batch *pebble.Batch, sync bool) error {
+func commit(pdb *pebble.DB, batch *pebble.Batch, sync bool) error {
 	if batch.Empty() {
 		return batch.Close()
 	}
 	if !sync {
-		if err := db.pdb.Apply(batch, pebble.NoSync); err != nil {
+		if err := pdb.Apply(batch, pebble.NoSync); err != nil {
 			return err
 		}
 		return batch.Close()
 	}
-	if err := db.pdb.Apply(batch, pebble.Sync); err != nil {
+	if err := pdb.Apply(batch, pebble.Sync); err != nil {
 		return err
 	}
 	seq := uint64(batch.SeqNum())
 	if err := batch.Close(); err != nil {
 		return err
 	}
-	return db.pdb.LogData(syncMark(seq), pebble.NoSync)
+	return pdb.LogData(syncMark(seq), pebble.NoSync)
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -14,7 +15,7 @@ import (
 
 // DB is one Pebble database.
 type DB struct {
-	pdb      *pebble.DB
+	pdb      any    // a *pebble.DB; see pebbleOf
 	fs       vfs.FS // as the caller gave it
 	dir      string
 	headroom Headroom
@@ -72,7 +73,7 @@ func (db *DB) open(o Options) (err error) {
 	}
 	db.pdb, err = openPebble(o.Dir, pebbleOptions(o, db.gate, db.lock, exists))
 	if err == nil {
-		err = settleVersion(db.pdb)
+		err = settleVersion(pebbleOf(db))
 		if err == nil && !exists {
 			err = writeFormat(o.FS, o.Dir)
 		}
@@ -82,7 +83,7 @@ func (db *DB) open(o Options) (err error) {
 				return nil
 			}
 		}
-		err = errors.Join(err, db.pdb.Close())
+		err = errors.Join(err, pebbleOf(db).Close())
 	} else if errors.Is(err, pebble.ErrDBDoesNotExist) {
 		err = fmt.Errorf("%w: the database is missing: %w", ErrCorrupt, err)
 	} else if exists && refused(err) {
@@ -138,9 +139,21 @@ func pebbleOptions(o Options, g *gate, lock *pebble.Lock, exists bool) *pebble.O
 	return po
 }
 
-// Pebble gives store's own packages what a DB does not wrap: metrics, iterators, sizes.
-// Writes must go through a Batch: after a fault, a write of Pebble does not return.
-func (db *DB) Pebble() *pebble.DB { return db.pdb }
+// pebbleOf returns the Pebble database. No field, method signature or inlinable method of DB or Batch
+// may name that type, because every importer would then compile Pebble's generic types again.
+func pebbleOf(db *DB) *pebble.DB { return db.pdb.(*pebble.DB) }
+
+// Flush writes the memtable to a table file. After a disk fault, it may never return.
+//
+//go:noinline
+func (db *DB) Flush() error { return pebbleOf(db).Flush() }
+
+// Compact rewrites the table files of the keys in [lower, upper). After a disk fault, it may never return.
+//
+//go:noinline
+func (db *DB) Compact(ctx context.Context, lower, upper []byte) error {
+	return pebbleOf(db).Compact(ctx, lower, upper, false)
+}
 
 // Err is the fault that stopped the store, else the first damage that was met, else nil.
 func (db *DB) Err() error { return db.faults.first() }
@@ -165,7 +178,7 @@ func (db *DB) Get(key []byte) ([]byte, error) {
 		return nil, err
 	}
 	defer db.inflight.Done()
-	v, closer, err := db.pdb.Get(key)
+	v, closer, err := pebbleOf(db).Get(key)
 	if err != nil {
 		return nil, typed(err)
 	}
@@ -184,7 +197,7 @@ func (db *DB) Scan(lower, upper []byte, fn func(key, value []byte) error) (err e
 		return err
 	}
 	defer db.inflight.Done()
-	it, err := db.pdb.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := pebbleOf(db).NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		return typed(err)
 	}
@@ -261,7 +274,7 @@ func (db *DB) close() error {
 	go func() {
 		defer db.recovered()
 		db.inflight.Wait()
-		done <- errors.Join(typed(db.pdb.Close()), db.gate.manifest.close(), db.lock.Close())
+		done <- errors.Join(typed(pebbleOf(db).Close()), db.gate.manifest.close(), db.lock.Close())
 	}()
 	select {
 	case err := <-done:

@@ -91,7 +91,7 @@ func TestCompactionsThatWaitAreBegun(t *testing.T) {
 	for range 2 { // or the tables would only be moved
 		for i := range count {
 			set(t, db, fmt.Sprint(i), "v")
-			if err := db.Pebble().Flush(); err != nil {
+			if err := pebbleOf(db).Flush(); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -99,13 +99,13 @@ func TestCompactionsThatWaitAreBegun(t *testing.T) {
 	var all sync.WaitGroup
 	for i := range count {
 		all.Go(func() {
-			if err := db.Pebble().Compact(t.Context(), fmt.Append(nil, i), fmt.Append(nil, i, "z"), false); err != nil {
+			if err := pebbleOf(db).Compact(t.Context(), fmt.Append(nil, i), fmt.Append(nil, i, "z"), false); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	all.Wait()
-	if left := db.Pebble().Metrics().Levels[0].TablesCount; left != 0 {
+	if left := pebbleOf(db).Metrics().Levels[0].TablesCount; left != 0 {
 		t.Errorf("%d tables are left on the first level", left)
 	}
 }

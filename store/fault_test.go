@@ -67,9 +67,9 @@ func script(db *DB) (acked, maybe map[string]string, err error) {
 		}
 		flush := func() error {
 			if round%3 == 2 {
-				return db.pdb.Compact(context.Background(), []byte("a"), []byte("z"), false)
+				return pebbleOf(db).Compact(context.Background(), []byte("a"), []byte("z"), false)
 			}
-			return db.pdb.Flush()
+			return pebbleOf(db).Flush()
 		}
 		if err := db.guard(flush); err != nil {
 			return acked, maybe, err

@@ -244,7 +244,7 @@ func TestVersion(t *testing.T) {
 		}, ErrVersion},
 		{"version key gone", func(fsys *vfs.MemFS) {
 			db := open(t, testOptions(fsys))
-			if err := db.pdb.Delete(versionKey(), pebble.Sync); err != nil {
+			if err := pebbleOf(db).Delete(versionKey(), pebble.Sync); err != nil {
 				t.Fatal(err)
 			}
 			db.Close()

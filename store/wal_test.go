@@ -206,7 +206,7 @@ func TestManifestCutShort(t *testing.T) {
 	db := open(t, testOptions(fsys))
 	for i := range 3 {
 		set(t, db, "k", fmt.Sprint(i))
-		if err := db.pdb.Flush(); err != nil {
+		if err := pebbleOf(db).Flush(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -140,9 +140,20 @@ func (s *scheme) leafKey(l *listing) (*leafKey, error) {
 }
 
 // memo computes the value for each name once, however many goroutines ask for it.
-type memo[T any] struct{ known sync.Map }
+type memo[T any] struct {
+	mu    sync.Mutex
+	known map[string]func() (T, error)
+}
 
 func (m *memo[T]) get(name string, compute func() (T, error)) (T, error) {
-	once, _ := m.known.LoadOrStore(name, sync.OnceValues(compute))
-	return once.(func() (T, error))()
+	m.mu.Lock()
+	if m.known == nil {
+		m.known = map[string]func() (T, error){}
+	}
+	if m.known[name] == nil {
+		m.known[name] = sync.OnceValues(compute)
+	}
+	once := m.known[name]
+	m.mu.Unlock()
+	return once()
 }

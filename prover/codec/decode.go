@@ -31,7 +31,6 @@ func DecodeOf[T field.Element](c Format, m *MemoryOf[T], b []byte, limit int) (*
 	if !field.Holds[T](c.Ext) {
 		return nil, field.ErrElementType
 	}
-	m.reuse()
 	d := newDecoder(c, m, b)
 	p := &ProofOf[T]{Main: d.cap()}
 	if c.Uni {

@@ -14,12 +14,16 @@ type (
 )
 
 // Encode is EncodeOf for field.E.
+//
+//go:noinline
 func (c Format) Encode(b []byte, p *Proof) []byte { return EncodeOf(c, b, p) }
 
 // Decode is DecodeIn in new memory.
 func (c Format) Decode(b []byte, limit int) (*Proof, error) { return c.DecodeIn(&Memory{}, b, limit) }
 
 // DecodeIn is DecodeOf for field.E.
+//
+//go:noinline
 func (c Format) DecodeIn(m *Memory, b []byte, limit int) (*Proof, error) {
 	return DecodeOf(c, m, b, limit)
 }

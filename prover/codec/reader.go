@@ -18,11 +18,11 @@ type decoder[T field.Element] struct {
 	at     int // of b, what has been read
 	memory int // bytes that lists may still take
 	err    error
-	lists  *MemoryOf[T]
+	lists  *lists[T]
 }
 
 func newDecoder[T field.Element](c Format, m *MemoryOf[T], b []byte) *decoder[T] {
-	return &decoder[T]{Format: c, b: b, memory: memoryPerByte*len(b) + memorySpare, lists: m}
+	return &decoder[T]{Format: c, b: b, memory: memoryPerByte*len(b) + memorySpare, lists: reuse(m)}
 }
 
 func (d *decoder[T]) fail(err error) {

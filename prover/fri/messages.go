@@ -35,7 +35,7 @@ func (m *MessagesOf[T]) Claims(t challenger.Transcript, claimed [][][][]T) {
 func (m *MessagesOf[T]) Alpha(t challenger.Transcript, arities []int, logHeight int) T {
 	alpha := challenger.Draw[T](t, "fri-alpha")
 	if m.V08 {
-		m.foldingSeparator(arities, logHeight).Absorb(t)
+		foldingSeparator(m.Ext, &m.Params, arities, logHeight).Absorb(t)
 	}
 	return alpha
 }
@@ -71,8 +71,8 @@ func (m *MessagesOf[T]) openingSeparator(claimed [][][][]T) *separator.Separator
 	return s
 }
 
-func (m *MessagesOf[T]) foldingSeparator(arities []int, logHeight int) *separator.Separator {
-	p, s := &m.Params, separator.New("p3-fri", m.Ext)
+func foldingSeparator(x *field.Ext, p *Params, arities []int, logHeight int) *separator.Separator {
+	s := separator.New("p3-fri", x)
 	s.Label(p.LogBlowup, p.MaxLogArity)
 	s.Label(arities...)
 	for range arities {

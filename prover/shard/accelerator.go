@@ -41,7 +41,7 @@ type StarterOf[T field.Element] interface {
 var ErrWrong = errors.New("the GPU computed a wrong result")
 
 // fallBack reports whether the accelerator has failed with err, and if so lets it go.
-func (p *ParticipantOf[T]) fallBack(err error) bool {
+func (p *participant[T]) fallBack(err error) bool {
 	if p.away == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
 		return false
 	}
@@ -52,16 +52,14 @@ func (p *ParticipantOf[T]) fallBack(err error) bool {
 	return true
 }
 
-// Start lets an accelerator begin a step for which Do will be called, with the same pointer and shards. It
-// does nothing without an accelerator, or for a step that Do refuses.
-func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) {
+func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
 	if away, ok := p.away.(StarterOf[T]); ok && p.checkShards(s, shards) == nil {
 		away.Start(s, shards, p.dev)
 	}
 }
 
 // doAway has the accelerator do a step.
-func (p *ParticipantOf[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
+func (p *participant[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
 	r, err := p.away.Do(s, shard)
 	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
 		p.heldAway = append(p.heldAway, shard)

@@ -37,9 +37,7 @@ func chunksOf[T field.Element](j *Job, results []ResultOf[T]) (chunks []matrix.M
 	return chunks
 }
 
-// Split makes all chunks for Seen, from results that have the values of every table. They stay the
-// participant's; one that is alone extends them where they lie.
-func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix {
+func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
 	if !p.part.Alone {
 		p.chunks = chunksOf(j, results)
@@ -56,7 +54,7 @@ func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 }
 
 // restoreChunks evaluates the chunks again that an accelerator had kept when it failed.
-func (p *ParticipantOf[T]) restoreChunks() {
+func (p *participant[T]) restoreChunks() {
 	p.keptAway = false
 	results := make([]ResultOf[T], p.job.Shards())
 	for shard := range results {

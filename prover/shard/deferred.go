@@ -37,7 +37,7 @@ func (j *Job) complete(traces []matrix.Matrix, dev device.Device) {
 }
 
 // completeTrace writes the cells of a trace if it is deferred. It precedes every use of a trace on the processor.
-func (p *ParticipantOf[T]) completeTrace(table int) {
+func (p *participant[T]) completeTrace(table int) {
 	if table < len(p.job.Deferred) {
 		p.job.Deferred[table].Complete(p.traces[table], p.dev.For)
 	}

@@ -40,10 +40,7 @@ type Executor interface {
 	Run(tasks []Task) ([]Result, error)
 }
 
-// Run does one task.
-//
-// Deprecated: use Do.
-func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
+func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	if p.told[t.Shard] == nil || t.Kind == Reduce {
 		p.told[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}

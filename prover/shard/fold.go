@@ -66,7 +66,7 @@ type wordKey struct{ log, shard int }
 
 // codeword returns the shard of the codeword after so many rounds, with the input of its height
 // rolled in if that is cut.
-func (p *ParticipantOf[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
+func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	j := p.job
 	key := wordKey{j.logFolded(p.arities[:rounds]), shard}
 	word := p.words[key]
@@ -88,7 +88,7 @@ func (p *ParticipantOf[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 }
 
 // gather returns the shard of the codeword, and of every shorter input.
-func (p *ParticipantOf[T]) gather(seen *SeenOf[T], shard int) ResultOf[T] {
+func (p *participant[T]) gather(seen *SeenOf[T], shard int) ResultOf[T] {
 	rounds := len(seen.Betas)
 	top := p.job.logFolded(p.arities[:rounds])
 	out := ResultOf[T]{Values: map[int][]T{top: p.codeword(seen, rounds, shard)}}

@@ -37,7 +37,7 @@ func (l *InProcess[T]) RunStep(s *StepOf[T]) ([]ResultOf[T], error) {
 func (l *InProcess[T]) Ran() map[Kind]int {
 	sum := map[Kind]int{}
 	for _, p := range l.parts {
-		for k, n := range p.ran {
+		for k, n := range p.Ran() {
 			sum[k] += n
 		}
 	}

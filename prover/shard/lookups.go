@@ -16,13 +16,11 @@ import (
 // ErrDenominator is a lookup message that met the challenge: as likely as guessing it.
 var ErrDenominator = errors.New("shard: a lookup denominator is zero")
 
-// Terminals are the totals of the lookup columns, one for each table, nil where a table
-// has none.
-func (p *ParticipantOf[T]) Terminals() []*T { return p.terminals }
+func (p *participant[T]) Terminals() []*T { return p.terminals }
 
 // makeLookups makes the permutation columns of every table, whole: sums in a field are
 // exact, so every participant gets the same bytes.
-func (p *ParticipantOf[T]) makeLookups() error {
+func (p *participant[T]) makeLookups() error {
 	s := p.job.Sys
 	p.terminals = make([]*T, len(s.Circuit.Tables))
 	var tables []int
@@ -52,7 +50,7 @@ func (p *ParticipantOf[T]) makeLookups() error {
 	return nil
 }
 
-func (p *ParticipantOf[T]) dropLookups() {
+func (p *participant[T]) dropLookups() {
 	putAll(p.lookups)
 	p.lookups, p.terminals = nil, nil
 }
@@ -69,7 +67,7 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 
 // permutation makes one table's running sum and fractions: rows of the trace domain in
 // natural order, in a buffer with room for their extension.
-func (p *ParticipantOf[T]) permutation(i int) (matrix.Matrix, T, error) {
+func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 	if p.away != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
 		terminal, err := p.away.Terminal(&p.ch, i)
 		return matrix.Matrix{}, terminal, err
@@ -136,7 +134,7 @@ const fractionRows = 1 << 8
 // fractionWorker fills the fraction columns of one table, and each row's sum of them in
 // column 0. It belongs to one goroutine.
 type fractionWorker[T field.Element] struct {
-	p        *ParticipantOf[T]
+	p        *participant[T]
 	table    int
 	program  *packet.Program
 	machine  *packet.Machine

@@ -62,8 +62,8 @@ func id(b *air.Builder, e air.Expr) air.NodeID {
 	panic("no such node")
 }
 
-// participant is one of a job over a ledger of 64 rows.
-func participant(rng *rand.Rand, x *field.Ext) *Participant {
+// ledgerParticipant is a participant of a job over a ledger of 64 rows.
+func ledgerParticipant(rng *rand.Rand, x *field.Ext) *participant[field.E] {
 	c := ledger(x.Base)
 	s := &system.System{Circuit: c, Ext: x, Layout: lookup.New(c), FRI: fri.Params{LogBlowup: 2}}
 	trace := matrix.Matrix{Width: 5, Values: elems(rng, x.Base, 5*64)}
@@ -71,7 +71,7 @@ func participant(rng *rand.Rand, x *field.Ext) *Participant {
 		trace.Row(r)[2] = field.Elem(rng.IntN(2)) * x.Base.One()
 	}
 	copy(c.Tables[0].Prep, elems(rng, x.Base, 64))
-	return &Participant{
+	return &participant[field.E]{
 		x:   field.Over[field.E](x),
 		job: &Job{Sys: s, Programs: NewPrograms(s), LogHeights: []int{6}, Publics: [][]field.Elem{elems(rng, x.Base, 1)}},
 		dev: device.NewCPU(2), traces: []matrix.Matrix{trace},
@@ -80,7 +80,7 @@ func participant(rng *rand.Rand, x *field.Ext) *Participant {
 }
 
 // point is what the verifier's constraints see of row r of a trace with its columns.
-func point(p *Participant, r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.Point, []field.E) {
+func point(p *participant[field.E], r int, perm, next []field.Elem, terminal field.E, first, last, trans field.E) (*lookup.Point, []field.E) {
 	x, t := p.job.Sys.Ext, &p.job.Sys.Circuit.Tables[0]
 	lift := func(v []field.Elem) (out []field.E) {
 		for _, e := range v {
@@ -118,7 +118,7 @@ func forEverySet(t *testing.T, body func(t *testing.T, x *field.Ext)) {
 // every row.
 func TestPermutation(t *testing.T) {
 	forEverySet(t, func(t *testing.T, x *field.Ext) {
-		p := participant(rand.New(rand.NewPCG(1, 1)), x)
+		p := ledgerParticipant(rand.New(rand.NewPCG(1, 1)), x)
 		columns, terminal, err := p.permutation(0)
 		if err != nil {
 			t.Fatal(err)
@@ -144,7 +144,7 @@ func TestPermutation(t *testing.T) {
 // out if it does not.
 func TestDenominator(t *testing.T) {
 	forEverySet(t, func(t *testing.T, x *field.Ext) {
-		p := participant(rand.New(rand.NewPCG(1, 2)), x)
+		p := ledgerParticipant(rand.New(rand.NewPCG(1, 2)), x)
 		l := &p.job.Sys.Layout.Tables[0]
 		for k := range l.Columns {
 			c := &l.Columns[k]
@@ -200,7 +200,7 @@ func TestDenominator(t *testing.T) {
 func TestQuotientProgram(t *testing.T) {
 	forEverySet(t, func(t *testing.T, x *field.Ext) {
 		rng := rand.New(rand.NewPCG(1, 3))
-		p := participant(rng, x)
+		p := ledgerParticipant(rng, x)
 		s := p.job.Sys
 		tab, l := &s.Circuit.Tables[0], &s.Layout.Tables[0]
 		terminal := extElem(rng, x)
@@ -278,7 +278,7 @@ func TestExtGraph(t *testing.T) {
 
 // TestCompile: a system's programs are made once.
 func TestCompile(t *testing.T) {
-	p := participant(rand.New(rand.NewPCG(1, 5)), field.KoalaBear4).job.Programs
+	p := ledgerParticipant(rand.New(rand.NewPCG(1, 5)), field.KoalaBear4).job.Programs
 	p.Compile()
 	if q := p.quotient[0](); q != p.quotient[0]() || q.Outputs() == 0 || p.fractions[0]().Outputs() == 0 {
 		t.Error("a table was compiled twice, or to nothing")

@@ -98,7 +98,7 @@ func (k masker) quotient(dst, chunks []matrix.Matrix, first int) {
 // masked returns the masked matrices of a commitment, and makes them at the first call. For a
 // participant that is alone they have room for their extension, and they replace their source.
 // The matrices that an accelerator makes stay empty, because the participant may not have their source.
-func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
+func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
 	}
@@ -138,7 +138,7 @@ func (p *ParticipantOf[T]) masked(kind system.RoundKind) []matrix.Matrix {
 }
 
 // dropMasked gives the masked matrices back. They are made again where they are needed.
-func (p *ParticipantOf[T]) dropMasked() {
+func (p *participant[T]) dropMasked() {
 	for _, mats := range p.maskedValues {
 		putAll(mats)
 	}

@@ -8,7 +8,7 @@ import (
 
 // open evaluates, for every matrix that is cut, the part of its polynomials that its rows
 // in the shard contribute.
-func (p *ParticipantOf[T]) open(s *StepOf[T], shard int) ResultOf[T] {
+func (p *participant[T]) open(s *StepOf[T], shard int) ResultOf[T] {
 	j := p.job
 	o := NewOpenerOf(j, p.dev.For, p.ch.Zeta)
 	var out ResultOf[T]

@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// ParticipantOf is one device's part in one job.
-type ParticipantOf[T field.Element] struct {
+// participant implements ParticipantOf, which documents the exported methods.
+type participant[T field.Element] struct {
 	job  *Job
 	x    field.Arithmetic[T]
 	dev  device.Device
@@ -64,9 +64,7 @@ type treeKey struct {
 	shard int
 }
 
-// NewParticipantOf prepares a job. Unless Consume is set, the caller keeps the traces
-// unchanged until the proof is made.
-func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *ParticipantOf[T] {
+func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
 	if j.Sys.Hides() || !FillsPermutations(part.Accelerator, j.Sys.Ext.Base) {
 		j.complete(traces, dev)
 	}
@@ -76,7 +74,7 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 		part.Alone = false
 	}
 	part.Frugal = part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
-	return &ParticipantOf[T]{
+	return &participant[T]{
 		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, away: away, part: part, traces: slices.Clone(traces), arities: slices.Clone(j.Arities),
 		maskedValues: map[system.RoundKind][]matrix.Matrix{},
 		rows:         map[rowsKey]matrix.Matrix{},
@@ -90,17 +88,14 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 	}
 }
 
-// Ran is how many tasks of each kind have run here.
-func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.ran }
+func (p *participant[T]) Ran() map[Kind]int { return p.ran }
 
 // Work counts what is dear to make again, of the commitments that are cut.
 type Work struct{ RowsExtended, LeavesHashed int64 }
 
-// Made is the work so far of a participant that is not alone.
-func (p *ParticipantOf[T]) Made() Work { return p.made }
+func (p *participant[T]) Made() Work { return p.made }
 
-// Holds lists the shards whose rows of the traces it has hashed.
-func (p *ParticipantOf[T]) Holds() (shards []int) {
+func (p *participant[T]) Holds() (shards []int) {
 	for i := range p.job.Shards() {
 		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.heldAway, i) {
 			shards = append(shards, i)
@@ -109,17 +104,13 @@ func (p *ParticipantOf[T]) Holds() (shards []int) {
 	return shards
 }
 
-// Expect extends the traces for shards that steps will ask for one by one: together, they share
-// an interpolation.
-func (p *ParticipantOf[T]) Expect(shards []int) {
+func (p *participant[T]) Expect(shards []int) {
 	if len(shards) > 0 && p.away == nil {
 		p.extendShards(system.Main, shards)
 	}
 }
 
-// SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
-// as soon as theirs are known.
-func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
+func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 	p.ch = *c
 	if c.Lookups == nil || p.terminals != nil {
 		return nil
@@ -137,9 +128,7 @@ func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
 	return nil
 }
 
-// Do returns the results of a step for some shards. They depend on the job, the step and the shard
-// alone: not on what this participant has done before. The caller does not change their Values.
-func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
+func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
 	if err := p.checkShards(s, shards); err != nil {
 		return nil, err
 	}
@@ -171,7 +160,7 @@ func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error
 }
 
 // checkShards refuses a step or a shard that is none of the job.
-func (p *ParticipantOf[T]) checkShards(s *StepOf[T], shards []int) error {
+func (p *participant[T]) checkShards(s *StepOf[T], shards []int) error {
 	if err := check(p.job, s); err != nil {
 		return err
 	}
@@ -181,7 +170,7 @@ func (p *ParticipantOf[T]) checkShards(s *StepOf[T], shards []int) error {
 	return nil
 }
 
-func (p *ParticipantOf[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {
+func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) {
 	j, seen := p.job, &s.Seen
 	p.ran[s.Kind]++
 	if p.away != nil {
@@ -214,15 +203,14 @@ func (p *ParticipantOf[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error
 }
 
 // dropTraces ends the use of the traces.
-func (p *ParticipantOf[T]) dropTraces() {
+func (p *participant[T]) dropTraces() {
 	if p.part.Consume {
 		putAll(p.traces)
 	}
 	p.traces = nil
 }
 
-// Release gives all buffers back. The participant must not be used again.
-func (p *ParticipantOf[T]) Release() {
+func (p *participant[T]) Release() {
 	if p.away != nil {
 		p.away.Release()
 		p.away = nil

@@ -31,7 +31,7 @@ type periodicRows struct {
 }
 
 // extendPeriodic returns the periodic rows of a table, which are empty if it has no such columns.
-func (p *ParticipantOf[T]) extendPeriodic(table int) periodicRows {
+func (p *participant[T]) extendPeriodic(table int) periodicRows {
 	j, f := p.job, p.job.Sys.Ext.Base
 	period := j.PeriodicMatrix(table)
 	if period.Width == 0 {

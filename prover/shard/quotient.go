@@ -9,7 +9,7 @@ import (
 
 // evaluate computes the quotient values of the shard: for each table that is cut, those
 // of its rows that lie in the quotient domain, the first Q·N committed rows.
-func (p *ParticipantOf[T]) evaluate(shard int) ResultOf[T] {
+func (p *participant[T]) evaluate(shard int) ResultOf[T] {
 	j := p.job
 	out := ResultOf[T]{Values: map[int][]T{}}
 	for i := range j.Sys.Circuit.Tables {
@@ -21,9 +21,7 @@ func (p *ParticipantOf[T]) evaluate(shard int) ResultOf[T] {
 	return out
 }
 
-// Quotient evaluates the folded constraints of a table over the vanishing polynomial, on
-// committed rows [from, to).
-func (p *ParticipantOf[T]) Quotient(table, from, to int) []T {
+func (p *participant[T]) Quotient(table, from, to int) []T {
 	q := p.newQuotient(table)
 	defer q.close()
 	q.prefetch(from, to)
@@ -44,7 +42,7 @@ func (p *ParticipantOf[T]) Quotient(table, from, to int) []T {
 
 // quotientJob is what the workers of one table share.
 type quotientJob[T field.Element] struct {
-	p        *ParticipantOf[T]
+	p        *participant[T]
 	domain   *quotientDomain
 	prog     *packet.Program
 	values   []field.Elem // public values and what stands for the challenges
@@ -55,7 +53,7 @@ type quotientJob[T field.Element] struct {
 	periodic periodicRows
 }
 
-func (p *ParticipantOf[T]) newQuotient(table int) *quotientJob[T] {
+func (p *participant[T]) newQuotient(table int) *quotientJob[T] {
 	var terminal *T
 	if p.terminals != nil {
 		terminal = p.terminals[table]

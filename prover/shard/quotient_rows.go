@@ -10,7 +10,7 @@ import (
 
 // source gives the rows of one commitment for one table.
 type source[T field.Element] struct {
-	p     *ParticipantOf[T]
+	p     *participant[T]
 	kind  system.RoundKind
 	mat   int
 	cut   bool
@@ -22,7 +22,7 @@ type source[T field.Element] struct {
 
 // newSource returns the rows of a table in a commitment, or nil if it has none there.
 // Shards are fetched by prefetch, before workers start.
-func (p *ParticipantOf[T]) newSource(k system.RoundKind, table int) *source[T] {
+func (p *participant[T]) newSource(k system.RoundKind, table int) *source[T] {
 	r := p.job.Round(k)
 	if r == nil {
 		return nil

@@ -44,7 +44,7 @@ func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T
 }
 
 // reduce returns the reduced openings of the shard's rows of one log height.
-func (p *ParticipantOf[T]) reduce(seen *SeenOf[T], h, shard int) []T {
+func (p *participant[T]) reduce(seen *SeenOf[T], h, shard int) []T {
 	key := wordKey{h, shard}
 	if p.reduced[key] == nil {
 		word := make([]T, 1<<(h-p.job.Plan.LogShards))
@@ -58,7 +58,7 @@ func (p *ParticipantOf[T]) reduce(seen *SeenOf[T], h, shard int) []T {
 }
 
 // reducer has taken the shard's rows of one log height.
-func (p *ParticipantOf[T]) reducer(seen *SeenOf[T], h, shard int) *ReducerOf[T] {
+func (p *participant[T]) reducer(seen *SeenOf[T], h, shard int) *ReducerOf[T] {
 	j, red := p.job, p.NewReducer(seen.Claims)
 	for r, round := range j.Rounds {
 		for m := range round.Mats {
@@ -94,7 +94,7 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 // extendReduced makes a shard's reduced openings from one coset of them, and reports whether it could.
 // Where the opened values are those of the columns' polynomials, the codeword is a polynomial too, of
 // less than the traces' degree.
-func (p *ParticipantOf[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) bool {
+func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
 	n, from := 1<<(h-b), shard*len(word)
@@ -134,8 +134,10 @@ type ReducerOf[T field.Element] struct {
 	dev    device.Device
 	j      *Job
 	claims *ClaimsOf[T]
-	powers *field.PowersOf[T] // of α
 	taken  map[int][]reduction[T]
+	// addRows is AddTo without the first skip rows that were taken. It is a field instead of a method,
+	// so that importers do not compile the field arithmetic again.
+	addRows func(word []T, h, from, skip int, zeta T)
 }
 
 // reduction is one matrix's part.
@@ -144,18 +146,17 @@ type reduction[T field.Element] struct {
 	starts, sums []T // by point
 }
 
-// NewReducer prepares a reduction. The conductor has one for what is not cut.
-func (p *ParticipantOf[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
+func (p *participant[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
 	widest := 0
 	for _, r := range p.job.Rounds {
 		for _, m := range r.Mats {
 			widest = max(widest, m.Width)
 		}
 	}
-	return &ReducerOf[T]{
-		dev: p.dev, j: p.job, claims: c, taken: map[int][]reduction[T]{},
-		powers: p.x.NewPowers(c.Alpha, widest),
-	}
+	r := &ReducerOf[T]{dev: p.dev, j: p.job, claims: c, taken: map[int][]reduction[T]{}}
+	powers := p.x.NewPowers(c.Alpha, widest)
+	r.addRows = func(word []T, h, from, skip int, zeta T) { addRows(r, powers, word, h, from, skip, zeta) }
+	return r
 }
 
 // Take notes committed rows of a matrix, from the same place on for all matrices of a
@@ -178,8 +179,7 @@ func (r *ReducerOf[T]) AddTo(word []T, h, from int, zeta T) {
 	r.addRows(word, h, from, 0, zeta)
 }
 
-// addRows is AddTo for the rows after the first so many that were taken.
-func (r *ReducerOf[T]) addRows(word []T, h, from, skip int, zeta T) {
+func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], word []T, h, from, skip int, zeta T) {
 	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
 	points := []T{zeta, x.MulBase(zeta, f.Root(h-r.j.Sys.LogCosets()))}
 	var claimed []T // by point: Σ start·sum over the matrices
@@ -206,7 +206,7 @@ func (r *ReducerOf[T]) addRows(word []T, h, from, skip int, zeta T) {
 			}
 			for _, m := range r.taken[h] {
 				w := m.rows.Width
-				r.powers.RowDots(here[:n], m.rows.Values[(skip+lo)*w:][:n*w], w, w)
+				powers.RowDots(here[:n], m.rows.Values[(skip+lo)*w:][:n*w], w, w)
 				for k := range m.starts {
 					x.ScaleAddVec(terms[k][:n], x.Neg(m.starts[k]), here[:n])
 				}

@@ -18,13 +18,12 @@ type rowsKey struct {
 // matrices of a participant that is alone.
 const whole = -1
 
-// Whole returns a matrix that is not cut, all rows.
-func (p *ParticipantOf[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
+func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, whole)
 }
 
 // firstCoset returns as many committed rows of a matrix as its trace has.
-func (p *ParticipantOf[T]) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
+func (p *participant[T]) firstCoset(k system.RoundKind, mat int) matrix.Matrix {
 	shard := whole
 	if p.frugal(k, mat) {
 		shard = 0
@@ -34,7 +33,7 @@ func (p *ParticipantOf[T]) firstCoset(k system.RoundKind, mat int) matrix.Matrix
 
 // shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
 // coset that the shard is.
-func (p *ParticipantOf[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
+func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
 	j := p.job
 	var all matrix.Matrix
 	switch {
@@ -60,7 +59,7 @@ func (p *ParticipantOf[T]) shardRows(k system.RoundKind, mat, shard int) matrix.
 
 // values are what the matrices of a commitment extend, and whether that is the last use of them
 // for a participant that is alone.
-func (p *ParticipantOf[T]) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+func (p *participant[T]) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	if p.job.Sys.Hides() {
 		return p.masked(k), true
 	}
@@ -68,7 +67,7 @@ func (p *ParticipantOf[T]) values(k system.RoundKind) (mats []matrix.Matrix, las
 }
 
 // unmasked is values without the masks of a hiding proof.
-func (p *ParticipantOf[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+func (p *participant[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
 	switch k {
 	case system.Random:
 		return nil, false
@@ -81,7 +80,7 @@ func (p *ParticipantOf[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, l
 }
 
 // extension says how a matrix is extended, but not to where.
-func (p *ParticipantOf[T]) extension(k system.RoundKind, mat int) device.Extension {
+func (p *participant[T]) extension(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	if k == system.Main && !p.job.Sys.Hides() {
 		p.completeTrace(m.Table)
@@ -101,7 +100,7 @@ func (j *Job) shift(log, shard int) field.Elem {
 }
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
-func (p *ParticipantOf[T]) extendAll(k system.RoundKind) {
+func (p *participant[T]) extendAll(k system.RoundKind) {
 	if _, ok := p.rows[rowsKey{k, 0, whole}]; ok {
 		return
 	}
@@ -131,12 +130,12 @@ func (p *ParticipantOf[T]) extendAll(k system.RoundKind) {
 }
 
 // frugal reports whether a single shard of a matrix is held.
-func (p *ParticipantOf[T]) frugal(k system.RoundKind, mat int) bool {
+func (p *participant[T]) frugal(k system.RoundKind, mat int) bool {
 	return p.part.Frugal && k == system.Main && p.job.Sharded(&p.job.Round(k).Mats[mat])
 }
 
 // hold turns the shard that is held into another: as high as the trace, it determines them all.
-func (p *ParticipantOf[T]) hold(shard int) {
+func (p *participant[T]) hold(shard int) {
 	if shard == p.held {
 		return
 	}
@@ -153,7 +152,7 @@ func (p *ParticipantOf[T]) hold(shard int) {
 }
 
 // extendShards makes some shards of every matrix of a commitment that is cut.
-func (p *ParticipantOf[T]) extendShards(k system.RoundKind, shards []int) {
+func (p *participant[T]) extendShards(k system.RoundKind, shards []int) {
 	for i, m := range p.job.Round(k).Mats {
 		if p.job.Sharded(&m) {
 			p.extendMatrix(k, i, shards)
@@ -162,7 +161,7 @@ func (p *ParticipantOf[T]) extendShards(k system.RoundKind, shards []int) {
 }
 
 // extendMatrix makes those of some shards of a matrix that are missing.
-func (p *ParticipantOf[T]) extendMatrix(k system.RoundKind, mat int, shards []int) {
+func (p *participant[T]) extendMatrix(k system.RoundKind, mat int, shards []int) {
 	j := p.job
 	f, m, e := j.Sys.Ext.Base, &j.Round(k).Mats[mat], p.extension(k, mat)
 	var cosets [][]field.Elem // of the trace's height; nil for those that are not wanted
@@ -202,7 +201,7 @@ func (p *ParticipantOf[T]) extendMatrix(k system.RoundKind, mat int, shards []in
 }
 
 // extendCosets is ntt.ExtendCosets on the workers of the device.
-func (p *ParticipantOf[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
+func (p *participant[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
 	extend := ntt.ExtendCosets
 	if ntt.InBlocks(width, log, p.dev.Workers()) {
 		extend = ntt.ExtendInBlocks

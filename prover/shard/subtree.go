@@ -9,7 +9,7 @@ import (
 )
 
 // cutRows are the shard's rows of a commitment, by matrix; none of those that are not cut.
-func (p *ParticipantOf[T]) cutRows(id TreeID, shard int) []matrix.Matrix {
+func (p *participant[T]) cutRows(id TreeID, shard int) []matrix.Matrix {
 	mats := p.job.Round(id.Round).Mats
 	rows := make([]matrix.Matrix, len(mats))
 	for i := range mats {
@@ -21,7 +21,7 @@ func (p *ParticipantOf[T]) cutRows(id TreeID, shard int) []matrix.Matrix {
 }
 
 // subtree returns the shard's part of a tree, up to the crown.
-func (p *ParticipantOf[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.Tree {
+func (p *participant[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.Tree {
 	j, key := p.job, treeKey{id, shard}
 	if t := p.trees[key]; t != nil {
 		return t
@@ -40,7 +40,7 @@ func (p *ParticipantOf[T]) subtree(seen *SeenOf[T], id TreeID, shard int) *tree.
 }
 
 // query returns those of the rows and nodes of a tree that lie in the shard.
-func (p *ParticipantOf[T]) query(s *StepOf[T], shard int) (out ResultOf[T]) {
+func (p *participant[T]) query(s *StepOf[T], shard int) (out ResultOf[T]) {
 	j := p.job
 	t := p.subtree(&s.Seen, s.Tree, shard)
 	var mats []matrix.Matrix

@@ -66,6 +66,8 @@ type Options struct {
 
 // Prove makes the proof of a witness. One that breaks the circuit is an ErrContradiction,
 // before the low-degree test begins. An extension of degree 8 needs ProveOf.
+//
+//go:noinline
 func Prove(k *Key, w *Witness, o Options) (*codec.Proof, error) { return ProveOf[field.E](k, w, o) }
 
 // ProveOf is Prove for the element type of any extension. Options.Runner is possible only with field.E.

@@ -38,7 +38,7 @@ func TestDamagedBlockHeals(t *testing.T) {
 		}
 		all[d] = b
 	}
-	if err := db.Pebble().Flush(); err != nil {
+	if err := db.Flush(); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {

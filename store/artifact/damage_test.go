@@ -316,7 +316,7 @@ func TestFlippedBitInFiles(t *testing.T) {
 			want[n.put(kind, b)] = b
 		}
 	}
-	if err := n.db.Pebble().Flush(); err != nil {
+	if err := n.db.Flush(); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.db.Close(); err != nil {

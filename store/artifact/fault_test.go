@@ -43,7 +43,7 @@ type history struct {
 // flush writes what is in memory to a table. After a fault Pebble does not return.
 func flush(db *store.DB) error {
 	done := make(chan error, 1)
-	go func() { done <- db.Pebble().Flush() }()
+	go func() { done <- db.Flush() }()
 	select {
 	case err := <-done:
 		return err

@@ -238,7 +238,7 @@ func ignoreCorruption(err error) error {
 func (s *Store) Shred(ctx context.Context) error {
 	lower, upper := tableDataKey.bounds()
 	done := make(chan error, 1)
-	go func() { done <- s.db.Pebble().Compact(ctx, lower, upper, false) }()
+	go func() { done <- s.db.Compact(ctx, lower, upper) }()
 	select {
 	case err := <-done:
 		if err != nil {

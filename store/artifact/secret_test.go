@@ -53,7 +53,7 @@ func TestWitnessIsNowhereOnTheDisk(t *testing.T) {
 		if got := grep(t, n.fs, canary); got != c.want {
 			t.Errorf("%v: in the log: %v", c.kind, got)
 		}
-		if err := n.db.Pebble().Flush(); err != nil {
+		if err := n.db.Flush(); err != nil {
 			t.Fatal(err)
 		}
 		if got := grep(t, n.fs, canary); got != c.want {
@@ -69,7 +69,7 @@ func TestDroppedKeyIsShredded(t *testing.T) {
 	n := newNode(t)
 	d := n.put(Witness, bytesOf(1, 100))
 	keys := n.values(tableDataKey)
-	if err := n.db.Pebble().Flush(); err != nil {
+	if err := n.db.Flush(); err != nil {
 		t.Fatal(err)
 	}
 	inTables := func() (found bool) {

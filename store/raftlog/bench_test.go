@@ -65,7 +65,7 @@ func BenchmarkGetLog(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	if err := l.db.Pebble().Flush(); err != nil {
+	if err := l.db.Flush(); err != nil {
 		b.Fatal(err)
 	}
 	index := uint64(0)

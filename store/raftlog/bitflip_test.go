@@ -42,7 +42,7 @@ func buildImage(t *testing.T, fsys vfs.FS) (*store.DB, []byte) {
 				t.Fatal(err)
 			}
 		}
-		if err := db.Pebble().Flush(); err != nil {
+		if err := db.Flush(); err != nil {
 			t.Fatal(err)
 		}
 	}

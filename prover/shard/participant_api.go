@@ -1,0 +1,106 @@
+package shard
+
+import (
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/system"
+)
+
+// ParticipantOf is one device's part in one job.
+type ParticipantOf[T field.Element] struct {
+	job  *Job
+	impl participantMethods[T]
+}
+
+// participantMethods hides the type participant from importers. Go compiles all methods of a generic
+// type again in every package that reaches the type, even through an unexported field.
+type participantMethods[T field.Element] interface {
+	Ran() map[Kind]int
+	Made() Work
+	Holds() (shards []int)
+	Expect(shards []int)
+	SetChallenges(c *system.Challenges[T]) error
+	Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error)
+	Release()
+	Start(s *StepOf[T], shards ...int)
+	Split(results []ResultOf[T]) []matrix.Matrix
+	Run(t *TaskOf[T]) (ResultOf[T], error)
+	Terminals() []*T
+	Quotient(table, from, to int) []T
+	NewReducer(c *ClaimsOf[T]) *ReducerOf[T]
+	Whole(k system.RoundKind, mat int) matrix.Matrix
+}
+
+// NewParticipantOf prepares a job. Unless Consume is set, the caller keeps the traces
+// unchanged until the proof is made.
+func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *ParticipantOf[T] {
+	return &ParticipantOf[T]{j, participantFor(field.Stride[T](), j, traces, dev, part).(participantMethods[T])}
+}
+
+// participantFor instantiates participant in this package alone, for the element type with this stride.
+//
+//go:noinline
+func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Device, part Part) any {
+	if stride == field.WideDegree {
+		return newParticipant[field.E8](j, traces, dev, part)
+	}
+	return newParticipant[field.E](j, traces, dev, part)
+}
+
+// Ran is how many tasks of each kind have run here.
+func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.impl.Ran() }
+
+// Made is the work so far of a participant that is not alone.
+func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
+
+// Holds lists the shards whose rows of the traces it has hashed.
+func (p *ParticipantOf[T]) Holds() (shards []int) { return p.impl.Holds() }
+
+// Expect extends the traces for shards that steps will ask for one by one: together, they share
+// an interpolation.
+func (p *ParticipantOf[T]) Expect(shards []int) { p.impl.Expect(shards) }
+
+// SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
+// as soon as theirs are known.
+func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
+	return p.impl.SetChallenges(c)
+}
+
+// Do returns the results of a step for some shards. They depend on the job, the step and the shard
+// alone: not on what this participant has done before. The caller does not change their Values.
+func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
+	return p.impl.Do(s, shards...)
+}
+
+// Release gives all buffers back. The participant must not be used again.
+func (p *ParticipantOf[T]) Release() { p.impl.Release() }
+
+// Start lets an accelerator begin a step for which Do will be called, with the same pointer and shards. It
+// does nothing without an accelerator, or for a step that Do refuses.
+func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
+
+// Split makes all chunks for Seen, from results that have the values of every table. They stay the
+// participant's; one that is alone extends them where they lie.
+func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }
+
+// Terminals are the totals of the lookup columns, one for each table, nil where a table
+// has none.
+func (p *ParticipantOf[T]) Terminals() []*T { return p.impl.Terminals() }
+
+// Quotient evaluates the folded constraints of a table over the vanishing polynomial, on
+// committed rows [from, to).
+func (p *ParticipantOf[T]) Quotient(table, from, to int) []T { return p.impl.Quotient(table, from, to) }
+
+// NewReducer prepares a reduction. The conductor has one for what is not cut.
+func (p *ParticipantOf[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] { return p.impl.NewReducer(c) }
+
+// Whole returns a matrix that is not cut, all rows.
+func (p *ParticipantOf[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
+	return p.impl.Whole(k, mat)
+}
+
+// Run does one task.
+//
+// Deprecated: use Do.
+func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) { return p.impl.Run(t) }
