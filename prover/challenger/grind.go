@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/nonces"
 	"rpp-node/prover/internal/parallel"
 )
 
@@ -35,10 +36,30 @@ func (t *Live) GrindOn(label string, bits int, each func(n int, body func(from, 
 	return w
 }
 
-// smallest is the smallest witness in [begin, end), or end. An index of the loop stands for one chunk,
+// smallest returns the smallest witness in [begin, end), or end. In a test binary with recorded nonces,
+// it searches only if no recorded nonce solves the puzzle.
+func smallest(s source, bits int, begin, end uint64, each func(n int, body func(from, to int))) uint64 {
+	table := nonces.Recorded
+	if table == nil {
+		return searchRange(s, bits, begin, end, each)
+	}
+	puzzle := s.puzzle()
+	if w, found := table.Lookup(puzzle, bits); found && w >= begin {
+		if _, solves := s.search(bits)(w, w+1); solves {
+			return min(w, end)
+		}
+	}
+	w := searchRange(s, bits, begin, end, each)
+	if begin == 0 && w < end {
+		table.Add(puzzle, bits, w)
+	}
+	return w
+}
+
+// searchRange is smallest without recorded nonces. An index of the loop stands for one chunk,
 // but not for a certain one: workers take chunks in ascending order, and stop once no smaller witness
 // can turn up. The result therefore does not depend on the workers.
-func smallest(s source, bits int, begin, end uint64, each func(n int, body func(from, to int))) uint64 {
+func searchRange(s source, bits int, begin, end uint64, each func(n int, body func(from, to int))) uint64 {
 	var next, best atomic.Uint64
 	next.Store(begin)
 	best.Store(end)
