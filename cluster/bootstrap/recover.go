@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/raft"
 	"rpp-node/prover/spec"
 	"rpp-node/store"
@@ -130,7 +131,7 @@ func (r *Recovery) chain(s *fsm.State) (uint64, error) {
 	for page := uint64(0); ; {
 		jobs, next := s.Jobs(fsm.Filter{}, page, 1)
 		for _, j := range jobs {
-			if sp, err := spec.Decode(j.Spec); err == nil && !j.IsRegistered() { // a registered circuit has no chain
+			if sp, err := spec.Decode(j.Spec); err == nil && jobspec.KindOfJob(&j.Statement).HasChain {
 				chains = append(chains, sp.ChainID)
 			}
 		}

@@ -92,7 +92,7 @@ func inputsOf(req *rppv1.SubmitAggregationRequest, a *rppv1.Aggregation, tree []
 		if id := spec.IDOf(encoded); err != nil || !bytes.Equal(id[:], in.Job) {
 			return nil, otherAggregation(a, "its input %d does not have the spec of job %x", i+1, in.Job)
 		}
-		if i < len(wanted)-len(req.Inputs) && !s.IsAggregate() {
+		if i < len(wanted)-len(req.Inputs) && !jobspec.KindOf(s).Recursive {
 			return nil, otherAggregation(a, "the head of its history is not an aggregate")
 		}
 		inputs[i] = aggregate.JobInput{Spec: s, Loose: in.Loose}
@@ -181,7 +181,7 @@ func (c *Caller) fetchNode(ctx context.Context, job *rppv1.Job) ([]byte, *aggreg
 	if err != nil {
 		return nil, nil, err
 	}
-	if !asked.IsAggregate() || asked.ChainID != c.Membership.ChainID {
+	if !jobspec.KindOf(asked).Recursive || asked.ChainID != c.Membership.ChainID {
 		return nil, nil, fault.New(fault.CodeProofRejected, "job %x is not a node of an aggregation on chain %d", job.Id, c.Membership.ChainID)
 	}
 	file, err := c.FetchFile(ctx, job.Id, job.ProofDigest)

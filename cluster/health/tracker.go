@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/jobspec"
 )
 
 // Budgets are what a node may use up before it is degraded.
@@ -62,7 +62,7 @@ func (t *Tracker) Proved(family string, took time.Duration, bytes int) {
 	if t.counts.lastError.After(t.counts.lastSuccess) {
 		t.recover(at, "prover", "a "+family+" proof was made after: "+t.counts.lastMessage)
 	}
-	if family != spec.Registered {
+	if !jobspec.KindOfFamily(family).Untrusted {
 		t.prover.add(outcome{at: at, took: took})
 	}
 	t.counts.proofs++
@@ -78,7 +78,7 @@ func (t *Tracker) ProofFailed(family, reason, message string) {
 	at := t.now()
 	t.mu.Lock()
 	t.counts.failed++
-	if family != spec.Registered { // every tenant can read the message, which may name a circuit's tables
+	if !jobspec.KindOfFamily(family).Untrusted { // every tenant can read the message, which may name a circuit's tables
 		t.prover.add(outcome{at: at, failed: true})
 		t.counts.lastError, t.counts.lastMessage = at, clip(family+": "+message)
 	}
@@ -95,7 +95,7 @@ func (t *Tracker) WitnessRejected(family string) {
 // Verified says that a proof of the cluster's own making was verified; code is empty if it
 // was accepted.
 func (t *Tracker) Verified(family string, took time.Duration, code string) {
-	t.verified(family, took, code, family != spec.Registered)
+	t.verified(family, took, code, !jobspec.KindOfFamily(family).Untrusted)
 }
 
 // VerifiedForClient says that a client's file was verified. It is counted, and uses up

@@ -3,7 +3,7 @@ package keys
 import (
 	"sync"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/scheduler"
 )
@@ -29,7 +29,7 @@ var priorities = sync.OnceValue(func() map[string]circuit.Priority {
 // the pruning class; its job is refused later, when the witness is read. Registered circuits get the
 // lowest class.
 func ClassOf(family string) scheduler.Class {
-	if family == fsm.RegisteredFamily {
+	if jobspec.KindOfFamily(family).Untrusted {
 		return scheduler.Transaction
 	}
 	if class, ok := classOfPriority[priorities()[family]]; ok {

@@ -2,17 +2,15 @@ package keys
 
 import (
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 )
 
 // Since returns the log version that introduced a key's circuit. A worker whose release does
 // not know that log version does not have the circuit. For an unknown circuit it returns 1.
 func Since(id fsm.VariantID) uint32 {
-	if id.IsRegistered() {
-		return fsm.CircuitsVersion
-	}
-	if id.IsAggregate() {
-		return fsm.AggregatesVersion
+	if kind := jobspec.KindOfFamily(id.Family); kind.Key != jobspec.DerivedKey {
+		return kind.LogVersion
 	}
 	if v := circuitOfKey(id); v != nil {
 		return v.LogVersion

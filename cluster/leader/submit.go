@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/release"
 )
 
@@ -28,7 +29,7 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 	defer done()
 	voters := l.cfg.Raft.Voters()
 	s, stored := release.NewSubmit(len(voters)), make(chan error, len(voters))
-	if job.Command.Attached {
+	if jobspec.KindOfJob(&job.Command.Statement).Witness == jobspec.FromCaller {
 		s = release.NewAttachedSubmit()
 	}
 	for next := release.Admit; next != release.Answer; {

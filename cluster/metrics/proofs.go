@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/jobspec"
 )
 
 // latencyMillis has edges at the budgets of requirements and alerts: 3200, 5500, 6000.
@@ -120,7 +120,7 @@ func (m *Metrics) Proved(at time.Time, family string, took time.Duration, bytes 
 func (m *Metrics) ProofFailed(at time.Time, family, reason string) {
 	r := failures.of(reason)
 	m.proofs.failures.WithLabelValues(backend, families.of(family), r).Inc()
-	if r != invalidWitness && family != spec.Registered {
+	if r != invalidWitness && !jobspec.KindOfFamily(family).Untrusted {
 		m.proofs.lastError.Set(float64(at.UnixMilli()))
 	}
 }

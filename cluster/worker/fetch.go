@@ -10,6 +10,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
@@ -21,12 +22,12 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant) {
 	calls := w.call(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), Alone: p.Alone, Exclusive: p.Exclusive()}
 	var err error
-	if len(p.Spec.Children) > 0 {
+	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
 		in.task.Witness, err = w.children(p, g)
 	} else if p.Attached == nil {
 		in.task.Witness, err = w.witness(p, g)
 	}
-	if err == nil && !p.Spec.IsAggregate() { // the device compiles the key of a node
+	if err == nil {
 		err = w.key(p, g, in.task)
 	}
 	if err == nil && p.Attached != nil {
@@ -88,7 +89,10 @@ func (w *Worker) children(p *part, g *internalv1.Grant) (witness []byte, err err
 
 // key gives the task of a part its proving key, or its registered circuit.
 func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
-	if p.Spec.IsRegistered() {
+	switch jobspec.KindOf(p.Spec).Key {
+	case jobspec.CompiledKey, jobspec.NoKey:
+		return nil
+	case jobspec.RegisteredKey:
 		if t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, g); err != nil {
 			return fmt.Errorf("circuit: %w", err)
 		}
@@ -107,7 +111,7 @@ func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
 // timeLimit returns the shorter of the leader's and the worker's time limit for a part. 0 means none.
 func (w *Worker) timeLimit(p *part) time.Duration {
 	own := w.cfg.TimeLimit
-	if p.Spec.IsRegistered() {
+	if jobspec.KindOf(p.Spec).Untrusted {
 		own = w.cfg.CircuitTimeLimit
 	}
 	return min(cmp.Or(p.TimeLimit, own), cmp.Or(own, p.TimeLimit))

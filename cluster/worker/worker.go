@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
@@ -97,7 +98,7 @@ func New(cfg Config) (*Worker, error) {
 func predictor() func(*spec.Spec, int) (proving.Cost, error) {
 	families := new(proving.Predictor)
 	return func(s *spec.Spec, threads int) (proving.Cost, error) {
-		if s.IsAggregate() {
+		if jobspec.KindOf(s).Recursive {
 			return aggregate.SetOf(s.ChainID).Cost(s, threads)
 		}
 		return families.Cost(s, threads)

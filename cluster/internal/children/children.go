@@ -5,13 +5,14 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/spec"
 )
 
 // Proofs returns the digests of the released proofs of a job's children, in the order of its spec. Only a
 // node of an aggregate has children.
 func Proofs(s *fsm.State, j *fsm.Job) ([]fsm.Digest, error) {
-	if !j.IsNode() {
+	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return nil, nil
 	}
 	sp, err := spec.Decode(j.Spec)

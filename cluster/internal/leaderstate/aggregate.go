@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -170,7 +171,7 @@ func (t *Term) failAggregation(g *aggregation, why *fault.Error) {
 
 // orderedAt returns when the oldest live aggregation that has a node was accepted. It is zero for other jobs.
 func (t *Term) orderedAt(j *fsm.Job) (at time.Time) {
-	if !j.IsNode() {
+	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return at
 	}
 	t.cfg.State.View(func(s *fsm.State) {

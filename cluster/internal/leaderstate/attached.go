@@ -5,13 +5,14 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
 // Attend records that a caller of an attached job is present, and lets that caller feed the job's next lease.
 // It does nothing for other jobs. Presence is not replicated, because callers repeat the call to every leader.
 func (t *Term) Attend(id fsm.JobID, caller fsm.NodeID) {
-	if j := t.job(id); j == nil || !j.Attached {
+	if j := t.job(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
 		return
 	}
 	if t.readJob(id); t.known[id] == 0 { // the caller can know of the acceptance before this term does

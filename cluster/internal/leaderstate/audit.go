@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
 )
@@ -30,7 +31,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 		t.audits[p.job] = a
 	}
 	a.journals[p.device] = journal
-	if j := t.job(p.job); j != nil && !j.Attached && journal.Spoiled && p.crew.Seat == 0 && !a.asked && t.auditing < auditsMax {
+	if j := t.job(p.job); j != nil && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && journal.Spoiled && p.crew.Seat == 0 && !a.asked && t.auditing < auditsMax {
 		a.asked = true
 		t.auditing++
 		t.cfg.Log.Error("a split proof is invalid: the reference prover recomputes its steps to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)

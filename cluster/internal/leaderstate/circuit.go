@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/spec"
 )
 
@@ -14,11 +15,12 @@ const joinRateKey = fsm.AggregateFamily + "/join"
 // and hash suite are one group, so a new circuit needs no calibration and adds no key. The nodes of
 // aggregations have one group for each kind of program.
 func rateKey(p *fsm.Statement) string {
-	if p.IsAggregate() {
-		kind, _, _ := strings.Cut(p.Variant, "/")
-		return fsm.AggregateFamily + "/" + kind
+	kind := jobspec.KindOfJob(p)
+	if kind.Recursive {
+		program, _, _ := strings.Cut(p.Variant, "/")
+		return fsm.AggregateFamily + "/" + program
 	}
-	if !p.IsRegistered() {
+	if kind.Key == jobspec.DerivedKey {
 		return p.VariantID.String()
 	}
 	sp, err := spec.Decode(p.Spec)
@@ -30,7 +32,7 @@ func rateKey(p *fsm.Statement) string {
 
 // circuitOf returns the registration of a job's circuit, or the zero value if the job has none.
 func (t *Term) circuitOf(j *fsm.Job) (c fsm.Circuit) {
-	if j.IsRegistered() {
+	if jobspec.KindOfJob(&j.Statement).Key == jobspec.RegisteredKey {
 		t.cfg.State.View(func(s *fsm.State) { c, _ = s.CircuitOf(j) })
 	}
 	return c

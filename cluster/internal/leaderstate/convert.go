@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
@@ -188,7 +189,7 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 
 // schedulerJob is what the scheduler must know of a job.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
-	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile, such as that of a node, has one shard
+	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one shard
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
 		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes, Level: t.level(j.VariantID),
@@ -198,7 +199,11 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	if c := t.circuitOf(j); c.Tenant != "" {
 		job.Shards, job.Needs, job.InputBytes = int(c.Shards), c.Needs, j.WitnessBytes
 	}
-	if j.Attached {
+	kind := jobspec.KindOfJob(&j.Statement)
+	if !kind.Splittable {
+		job.Shards = 1
+	}
+	if kind.Witness == jobspec.FromCaller {
 		job.AttachedBytes = max(j.WitnessBytes, 1)
 	}
 	return job
@@ -209,7 +214,7 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 	if t.cfg.Since != nil {
 		level = t.cfg.Since(k)
 	}
-	if k.IsAggregate() {
+	if jobspec.KindOfFamily(k.Family).Recursive {
 		level |= scheduler.LevelAggregates
 	}
 	return level

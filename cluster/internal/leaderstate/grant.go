@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/children"
 	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -63,21 +64,23 @@ func (t *Term) grant(a scheduler.Grant) {
 	if c := t.circuitOf(j); c.ValuesBytes != 0 {
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 	}
-	if j.IsRegistered() {
+	kind := jobspec.KindOfJob(&j.Statement)
+	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes
 	}
-	if j.Attached {
+	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
 			g.Feeders = append(g.Feeders, id[:])
 		}
 	}
-	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, j.HasWitness() && j.WitnessBytes <= inlineWitnessBytes})
+	inline := kind.Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes
+	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
 }
 
 // listChildren tells the worker of a node of an aggregate which proofs it must download.
 func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
-	if !j.IsNode() {
+	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return nil
 	}
 	var digests []fsm.Digest

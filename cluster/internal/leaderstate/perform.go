@@ -5,6 +5,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -89,7 +90,7 @@ func (t *Term) failJob(a scheduler.Fail) {
 	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
 	if a.Code == scheduler.CodeInvalidWitness {
 		what := "witness"
-		if j := t.job(c.Job); j != nil && j.IsAggregate() {
+		if j := t.job(c.Job); j != nil && jobspec.KindOfJob(&j.Statement).Recursive {
 			what, c.Code = "child", fault.CodeVerifiersDisagree
 			c.Reason = fsm.ClipReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
 		}

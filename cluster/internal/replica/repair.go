@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/store/artifact"
 )
 
@@ -78,7 +79,7 @@ func (rep *Replica) repairJob(ctx context.Context, id fsm.JobID) bool {
 	switch {
 	case j == nil:
 		return true
-	case j.Live() && j.HasWitness():
+	case j.Live() && jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters:
 		return rep.repair(ctx, artifact.Witness, j.WitnessDigest)
 	case j.Release != nil:
 		return rep.repair(ctx, artifact.Proof, j.Release.ProofDigest)

@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/children"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/leader"
 	"rpp-node/scheduler"
 	"rpp-node/store/artifact"
@@ -121,7 +122,7 @@ func isInput(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
 		}
 	}
 	// An attached job can name the digest of another tenant's stored witness.
-	return j.HasWitness() && j.WitnessDigest == d || isChildProof(s, j, d)
+	return jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters && j.WitnessDigest == d || isChildProof(s, j, d)
 }
 
 func isChildProof(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {

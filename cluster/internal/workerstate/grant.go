@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -38,7 +39,8 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
-	if sp.IsAggregate() {
+	kind := jobspec.KindOf(sp)
+	if kind.Recursive {
 		if code, reason := b.checkNode(sp, g); code != "" {
 			return nil, code, reason
 		}
@@ -46,7 +48,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	// The cost of a registered job follows from its circuit, which has not been fetched yet. The
 	// device declines such a job if it does not fit.
 	var cost proving.Cost
-	if !sp.IsRegistered() {
+	if kind.Key != jobspec.RegisteredKey {
 		if cost, err = b.cfg.Cost(sp, d.Threads); err != nil {
 			return nil, fault.CodeFamily, err.Error()
 		}
@@ -81,10 +83,10 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 // checkNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
 // so it may belong to an earlier set.
 func (b *Books) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
-	switch {
-	case !sp.IsImport() && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
+	switch kind := jobspec.KindOf(sp); {
+	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
 		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
-	case len(g.ChildProofs) != len(sp.Children) || g.Crew != nil || g.Attached:
+	case len(g.ChildProofs) != len(sp.Children) || g.Crew != nil && !kind.Splittable || g.Attached:
 		return fault.CodeField, "the grant for a node must list the proof of each child, and must not be split or attached"
 	}
 	return "", ""

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"sync"
 
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
@@ -41,7 +42,7 @@ func (p *process) next(t *worker.Task) {
 const maxWaitingBytes = 4 << 20
 
 func tooLargeToWait(t *worker.Task) bool {
-	return t.Spec.IsRegistered() && len(t.Witness) > maxWaitingBytes
+	return jobspec.KindOf(t.Spec).Untrusted && len(t.Witness) > maxWaitingBytes
 }
 
 // over forgets a task that was asked for.

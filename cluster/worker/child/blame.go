@@ -2,8 +2,8 @@ package child
 
 import (
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
 )
 
 // judgeGPU decides whether the GPU is to blame for how a process has ended its work on a family or a sample.
@@ -17,7 +17,7 @@ func (d *Device) judgeGPU(p *process, family string, role device.Role, usage dev
 	case f == nil:
 	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
 		d.retire()
-	case !p.onGPU || family == spec.Registered: // A tenant's circuit may itself be slow, or crash in every attempt.
+	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted: // A tenant's circuit may itself be slow, or crash in every attempt.
 	case f.Outcome == device.TimeLimit && role == device.Whole, // A shared proof may have waited for another device.
 		f.Outcome == device.Crashed && d.failures >= gpuCrashesMax:
 		d.setAside(f.Reason, "")

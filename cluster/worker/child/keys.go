@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )
@@ -93,7 +94,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 		return nil, nil
 	}
 	var load device.Message = &device.Load{HeldKey: key, Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
-	if t.Spec.IsRegistered() {
+	if jobspec.KindOf(t.Spec).Key == jobspec.RegisteredKey {
 		load = &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values}
 	}
 	if err := device.Write(p.in, load); err != nil {
@@ -121,7 +122,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 // holds reports whether the process has the key of a task, as far as it has said. An import needs no key.
 // The caller holds sending.
 func (p *process) holds(t *worker.Task) bool {
-	return t.Spec.IsImport() || slices.Contains(p.held, keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
+	return jobspec.KindOf(t.Spec).Key == jobspec.NoKey || slices.Contains(p.held, keyOf(t)) && p.values[keyOf(t)] == t.ValuesDigest
 }
 
 // lostKey reports whether an answer says that the process has evicted the key of a task, to make room

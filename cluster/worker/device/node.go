@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/internal/wire"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
@@ -18,7 +19,7 @@ import (
 // so the name of the node's program is hashed into it.
 func KeyOf(sp *spec.Spec) HeldKey {
 	k := HeldKey{ChainID: sp.ChainID, Fingerprint: sp.Fingerprint}
-	if sp.IsAggregate() {
+	if jobspec.KindOf(sp).Recursive {
 		k.Fingerprint = programFingerprint(sp.Fingerprint, sp.Variant)
 	}
 	return k

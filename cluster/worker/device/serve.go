@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
@@ -176,7 +177,7 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 	if err = cmp.Or(s.wrong, err); err != nil {
 		return proof{}, err
 	}
-	if sp.IsImport() {
+	if jobspec.KindOf(sp).Key == jobspec.NoKey {
 		return imported(sp, t.Witness)
 	}
 	k, err := s.key(sp)
@@ -184,7 +185,7 @@ func (s *server) attempt(t *Task, links []*Queue, begin func(stark.Stage)) (proo
 		return proof{}, err
 	}
 	o := s.options(begin)
-	if sp.IsRegistered() {
+	if jobspec.KindOf(sp).Key == jobspec.RegisteredKey {
 		o.Device = s.circuitCPU()
 		o.Begin = func(stage stark.Stage) {
 			if stage == stark.StagePrepare { // the buffers of a larger job before this one have just been given back

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/worker"
@@ -49,10 +50,10 @@ type Circuit interface {
 
 // Of returns the circuit of a job. It loads nothing.
 func (c *Catalog) Of(j *fsm.Job) Circuit {
-	if j.IsRegistered() {
+	switch kind := jobspec.KindOfJob(&j.Statement); {
+	case kind.Key == jobspec.RegisteredKey:
 		return registration{c, j}
-	}
-	if j.IsAggregate() {
+	case kind.Recursive:
 		return aggregateNode{c, j}
 	}
 	return builtIn{c, j}

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/self"
@@ -61,7 +62,8 @@ var (
 )
 
 func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*worker.Result, error) {
-	if j.IsRegistered() {
+	kind := jobspec.KindOfJob(&j.Statement)
+	if kind.Untrusted {
 		done, err := ref.admit(ctx, j)
 		if err != nil {
 			return nil, err
@@ -73,10 +75,10 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 		return nil, err
 	}
 	task := &worker.Task{Spec: s, Role: role, TimeLimit: time.Duration(ref.Self.Config.Devices.TimeLimit)}
-	if j.IsRegistered() {
+	if kind.Untrusted {
 		task.TimeLimit = time.Duration(ref.Self.Config.Devices.CircuitTimeLimit)
 	}
-	if !j.IsNode() { // the catalog loads the children of a node
+	if kind.Witness != jobspec.FromChildren { // the catalog loads the children of a node
 		if task.Witness, err = ref.Replica.Witness(ctx, j.WitnessDigest); err != nil {
 			return nil, err
 		}
@@ -84,7 +86,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role) (*w
 	if err := ref.Catalog.Of(j).Load(ctx, task); err != nil {
 		return nil, err
 	}
-	if !j.IsRegistered() { // its dispute can outlive the job and the stored witness
+	if !kind.Untrusted { // its dispute can outlive the job and the stored witness
 		done, err := ref.Slots.Acquire(ctx, "")
 		if err != nil {
 			return nil, err

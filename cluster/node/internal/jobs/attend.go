@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 )
 
 // Attend records that the caller of an attached job is present, and returns the job.
@@ -15,7 +16,7 @@ func (js *Service) Attend(ctx context.Context, caller api.Caller, req *rppv1.Att
 	if err != nil {
 		return nil, err
 	}
-	if !job.Attached {
+	if jobspec.KindOfJob(&job.Statement).Witness != jobspec.FromCaller {
 		return nil, fault.New(fault.CodeField, "id: job %s is not attached, so it does not need its caller", job.ID)
 	}
 	again, err := js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID))
@@ -27,7 +28,7 @@ func (js *Service) Attend(ctx context.Context, caller api.Caller, req *rppv1.Att
 
 // submittedMessage is Message for the response to Submit, which also counts as a call of Attend.
 func (js *Service) submittedMessage(ctx context.Context, caller api.Caller, job *fsm.Job) *rppv1.Job {
-	if job.Attached {
+	if jobspec.KindOfJob(&job.Statement).Witness == jobspec.FromCaller {
 		_, _ = js.Leader.Attend(ctx, job.ID, fsm.NodeID(caller.ID)) // the job is accepted, and the caller attends it at the next leader
 	}
 	return js.Message(ctx, job)

@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/spec"
 )
@@ -56,11 +57,8 @@ func (js *Service) jobStatement(id []byte) (job *fsm.Job, s bundle.Statement, er
 	if js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(id)) }); job == nil {
 		return nil, s, fault.New(fault.CodeNoJob, "job %x not found", id)
 	}
-	if job.IsRegistered() {
-		return nil, s, fault.New(fault.CodeField, "job %x is for a registered circuit, so it cannot be part of a bundle", id)
-	}
-	if job.IsAggregate() {
-		return nil, s, fault.New(fault.CodeField, "job %x is a node of an aggregation, so it cannot be part of a bundle", id)
+	if kind := jobspec.KindOfJob(&job.Statement); !kind.Bundleable {
+		return nil, s, fault.New(fault.CodeField, "job %x is %s, so it cannot be part of a bundle", id, kind.Description)
 	}
 	asked, err := spec.Decode(job.Spec)
 	if err != nil {

@@ -41,7 +41,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader
 	}
 	if j.Live() && js.Leader != nil {
-		if j.Attached {
+		if jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromCaller {
 			m.Feed = js.Leader.Feed(ctx, j.ID)
 		}
 		var why *fault.Error

@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/catalog"
@@ -205,7 +206,7 @@ func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1
 	case job.Release == nil:
 		return nil, fault.New(fault.CodeNotReleased, "job %s is %s", job.ID, job.State)
 	}
-	if job.IsRegistered() && job.Release.ProofBytes > largeProofBytes {
+	if jobspec.KindOfJob(&job.Statement).Untrusted && job.Release.ProofBytes > largeProofBytes {
 		if err := api.AdmitLargeAnswer(ctx); err != nil {
 			return nil, err
 		}

@@ -215,9 +215,9 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	// The slowest voter may still be receiving the witness when the job has been accepted.
 	var readers atomic.Int32
 	readers.Add(1)
-	recycle := api.BodyRecycler(ctx)
+	kind, recycle := jobspec.KindOf(o.spec), api.BodyRecycler(ctx)
 	leave := func() {
-		if readers.Add(-1) == 0 && o.spec.IsRegistered() && !o.spec.Attached { // Other jobs may refer to their request.
+		if readers.Add(-1) == 0 && kind.Key == jobspec.RegisteredKey && kind.Witness == jobspec.FromVoters { // Other jobs may refer to their request.
 			recycle()
 		}
 	}
