@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/devices"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/worker"
 	"rpp-node/store/artifact"
 )
@@ -32,7 +32,7 @@ func (n *Node) Repeat(ctx context.Context, id fsm.JobID, d worker.Device) (fsm.D
 	var j *fsm.Job
 	n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	ref := &devices.Reference{
-		Self: n.self, Machine: n.machine, Catalog: n.proofs.catalog, Replica: n.replica, Slots: fairqueue.New(1),
+		Self: n.self, Machine: n.machine, Catalog: n.proofs.catalog, Replica: n.replica, Slots: verify.NewFairQueue(1),
 		NewDevice: func(context.Context) (worker.Device, error) { return d, nil },
 	}
 	return ref.Prove(ctx, j)

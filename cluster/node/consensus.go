@@ -10,15 +10,13 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/reach"
-	"rpp-node/cluster/internal/receipts"
+	"rpp-node/cluster/internal/fleet"
+	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
-	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/devices"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/jobs"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
@@ -84,10 +82,10 @@ func (n *Node) markLogged() {
 
 // proofPath has the parts that the leader's logic calls between a job's grant and its release.
 type proofPath struct {
-	reach     *reach.Table
-	catalog   *catalog.Catalog
+	reach     *fleet.Reach
+	catalog   *verify.Catalog
 	verifier  *verify.Verifier
-	signer    *receipts.Signer
+	signer    *replica.Signer
 	receipts  *verify.FairReceipts
 	timelines *jobs.Timelines
 }
@@ -97,18 +95,18 @@ func (n *Node) openLeader() error {
 	s, p := n.self, &n.proofs
 	n.commit = &commit.Log{Name: s.Name, Now: s.Now, Logger: s.Log, Machine: n.machine, Raft: n.raft, Peers: n.peers, View: n.view}
 	n.recorder = &auditlog.Recorder{Self: s, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Stores: n.stores}
-	p.reach = &reach.Table{}
-	p.catalog = &catalog.Catalog{
+	p.reach = &fleet.Reach{}
+	p.catalog = &verify.Catalog{
 		Machine: n.machine, Keys: n.keys, Proofs: proving.NewVerifier(s.SecurityFloor), Floor: s.SecurityFloor, Systems: n.circuits, Replica: n.replica,
-		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), RegisteredSlots: fairqueue.New(max(1, runtime.GOMAXPROCS(0)/2)),
+		Slots: verify.NewFairQueue(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 	p.verifier = &verify.Verifier{
 		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, View: n.view,
 	}
-	p.signer = &receipts.Signer{
+	p.signer = &replica.Signer{
 		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,
 	}
-	p.receipts = &verify.FairReceipts{Machine: n.machine, Voters: &receipts.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}}
+	p.receipts = &verify.FairReceipts{Machine: n.machine, Voters: &replica.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}}
 	p.timelines = &jobs.Timelines{Self: s, Machine: n.machine, Stores: n.stores}
 	if s.Role != identity.Voter {
 		return nil
@@ -116,7 +114,7 @@ func (n *Node) openLeader() error {
 	n.leader = leader.New(leader.Config{
 		Name: s.Name, ChainID: s.ChainID, Now: s.Now, Log: s.Log, Raft: n.commit.ForLeader(), Machine: n.machine, Voters: p.receipts, Witnesses: n.replica,
 		Reference: &devices.Reference{
-			Self: s, Machine: n.machine, Catalog: p.catalog, Replica: n.replica, Slots: fairqueue.New(1),
+			Self: s, Machine: n.machine, Catalog: p.catalog, Replica: n.replica, Slots: verify.NewFairQueue(1),
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
 		},
 		Scheduler: schedulerConfig(s), Heartbeat: time.Duration(s.Config.Advanced.Heartbeat), Observer: n.telemetry.LeaderObserver(),

@@ -19,7 +19,6 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/devices"
-	"rpp-node/cluster/node/internal/discovery"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/pki"
 	"rpp-node/cluster/node/internal/status"
@@ -120,7 +119,7 @@ func (n *Node) openGossip() error {
 		return n.gossip.Close()
 	})
 	s.GossipAddress, n.peers.Gossip = n.gossip.Address(), n.gossip
-	n.discovery = &discovery.Finder{Self: s, Tasks: n.tasks, Machine: n.machine, Gossip: n.gossip, Dialer: n.peers.Dialer, View: n.view}
+	n.discovery = &peers.Finder{Self: s, Tasks: n.tasks, Machine: n.machine, Gossip: n.gossip, Dialer: n.peers.Dialer, View: n.view}
 	return nil
 }
 

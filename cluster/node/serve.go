@@ -15,14 +15,12 @@ import (
 	"rpp-node/cluster/console"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/receipts"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/circuits"
 	"rpp-node/cluster/node/internal/incidents"
 	"rpp-node/cluster/node/internal/jobs"
-	"rpp-node/cluster/node/internal/keyring"
 	"rpp-node/cluster/node/internal/keyservice"
 	"rpp-node/cluster/node/internal/members"
 	"rpp-node/cluster/node/internal/pki"
@@ -50,7 +48,7 @@ type (
 		*status.Cluster
 		*access.Control
 		*members.Manager
-		*keyring.Rotator
+		*members.Rotator
 		*pki.Authority
 		*backupService
 		*incidentService
@@ -59,8 +57,8 @@ type (
 	peerBackend struct {
 		*pki.Authority
 		*replica.Server
-		*receipts.Signer
-		*keyring.Rotator
+		*replica.Signer
+		*members.Rotator
 		*reporting.Responder
 		*jobs.Timelines
 		*circuits.Fetches

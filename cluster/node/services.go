@@ -4,44 +4,38 @@ import (
 	"runtime"
 
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/history"
-	"rpp-node/cluster/internal/retention"
 	"rpp-node/cluster/node/internal/access"
-	"rpp-node/cluster/node/internal/aggregates"
 	"rpp-node/cluster/node/internal/backups"
-	"rpp-node/cluster/node/internal/capacity"
 	"rpp-node/cluster/node/internal/circuits"
-	"rpp-node/cluster/node/internal/expiry"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/incidents"
 	"rpp-node/cluster/node/internal/jobs"
-	"rpp-node/cluster/node/internal/keyring"
 	"rpp-node/cluster/node/internal/keyservice"
 	"rpp-node/cluster/node/internal/members"
 	"rpp-node/cluster/node/internal/pki"
 	"rpp-node/cluster/node/internal/reporting"
-	"rpp-node/cluster/node/internal/reports"
 	"rpp-node/cluster/node/internal/status"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/verify"
 )
 
 // services has the parts that answer API calls. A worker has them too, but the API server forwards
 // the calls that need a voter.
 type services struct {
-	reports    *reports.Table
+	reports    *reporting.Table
 	authority  *pki.Authority
 	access     *access.Control
 	members    *members.Manager
 	admission  *members.Admission
-	keyring    *keyring.Rotator
+	keyring    *members.Rotator
 	keys       *keyservice.Service
 	jobs       *jobs.Service
 	circuits   *circuits.Service
-	aggregates *aggregates.Service
+	aggregates *jobs.Aggregations
 	fetches    *circuits.Fetches
 	incidents  *incidents.Service
 	backups    *backups.Service
-	load       *capacity.Recorder
-	expiry     *expiry.Collector
+	load       *status.LoadRecorder
+	expiry     *storage.Expiry
 	health     *status.Local
 	status     *status.Cluster
 	reporter   *reporting.Reporter
@@ -49,12 +43,12 @@ type services struct {
 }
 
 func (n *Node) openServices() error {
-	instance, err := reports.NewInstance(n.self.Started, n.self.Rand)
+	instance, err := reporting.NewInstance(n.self.Started, n.self.Rand)
 	if err != nil {
 		return err
 	}
-	n.services = &services{reports: &reports.Table{}}
-	clones, samples := &reports.Clones{}, &history.Keeper{}
+	n.services = &services{reports: &reporting.Table{}}
+	clones, samples := &reporting.Clones{}, &status.Samples{}
 	n.wireMembership(clones)
 	n.wireJobs()
 	n.wireStoredData(samples)
@@ -63,7 +57,7 @@ func (n *Node) openServices() error {
 	return nil
 }
 
-func (n *Node) wireMembership(clones *reports.Clones) {
+func (n *Node) wireMembership(clones *reporting.Clones) {
 	s, keeper := n.services, n.identity.Keeper
 	s.authority = &pki.Authority{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Keeper: keeper,
@@ -80,7 +74,7 @@ func (n *Node) wireMembership(clones *reports.Clones) {
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
 		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Recorder: n.recorder, View: n.view,
 	}
-	s.keyring = &keyring.Rotator{
+	s.keyring = &members.Rotator{
 		Self: n.self, Machine: n.machine, Gossip: n.gossip, Reach: n.proofs.reach,
 		Access: s.access, Commit: n.commit, Manager: s.members, Peers: n.peers, Recorder: n.recorder,
 	}
@@ -95,14 +89,14 @@ func (n *Node) wireJobs() {
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
-		Slots: fairqueue.New(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
+		Slots: verify.NewFairQueue(runtime.GOMAXPROCS(0)), Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}
 	s.circuits = &circuits.Service{
 		Machine: n.machine, Slots: s.jobs.Slots, Access: s.access, Bodies: n.circuits, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
 		Now: n.self.Now,
 	}
-	s.aggregates = &aggregates.Service{
+	s.aggregates = &jobs.Aggregations{
 		Self: n.self, Machine: n.machine, Leader: n.leader, Telemetry: n.telemetry, Commit: n.commit, Jobs: s.jobs, Recorder: n.recorder,
 	}
 	s.incidents = &incidents.Service{
@@ -111,23 +105,23 @@ func (n *Node) wireJobs() {
 	}
 }
 
-func (n *Node) wireStoredData(samples *history.Keeper) {
-	s, collector := n.services, &retention.Collector{}
+func (n *Node) wireStoredData(samples *status.Samples) {
+	s, collector := n.services, &storage.Retention{}
 	s.backups = &backups.Service{
 		Self: n.self, Machine: n.machine, Raft: n.raft, Retention: collector, Stores: n.stores,
 		Access: s.access, Authority: s.authority, Commit: n.commit, Recorder: n.recorder, Replica: n.replica,
 	}
-	s.load = &capacity.Recorder{
+	s.load = &status.LoadRecorder{
 		Self: n.self, Tasks: n.tasks, Leader: n.leader, Gossip: n.gossip, History: samples, Stores: n.stores,
 		Commit: n.commit, Peers: n.peers, View: n.view,
 	}
-	s.expiry = &expiry.Collector{
+	s.expiry = &storage.Expiry{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Retention: collector, Stores: n.stores,
 		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines,
 	}
 }
 
-func (n *Node) wireStatus(samples *history.Keeper) {
+func (n *Node) wireStatus(samples *status.Samples) {
 	s := n.services
 	s.health = &status.Local{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
@@ -141,7 +135,7 @@ func (n *Node) wireStatus(samples *history.Keeper) {
 	}
 }
 
-func (n *Node) wireReporting(instance reports.Instance, clones *reports.Clones) {
+func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clones) {
 	s := n.services
 	s.reporter = &reporting.Reporter{
 		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,

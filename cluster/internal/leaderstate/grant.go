@@ -7,7 +7,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/children"
 	"rpp-node/cluster/internal/timeline"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
@@ -84,7 +83,7 @@ func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
 		return nil
 	}
 	var digests []fsm.Digest
-	t.cfg.State.View(func(s *fsm.State) { digests, err = children.Proofs(s, j) })
+	t.cfg.State.View(func(s *fsm.State) { digests, err = jobspec.ChildProofs(s, j) })
 	for _, d := range digests {
 		g.ChildProofs = append(g.ChildProofs, d[:])
 	}

@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"context"
+
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 )
@@ -16,4 +18,9 @@ type Peers interface {
 // Recorder is the part of auditlog.Recorder that this package uses.
 type Recorder interface {
 	Record(caller api.Caller, action, subject string, details ...string)
+}
+
+// Verifier is the part of verify.Verifier that this package uses.
+type Verifier interface {
+	VerifyProof(ctx context.Context, j *fsm.Job, digest fsm.Digest, file []byte) error
 }

@@ -5,4 +5,7 @@
 // A voter answers StoreWitness and StoreCircuit only after its disk has synced. Downloaded bytes are kept only if
 // they match their digest. The package uses neither sockets nor files directly, so the virtual-time
 // tests run it unchanged.
+//
+// A receipt attests a voter's copy of a proof. The Signer signs it only after the voter has verified the
+// proof and its disk has synced, and the leader's Collector asks for it. Package release has the rules.
 package replica

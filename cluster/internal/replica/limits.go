@@ -23,4 +23,6 @@ const (
 	checkPause = time.Hour
 	// repairPause is the time between two attempts to fetch missing artifacts.
 	repairPause = 2 * time.Second
+	// receiptBuildBytes limits the name of a voter's build to what a command can carry.
+	receiptBuildBytes = 128
 )

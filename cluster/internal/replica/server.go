@@ -10,7 +10,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/children"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/leader"
 	"rpp-node/scheduler"
@@ -126,6 +125,6 @@ func isInput(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
 }
 
 func isChildProof(s *fsm.State, j *fsm.Job, d fsm.Digest) bool {
-	digests, err := children.Proofs(s, j)
+	digests, err := jobspec.ChildProofs(s, j)
 	return err == nil && slices.Contains(digests, d)
 }

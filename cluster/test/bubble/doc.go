@@ -2,7 +2,7 @@
 // an hour of virtual time takes about a second.
 //
 // The cluster runs the product's own Raft, gossip, state machine, leader, scheduler, workers and
-// stores, and the node's parts commit, replica and receipts. Its disks lose what was not synced,
+// stores, and the node's parts commit and replica. Its disks lose what was not synced,
 // and its network delays, loses and cuts messages. Only the devices (which prove by waiting), the
 // verifier (which knows the one proof of each spec), the transport and the job handlers are
 // stand-ins.

@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/fsm"
 	pki "rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/receipts"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/release"
@@ -23,7 +22,7 @@ type parts struct {
 	commit  *commit.Log
 	replica *replica.Replica
 	server  *replica.Server
-	signer  *receipts.Signer
+	signer  *replica.Signer
 }
 
 // openJobs wires the parts that store witnesses and sign receipts, and starts the leader's logic.
@@ -34,10 +33,10 @@ func (l *life) openJobs() {
 		Peers: peers{l}, Observer: observer{l}, KeysChanged: func() {}, // The bubble has no key cache.
 	}
 	l.server = &replica.Server{Replica: l.replica}
-	l.signer = &receipts.Signer{
+	l.signer = &replica.Signer{
 		ID: l.id, Key: l.key, Build: buildName, Machine: machine, Artifacts: l.artifacts, Replica: l.replica, Verifier: verifier{l}, Observer: observer{l},
 	}
-	var voters leader.Voters = ownReceipts{l, &receipts.Collector{Raft: l.raft, Signer: l.signer, Peers: peers{l}}}
+	var voters leader.Voters = ownReceipts{l, &replica.Collector{Raft: l.raft, Signer: l.signer, Peers: peers{l}}}
 	if c.plant.Voters != nil {
 		voters = c.plant.Voters(c, voters)
 	}

@@ -23,10 +23,10 @@ type Control struct {
 	Self     *self.Self
 	Machine  *fsm.Machine
 	Keeper   *identity.Keeper
-	Commit   Committer
+	Commit   self.Committer
 	Identity Identity
-	Recorder Recorder
-	View     View
+	Recorder self.Recorder
+	View     *view.View
 
 	mu sync.Mutex // held while the approvers change, and while a token that needs approval is created
 }

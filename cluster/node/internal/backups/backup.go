@@ -12,7 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/retention"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/raft"
@@ -23,12 +23,12 @@ type Service struct {
 	Self      *self.Self
 	Machine   *fsm.Machine
 	Raft      *raft.Node
-	Retention *retention.Collector
+	Retention *storage.Retention
 	Stores    *storage.Stores
-	Access    Access
+	Access    self.Approver
 	Authority Authority
-	Commit    Committer
-	Recorder  Recorder
+	Commit    *commit.Log
+	Recorder  self.Recorder
 	Replica   Replica
 }
 

@@ -9,6 +9,9 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/internal/peers"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
 )
 
 const (
@@ -22,14 +25,14 @@ const (
 // Fetches records in the replicated state which proofs of registered circuits this voter has sent to their tenants.
 // It does so in the background, because a download needs no leader.
 type Fetches struct {
-	commit Committer
-	peers  Peers
-	view   View
+	commit self.Committer
+	peers  *peers.Pool
+	view   *view.View
 	jobs   chan fsm.JobID
 }
 
 // NewFetches returns a recorder that has nothing to record yet.
-func NewFetches(commit Committer, peers Peers, view View) *Fetches {
+func NewFetches(commit self.Committer, peers *peers.Pool, view *view.View) *Fetches {
 	return &Fetches{commit, peers, view, make(chan fsm.JobID, fetchesMax)}
 }
 

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/verify"
 )
 
 // Register checks a definition, stores it on a quorum of voters, and then commits the registration. It stores the
@@ -54,7 +54,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 
 // check decodes the definition when it is the tenant's turn.
 func (svc *Service) check(ctx context.Context, req *rppv1.RegisterCircuitRequest) (fsm.CircuitBlobs, error) {
-	done, err := svc.Slots.Acquire(ctx, fairqueue.KeyOf(req.Tenant, ""))
+	done, err := svc.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return fsm.CircuitBlobs{}, err
 	}

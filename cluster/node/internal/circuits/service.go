@@ -7,17 +7,18 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/verify"
 )
 
 // Service implements CircuitService. Slots limits how many definitions are decoded concurrently.
 type Service struct {
 	Machine  *fsm.Machine // nil on a worker
-	Slots    *fairqueue.Queue
-	Access   Access
+	Slots    *verify.FairQueue
+	Access   self.Approver
 	Bodies   Bodies
-	Commit   Committer
-	Recorder Recorder
+	Commit   self.Committer
+	Recorder self.Recorder
 	Replica  Replica
 	Now      func() time.Time
 

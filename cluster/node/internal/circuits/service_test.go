@@ -7,11 +7,12 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/internal/self"
 )
 
 // partialCommitter answers a number of proposals with a partial result, and the next one with err.
 type partialCommitter struct {
-	Committer
+	self.Committer
 	partial int
 	err     error
 }

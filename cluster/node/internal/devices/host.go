@@ -14,8 +14,10 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/aggregate"
@@ -32,10 +34,10 @@ type Host struct {
 	Telemetry *telemetry.Telemetry
 	Dialer    *transport.Dialer
 	Listener  *transport.Listener
-	Peers     Peers
-	Recorder  Recorder
+	Peers     *peers.Pool
+	Recorder  self.Recorder
 	Replica   Replica
-	View      View
+	View      *view.View
 
 	// NewDevice creates the device with the given index, which is less than Count.
 	NewDevice func(ctx context.Context, index int) (worker.Device, error)

@@ -10,9 +10,8 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/node/internal/catalog"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/spec"
@@ -23,8 +22,8 @@ import (
 type Reference struct {
 	Self    *self.Self
 	Machine *fsm.Machine
-	Catalog *catalog.Catalog
-	Slots   *fairqueue.Queue
+	Catalog *verify.Catalog
+	Slots   *verify.FairQueue
 	Replica Replica
 	// MemoryBytes is the memory of the machine, or 0 if it is unknown.
 	MemoryBytes int64

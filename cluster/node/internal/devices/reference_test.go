@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/verify"
 )
 
 // This reference has neither a replica nor a device, so it would panic if it loaded a job.
 func TestReferenceSkipsLargeAndEndedRegisteredJobs(t *testing.T) {
-	ref := &Reference{Machine: fsm.NewMachine("c", func(err error) { t.Error(err) }), Slots: fairqueue.New(1), MemoryBytes: 4 << 30}
+	ref := &Reference{Machine: fsm.NewMachine("c", func(err error) { t.Error(err) }), Slots: verify.NewFairQueue(1), MemoryBytes: 4 << 30}
 	j := &fsm.Job{}
 	j.Family, j.MemoryBytes = fsm.RegisteredFamily, 1<<30+1
 	if _, err := ref.Prove(t.Context(), j); !errors.Is(err, errTooLarge) {

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
 )
 
 // Service implements IncidentService and the quarantine calls of ClusterService.
@@ -23,12 +24,12 @@ type Service struct {
 	Machine   *fsm.Machine
 	Leader    *leader.Leader
 	Telemetry *telemetry.Telemetry
-	Access    Access
-	Commit    Committer
+	Access    self.Approver
+	Commit    self.Committer
 	Receipts  Receipts
-	Recorder  Recorder
+	Recorder  self.Recorder
 	Replica   Replica
-	View      View
+	View      *view.View
 }
 
 // frozenPrefix starts the ID of an incident that is stored only as a frozen family. Log version 1 cannot store

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/prover/aggregate"
 )
 
@@ -25,7 +25,7 @@ func (js *Service) Import(ctx context.Context, caller api.Caller, tenant string,
 
 // resolveImport is resolve for an aggregate file.
 func (js *Service) resolveImport(ctx context.Context, tenant string, file []byte) (*order, error) {
-	done, err := js.Slots.Acquire(ctx, fairqueue.KeyOf(tenant, ""))
+	done, err := js.Slots.Acquire(ctx, verify.QueueKey(tenant, ""))
 	if err != nil {
 		return nil, err
 	}

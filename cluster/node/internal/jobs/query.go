@@ -14,10 +14,11 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
-	"rpp-node/cluster/node/internal/catalog"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/proving"
 )
 
@@ -28,19 +29,19 @@ type Service struct {
 	Machine    *fsm.Machine   // nil on a worker
 	Leader     *leader.Leader // nil on a worker
 	Keys       *keys.Cache
-	Catalog    *catalog.Catalog
-	Slots      *fairqueue.Queue
+	Catalog    *verify.Catalog
+	Slots      *verify.FairQueue
 	Telemetry  *telemetry.Telemetry
 	Circuits   Circuits
-	Commit     Committer
+	Commit     self.Committer
 	Fetches    Fetches
 	KeyService KeyService
-	Peers      Peers
-	Recorder   Recorder
+	Peers      *peers.Pool
+	Recorder   self.Recorder
 	Replica    Replica
 	Timelines  *Timelines
 	Verifier   Verifier
-	View       View
+	View       *view.View
 
 	predictor proving.Predictor
 }

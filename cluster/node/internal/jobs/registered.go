@@ -8,8 +8,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/catalog"
-	"rpp-node/cluster/node/internal/fairqueue"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
@@ -27,7 +26,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 			return nil, refusal
 		}
 	}
-	done, err := js.Slots.Acquire(ctx, fairqueue.KeyOf(req.Tenant, ""))
+	done, err := js.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +42,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	o := &order{
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
 		spec:    s, witness: req.Witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
-		security: catalog.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
+		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits},
 	}
 	return o, checkRegisteredFloors(o.security, policy)
 }
@@ -66,7 +65,7 @@ func (js *Service) mayUse(tenant string, fingerprint fsm.Digest) (policy fsm.Cir
 	return policy, refusal
 }
 
-func checkRegisteredFloors(s catalog.Security, policy fsm.CircuitPolicy) error {
+func checkRegisteredFloors(s verify.Security, policy fsm.CircuitPolicy) error {
 	kind, bits, floor := "conjectured", s.Conjectured, policy.ConjecturedBits
 	if bits >= float64(floor) {
 		kind, bits, floor = "proven", s.Proven, policy.ProvenBits

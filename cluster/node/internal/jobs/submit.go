@@ -19,9 +19,8 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
-	"rpp-node/cluster/node/internal/catalog"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/key"
@@ -122,13 +121,13 @@ type order struct {
 	frugalBytes  int64  // for a registered circuit, the least memory that can prove the job
 	cost         proving.Cost
 	class        scheduler.Class
-	security     catalog.Security // recorded only for a registered circuit
+	security     verify.Security // recorded only for a registered circuit
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
 // proof.
 func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*proving.Prepared, error) {
-	done, err := js.Slots.Acquire(ctx, fairqueue.KeyOf(req.Tenant, ""))
+	done, err := js.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return nil, err
 	}

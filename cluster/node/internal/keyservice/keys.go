@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/circuit"
@@ -21,12 +21,12 @@ type Service struct {
 	Self     *self.Self
 	Machine  *fsm.Machine
 	Keys     *keys.Cache
-	Reports  *reports.Table
-	Access   Access
-	Commit   Committer
+	Reports  *reporting.Table
+	Access   self.Approver
+	Commit   self.Committer
 	Manager  Members
-	Recorder Recorder
-	View     View
+	Recorder self.Recorder
+	View     *view.View
 }
 
 // EnsureKey returns the cluster's current key for a variant. If there is none, it derives and registers the key.
@@ -163,7 +163,7 @@ func covered(list []*rppv1.KeyCoverage, wanted []fsm.VariantID) bool {
 			}
 			found = true
 			for _, state := range k.Nodes {
-				if state != reports.KeyReady {
+				if state != reporting.KeyReady {
 					return false
 				}
 			}
@@ -211,9 +211,9 @@ func (ks *Service) KeyCoverage() []*rppv1.KeyCoverage {
 			}
 		}
 		if ks.Keys.Holds(k) {
-			c.Nodes[ks.Self.Name] = reports.KeyReady
+			c.Nodes[ks.Self.Name] = reporting.KeyReady
 		} else {
-			c.Nodes[ks.Self.Name] = reports.KeyMissing
+			c.Nodes[ks.Self.Name] = reporting.KeyMissing
 		}
 		out = append(out, c)
 	}

@@ -20,12 +20,12 @@ type Admission struct {
 	Machine   *fsm.Machine
 	Keeper    *identity.Keeper
 	Authority Authority
-	Commit    Committer
+	Commit    self.Committer
 	Discovery Discovery
 	Identity  Identity
 	Manager   *Manager
-	Recorder  Recorder
-	View      View
+	Recorder  self.Recorder
+	View      *view.View
 }
 
 // newcomer is a joining node or user that has presented a usable token.

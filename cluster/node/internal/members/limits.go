@@ -10,4 +10,6 @@ const (
 	// statusTimeout is how long another node may take to answer a status request or to accept a
 	// connection.
 	statusTimeout = time.Second
+	// applyTimeout limits one call to another node.
+	applyTimeout = 10 * time.Second
 )

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/transport"
 )
 
@@ -22,7 +22,7 @@ const (
 	// probeTimeout is how long a worker may take to accept the leader's connection.
 	probeTimeout = 2 * time.Second
 	// recentReport is how long a report counts as evidence that a worker without a session is alive.
-	recentReport = 2*reports.Interval + time.Second
+	recentReport = 2*reporting.Interval + time.Second
 )
 
 // probeWhenDue checks in the background whether a worker accepts connections, if a check is due.
@@ -107,14 +107,14 @@ func (mgr *Manager) OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.V
 }
 
 // settleLiveness determines a worker's liveness on the leader. r is zero if there is no recent report.
-func (mgr *Manager) settleLiveness(m *rppv1.Member, id fsm.NodeID, r reports.Report, now time.Time) {
+func (mgr *Manager) settleLiveness(m *rppv1.Member, id fsm.NodeID, r reporting.Report, now time.Time) {
 	gossiped := gossip.Liveness(m.Liveness)
 	switch {
 	case m.Session || gossiped != gossip.Left && now.Sub(r.At) <= recentReport:
 		m.Liveness, m.SeenMs = string(gossip.Alive), now.UnixMilli()
 		said := &rppv1.Member{}
 		if (gossiped != gossip.Alive || m.OutboundOnly) && len(r.Status) > 0 && proto.Unmarshal(r.Status, said) == nil {
-			reports.MergeDescription(m, r.Status)
+			reporting.MergeDescription(m, r.Status)
 			m.KeysReady, m.KeysWanted, m.Weight = said.KeysReady, said.KeysWanted, said.Weight
 		}
 	case gossiped != gossip.Left && gossiped != gossip.Dead && mgr.fleet.Presence(id) == fleet.Silent:

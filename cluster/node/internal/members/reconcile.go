@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/view"
 )
 
@@ -106,7 +106,7 @@ func (mgr *Manager) admitVoters(ctx context.Context, now time.Time) {
 // announceVersions records in the replicated state which log version each node supports.
 func (mgr *Manager) announceVersions(ctx context.Context, now time.Time) {
 	announced := mgr.Reports.Fresh(now)
-	announced[mgr.Self.ID] = reports.Report{LogVersion: fsm.CommandVersion}
+	announced[mgr.Self.ID] = reporting.Report{LogVersion: fsm.CommandVersion}
 	var members []*fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { members = s.Members() })
 	for _, m := range members {

@@ -14,10 +14,10 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/fleet"
 	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/reach"
 	"rpp-node/cluster/leader"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
 	"rpp-node/cluster/transport"
 	"rpp-node/scheduler"
@@ -32,14 +32,14 @@ type Manager struct {
 	Raft     *raft.Node     // nil on a worker
 	Leader   *leader.Leader // nil on a worker
 	Gossip   *gossip.Gossip
-	Reports  *reports.Table
-	Clones   *reports.Clones
-	Reach    *reach.Table
+	Reports  *reporting.Table
+	Clones   *reporting.Clones
+	Reach    *fleet.Reach
 	Dialer   *transport.Dialer
 	Access   Access
-	Commit   Committer
-	Recorder Recorder
-	View     View
+	Commit   self.Committer
+	Recorder self.Recorder
+	View     *view.View
 
 	fleet    fleet.Watch
 	removals removals

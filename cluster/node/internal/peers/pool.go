@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/transport"
 )
 
@@ -27,7 +28,7 @@ type Pool struct {
 	Gossip   *gossip.Gossip
 	Dialer   *transport.Dialer
 	Listener *transport.Listener
-	View     View
+	View     *view.View
 
 	leader *peerClient // set by Open
 

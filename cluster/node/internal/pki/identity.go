@@ -17,13 +17,14 @@ import (
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
 )
 
 // Identity holds the node's own credentials, and decides which certificates the node accepts.
 type Identity struct {
 	Self  *self.Self
 	Tasks *lifecycle.Group
-	View  View
+	View  *view.View
 
 	// Open sets these fields.
 	Keeper *identity.Keeper

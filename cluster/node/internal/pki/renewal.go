@@ -17,7 +17,9 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
 )
 
@@ -28,11 +30,11 @@ type Authority struct {
 	Machine  *fsm.Machine // nil on a worker
 	Raft     *raft.Node   // nil on a worker
 	Keeper   *identity.Keeper
-	Commit   Committer
+	Commit   self.Committer
 	Identity *Identity
-	Peers    Peers
-	Recorder Recorder
-	View     View
+	Peers    *peers.Pool
+	Recorder self.Recorder
+	View     *view.View
 }
 
 // Renewer returns the source of this node's certificates.

@@ -11,4 +11,6 @@ const (
 	farewellTimeout = time.Second
 	// reportedKeys limits the keys that a node may list in a report.
 	reportedKeys = 4096
+	// Interval is the time between two reports of a node to the leader.
+	Interval = 2 * time.Second
 )

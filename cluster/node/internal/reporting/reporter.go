@@ -17,7 +17,8 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/auditlog"
+	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
@@ -34,15 +35,15 @@ type Reporter struct {
 	Keys      *keys.Cache
 	Keeper    *identity.Keeper
 	Trust     *identity.Verifier
-	Instance  reports.Instance
+	Instance  Instance
 	Stores    *storage.Stores
 	Telemetry *telemetry.Telemetry
 	Keyring   Keyring
 	Local     Health
 	Manager   Members
-	Peers     Peers
-	Recorder  Recorder
-	View      View
+	Peers     *peers.Pool
+	Recorder  *auditlog.Recorder
+	View      *view.View
 
 	mu    sync.Mutex // held during ReportNow, so that the responses are applied in order
 	began time.Time  // the start of the latest report; guarded by mu
@@ -54,7 +55,7 @@ type Reporter struct {
 // Run reports to the leader periodically until ctx is done. It stops the node if the node was removed.
 func (rp *Reporter) Run(ctx context.Context) {
 	for failures := 1; ; failures++ {
-		pause := reports.Interval
+		pause := Interval
 		if rp.ReportNow(ctx) {
 			failures = 0
 		} else {
@@ -91,7 +92,7 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: rp.Trust}).HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
 	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
-	ctx, cancel := context.WithTimeout(ctx, reports.Interval)
+	ctx, cancel := context.WithTimeout(ctx, Interval)
 	defer cancel()
 	_, err = client.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{
 		Token: t.Text(), Csr: csr, IssuerCsr: csr, Name: rp.Self.Name, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress, Version: rp.Self.Version,
@@ -130,7 +131,7 @@ func (rp *Reporter) Send(ctx context.Context) bool {
 	if s, err := rp.Stores.Data.Space(); err == nil {
 		req.DiskFreeBytes = s.FreeBytes
 	}
-	ctx, cancel := context.WithTimeout(ctx, reports.Interval)
+	ctx, cancel := context.WithTimeout(ctx, Interval)
 	defer cancel()
 	resp, err := rp.Peers.Leader().Peer.Report(ctx, connect.NewRequest(req))
 	if err != nil {

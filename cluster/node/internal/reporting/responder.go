@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/node/internal/auditlog"
-	"rpp-node/cluster/node/internal/reports"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
@@ -21,13 +20,13 @@ import (
 type Responder struct {
 	Self      *self.Self
 	Machine   *fsm.Machine
-	Reports   *reports.Table
-	Clones    *reports.Clones
-	Instance  reports.Instance
+	Reports   *Table
+	Clones    *Clones
+	Instance  Instance
 	Telemetry *telemetry.Telemetry
 	Keyring   Keyring
 	Manager   Members
-	View      View
+	View      *view.View
 }
 
 // Report stores a node's report and responds with the cluster state that the node needs.
@@ -35,7 +34,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if len(req.Keys) > reportedKeys {
 		return nil, fault.New(fault.CodeTooBig, "keys: the report lists %d keys, but the limit is %d", len(req.Keys), reportedKeys)
 	}
-	rep := reports.Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
+	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
@@ -46,12 +45,12 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
 	}
-	if rep.Settled = len(req.Instance) != len(reports.Instance{}); !rep.Settled { // older releases send no instance
+	if rep.Settled = len(req.Instance) != len(Instance{}); !rep.Settled { // older releases send no instance
 		if fsm.NodeID(caller.ID) == rs.Self.ID {
 			rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
 		}
 		var err error
-		if rep.Settled, err = rs.Clones.Observe(fsm.NodeID(caller.ID), reports.Instance(req.Instance), rep.At); err != nil {
+		if rep.Settled, err = rs.Clones.Observe(fsm.NodeID(caller.ID), Instance(req.Instance), rep.At); err != nil {
 			return nil, err
 		}
 	}

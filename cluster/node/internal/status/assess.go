@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/keys"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 )
 
 // AssessLoop keeps a voter's assessment of the cluster's health current, so that findings get correct start times
@@ -41,7 +41,7 @@ func (cl *Cluster) reassess(ctx context.Context) {
 // followsAssessment reports whether there is a leader and this voter has recently adopted a leader's assessment.
 func (cl *Cluster) followsAssessment() bool {
 	leader, _ := cl.Raft.Leader()
-	return leader != "" && cl.Telemetry.Monitor.AdoptedWithin(reports.MaxAge, cl.Self.Now())
+	return leader != "" && cl.Telemetry.Monitor.AdoptedWithin(reporting.MaxAge, cl.Self.Now())
 }
 
 // assessed collects the status that health depends on, and assesses it. v is the leader's view, or nil if this

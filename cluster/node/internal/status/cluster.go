@@ -11,15 +11,16 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/history"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/auditlog"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/peers"
+	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
 	"rpp-node/scheduler"
 )
@@ -32,8 +33,8 @@ type Cluster struct {
 	Raft       *raft.Node     // nil on a worker
 	Leader     *leader.Leader // nil on a worker
 	Gossip     *gossip.Gossip
-	Reports    *reports.Table
-	History    *history.Keeper
+	Reports    *reporting.Table
+	History    *Samples
 	Stores     *storage.Stores
 	Telemetry  *telemetry.Telemetry
 	Devices    Devices
@@ -41,9 +42,9 @@ type Cluster struct {
 	KeyService KeyService
 	Local      *Local
 	Manager    Members
-	Peers      Peers
+	Peers      *peers.Pool
 	Replica    Replica
-	View       View
+	View       *view.View
 
 	// BodyBytes returns the size of the request bodies that the API server holds in memory.
 	BodyBytes func() int64
@@ -165,7 +166,7 @@ func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 			m.Role = identity.Worker.String()
 		}
 		if st, ok := cl.Gossip.Status(g.Meta.ID); ok {
-			reports.MergeDescription(m, st.Payload)
+			reporting.MergeDescription(m, st.Payload)
 		}
 		settleHealth(m, health.Level(g.Meta.Health))
 	}

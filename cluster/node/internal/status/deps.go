@@ -1,23 +1,14 @@
 package status
 
 import (
-	"context"
 	"time"
 
-	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/metrics"
-	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/worker"
 )
-
-// Committer is the part of commit.Log that this package uses.
-type Committer interface {
-	ClockFindings() (list []health.Finding)
-}
 
 // Devices is the part of devices.Host that this package uses.
 type Devices interface {
@@ -46,30 +37,8 @@ type Members interface {
 	OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.View)
 }
 
-// Peers is the part of peers.Pool that this package uses.
-type Peers interface {
-	AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool)
-	VoterAt(address string) *api.Client
-	VoterHints() []string
-}
-
-// Recorder is the part of auditlog.Recorder that this package uses.
-type Recorder interface {
-	Findings() []health.Finding
-}
-
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
 	Admit(bytes int64) error
 	DiskError(err error) error
-}
-
-// View is the part of view.View that this package uses.
-type View interface {
-	Keys() (list []fsm.Key)
-	Leading() bool
-	NameOf(id string) string
-	RotatedAt() (ms int64)
-	Told() *view.Told
-	VoterAddresses() []string
 }

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/metrics"
-	"rpp-node/cluster/node/internal/reports"
+	"rpp-node/cluster/node/internal/reporting"
 )
 
 // refreshHealth sets the health gauges.
@@ -123,7 +123,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 		c := byFamily[k.Family]
 		for _, state := range k.Nodes {
 			c[1]++
-			if state == reports.KeyReady {
+			if state == reporting.KeyReady {
 				c[0]++
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/history"
 )
 
 // KeepHistory takes samples while this node is the leader, and copies the leader's samples otherwise.
@@ -16,7 +15,7 @@ func (cl *Cluster) KeepHistory(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-cl.Tasks.Next(history.Every):
+		case <-cl.Tasks.Next(samplePause):
 		}
 		if !cl.View.Leading() {
 			led = false

@@ -10,11 +10,14 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/keys"
+	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
 	"rpp-node/prover/circuit"
 )
@@ -30,12 +33,12 @@ type Local struct {
 	Keeper    *identity.Keeper
 	Stores    *storage.Stores
 	Telemetry *telemetry.Telemetry
-	Commit    Committer
+	Commit    *commit.Log
 	Devices   Devices
 	Identity  Identity
-	Recorder  Recorder
+	Recorder  *auditlog.Recorder
 	Replica   Replica
-	View      View
+	View      *view.View
 
 	digest stateDigest
 }

@@ -6,7 +6,6 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
@@ -15,7 +14,7 @@ import (
 
 // verifyAggregate verifies an aggregate file. asked is the caller's minimum circuit version.
 func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, file []byte, asked uint32) (*rppv1.VerifyResponse, error) {
-	done, err := ver.Catalog.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String()))
+	done, err := ver.Catalog.Slots.Acquire(ctx, QueueKey(caller.Tenant, caller.ID.String()))
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/system"
 )
 
 // Peers is the part of peers.Pool that this package uses.
@@ -11,13 +13,13 @@ type Peers interface {
 	AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool)
 }
 
-// Recorder is the part of auditlog.Recorder that this package uses.
-type Recorder interface {
-	RecordAs(who, action, subject string, details ...string)
-	RecordLater(who, action, subject string, details ...string)
+// Systems is the part of keys.Circuits that this package uses.
+type Systems interface {
+	System(ctx context.Context, fingerprint fsm.Digest) (*system.System, error)
 }
 
-// View is the part of view.View that this package uses.
-type View interface {
-	Leading() bool
+// Replica is the part of replica.Replica that this package uses.
+type Replica interface {
+	CircuitBlob(ctx context.Context, digest fsm.Digest) ([]byte, error)
+	Proof(ctx context.Context, digest fsm.Digest) ([]byte, error)
 }

@@ -9,7 +9,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
@@ -59,7 +58,7 @@ func errRegistered() error {
 // verifyFile verifies one proof. asked is the caller's minimum circuit version.
 func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *container.File, asked uint32) (*rppv1.VerifyResponse, error) {
 	resp := &rppv1.VerifyResponse{Spec: jobspec.OfFile(f)}
-	done, err := ver.Catalog.Slots.Acquire(ctx, fairqueue.KeyOf(caller.Tenant, caller.ID.String())) // the slot also covers key derivation
+	done, err := ver.Catalog.Slots.Acquire(ctx, QueueKey(caller.Tenant, caller.ID.String())) // the slot also covers key derivation
 	if err != nil {
 		return nil, err
 	}

@@ -8,9 +8,9 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/tracing"
-	"rpp-node/cluster/node/internal/catalog"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/release"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
@@ -21,11 +21,11 @@ import (
 type Verifier struct {
 	Self      *self.Self
 	Machine   *fsm.Machine // nil on a worker
-	Catalog   *catalog.Catalog
+	Catalog   *Catalog
 	Telemetry *telemetry.Telemetry
 	Peers     Peers
-	Recorder  Recorder
-	View      View
+	Recorder  self.Recorder
+	View      *view.View
 
 	verified verifiedSet
 }

@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/node/internal/fairqueue"
 	"rpp-node/cluster/release"
 )
 
@@ -33,7 +32,7 @@ type FairReceipts struct {
 	Voters  Voters
 
 	mu     sync.Mutex
-	queues map[fsm.NodeID]*fairqueue.Queue // guarded by mu
+	queues map[fsm.NodeID]*FairQueue // guarded by mu
 }
 
 // Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
@@ -61,14 +60,14 @@ func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.Node
 	return f.Voters.Receipt(ctx, voter, ask)
 }
 
-func (f *FairReceipts) queueOf(voter fsm.NodeID) *fairqueue.Queue {
+func (f *FairReceipts) queueOf(voter fsm.NodeID) *FairQueue {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.queues == nil {
-		f.queues = map[fsm.NodeID]*fairqueue.Queue{}
+		f.queues = map[fsm.NodeID]*FairQueue{}
 	}
 	if f.queues[voter] == nil {
-		f.queues[voter] = fairqueue.New(registeredAsks)
+		f.queues[voter] = NewFairQueue(registeredAsks)
 	}
 	return f.queues[voter]
 }

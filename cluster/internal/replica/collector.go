@@ -1,0 +1,67 @@
+package replica
+
+import (
+	"context"
+	"errors"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/raft"
+	"rpp-node/cluster/release"
+)
+
+// Collector asks voters for receipts on behalf of the leader.
+type Collector struct {
+	Raft   *raft.Node
+	Signer *Signer
+	Peers  Peers
+}
+
+// Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
+func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (r fsm.Receipt, err error) {
+	defer func() {
+		var rejection *release.Rejection
+		switch {
+		case err == nil:
+			col.Signer.Observer.ReceiptCame("signed")
+		case errors.As(err, &rejection):
+			col.Signer.Observer.ReceiptCame("rejected")
+		default:
+			col.Signer.Observer.ReceiptCame("unavailable")
+		}
+	}()
+	if voter == col.Signer.ID { // the leader compared the digest when the worker reported
+		return col.Signer.sign(ctx, ask)
+	}
+	c, ok := col.Peers.Of(voter)
+	if !ok {
+		return r, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
+	}
+	ctx, cancel := context.WithTimeout(ctx, replicateTimeout)
+	defer cancel()
+	resp, err := c.Peer.Receipt(ctx, connect.NewRequest(&internalv1.ReceiptRequest{
+		Job: ask.Job[:], ProofFile: ask.File, ProofDigest: ask.Digest[:], AppliedIndex: col.Raft.AppliedIndex(),
+	}))
+	if err != nil {
+		return r, api.FromError(err)
+	}
+	return col.checkReceipt(voter, ask, resp.Msg)
+}
+
+// checkReceipt converts a voter's answer to a receipt, and verifies the receipt.
+func (col *Collector) checkReceipt(voter fsm.NodeID, ask release.Ask, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
+	if m.Rejected != "" {
+		return fsm.Receipt{}, &release.Rejection{Code: m.Rejected, Reason: m.Reason}
+	}
+	if len(m.Signature) != 64 || len(m.Build) > receiptBuildBytes {
+		return fsm.Receipt{}, fault.New(fault.CodeReceipts, "voter %s returned an invalid receipt: the signature has %d bytes and the build name has %d bytes", voter, len(m.Signature), len(m.Build))
+	}
+	r := fsm.Receipt{Voter: voter, Signature: [64]byte(m.Signature), Build: m.Build}
+	var err error
+	col.Signer.Machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, ask, r) })
+	return r, err
+}

@@ -1,8 +1,0 @@
-package expiry
-
-import "time"
-
-const (
-	// upkeepPause is the time between two rounds of the loop.
-	upkeepPause = 500 * time.Millisecond
-)

@@ -1,0 +1,100 @@
+package jobs
+
+import (
+	"context"
+	"strconv"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/keys"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/prover/aggregate"
+)
+
+// Aggregations implements AggregateService.
+type Aggregations struct {
+	Self      *self.Self
+	Machine   *fsm.Machine   // nil on a worker
+	Leader    *leader.Leader // nil on a worker
+	Telemetry *telemetry.Telemetry
+	Commit    self.Committer
+	Jobs      *Service
+	Recorder  self.Recorder
+}
+
+// Submit accepts an aggregation.
+func (svc *Aggregations) Submit(ctx context.Context, caller api.Caller, req *rppv1.SubmitAggregationRequest) (_ *rppv1.SubmitAggregationResponse, refusal error) {
+	defer func() { svc.Telemetry.CountRefusal(ctx, refusal) }()
+	if err := svc.checkOffered(ctx); err != nil {
+		return nil, err
+	}
+	inputs := make([]fsm.Input, len(req.Inputs))
+	for i, in := range req.Inputs {
+		inputs[i] = fsm.Input{Job: fsm.JobID(in.Job), Loose: in.Loose}
+	}
+	result, err := svc.Leader.Aggregate(ctx, leader.Aggregate{
+		Tenant: req.Tenant, History: req.History, Seal: req.Seal, Class: uint8(keys.ClassOf(fsm.AggregateFamily)), Inputs: inputs,
+		Propose: func(c fsm.Command) (*fsm.Result, error) { return svc.Commit.Propose(ctx, caller, c) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	a := result.Aggregation
+	if !result.Existing {
+		svc.Recorder.RecordLater(commit.Actor(caller), "aggregation.accept", a.ID.String(),
+			"tenant", a.Tenant, "inputs", strconv.Itoa(len(a.Inputs)), "root", a.Root.String(), "history", a.History)
+	}
+	return &rppv1.SubmitAggregationResponse{Aggregation: svc.message(a), Existing: result.Existing}, nil
+}
+
+// Import accepts an aggregate file as a job.
+func (svc *Aggregations) Import(ctx context.Context, caller api.Caller, req *rppv1.ImportAggregateRequest) (_ *rppv1.ImportAggregateResponse, refusal error) {
+	defer func() { svc.Telemetry.CountRefusal(ctx, refusal) }()
+	if err := svc.checkOffered(ctx); err != nil {
+		return nil, err
+	}
+	resp, err := svc.Jobs.Import(ctx, caller, req.Tenant, req.AggregateFile)
+	if err != nil {
+		return nil, err
+	}
+	return &rppv1.ImportAggregateResponse{Job: resp.Job, Existing: resp.Existing}, nil
+}
+
+// checkOffered returns an error if the cluster's log version or its security floor rules aggregates out.
+func (svc *Aggregations) checkOffered(ctx context.Context) error {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return err
+	}
+	var refusal *fault.Error
+	if svc.Machine.View(func(s *fsm.State) { refusal = s.AggregatesEnabled() }); refusal != nil {
+		return refusal
+	}
+	if bits := aggregate.SetOf(svc.Self.ChainID).Bits(); bits < svc.Self.SecurityFloor {
+		refusal = fault.New(fault.CodeFloor, "an aggregate has %.2f proven bits of security, but the cluster's security floor is %g bits", bits, svc.Self.SecurityFloor)
+		refusal.Remedy = "use a bundle instead, or ask the operator to lower security_floor"
+		return refusal
+	}
+	return nil
+}
+
+// Cancel ends an aggregation and its unfinished nodes.
+func (svc *Aggregations) Cancel(ctx context.Context, caller api.Caller, req *rppv1.CancelAggregationRequest) (*rppv1.CancelAggregationResponse, error) {
+	a, err := svc.find(ctx, req.Tenant, req.Id)
+	if err != nil {
+		return nil, err
+	}
+	if a.State != fsm.Cancelled { // the call may be repeated
+		result, err := svc.Commit.Propose(ctx, caller, &fsm.CancelAggregation{Tenant: a.Tenant, ID: a.ID})
+		if err != nil {
+			return nil, err
+		}
+		a = result.Aggregation
+		svc.Recorder.Record(caller, "aggregation.cancel", a.ID.String(), "tenant", a.Tenant)
+	}
+	return &rppv1.CancelAggregationResponse{Aggregation: svc.message(a)}, nil
+}

@@ -1,0 +1,75 @@
+package jobs
+
+import (
+	"context"
+	"encoding/hex"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/spec"
+)
+
+// ListHistories returns the histories of a tenant, or of all tenants.
+func (svc *Aggregations) ListHistories(ctx context.Context, _ api.Caller, req *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	var all []fsm.History
+	svc.Machine.View(func(s *fsm.State) { all = s.Histories(req.Tenant) })
+	resp := &rppv1.ListHistoriesResponse{}
+	for _, h := range all {
+		resp.Histories = append(resp.Histories, svc.historyMessage(ctx, h))
+	}
+	return resp, nil
+}
+
+// GetHistory returns one of a tenant's histories.
+func (svc *Aggregations) GetHistory(ctx context.Context, _ api.Caller, req *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error) {
+	history, err := svc.findHistory(ctx, req.Tenant, req.Name)
+	if err != nil {
+		return nil, err
+	}
+	return &rppv1.GetHistoryResponse{History: history}, nil
+}
+
+// RemoveHistory deletes the name of a history.
+func (svc *Aggregations) RemoveHistory(ctx context.Context, caller api.Caller, req *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error) {
+	history, err := svc.findHistory(ctx, req.Tenant, req.Name)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := svc.Commit.Propose(ctx, caller, &fsm.RemoveHistory{Tenant: req.Tenant, Name: req.Name}); err != nil {
+		return nil, err
+	}
+	svc.Recorder.Record(caller, "history.remove", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(history.Head.GetId()))
+	return &rppv1.RemoveHistoryResponse{History: history}, nil
+}
+
+func (svc *Aggregations) findHistory(ctx context.Context, tenant, name string) (*rppv1.AggregateHistory, error) {
+	if err := svc.Commit.Linearize(ctx); err != nil {
+		return nil, err
+	}
+	var h fsm.History
+	var found bool
+	if svc.Machine.View(func(s *fsm.State) { h, found = s.History(tenant, name) }); !found {
+		return nil, fsm.NoHistory(tenant, name)
+	}
+	return svc.historyMessage(ctx, h), nil
+}
+
+func (svc *Aggregations) historyMessage(ctx context.Context, h fsm.History) *rppv1.AggregateHistory {
+	m := &rppv1.AggregateHistory{Tenant: h.Tenant, Name: h.Name, UpdatedMs: h.UpdatedMS, Appending: optionalID(h.Appending)}
+	var head *fsm.Job
+	if svc.Machine.View(func(s *fsm.State) { head, _ = s.Job(h.Head) }); head == nil {
+		return m
+	}
+	m.Head = svc.Jobs.Message(ctx, head)
+	if sp, err := spec.Decode(head.Spec); err == nil {
+		if record, err := aggregate.RecordOf(sp); err == nil {
+			m.Leaves = record.Count
+		}
+	}
+	return m
+}

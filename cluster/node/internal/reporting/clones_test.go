@@ -1,0 +1,49 @@
+package reporting
+
+import (
+	"crypto/rand"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
+)
+
+func TestTwins(t *testing.T) {
+	at := time.UnixMilli(1_700_000_000_000)
+	run := func(after time.Duration) Instance {
+		i, err := NewInstance(at.Add(after), rand.Reader)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return i
+	}
+	first, second, third := run(0), run(time.Second), run(2*time.Second)
+	id := fsm.NodeID{1}
+
+	// Started again: at once taken, and sure when the former run would have spoken.
+	var w Clones
+	for _, s := range []struct {
+		i    Instance
+		at   time.Duration
+		sure bool
+	}{{first, 0, true}, {first, 2, true}, {second, 3, false}, {second, 5, false}, {second, 7, true}, {third, 60, true}} {
+		if sure, err := w.Observe(id, s.i, at.Add(s.at*time.Second)); err != nil || sure != s.sure {
+			t.Errorf("after %d s: %t, %v, want %t", s.at, sure, err, s.sure)
+		}
+	}
+
+	// Two at the same time, heard in either order: the later one is told.
+	for _, order := range [][]Instance{{first, second, first, second, first}, {second, first, second, first, second}} {
+		var w Clones
+		refused := map[Instance]int{}
+		for k, i := range order {
+			if _, err := w.Observe(id, i, at.Add(time.Duration(k)*time.Second)); fault.Is(err, fault.CodeTwin) {
+				refused[i]++
+			}
+		}
+		if refused[first] != 0 || refused[second] == 0 {
+			t.Errorf("the first was refused %d times, the second %d times", refused[first], refused[second])
+		}
+	}
+}

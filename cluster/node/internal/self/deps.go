@@ -1,0 +1,32 @@
+package self
+
+import (
+	"context"
+
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/fsm"
+)
+
+// Committer writes commands to the replicated log, and makes reads consistent. commit.Log implements it.
+type Committer interface {
+	CatchUp(ctx context.Context) error
+	FinaliseFounding(ctx context.Context) bool
+	Founded(ctx context.Context) error
+	Linearize(ctx context.Context) error
+	Propose(ctx context.Context, caller api.Caller, c fsm.Command) (*fsm.Result, error)
+	ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error)
+	Try(ctx context.Context, c fsm.Command) *fsm.Result
+	Voters() []fsm.NodeID
+}
+
+// Recorder writes to the node's audit log. auditlog.Recorder implements it.
+type Recorder interface {
+	Record(caller api.Caller, action, subject string, details ...string)
+	RecordAs(who, action, subject string, details ...string)
+	RecordLater(who, action, subject string, details ...string)
+}
+
+// Approver enforces dual control. access.Control implements it.
+type Approver interface {
+	RequireApproval(ctx context.Context, caller api.Caller, format string, args ...any) error
+}

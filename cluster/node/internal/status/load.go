@@ -1,0 +1,135 @@
+package status
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"sync"
+	"time"
+
+	"connectrpc.com/connect"
+
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/usage"
+	"rpp-node/cluster/leader"
+	"rpp-node/cluster/node/internal/peers"
+	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/node/internal/view"
+)
+
+// LoadRecorder stores load records, and implements CapacityService.
+type LoadRecorder struct {
+	Self    *self.Self
+	Tasks   *lifecycle.Group
+	Leader  *leader.Leader
+	Gossip  *gossip.Gossip
+	History *Samples
+	Stores  *storage.Stores
+	Commit  self.Committer
+	Peers   *peers.Pool
+	View    *view.View
+
+	mu sync.Mutex // held while records move from the leader to the disk, when a reader would miss them
+}
+
+// machines returns the machine of each node, as known from gossip.
+func (lr *LoadRecorder) machines() usage.Machines {
+	on := usage.Machines{}
+	for _, g := range lr.Gossip.Members() {
+		if st, ok := lr.Gossip.Status(g.Meta.ID); ok {
+			var m rppv1.Member
+			reporting.MergeDescription(&m, st.Payload)
+			on[g.Name] = m.Machine
+		}
+	}
+	return on
+}
+
+const (
+	// loadPause is the interval between writes. A leader may lose that much of its records when its term ends.
+	loadPause = time.Second
+	// loadPatience is how long to wait for the next message of another voter's records.
+	loadPatience = 5 * time.Second
+	// loadMessageBytes is the size of the records that are sent in one message.
+	loadMessageBytes = 256 << 10
+)
+
+func (lr *LoadRecorder) shelf() usage.Shelf { return usage.Shelf{DB: lr.Stores.Data} }
+
+// Run writes the leader's load records to disk periodically, until ctx is done.
+func (lr *LoadRecorder) Run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-lr.Tasks.Next(loadPause):
+			lr.store(ctx)
+		}
+	}
+}
+
+func (lr *LoadRecorder) store(ctx context.Context) {
+	if !lr.View.Leading() {
+		return
+	}
+	lr.mu.Lock()
+	defer lr.mu.Unlock()
+	lines := lr.Leader.TakeLoad(ctx, lr.machines())
+	lr.History.Observe(lines)
+	if len(lines) == 0 || lr.Stores.Data.Admit(0) != nil { // the remaining disk space is reserved for accepted jobs
+		return
+	}
+	if err := lr.shelf().Put(lines); err != nil {
+		lr.Self.Log.Warn("failed to store the load records", "error", err)
+	}
+}
+
+// ReadLoad streams this voter's load records and, unless req.Own is set, those of the other voters. The stream
+// names each voter whose records could not be read completely.
+func (lr *LoadRecorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
+	lr.store(ctx)
+	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), loadMessageBytes, func(lines []byte) error {
+		return send(&rppv1.ReadLoadResponse{Lines: lines})
+	})
+	if req.Own {
+		return err
+	}
+	for _, voter := range lr.Commit.Voters() {
+		if err == nil && voter != lr.Self.ID && !lr.relayLoad(ctx, voter, req, send) {
+			err = send(&rppv1.ReadLoadResponse{Missing: lr.View.NameOf(voter.String())})
+		}
+	}
+	return err
+}
+
+// relayLoad forwards another voter's records, and reports whether it forwarded all of them.
+func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) bool {
+	c, ok := lr.Peers.Of(voter)
+	if !ok {
+		return false
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	silence := time.AfterFunc(loadPatience, cancel)
+	defer silence.Stop()
+	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true}))
+	if err != nil {
+		return false
+	}
+	defer stream.Close()
+	for ; stream.Receive(); silence.Reset(loadPatience) {
+		if silence.Stop(); send(stream.Msg()) != nil {
+			return false
+		}
+	}
+	return stream.Err() == nil
+}
+
+// Expire deletes the records whose retention period has ended.
+func (lr *LoadRecorder) Expire(now time.Time) error { return lr.shelf().Expire(now) }

@@ -1,0 +1,75 @@
+package storage
+
+import (
+	"context"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/node/internal/self"
+)
+
+// Expiry deletes expired data periodically.
+type Expiry struct {
+	Self      *self.Self
+	Tasks     *lifecycle.Group
+	Machine   *fsm.Machine
+	Retention *Retention
+	Stores    *Stores
+	Commit    Committer
+	Load      Expirer
+	Timelines Expirer
+}
+
+// Run deletes expired data. It has its own goroutine, so that a long round does not delay
+// the leader's housekeeping.
+func (ex *Expiry) Run(ctx context.Context) {
+	if keep := time.Duration(ex.Self.Config.Store.KeepProofs); fsm.RetentionMS(keep) < keep.Milliseconds() {
+		ex.Self.Log.Warn("store.keep_proofs exceeds the maximum retention period; using the maximum", "longest", time.Duration(fsm.RetentionMS(keep))*time.Millisecond)
+	}
+	for last := ex.Self.Now(); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ex.Tasks.Next(expiryPause):
+		}
+		var keepMS int64
+		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
+		now := ex.Self.Now()
+		if now.Sub(last).Abs() < roundPause(time.Duration(keepMS)*time.Millisecond) {
+			continue
+		}
+		last = now
+		if err := ex.Collect(ctx, now); err != nil && ctx.Err() == nil {
+			ex.Self.Log.Warn("failed to delete expired artifacts", "error", err)
+		}
+		if !ex.Stores.Data.BallastHeld() {
+			ex.Stores.Data.RestoreBallast()
+		}
+	}
+}
+
+// Collect runs one round. It does nothing until the state has caught up with the leader's, because
+// an older state does not know every job whose artifacts are stored here.
+func (ex *Expiry) Collect(ctx context.Context, now time.Time) error {
+	if ex.Commit.CatchUp(ctx) != nil {
+		return nil
+	}
+	if err := ex.Timelines.Expire(now); err != nil {
+		ex.Self.Log.Warn("failed to delete expired timelines", "error", err)
+	}
+	if err := ex.Load.Expire(now); err != nil {
+		ex.Self.Log.Warn("failed to delete expired load records", "error", err)
+	}
+	cached, err := ex.Stores.KeyIndex.Blobs()
+	if err != nil {
+		return err
+	}
+	done, err := ex.Retention.Collect(ctx, Round{
+		Store: ex.Stores.Artifacts, View: ex.Machine.View, Cached: cached, KeepWitnesses: time.Duration(ex.Self.Config.Store.KeepWitnesses), Now: now,
+	})
+	if done.DeletedCount > 0 {
+		ex.Self.Log.Info("artifacts collected", "count", done.DeletedCount, "bytes", done.DeletedBytes)
+	}
+	return err
+}

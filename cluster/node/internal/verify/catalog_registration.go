@@ -1,0 +1,61 @@
+package verify
+
+import (
+	"context"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/worker"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/spec"
+)
+
+// registration is the circuit of a job that a tenant has registered.
+type registration struct {
+	catalog *Catalog
+	job     *fsm.Job
+}
+
+func (r registration) Owner() string { return r.job.Owner() }
+
+// Security returns what the leader has recorded, so that listing jobs decodes no circuit.
+func (r registration) Security() Security { return Security{r.job.ProvenBits, r.job.ConjecturedBits} }
+
+// Verifier lets the tenants take turns. A turn includes decoding the circuit.
+func (r registration) Verifier(ctx context.Context, s *spec.Spec) (_ func([]byte) error, _ func(), err error) {
+	done, err := r.catalog.RegisteredSlots.Acquire(ctx, r.Owner())
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() {
+		if err != nil {
+			done()
+		}
+	}()
+	if _, err := r.record(); err != nil {
+		return nil, nil, err
+	}
+	sys, err := r.catalog.Systems.System(ctx, r.job.Fingerprint)
+	return func(file []byte) error { return registered.Verify(sys, s, file) }, done, err
+}
+
+func (r registration) Load(ctx context.Context, t *worker.Task) error {
+	c, err := r.record()
+	if err != nil {
+		return err
+	}
+	if t.Key, err = r.catalog.Replica.CircuitBlob(ctx, c.Fingerprint); err != nil || c.ValuesBytes == 0 {
+		return err
+	}
+	t.ValuesDigest = c.ValuesDigest
+	t.Values, err = r.catalog.Replica.CircuitBlob(ctx, c.ValuesDigest)
+	return err
+}
+
+// record returns the registration in the replicated state.
+func (r registration) record() (c fsm.Circuit, err error) {
+	var found bool
+	if r.catalog.Machine.View(func(s *fsm.State) { c, found = s.CircuitOf(r.job) }); !found {
+		return c, fsm.NoCircuit(r.Owner(), r.job.Fingerprint)
+	}
+	return c, nil
+}
