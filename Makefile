@@ -59,7 +59,7 @@ compare-shards: ## time state/block-512 on one worker, shared among one-core wor
 ##### Check
 
 # The race target leaves out these packages, because their goroutines share no data.
-alone := /(scheduler|cmd/tools/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
+alone := /(scheduler|cmd/tools/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|internal/unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
 
 .PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
 test: ## run all Go tests, and list the skipped tests in the last line
