@@ -154,9 +154,6 @@ func (s *State) Counters() Counters {
 	return c
 }
 
-// LiveJobsOf counts the live jobs that a tenant wants.
-func (s *State) LiveJobsOf(tenant string) int { return s.tenants[tenant] }
-
 // Families lists the families that have keys or are frozen, by name.
 func (s *State) Families() []Family {
 	return sorted(s.families, func(f *Family) Family { return *f }, func(a, b Family) int { return cmp.Compare(a.Name, b.Name) })

@@ -1,7 +1,6 @@
 package identity
 
 import (
-	"crypto/subtle"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -94,12 +93,6 @@ func (t Token) SecretHash() [32]byte {
 	h.Write(t.ID[:])
 	h.Write(t.Secret[:])
 	return [32]byte(h.Sum(nil))
-}
-
-// Matches says, in constant time, whether the cluster has recorded this token's secret.
-func (t Token) Matches(secretHash [32]byte) bool {
-	own := t.SecretHash()
-	return subtle.ConstantTimeCompare(own[:], secretHash[:]) == 1
 }
 
 // CheckTime refuses a token that has expired.

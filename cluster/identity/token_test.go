@@ -38,12 +38,12 @@ func TestTokenRoundTripAndGolden(t *testing.T) {
 		!back.Expires.Equal(tok.Expires) || !slices.Equal(back.Seeds, tok.Seeds) || back.Root != tok.Root {
 		t.Errorf("%+v came back as %+v", tok, back)
 	}
-	if !back.Matches(tok.SecretHash()) {
+	if back.SecretHash() != tok.SecretHash() {
 		t.Error("the secret does not match its hash")
 	}
 	other := tok
 	other.ID[0] ^= 1
-	if other.Matches(tok.SecretHash()) {
+	if other.SecretHash() == tok.SecretHash() {
 		t.Error("the secret serves under another ID")
 	}
 	if err := tok.CheckTime(tok.Expires.Add(-time.Millisecond)); err != nil {

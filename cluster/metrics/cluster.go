@@ -99,9 +99,6 @@ func (m *Metrics) Granted(class string, waited time.Duration) {
 	m.queue.wait.WithLabelValues(classes.of(class)).Observe(waited.Seconds())
 }
 
-// JobBecame counts a job that entered a state.
-func (m *Metrics) JobBecame(state string) { m.queue.jobs.WithLabelValues(jobStates.of(state)).Inc() }
-
 // Jobs says how many jobs have ever entered a state, as the cluster agrees on it.
 func (m *Metrics) Jobs(state string, total uint64) {
 	j := jobStates.of(state)

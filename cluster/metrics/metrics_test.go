@@ -67,7 +67,7 @@ func touch(m *Metrics) {
 	m.SetSessions(8)
 	m.SetAttached(2, 3)
 	m.Granted("consensus", time.Second)
-	m.JobBecame("released")
+	m.Jobs("released", 1)
 	m.LeaseEvents("steal", 3)
 	m.LeaseEvents("steal", 5)
 	m.LeaseEvents("steal", 2) // another leader
@@ -273,7 +273,7 @@ func TestLabelsAreClosed(t *testing.T) {
 		m.CPUTime(s, 1)
 		m.SetWaiting(s, 1)
 		m.Granted(s, 1)
-		m.JobBecame(s)
+		m.Jobs(s, 1)
 		m.LeaseEvents(s, 1)
 		m.ReceiptCame(s)
 		m.SetMembers(s, 1)

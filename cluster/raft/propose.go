@@ -50,10 +50,6 @@ func (n *Node) Barrier(ctx context.Context) error {
 	return err
 }
 
-// VerifyLeader asks a majority whether this member still leads. An answer to anything sent
-// before the call counts for nothing.
-func (n *Node) VerifyLeader(ctx context.Context) error { return n.confirm(ctx, n.raft.CurrentTerm()) }
-
 // ReadBarrier makes a read of the Machine that follows linearizable: it holds every command
 // whose Apply returned before ReadBarrier was called. Leader only; one round trip.
 func (n *Node) ReadBarrier(ctx context.Context) error {
