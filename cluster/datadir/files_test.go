@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
+
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of testdata")
@@ -19,30 +19,12 @@ func sampleMembership() *Membership {
 	}
 }
 
-func golden(t *testing.T, name string, got []byte) []byte {
-	t.Helper()
-	file := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(file, got, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s: the encoding has changed:\n%s", name, got)
-	}
-	return want
-}
-
 func TestMembershipFormat(t *testing.T) {
 	b, err := sampleMembership().Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := DecodeMembership(golden(t, "member.v1.json", b))
+	m, err := DecodeMembership(testenv.Golden(t, "testdata/member.v1.json", b, *update))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +52,7 @@ func FuzzMembership(f *testing.F) {
 
 func TestPeersFormat(t *testing.T) {
 	want := []string{"balancer.example.org:443", "[fd00::1]:7400"}
-	got, err := decodePeers(golden(t, "peers.v1.txt", EncodePeers(want)))
+	got, err := decodePeers(testenv.Golden(t, "testdata/peers.v1.txt", EncodePeers(want), *update))
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("%v, %v", got, err)
 	}

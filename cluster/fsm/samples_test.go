@@ -5,12 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")
@@ -147,23 +147,6 @@ func sampled(t testing.TB, version int) *lab {
 	return l
 }
 
-func golden(t *testing.T, name string, got []byte) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s differs. Bytes of a released version never change: make a new version.", path)
-	}
-}
-
 func TestGoldenCommands(t *testing.T) {
 	kinds := map[kind]bool{}
 	log := laterLab(t).log
@@ -174,7 +157,7 @@ func TestGoldenCommands(t *testing.T) {
 			fmt.Fprintf(&text, "%s %x\n", reflect.TypeOf(c).Elem().Name(), log[0])
 			log = log[1:]
 		}
-		golden(t, fmt.Sprintf("commands.v%d.txt", v+1), []byte(text.String()))
+		testenv.Golden(t, fmt.Sprintf("testdata/commands.v%d.txt", v+1), []byte(text.String()), *update)
 	}
 	if len(kinds) != len(commands) {
 		t.Errorf("samples of %d kinds of %d", len(kinds), len(commands))
@@ -212,7 +195,7 @@ func TestGoldenSnapshot(t *testing.T) {
 	for v := 1; v <= CommandVersion; v++ {
 		name, l := fmt.Sprintf("state.v%d.snapshot", v), sampled(t, v)
 		b := snapshotOf(t, l.s)
-		golden(t, name, b)
+		testenv.Golden(t, "testdata/"+name, b, *update)
 		s, err := ReadSnapshot(bytes.NewReader(b))
 		if err != nil {
 			t.Fatal(err)

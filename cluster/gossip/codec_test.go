@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"errors"
 	"flag"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of testdata")
@@ -34,24 +34,6 @@ func sampleState() []NodeStatus {
 	}
 }
 
-func golden(t *testing.T, name string, got []byte) []byte {
-	t.Helper()
-	name = filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(name, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s:\n%x, want\n%x", name, got, want)
-	}
-	return want
-}
-
 // The golden files of version 1 are read for good, and are what is written today.
 func TestGolden(t *testing.T) {
 	m := sampleMeta()
@@ -59,10 +41,10 @@ func TestGolden(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := DecodeMeta(golden(t, "meta.v1", b)); err != nil || got != m {
+	if got, err := DecodeMeta(testenv.Golden(t, "testdata/meta.v1", b, *update)); err != nil || got != m {
 		t.Errorf("%+v, %v", got, err)
 	}
-	s := golden(t, "state.v1", encodeState(sampleState()))
+	s := testenv.Golden(t, "testdata/state.v1", encodeState(sampleState()), *update)
 	if got, err := decodeState(s); err != nil || !reflect.DeepEqual(got, sampleState()) {
 		t.Errorf("%+v, %v", got, err)
 	}

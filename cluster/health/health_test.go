@@ -7,8 +7,6 @@ import (
 	"flag"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +18,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/metrics"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -71,23 +70,6 @@ func (f *fixture) get(path string) (int, string) {
 	w := httptest.NewRecorder()
 	f.handler.ServeHTTP(w, httptest.NewRequest("GET", path, nil))
 	return w.Code, w.Body.String()
-}
-
-func golden(t *testing.T, name, got string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("%s: got\n%s\nwant\n%s", name, got, want)
-	}
 }
 
 // full is a node about which there is something to say in every field.
@@ -143,7 +125,7 @@ func TestPages(t *testing.T) {
 		if status != http.StatusOK {
 			t.Errorf("%s: status %d", path, status)
 		}
-		golden(t, file, body)
+		testenv.Golden(t, "testdata/"+file, []byte(body), *update)
 	}
 	if status, body := f.get("/metrics"); status != 200 || !strings.Contains(body, "rpp_runtime_proof_generation_latency_ms_count") {
 		t.Errorf("/metrics: status %d: %.200s", status, body)
@@ -159,9 +141,9 @@ func TestEmptyPages(t *testing.T) {
 	f.status = &rppv1.StatusResponse{}
 	Assess(f.status, f.at)
 	_, node := f.get("/status/node")
-	golden(t, "status_node_empty.json", node)
+	testenv.Golden(t, "testdata/status_node_empty.json", []byte(node), *update)
 	_, cluster := f.get("/status/cluster")
-	golden(t, "status_cluster_empty.json", cluster)
+	testenv.Golden(t, "testdata/status_cluster_empty.json", []byte(cluster), *update)
 }
 
 // The status page has every promised field.

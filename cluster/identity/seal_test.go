@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"flag"
 	"math/rand/v2"
-	"os"
 	"testing"
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
@@ -145,18 +145,7 @@ func checkGoldenSeal(t *testing.T, path string, root *CA) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if *update {
-		if err := os.WriteFile(path, made, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	golden, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(made, golden) {
-		t.Error("the format changed under its version")
-	}
+	golden := testenv.Golden(t, path, made, *update)
 	s, err := ParseSealedRoot(golden)
 	if err != nil {
 		t.Fatal(err)

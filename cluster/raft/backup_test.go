@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/raft"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of testdata")
@@ -147,18 +147,7 @@ func (failing) Write([]byte) (int, error) { return 0, errDisk }
 // The golden file of version 1 is read for good.
 func TestBackupGolden(t *testing.T) {
 	name := filepath.Join("testdata", "backup.v1")
-	if *update {
-		if err := os.WriteFile(name, file(7, 2, "a\none\ntwo"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(b, file(7, 2, "a\none\ntwo")) {
-		t.Errorf("%x", b)
-	}
+	b := testenv.Golden(t, name, file(7, 2, "a\none\ntwo"), *update)
 	bubble(t, func(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()

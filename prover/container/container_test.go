@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"flag"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files of testdata")
@@ -36,18 +36,7 @@ func sample() *File {
 // The golden file of version 1 is read for good, and is what is written today.
 func TestGolden(t *testing.T) {
 	name := filepath.Join("testdata", "sample.v1.proof")
-	if *update {
-		if err := os.WriteFile(name, sample().Encode(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := sample().Encode(); !bytes.Equal(got, want) {
-		t.Errorf("encoding:\n%x, want\n%x", got, want)
-	}
+	want := testenv.Golden(t, name, sample().Encode(), *update)
 	got, err := Decode(want)
 	if err != nil {
 		t.Fatal(err)

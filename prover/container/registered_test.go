@@ -3,11 +3,11 @@ package container
 import (
 	"bytes"
 	"errors"
-	"os"
 	"reflect"
 	"testing"
 
 	"rpp-node/prover/spec"
+	"rpp-node/prover/testenv"
 )
 
 func registeredSample() *File {
@@ -19,18 +19,7 @@ func registeredSample() *File {
 
 func TestGoldenRegistered(t *testing.T) {
 	const name = "testdata/sample.v2.proof"
-	if *update {
-		if err := os.WriteFile(name, registeredSample().Encode(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := registeredSample().Encode(); !bytes.Equal(got, want) {
-		t.Errorf("encoding:\n%x, want\n%x", got, want)
-	}
+	want := testenv.Golden(t, name, registeredSample().Encode(), *update)
 	if got, err := Decode(want); err != nil || !reflect.DeepEqual(got, registeredSample()) {
 		t.Errorf("decoded %+v (%v)", got, err)
 	}

@@ -2,7 +2,6 @@ package verifier_test
 
 import (
 	"flag"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
 )
 
@@ -28,18 +28,7 @@ func TestGoldenTranscript(t *testing.T) {
 			b.WriteString(e.String() + "\n")
 		}
 		file := "testdata/" + name + ".transcript.txt"
-		if *update {
-			if err := os.WriteFile(file, []byte(b.String()), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if b.String() != string(want) {
-			t.Errorf("%s: the transcript has changed:\n%s", file, b.String())
-		}
+		testenv.Golden(t, file, []byte(b.String()), *update)
 	}
 }
 

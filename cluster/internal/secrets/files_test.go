@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -18,6 +17,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
+	"rpp-node/prover/testenv"
 	"rpp-node/store/artifact"
 )
 
@@ -33,24 +33,6 @@ func sampleMembership() *datadir.Membership {
 func sampleGossipKeys() GossipKeys {
 	a, b := blake3.Sum256([]byte("a")), blake3.Sum256([]byte("b"))
 	return GossipKeys{Version: 3, Keys: [][]byte{a[:], b[:]}}
-}
-
-func golden(t *testing.T, name string, got []byte) []byte {
-	t.Helper()
-	file := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(file, got, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s: the encoding has changed:\n%s", name, got)
-	}
-	return want
 }
 
 // A flip of any bit in either file is detected.
@@ -82,7 +64,7 @@ func TestFlippedBits(t *testing.T) {
 }
 
 func TestGossipKeysFormat(t *testing.T) {
-	g, err := decodeGossipKeys(golden(t, "gossip-keys.v1.txt", sampleGossipKeys().Encode()))
+	g, err := decodeGossipKeys(testenv.Golden(t, "testdata/gossip-keys.v1.txt", sampleGossipKeys().Encode(), *update))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -22,18 +23,7 @@ func TestGolden(t *testing.T) {
 	public := k.Public()
 	m := message(2026)
 	got := s.AppendCanonical(m.AppendCanonical(public.AppendCanonical(nil)))
-	if *update {
-		if err := os.WriteFile(goldenFile, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(goldenFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Error("another key or signature than in the golden file")
-	}
+	want := testenv.Golden(t, goldenFile, got, *update)
 	back, err := Decode(want[2*gadget.DigestBytes:])
 	if err != nil || *back != *s {
 		t.Errorf("another signature comes back (%v)", err)

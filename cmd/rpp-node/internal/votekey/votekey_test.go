@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
+	"rpp-node/prover/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -61,15 +62,7 @@ func TestKey(t *testing.T) {
 	must(t, err)
 	made, err := os.ReadFile(d.file(7))
 	must(t, err)
-	const golden = "testdata/key-1.validator"
-	if *update {
-		must(t, os.WriteFile(golden, made, 0o644))
-	}
-	want, err := os.ReadFile(golden)
-	must(t, err)
-	if !bytes.Equal(made, want) {
-		t.Error("the format changed; a new format needs a new version")
-	}
+	testenv.Golden(t, "testdata/key-1.validator", made, *update)
 	again, err := d.Load(7, k.Public.AppendCanonical(nil))
 	must(t, err)
 	if again.Public != k.Public || again.VRF != k.VRF || again.Epoch != 7 {
