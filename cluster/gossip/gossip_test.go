@@ -11,7 +11,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/gossip/gossiptest"
+	"rpp-node/cluster/test/fakenet"
 	"rpp-node/cluster/test/poll"
 )
 
@@ -30,18 +30,18 @@ func meta(i int) gossip.Meta {
 type node struct {
 	*gossip.Gossip
 	id    gossip.ID
-	trans *gossiptest.Transport
+	trans *fakenet.GossipTransport
 }
 
 type cluster struct {
 	t     *testing.T
-	net   *gossiptest.Network
+	net   *fakenet.Gossip
 	nodes []*node
 }
 
 // newCluster opens n nodes; all but the first join the first.
 func newCluster(t *testing.T, n int) *cluster {
-	c := &cluster{t: t, net: gossiptest.New(1)}
+	c := &cluster{t: t, net: fakenet.NewGossip(1)}
 	c.net.Delay(time.Millisecond, 5*time.Millisecond)
 	for i := range n {
 		g := c.open(i, func(*gossip.Config) {})

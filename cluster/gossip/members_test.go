@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/gossip/gossiptest"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // settled waits until all see all.
@@ -319,7 +319,7 @@ func TestEvents(t *testing.T) {
 
 func TestOpenRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net := gossiptest.New(1)
+		net := fakenet.NewGossip(1)
 		for name, change := range map[string]func(*gossip.Config){
 			"no cluster":      func(c *gossip.Config) { c.Cluster = "" },
 			"a long cluster":  func(c *gossip.Config) { c.Cluster = strings.Repeat("x", gossip.NameBytesMax+1) },

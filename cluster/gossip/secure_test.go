@@ -17,16 +17,16 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/gossip/gossiptest"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // stranger is a memberlist that is not ours, with whatever settings an attacker has.
 type stranger struct {
 	*memberlist.Memberlist
-	trans *gossiptest.Transport
+	trans *fakenet.GossipTransport
 }
 
-func newStranger(t *testing.T, net *gossiptest.Network, name string, change func(*memberlist.Config)) *stranger {
+func newStranger(t *testing.T, net *fakenet.Gossip, name string, change func(*memberlist.Config)) *stranger {
 	t.Helper()
 	s := &stranger{trans: net.Transport()}
 	c := memberlist.DefaultLANConfig()

@@ -16,7 +16,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"rpp-node/cluster/raft"
-	"rpp-node/cluster/raft/rafttest"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // list is a Machine that keeps what it is told, in order.
@@ -89,7 +89,7 @@ type member struct {
 
 type cluster struct {
 	t       *testing.T
-	net     *rafttest.Network
+	net     *fakenet.Raft
 	members []*member
 	change  func(*raft.Config) // applied to every configuration
 }
@@ -102,7 +102,7 @@ func newCluster(t *testing.T, n int, change func(*raft.Config)) *cluster {
 }
 
 func (c *cluster) boot(n int) {
-	c.net = rafttest.New(1)
+	c.net = fakenet.NewRaft(1)
 	var first []raft.Server
 	for i := range n {
 		id := string(rune('a' + i))

@@ -9,12 +9,12 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"rpp-node/cluster/raft"
-	"rpp-node/cluster/raft/rafttest"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // late keeps answers of b back, as a slow network does.
 type late struct {
-	*rafttest.Transport
+	*fakenet.RaftTransport
 
 	mu   sync.Mutex
 	gate chan struct{} // under mu; nil: open
@@ -22,7 +22,7 @@ type late struct {
 }
 
 func (l *late) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
-	err := l.Transport.AppendEntries(id, to, req, resp)
+	err := l.RaftTransport.AppendEntries(id, to, req, resp)
 	l.mu.Lock()
 	gate := l.gate
 	l.mu.Unlock()
@@ -56,7 +56,7 @@ func TestReadAfterOldHeartbeat(t *testing.T) { bubble(t, readAfterOldHeartbeat) 
 func readAfterOldHeartbeat(t *testing.T) {
 	transports := map[string]*late{}
 	c := newCluster(t, 3, func(conf *raft.Config) {
-		l := &late{Transport: conf.Transport.(*rafttest.Transport), held: make(chan struct{}, 1)}
+		l := &late{RaftTransport: conf.Transport.(*fakenet.RaftTransport), held: make(chan struct{}, 1)}
 		transports[conf.ID], conf.Transport = l, l
 	})
 	defer c.close()

@@ -22,7 +22,7 @@ func (c *Cluster) describe() string {
 			out.WriteString(", paused")
 		}
 		for _, w := range c.voters {
-			if w != v && !c.net.linked(v.name, w.name) {
+			if w != v && !c.net.links.Linked(v.name, w.name) {
 				fmt.Fprintf(&out, ", cut from %s", w.name)
 			}
 		}

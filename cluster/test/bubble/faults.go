@@ -101,7 +101,7 @@ func (n *nemesis) majority() []*Voter {
 			}
 			all := true
 			for _, s := range set {
-				all = all && n.c.net.linked(s.name, w.name)
+				all = all && n.c.net.links.Linked(s.name, w.name)
 			}
 			if all {
 				set = append(set, w)

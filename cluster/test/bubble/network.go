@@ -3,12 +3,10 @@ package bubble
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"sync"
 	"time"
 
-	"rpp-node/cluster/gossip/gossiptest"
-	"rpp-node/cluster/raft/rafttest"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // errNoAnswer is what a caller gets in the end from a host that is dead, paused or cut
@@ -18,23 +16,19 @@ var errNoAnswer = errors.New("bubble: no answer")
 // Network is the cluster's three networks, which fail together: Raft's, gossip's, and the
 // one for everything else. Hosts have names; whoever runs on one gets a Host.
 type Network struct {
-	raft   *rafttest.Network
-	gossip *gossiptest.Network
+	raft   *fakenet.Raft
+	gossip *fakenet.Gossip
+	links  *fakenet.Links
 
 	mu       sync.Mutex // never held while anything waits
-	rng      *rand.Rand
 	hosts    map[string]*Host
-	gossipAt map[string]*gossiptest.Transport
-	cut      map[[2]string]bool // from, to
-	delayMin time.Duration
-	delayMax time.Duration
-	loss     float64
+	gossipAt map[string]*fakenet.GossipTransport
 }
 
 func newNetwork(seed uint64) *Network {
 	return &Network{
-		raft: rafttest.New(seed), gossip: gossiptest.New(seed), rng: rand.New(rand.NewPCG(seed, 11)),
-		hosts: map[string]*Host{}, gossipAt: map[string]*gossiptest.Transport{}, cut: map[[2]string]bool{},
+		raft: fakenet.NewRaft(seed), gossip: fakenet.NewGossip(seed), links: fakenet.NewLinks(seed, 11),
+		hosts: map[string]*Host{}, gossipAt: map[string]*fakenet.GossipTransport{},
 	}
 }
 
@@ -61,7 +55,7 @@ func (n *Network) host(name string) *Host {
 
 // gossipTransport gives the process of that name its end of gossip's network. A host keeps
 // its address.
-func (n *Network) gossipTransport(name string) *gossiptest.Transport {
+func (n *Network) gossipTransport(name string) *fakenet.GossipTransport {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	t := n.gossipAt[name]
@@ -77,13 +71,10 @@ func (n *Network) gossipTransport(name string) *gossiptest.Transport {
 // quality sets how long messages take, each way, and which share is lost. Streams lose
 // nothing.
 func (n *Network) quality(min, max time.Duration, loss float64) {
-	n.raft.Delay(min, max)
-	n.raft.Loss(loss)
-	n.gossip.Delay(min, max)
-	n.gossip.Loss(loss)
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.delayMin, n.delayMax, n.loss = min, max, loss
+	for _, l := range []*fakenet.Links{n.raft.Links, n.gossip.Links, n.links} {
+		l.Delay(min, max)
+		l.Loss(loss)
+	}
 }
 
 // Cut stops what goes from one host to another, that way only.
@@ -94,7 +85,7 @@ func (n *Network) Cut(from, to string) {
 }
 
 func (n *Network) cutLocked(from, to string) {
-	n.cut[[2]string{from, to}] = true
+	n.links.Cut(from, to)
 	n.raft.Cut(from, to)
 	if a, b := n.gossipAt[from], n.gossipAt[to]; a != nil && b != nil {
 		n.gossip.Cut(a.Address(), b.Address())
@@ -117,16 +108,9 @@ func (n *Network) Partition(side, rest []string) {
 func (n *Network) Heal() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	clear(n.cut)
+	n.links.Heal()
 	n.raft.Heal()
 	n.gossip.Heal()
-}
-
-// linked says whether messages pass both ways between two hosts.
-func (n *Network) linked(a, b string) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return !n.cut[[2]string{a, b}] && !n.cut[[2]string{b, a}]
 }
 
 // Pause holds everything that comes to a host or leaves it until a time: what was on its
@@ -172,15 +156,12 @@ func (n *Network) route(from *Host, to string, stream bool) (*Host, time.Duratio
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	h := n.hosts[to]
-	if from.dead || h == nil || h.dead || n.cut[[2]string{from.name, to}] {
+	if from.dead || h == nil || h.dead {
 		return nil, 0
 	}
-	if !stream && n.loss > 0 && n.rng.Float64() < n.loss {
+	d, arrives := n.links.Send(from.name, to, !stream)
+	if !arrives {
 		return nil, 0
-	}
-	d := n.delayMin
-	if span := n.delayMax - n.delayMin; span > 0 {
-		d += time.Duration(n.rng.Int64N(int64(span)))
 	}
 	now := time.Now()
 	for _, p := range []time.Time{from.paused, h.paused} {

@@ -15,8 +15,8 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/leader"
-	"rpp-node/cluster/raft/rafttest"
 	"rpp-node/cluster/release"
+	"rpp-node/cluster/test/fakenet"
 	"rpp-node/store/raftlog"
 )
 
@@ -173,7 +173,7 @@ func tornVote(store func(*raftlog.Log) Stable) (granted bool, err error) {
 	ghost := c.net.raft.Transport("elsewhere")
 	defer ghost.Close()
 	ask := func(candidate *Voter, term, lastIndex, lastTerm uint64) (bool, error) {
-		return ghost.AskVote(v.name, rafttest.Vote{ID: candidate.id.String(), Address: candidate.name, Term: term, LastIndex: lastIndex, LastTerm: lastTerm})
+		return ghost.AskVote(v.name, fakenet.Vote{ID: candidate.id.String(), Address: candidate.name, Term: term, LastIndex: lastIndex, LastTerm: lastTerm})
 	}
 	term, last := c.voters[1].current.Load().raft.Term(), c.voters[1].current.Load().raft.LastIndex()
 	first, err1 := ask(c.voters[2], term+10, last, term+9)

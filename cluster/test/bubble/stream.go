@@ -147,7 +147,7 @@ func (e *end) receive() (proto.Message, error) {
 // silence is the end of a stream whose other host has died: its system says so, if it can
 // be heard.
 func (e *end) silence() error {
-	if !e.from.net.linked(e.from.name, e.to.name) {
+	if !e.from.net.links.Linked(e.from.name, e.to.name) {
 		select {
 		case <-time.After(keepalive):
 		case <-e.s.done:

@@ -70,8 +70,8 @@ var homes = map[string][]string{
 	"github.com/ebitengine/purego":      {"prover/gpu/internal/driver"},
 	"rpp-node/prover/gpu":               {"prover/gpu", "cmd"}, // whoever imports it needs glibc
 	"github.com/google/licensecheck":    {"cmd/tools/licences"},
-	"github.com/hashicorp/memberlist":   {"cluster/gossip"},
-	"github.com/hashicorp/raft":         {"cluster/raft", "store/raftlog"},
+	"github.com/hashicorp/memberlist":   {"cluster/gossip", "cluster/test/fakenet"},
+	"github.com/hashicorp/raft":         {"cluster/raft", "store/raftlog", "cluster/test/fakenet"},
 }
 
 // pureFolders hold functions of their arguments: same inputs, same bytes, on
@@ -116,7 +116,7 @@ var purityExceptions = []exception{
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
 	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
-	{"prover/testenv", "os", "reads GATE and SCALE for tests; testOnly keeps it out of the product"},
+	{"prover/testenv", "os", "reads GATE, SCALE and golden files for tests; testOnly keeps it out of the product"},
 	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
 	{"prover/testenv", "os/exec", "builds the CUDA stand-in for tests; testOnly keeps it out of the product"},
 	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
@@ -136,7 +136,7 @@ var timeImporters = []exception{
 // testOnly packages may be imported by tests and by each other, never by the
 // product.
 var testOnly = []string{
-	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/poll", "prover/testenv",
+	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
 	"cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/verifier/verifiertest",

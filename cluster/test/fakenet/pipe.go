@@ -1,4 +1,4 @@
-package gossiptest
+package fakenet
 
 import (
 	"io"
@@ -73,7 +73,7 @@ func (h *half) take(b []byte, now time.Time) (n int, changed <-chan struct{}, un
 
 // pipe is one end of a stream.
 type pipe struct {
-	from, to *Transport
+	from, to *GossipTransport
 	in, out  *half
 	once     sync.Once
 	done     chan struct{} // closed by Close
@@ -83,9 +83,9 @@ type pipe struct {
 	moved    chan struct{}
 }
 
-func newPipe(a, b *Transport) (net.Conn, net.Conn) {
+func newPipe(a, b *GossipTransport) (net.Conn, net.Conn) {
 	x, y := newHalf(), newHalf()
-	end := func(from, to *Transport, in, out *half) *pipe {
+	end := func(from, to *GossipTransport, in, out *half) *pipe {
 		return &pipe{from: from, to: to, in: in, out: out, done: make(chan struct{}), moved: make(chan struct{})}
 	}
 	return end(a, b, x, y), end(b, a, y, x)
