@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
@@ -30,7 +30,7 @@ func TestEveryFieldIsBound(t *testing.T) {
 			for _, v := range f.Variants {
 				c.names = append(c.names, v.Name)
 			}
-			data := fixture.Of(f.Name)
+			data := circuittest.FixtureOf(f.Name)
 			for i, s := range data.Samples {
 				if i == 0 || !testing.Short() {
 					changeFields(t, &f, s, &c, free)
@@ -56,7 +56,7 @@ func TestEveryFieldIsBound(t *testing.T) {
 
 // changeFields changes one field of a sample after another, and notes in free which of the
 // unbound ones it could change.
-func changeFields(t *testing.T, f *Family, s fixture.Sample, c *changer, free map[string]bool) {
+func changeFields(t *testing.T, f *Family, s circuittest.Sample, c *changer, free map[string]bool) {
 	w := smallWitness(t, f, s)
 	b := w.Binary()
 	w, err := changeable(w)
@@ -77,7 +77,7 @@ func changeFields(t *testing.T, f *Family, s fixture.Sample, c *changer, free ma
 		if err != nil || !proves(v, circuit, traces, publics) {
 			return
 		}
-		if name := fieldOf(path); slices.Contains(fixture.Of(f.Name).Unbound, name) {
+		if name := fieldOf(path); slices.Contains(circuittest.FixtureOf(f.Name).Unbound, name) {
 			free[name] = true
 		} else {
 			t.Errorf("%s: %s can be changed, and the proof holds", s.Variant, path)

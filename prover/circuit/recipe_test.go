@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/bench"
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 )
 
@@ -19,7 +19,7 @@ func FuzzRecipes(f *testing.F) {
 	f.Fuzz(func(t *testing.T, which uint8, seed uint64) {
 		families := Families()
 		family := &families[int(which)%len(families)]
-		samples := fixture.Of(family.Name).Samples
+		samples := circuittest.FixtureOf(family.Name).Samples
 		sample := samples[seed%uint64(len(samples))]
 		w, err := family.SampleOf(SampleOptions{Variant: sample.Variant, Size: sample.Size, Seed: seed})
 		if err != nil {

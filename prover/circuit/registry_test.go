@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning"
 )
@@ -110,7 +110,7 @@ func TestFaultyRegistryEntriesAreFound(t *testing.T) {
 
 func TestEveryStatementHasADescription(t *testing.T) {
 	for _, f := range Families() {
-		for _, s := range fixture.Of(f.Name).Samples {
+		for _, s := range circuittest.FixtureOf(f.Name).Samples {
 			publics, err := smallWitness(t, &f, s).Publics()
 			if err != nil {
 				t.Fatal(err)
@@ -131,7 +131,7 @@ func TestEveryStatementHasADescription(t *testing.T) {
 // a statement differ.
 func TestBoundariesLinkSampleChains(t *testing.T) {
 	for _, f := range Families() {
-		s := fixture.Of(f.Name).Samples[0]
+		s := circuittest.FixtureOf(f.Name).Samples[0]
 		boundaries := func(w Witness) (start, end Boundary, err error) {
 			publics, err := w.Publics()
 			if err != nil {

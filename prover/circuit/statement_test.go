@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 )
@@ -35,7 +35,7 @@ func TestCheckPublicsRefusesEachMalformedValue(t *testing.T) {
 				}
 				values[at] = honest
 			}
-			for _, part := range fixture.Of(f.Name).PublicsOf(v.Name) {
+			for _, part := range circuittest.FixtureOf(f.Name).PublicsOf(v.Name) {
 				digest := part.Digest
 				for range part.Elements {
 					try(part.Name, at, field.Elem(p), true) // not reduced
@@ -104,7 +104,7 @@ func TestCheckPublicsComparesTheChain(t *testing.T) {
 				}
 			}
 			for _, bound := range []uint64{7, chain + 1, 1<<64 - 1} {
-				if err := v.CheckPublics(publics, bound); errors.Is(err, ErrChain) != fixture.Of(f.Name).NamesChain {
+				if err := v.CheckPublics(publics, bound); errors.Is(err, ErrChain) != circuittest.FixtureOf(f.Name).NamesChain {
 					t.Errorf("%s/%s of chain %d, bound to %d: %v", f.Name, v.Name, chain, bound, err)
 				}
 			}

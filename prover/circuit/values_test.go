@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 )
 
 // smallWitness generates a sample and decodes it from its binary form.
-func smallWitness(t *testing.T, f *Family, s fixture.Sample) Witness {
+func smallWitness(t *testing.T, f *Family, s circuittest.Sample) Witness {
 	t.Helper()
-	chain := uint64(fixture.Chain)
+	chain := uint64(circuittest.Chain)
 	w, err := f.SampleOf(SampleOptions{Variant: s.Variant, Size: s.Size, Seed: s.Seed, Chain: &chain})
 	if err == nil {
 		w, err = f.Decode(w.Binary())
@@ -36,7 +36,7 @@ func TestValuesHaveNamesInDeclaredOrder(t *testing.T) {
 		{"consensus", 0, "vote.chain vote.block vote.height vote.epoch vote.slot vote.round vote.phase randomness set voters signatures outputs witnesses reputation support total", "vote.chain=7"},
 	} {
 		f, _ := ByName(c.family)
-		w := smallWitness(t, f, fixture.Of(f.Name).Samples[c.sample])
+		w := smallWitness(t, f, circuittest.FixtureOf(f.Name).Samples[c.sample])
 		publics, err := w.Publics()
 		if err != nil {
 			t.Fatal(err)
@@ -76,7 +76,7 @@ func TestMinVersionRefusesOnlySupersededVersions(t *testing.T) {
 
 func TestFamilyOf(t *testing.T) {
 	for _, f := range Families() {
-		w := smallWitness(t, &f, fixture.Of(f.Name).Samples[0])
+		w := smallWitness(t, &f, circuittest.FixtureOf(f.Name).Samples[0])
 		text := string(w.JSON())
 		commented, spaced := "// exported today\n"+text, strings.Replace(text, `"format": `, "\"format\":\u00a0", 1)
 		for _, file := range []string{string(w.Binary()), text, "\xef\xbb\xbf" + text, text[:len(text)/2], commented, spaced} {

@@ -1,6 +1,9 @@
 package circuittest
 
 import (
+	"slices"
+	"testing"
+
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -9,20 +12,31 @@ import (
 // Cell is a place of a trace.
 type Cell struct{ Table, Row, Column int }
 
-// Loose changes every cell of traces that satisfy the circuit, one at a time: by one, and
-// to another value. It reports the cells of which a change goes unnoticed. Only the two
+// Loose changes every cell of one table of traces that satisfy the circuit, one at a time: by one, and
+// to another value. For each row, it returns the columns in which a change goes unnoticed. Only the two
 // rows that see a cell are evaluated again, and of the buses only their messages.
-func Loose(c *air.Circuit, traces []matrix.Matrix, publics [][]field.Elem) []Cell {
-	var found []Cell
-	for i := range c.Tables {
-		l := newLoosener(c.Field, &c.Tables[i], traces[i], publics[i])
-		for row := range traces[i].Height() {
-			for _, column := range l.row(row) {
-				found = append(found, Cell{i, row, column})
+func Loose(c *air.Circuit, traces []matrix.Matrix, publics [][]field.Elem, table int) (columns [][]int) {
+	l := newLoosener(c.Field, &c.Tables[table], traces[table], publics[table])
+	for row := range traces[table].Height() {
+		columns = append(columns, l.row(row))
+	}
+	return columns
+}
+
+// CheckFree fails the test unless the traces satisfy the circuit, and the loose cells of each table in free are
+// exactly those for which the table's function returns true. A nil function means that no cell is loose.
+func CheckFree(tb testing.TB, c *air.Circuit, traces []matrix.Matrix, publics [][]field.Elem, free map[int]func(row, column int) bool) {
+	tb.Helper()
+	noError(tb, c.Check(traces, publics))
+	for table, isFree := range free {
+		for row, loose := range Loose(c, traces, publics, table) {
+			for column := range traces[table].Width {
+				if want := isFree != nil && isFree(row, column); slices.Contains(loose, column) != want {
+					tb.Errorf("table %s, row %d, column %d: free is %t, want %t", c.Tables[table].Name, row, column, !want, want)
+				}
 			}
 		}
 	}
-	return found
 }
 
 // changes is how many values a cell is given.

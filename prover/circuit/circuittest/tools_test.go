@@ -35,8 +35,12 @@ func without(c *air.Circuit, m circuittest.Mutant) *air.Circuit {
 func TestLoose(t *testing.T) {
 	_, in := prunings(t)
 	loose := map[circuittest.Cell]bool{}
-	for _, c := range circuittest.Loose(in.circuit, in.traces, in.publics) {
-		loose[c] = true
+	for table := range in.traces {
+		for row, columns := range circuittest.Loose(in.circuit, in.traces, in.publics, table) {
+			for _, column := range columns {
+				loose[circuittest.Cell{Table: table, Row: row, Column: column}] = true
+			}
+		}
 	}
 	if len(loose) == 0 {
 		t.Error("no cell is free, not even those of the row without a node")

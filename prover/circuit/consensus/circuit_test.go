@@ -1,30 +1,20 @@
 package consensus
 
 import (
-	"slices"
+	"flag"
 	"testing"
 
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/lookup"
 )
 
-func variant(t testing.TB, name string) Variant {
-	t.Helper()
-	v, err := VariantByName(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return v
-}
-
-func sample(t testing.TB, v Variant, size int, seed uint64) *Witness {
-	t.Helper()
-	w, err := v.Sample(size, seed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return w
+var suite = circuittest.Suite[Variant, *Witness, Publics]{
+	VariantByName: VariantByName, VariantOf: func(w *Witness) string { return w.Variant },
+	Circuit: Circuit, LogHeights: LogHeights, Traces: Traces, Statement: Statement, Lists: (*Publics).Lists,
+	DecodeJSON: DecodeJSON, DecodeBinary: DecodeBinary, MaxJSONBytes: MaxJSONBytes, MaxBinaryBytes: MaxBinaryBytes,
+	ErrWitness: ErrWitness, Update: flag.Bool("update", false, "rewrite the golden files"),
 }
 
 // maxColumns is how many base columns the tables may have, all together: each costs 400
@@ -37,34 +27,18 @@ func TestShape(t *testing.T) {
 		"validators-8":   {8, 10, 8, 8, 9},
 		"validators-128": {9, 14, 12, 12, 13},
 	}
-	type shape struct {
-		name                     string
-		width, prep, publics     int
-		degree, columns, logQuot int
-	}
-	want := []shape{
-		{"vote", 114, 9, 87, 3, 15, 1},
-		{"chains", 178, 1, 0, 3, 1, 1},
-		{"path", 29, 0, 0, 2, 2, 1},
-		{"sponge", 31, 0, 0, 3, 4, 1},
-		{"p2", 166, 0, 0, 3, 2, 1},
+	want := []circuittest.Shape{
+		{Name: "vote", Width: 114, Prep: 9, Publics: 87, Degree: 3, Lookups: 15, LogChunks: 1},
+		{Name: "chains", Width: 178, Prep: 1, Degree: 3, Lookups: 1, LogChunks: 1},
+		{Name: "path", Width: 29, Degree: 2, Lookups: 2, LogChunks: 1},
+		{Name: "sponge", Width: 31, Degree: 3, Lookups: 4, LogChunks: 1},
+		{Name: "p2", Width: 166, Degree: 3, Lookups: 2, LogChunks: 1},
 	}
 	for _, v := range Variants() {
-		c := Circuit(v)
-		layout := lookup.New(c)
-		if got := LogHeights(v); len(got) != 1 || !slices.Equal(got[0], heights[v.Name]) {
-			t.Errorf("%s: heights %v, want %v", v.Name, got, heights[v.Name])
-		}
-		if err := layout.CheckHeights(c.Field, LogHeights(v)[0]); err != nil {
-			t.Errorf("%s: %v", v.Name, err)
-		}
-		columns := 0
-		for i, w := range want {
-			tb, l := &c.Tables[i], &layout.Tables[i]
-			got := shape{tb.Name, tb.Width, tb.PrepWidth, tb.Publics, tb.BaseDegree(tb.Degrees(c.Field)), len(l.Columns), l.LogChunks}
-			if got != w {
-				t.Errorf("%s: table %d is %+v, want %+v", v.Name, i, got, w)
-			}
+		suite.HasShape(t, v, heights[v.Name], want)
+		c, columns := Circuit(v), 0
+		for i, l := range lookup.New(c).Tables {
+			tb := &c.Tables[i]
 			const extension = 5 // base columns of one over the challenge field
 			columns += tb.Width + tb.PrepWidth + extension*l.Width() + extension<<l.LogChunks
 		}
@@ -74,13 +48,7 @@ func TestShape(t *testing.T) {
 		if v.Validators > maxValidators || v.Witnesses > maxWitnesses || v.Reputation > maxReputation {
 			t.Errorf("%s is larger than the decoders' limits", v.Name)
 		}
-		elements := 0
-		for _, f := range PublicFields() {
-			elements += f.Elements
-		}
-		if elements != c.Tables[PublicTable].Publics || elements > 100 {
-			t.Errorf("%s: %d public values named, the table has %d", v.Name, elements, c.Tables[PublicTable].Publics)
-		}
+		circuittest.PublicOffsets(t, PublicFields(), want[PublicTable].Publics)
 	}
 }
 
@@ -93,7 +61,7 @@ func TestVariantByName(t *testing.T) {
 	if _, err := VariantByName("validators-9"); err == nil {
 		t.Error("validators-9: no error")
 	}
-	if v := variant(t, Default); v.Validators != maxValidators {
+	if v := suite.Variant(t, Default); v.Validators != maxValidators {
 		t.Errorf("default variant: %+v", v)
 	}
 }

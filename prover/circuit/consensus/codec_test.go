@@ -1,69 +1,21 @@
 package consensus
 
-import (
-	"bytes"
-	"errors"
-	"flag"
-	"os"
-	"path/filepath"
-	"reflect"
-	"strings"
-	"testing"
-)
-
-var update = flag.Bool("update", false, "write the golden files anew")
+import "testing"
 
 // golden is the witness of the golden files: small, but with every feature.
 func golden(t testing.TB) *Witness {
 	t.Helper()
-	w := sample(t, variant(t, "validators-8"), 3, 2026)
+	w := suite.Sample(t, suite.Variant(t, "validators-8"), 3, 2026)
 	w.Witnesses, w.Reputation = w.Witnesses[:2], w.Reputation[:0]
 	return w
 }
 
 // The bytes of version 1 never change.
-func TestGolden(t *testing.T) {
-	w := golden(t)
-	for _, c := range []struct {
-		name   string
-		got    []byte
-		decode func([]byte) (*Witness, error)
-	}{
-		{"witness-1.json", w.AppendJSON(nil), DecodeJSON},
-		{"witness-1.bin", w.AppendBinary(nil), DecodeBinary},
-	} {
-		path := filepath.Join("testdata", c.name)
-		if *update {
-			if err := os.WriteFile(path, c.got, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !bytes.Equal(c.got, want) {
-			t.Errorf("%s: the encoding changed; a new encoding needs a new version", c.name)
-		}
-		if back, err := c.decode(want); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s: another witness comes back (%v)", c.name, err)
-		}
-	}
-}
+func TestGolden(t *testing.T) { suite.GoldenWitness(t, "witness-1", golden(t)) }
 
 func TestRoundTrip(t *testing.T) {
 	for _, v := range Variants() {
-		w := sample(t, v, v.Validators, 4)
-		text, raw := w.AppendJSON(nil), w.AppendBinary(nil)
-		if len(text) > MaxJSONBytes || len(raw) > MaxBinaryBytes {
-			t.Errorf("%s: %d and %d bytes, past the limits", v.Name, len(text), len(raw))
-		}
-		if back, err := DecodeJSON(text); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s: JSON: another witness comes back (%v)", v.Name, err)
-		}
-		if back, err := DecodeBinary(raw); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s: binary: another witness comes back (%v)", v.Name, err)
-		}
+		suite.RoundTrip(t, suite.Sample(t, v, v.Validators, 4))
 	}
 }
 
@@ -82,13 +34,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		{"another validator", `"validator": 0`, `"validator": 1`, "ballots[0].signature: invalid"},
 		{"object for array", `"witnesses": [`, `"witnesses": {`, "$.witnesses"},
 	} {
-		spoilt := strings.Replace(text, c.old, c.new, 1)
-		if spoilt == text {
-			t.Fatalf("%s: nothing was replaced", c.name)
-		}
-		if _, err := DecodeJSON([]byte(spoilt)); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		suite.RefusesJSON(t, c.name, text, c.old, c.new, c.says)
 	}
 }
 
@@ -111,22 +57,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"end", "bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"cut short", "is truncated", func(b []byte) []byte { return b[:len(b)-1] }},
 	} {
-		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
-	}
-}
-
-// accepted must hold of every witness that a decoder lets through.
-func accepted(t *testing.T, w *Witness) {
-	if _, err := Statement(variant(t, w.Variant), w); err != nil {
-		t.Fatal(err)
-	}
-	if back, err := DecodeJSON(w.AppendJSON(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("JSON: another witness comes back (%v)", err)
-	}
-	if back, err := DecodeBinary(w.AppendBinary(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("binary: another witness comes back (%v)", err)
+		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
 	}
 }
 
@@ -134,33 +65,12 @@ func FuzzDecodeJSON(f *testing.F) {
 	f.Add(golden(f).AppendJSON(nil))
 	f.Add([]byte(`{"format":"rpp-witness-consensus-1","set":[{}]}`))
 	f.Add([]byte(`[1,]`))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeJSON(data)
-		if err != nil {
-			if !errors.Is(err, ErrWitness) {
-				t.Fatalf("%v is no ErrWitness", err)
-			}
-			return
-		}
-		accepted(t, w)
-	})
+	f.Fuzz(suite.AnyJSON)
 }
 
 func FuzzDecodeBinary(f *testing.F) {
 	raw := golden(f).AppendBinary(nil)
 	f.Add(raw)
 	f.Add(raw[:20])
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeBinary(data)
-		if err != nil {
-			if !errors.Is(err, ErrWitness) {
-				t.Fatalf("%v is no ErrWitness", err)
-			}
-			return
-		}
-		if !bytes.Equal(w.AppendBinary(nil), data) {
-			t.Fatal("accepted bytes are not the witness's own")
-		}
-		accepted(t, w)
-	})
+	f.Fuzz(suite.AnyBinary)
 }

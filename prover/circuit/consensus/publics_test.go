@@ -1,79 +1,34 @@
 package consensus
 
 import (
-	"encoding/json"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/chain/validator"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 )
 
 // Every public value is bound.
 func TestEveryPublicValue(t *testing.T) {
-	v := variant(t, "validators-8")
-	circuit := Circuit(v)
-	traces, publics, err := Traces(v, sample(t, v, 7, 5))
-	if err != nil {
-		t.Fatal(err)
-	}
-	list := publics[PublicTable]
-	for i, was := range list {
-		others := []field.Elem{circuit.Field.Add(was, circuit.Field.One()), circuit.Field.FromUint(uint64(i) + 1000), circuit.Field.Neg(circuit.Field.One())}
-		if testing.Short() {
-			others = others[:1]
-		}
-		for _, v := range others {
-			list[i] = v
-			if err := circuit.Check(traces, publics); err == nil {
-				t.Errorf("public value %d changed: no error", i)
-			}
-		}
-		list[i] = was
-	}
+	v := suite.Variant(t, "validators-8")
+	suite.BindsPublics(t, v, suite.Sample(t, v, 7, 5), 1000)
 }
 
 // The public values of one sample, for good.
 func TestStatementGolden(t *testing.T) {
 	got := map[string]Publics{}
 	for _, v := range Variants() {
-		p, err := Statement(v, sample(t, v, v.Validators*3/4, 7))
-		if err != nil {
-			t.Fatal(err)
-		}
-		got[v.Name] = p
+		got[v.Name] = suite.StatementOf(t, suite.Sample(t, v, v.Validators*3/4, 7))
 	}
-	text, err := json.MarshalIndent(got, "", "  ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text = append(text, '\n')
-	path := filepath.Join("testdata", "statements.json")
-	if *update {
-		if err := os.WriteFile(path, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(text) != string(want) {
-		t.Errorf("the statements changed: chains that hold the old ones would not accept them\n%s", text)
-	}
+	suite.GoldenStatements(t, "statements", got)
 }
 
 func TestPublicsRoundTrip(t *testing.T) {
 	for _, v := range Variants() {
-		p, err := Statement(v, sample(t, v, v.Validators, 8))
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := suite.StatementOf(t, suite.Sample(t, v, v.Validators, 8))
 		if back, err := DecodePublics(p.Encode()); err != nil || back != p {
 			t.Errorf("%s: %+v, %v", v.Name, back, err)
 		}
@@ -82,12 +37,7 @@ func TestPublicsRoundTrip(t *testing.T) {
 
 func TestDecodePublicsRefuses(t *testing.T) {
 	values := (&Publics{Support: 3, Total: 4}).Encode()
-	places := map[string]int{}
-	at := 0
-	for _, f := range PublicFields() {
-		places[f.Name] = at
-		at += f.Elements
-	}
+	places := circuittest.PublicOffsets(t, PublicFields(), len(values))
 	set := func(at int, v uint64) []field.Elem {
 		c := slices.Clone(values)
 		c[at] = gadget.Field.FromUint(v)
@@ -113,9 +63,8 @@ func TestDecodePublicsRefuses(t *testing.T) {
 		{"support", "support: a limb", set(places["support"], 1<<16)},
 		{"total", "total: a limb", set(places["total"]+1, 1<<16)},
 	} {
-		if _, err := DecodePublics(c.values); !errors.Is(err, ErrPublics) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		_, err := DecodePublics(c.values)
+		circuittest.WantError(t, c.name, err, ErrPublics, c.says)
 	}
 }
 
@@ -139,8 +88,8 @@ func TestSample(t *testing.T) {
 			t.Errorf("size %d: %v", size, err)
 		}
 	}
-	v := variant(t, "validators-8")
-	a, b, c := sample(t, v, 5, 1), sample(t, v, 5, 1), sample(t, v, 5, 2)
+	v := suite.Variant(t, "validators-8")
+	a, b, c := suite.Sample(t, v, 5, 1), suite.Sample(t, v, 5, 1), suite.Sample(t, v, 5, 2)
 	if string(a.AppendBinary(nil)) != string(b.AppendBinary(nil)) || string(a.AppendBinary(nil)) == string(c.AppendBinary(nil)) {
 		t.Error("samples do not follow the seed")
 	}

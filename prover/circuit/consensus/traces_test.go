@@ -1,42 +1,14 @@
 package consensus
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"reflect"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 )
-
-// proven checks the traces of w, and that they state what Statement computes without
-// them.
-func proven(t *testing.T, v Variant, w *Witness) {
-	t.Helper()
-	traces, publics, err := Traces(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := Circuit(v).Check(traces, publics); err != nil {
-		t.Fatal(err)
-	}
-	for i, h := range LogHeights(v)[0] {
-		if traces[i].Height() != 1<<h {
-			t.Errorf("table %d: %d rows, want 2^%d", i, traces[i].Height(), h)
-		}
-	}
-	p, err := Statement(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !reflect.DeepEqual(p.Lists(v), publics) {
-		t.Error("the traces state other public values than Statement")
-	}
-}
 
 func TestHonest(t *testing.T) {
 	for _, v := range Variants() {
@@ -48,10 +20,10 @@ func TestHonest(t *testing.T) {
 		}
 		for _, n := range sizes {
 			t.Run(fmt.Sprintf("%s/%d", v.Name, n), func(t *testing.T) {
-				w := sample(t, v, n, 3)
-				proven(t, v, w)
+				w := suite.Sample(t, v, n, 3)
+				suite.Provable(t, v, w)
 				w.Witnesses, w.Reputation = nil, w.Reputation[:1]
-				proven(t, v, w)
+				suite.Provable(t, v, w)
 			})
 		}
 	}
@@ -60,7 +32,7 @@ func TestHonest(t *testing.T) {
 // The smallest quorum is a quorum, the largest power has no end but 2^64, and power that is
 // little has to be shared with nobody.
 func TestHonestPowers(t *testing.T) {
-	v := variant(t, "validators-8")
+	v := suite.Variant(t, "validators-8")
 	for name, c := range map[string]struct {
 		power  []uint64
 		voters []uint16
@@ -71,7 +43,7 @@ func TestHonestPowers(t *testing.T) {
 		"two thirds of 2^64 and a bit": {[]uint64{math.MaxUint64/3*2 + 1, math.MaxUint64/3 - 1}, []uint16{0}},
 		"voters without power":         {[]uint64{0, 0, 1}, []uint16{0, 1, 2}},
 	} {
-		w := sample(t, v, len(c.power), 1)
+		w := suite.Sample(t, v, len(c.power), 1)
 		all := w.Ballots
 		if len(all) != len(c.power) {
 			t.Fatalf("%s: the sample has %d ballots; choose another seed", name, len(all))
@@ -83,13 +55,13 @@ func TestHonestPowers(t *testing.T) {
 		for _, i := range c.voters {
 			w.Ballots = append(w.Ballots, all[i])
 		}
-		t.Run(name, func(t *testing.T) { proven(t, v, w) })
+		t.Run(name, func(t *testing.T) { suite.Provable(t, v, w) })
 	}
 }
 
 // Each fault is named, with what to do.
 func TestImpossibleWitness(t *testing.T) {
-	v := variant(t, "validators-8")
+	v := suite.Variant(t, "validators-8")
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
@@ -126,17 +98,11 @@ func TestImpossibleWitness(t *testing.T) {
 		}},
 		{"nobody", "ballots: their voting power is 0 of 0", func(w *Witness) { w.Set, w.Ballots = nil, nil }},
 	} {
-		w := sample(t, v, 6, 1)
+		w := suite.Sample(t, v, 6, 1)
 		if len(w.Ballots) != 6 {
 			t.Fatal("somebody did not vote; choose another seed")
 		}
 		c.spoil(w)
-		_, _, err := Traces(v, w)
-		if !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), ";") {
-			t.Errorf("%s: %v, want an error that says %q and a remedy", c.name, err, c.says)
-		}
-		if _, err := Statement(v, w); !errors.Is(err, ErrWitness) {
-			t.Errorf("%s: Statement: %v", c.name, err)
-		}
+		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }

@@ -2,12 +2,7 @@ package ledger_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -18,8 +13,6 @@ import (
 	"rpp-node/prover/circuit/transaction"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
-
 // golden are the witnesses of the golden files: each opens an account.
 func golden(t testing.TB) []*ledger.Witness {
 	t.Helper()
@@ -29,10 +22,7 @@ func golden(t testing.TB) []*ledger.Witness {
 		size int
 		seed uint64
 	}{{variant(t, transaction.Family, transaction.Default), 1, 5}, {variant(t, state.Family, "block-4"), 2, 6}} {
-		w, err := c.v.Sample(c.size, c.seed)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := suite.Sample(t, c.v, c.size, c.seed)
 		if w.Free == 0 {
 			t.Fatalf("%s: no account is opened: choose another seed", c.v.Name)
 		}
@@ -41,48 +31,14 @@ func golden(t testing.TB) []*ledger.Witness {
 	return all
 }
 
-func compare(t *testing.T, name string, got []byte) []byte {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s: the encoding changed; a new encoding needs a new version", name)
-	}
-	return want
-}
-
 // The bytes of witnesses, and what they state, never change.
 func TestGolden(t *testing.T) {
 	statements := map[string]ledger.Publics{}
 	for _, w := range golden(t) {
-		f := w.Family
-		text := compare(t, f.Name+"-witness-1-last.json", w.AppendJSON(nil))
-		if back, err := f.DecodeJSON(text); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s, JSON: another witness comes back (%v)", f.Name, err)
-		}
-		raw := compare(t, f.Name+"-witness-1-last.bin", w.AppendBinary(nil))
-		if back, err := f.DecodeBinary(raw); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s, binary: another witness comes back (%v)", f.Name, err)
-		}
-		p, err := variant(t, f, w.Variant).Statement(w)
-		if err != nil {
-			t.Fatal(err)
-		}
-		statements[f.Name] = p
+		suiteOf(w.Family).GoldenWitness(t, w.Family.Name+"-witness-1-last", w)
+		statements[w.Family.Name] = suiteOf(w.Family).StatementOf(t, w)
 	}
-	text, err := json.MarshalIndent(statements, "", "  ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	compare(t, "statements-last.json", append(text, '\n'))
+	suite.GoldenStatements(t, "statements-last", statements)
 }
 
 func TestRoundTrip(t *testing.T) {
@@ -92,20 +48,13 @@ func TestRoundTrip(t *testing.T) {
 		sizes, v = []int{0, 512}, variant(t, state.Family, state.Default)
 	}
 	for _, size := range sizes {
-		w, err := v.Sample(size, 4)
-		if err != nil {
-			t.Fatal(err)
+		// A sample may differ from its decoded form in memory, so the encodings are compared first.
+		w := suite.Sample(t, v, size, 4)
+		back, err := state.Family.DecodeJSON(w.AppendJSON(nil))
+		if err != nil || !bytes.Equal(back.AppendBinary(nil), w.AppendBinary(nil)) {
+			t.Fatalf("%d: the JSON decodes to another witness (%v)", size, err)
 		}
-		text, raw := w.AppendJSON(nil), w.AppendBinary(nil)
-		if len(text) > ledger.MaxJSONBytes || len(raw) > ledger.MaxBinaryBytes {
-			t.Errorf("%d: encoded past the limits", size)
-		}
-		if back, err := state.Family.DecodeJSON(text); err != nil || !bytes.Equal(back.AppendBinary(nil), raw) {
-			t.Errorf("%d: JSON: another witness comes back (%v)", size, err)
-		}
-		if back, err := state.Family.DecodeBinary(raw); err != nil || !bytes.Equal(back.AppendBinary(nil), raw) {
-			t.Errorf("%d: binary: another witness comes back (%v)", size, err)
-		}
+		suite.RoundTrip(t, back)
 	}
 }
 
@@ -123,13 +72,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 			{"tier too large", `"tier": `, `"tier": 300`, "from 0 to 255"},
 			{"unsigned", `"signature"`, `"seal"`, `unknown key "seal"`},
 		} {
-			spoilt := strings.Replace(text, c.old, c.new, 1)
-			if spoilt == text {
-				t.Fatalf("%s: nothing was replaced", c.name)
-			}
-			if _, err := w.Family.DecodeJSON([]byte(spoilt)); !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("%s: %s: %v, want an error that says %q", w.Family.Name, c.name, err, c.says)
-			}
+			suiteOf(w.Family).RefusesJSON(t, c.name, text, c.old, c.new, c.says)
 		}
 		if _, err := w.Family.DecodeJSON(make([]byte, ledger.MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "but the limit is") {
 			t.Errorf("too many bytes: %v", err)
@@ -162,23 +105,8 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 			{"tier", "tier: 255", func(b []byte) []byte { b[len(b)-last] = 0xff; return b }},
 			{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, ledger.MaxBinaryBytes+1) }},
 		} {
-			if _, err := w.Family.DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("%s: %s: %v, want an error that says %q", w.Family.Name, c.name, err, c.says)
-			}
+			suiteOf(w.Family).RefusesBinary(t, c.name, raw, c.spoil, c.says)
 		}
-	}
-}
-
-// accepted: whatever is accepted can be proven, and comes back from both forms.
-func accepted(t *testing.T, w *ledger.Witness) {
-	if _, err := variant(t, w.Family, w.Variant).Statement(w); err != nil {
-		t.Fatal(err)
-	}
-	if back, err := w.Family.DecodeJSON(w.AppendJSON(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("JSON: another witness comes back (%v)", err)
-	}
-	if back, err := w.Family.DecodeBinary(w.AppendBinary(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("binary: another witness comes back (%v)", err)
 	}
 }
 
@@ -188,14 +116,8 @@ func FuzzDecodeJSON(f *testing.F) {
 	}
 	f.Add([]byte(`{"format":"rpp-witness-state-1","accounts":[{}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, family := range []*ledger.Family{transaction.Family, state.Family} {
-			w, err := family.DecodeJSON(data)
-			if err == nil {
-				accepted(t, w)
-			} else if !errors.Is(err, ledger.ErrWitness) {
-				t.Fatalf("%v is no ErrWitness", err)
-			}
-		}
+		suiteOf(transaction.Family).AnyJSON(t, data)
+		suiteOf(state.Family).AnyJSON(t, data)
 	})
 }
 
@@ -204,18 +126,7 @@ func FuzzDecodeBinary(f *testing.F) {
 		f.Add(w.AppendBinary(nil))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, family := range []*ledger.Family{transaction.Family, state.Family} {
-			w, err := family.DecodeBinary(data)
-			if err != nil {
-				if !errors.Is(err, ledger.ErrWitness) {
-					t.Fatalf("%v is no ErrWitness", err)
-				}
-				continue
-			}
-			if !bytes.Equal(w.AppendBinary(nil), data) {
-				t.Fatal("accepted bytes are not the witness's own")
-			}
-			accepted(t, w)
-		}
+		suiteOf(transaction.Family).AnyBinary(t, data)
+		suiteOf(state.Family).AnyBinary(t, data)
 	})
 }

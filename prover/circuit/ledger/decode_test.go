@@ -12,10 +12,7 @@ import (
 // A read-only witness proves what any other does, in both versions; the others notice a change.
 func TestDecodeReadOnly(t *testing.T) {
 	f := state.Family
-	sample, err := f.Variants[0].Sample(f.Variants[0].Transactions, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	sample := suite.Sample(t, f.Variants[0], f.Variants[0].Transactions, 1)
 	for _, data := range [][]byte{sample.AppendBinary(nil), sample.AppendJSON(nil)} {
 		w, err := f.DecodeReadOnly(data)
 		if err != nil {

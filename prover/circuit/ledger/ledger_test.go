@@ -1,45 +1,40 @@
 package ledger_test
 
 import (
-	"errors"
+	"flag"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/signature"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
+	"rpp-node/prover/field"
 )
 
-// proven checks the traces of w, and that they state what Statement says without them.
-func proven(t testing.TB, v ledger.Variant, w *ledger.Witness) ledger.Publics {
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+func suiteOf(f *ledger.Family) *circuittest.Suite[ledger.Variant, *ledger.Witness, ledger.Publics] {
+	return &circuittest.Suite[ledger.Variant, *ledger.Witness, ledger.Publics]{
+		VariantByName: f.Variant, VariantOf: func(w *ledger.Witness) string { return w.Variant },
+		Circuit: ledger.Variant.Circuit, LogHeights: ledger.Variant.LogHeights, Traces: ledger.Variant.Traces,
+		Statement: ledger.Variant.Statement, Lists: func(p *ledger.Publics, v ledger.Variant) [][]field.Elem { return v.Lists(p) },
+		DecodeJSON: f.DecodeJSON, DecodeBinary: f.DecodeBinary, MaxJSONBytes: ledger.MaxJSONBytes, MaxBinaryBytes: ledger.MaxBinaryBytes,
+		ErrWitness: ledger.ErrWitness, Update: update,
+	}
+}
+
+// suite serves both families in the checks that are given a variant.
+var suite = suiteOf(state.Family)
+
+func variant(t testing.TB, f *ledger.Family, name string) ledger.Variant {
 	t.Helper()
-	traces, publics, err := v.Traces(w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := v.Circuit().Check(traces, publics); err != nil {
-		t.Fatal(err)
-	}
-	for i, h := range v.LogHeights()[0] {
-		if traces[i].Height() != 1<<h {
-			t.Errorf("table %d: %d rows, want 2^%d", i, traces[i].Height(), h)
-		}
-	}
-	p, err := v.Statement(w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !reflect.DeepEqual(v.Lists(&p), publics) {
-		t.Error("the traces state other public values than Statement")
-	}
-	return p
+	return suiteOf(f).Variant(t, name)
 }
 
 func TestHonest(t *testing.T) {
@@ -58,11 +53,8 @@ func TestHonest(t *testing.T) {
 			}
 			for seed := range c.seeds {
 				t.Run(fmt.Sprintf("%s/%d/%d", c.v.Name, size, seed), func(t *testing.T) {
-					w, err := c.v.Sample(size, seed)
-					if err != nil {
-						t.Fatal(err)
-					}
-					proven(t, c.v, w)
+					w := suite.Sample(t, c.v, size, seed)
+					suite.Provable(t, c.v, w)
 				})
 			}
 		}
@@ -152,7 +144,7 @@ func TestLists(t *testing.T) {
 			if i := slices.IndexFunc(after, func(r account.Record) bool { return r.Address == s.head.Proposer }); i >= 0 {
 				earned = after[i]
 			}
-			p := proven(t, v, w)
+			p := suite.Provable(t, v, w)
 			// New accounts take their slots in the list's order.
 			var order []account.Record
 			for i := range s.list {
@@ -191,7 +183,7 @@ func TestFullList(t *testing.T) {
 		})
 	}
 	s.head.Proposer = s.person(90, 0).address
-	proven(t, v, s.witness())
+	suite.Provable(t, v, s.witness())
 }
 
 // Each fault is named, with what to do.
@@ -266,13 +258,7 @@ func TestRefused(t *testing.T) {
 			if c.spoil != nil {
 				c.spoil(w)
 			}
-			_, _, err := v.Traces(w)
-			if !errors.Is(err, ledger.ErrWitness) || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), ";") {
-				t.Errorf("%v, want an error that says %q and a remedy", err, c.says)
-			}
-			if _, err := v.Statement(w); !errors.Is(err, ledger.ErrWitness) {
-				t.Errorf("Statement: %v", err)
-			}
+			suite.Impossible(t, c.name, v, w, c.says)
 		})
 	}
 }

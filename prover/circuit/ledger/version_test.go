@@ -50,7 +50,7 @@ func TestFormerWitnesses(t *testing.T) {
 			if taken, err := former.Take(w); err != nil || !bytes.Equal(encode(taken, nil), b) {
 				t.Errorf("%s, %s: another witness comes back (%v)", f.Name, form, err)
 			}
-			if p := proven(t, former, w); p != statements[f.Name] {
+			if p := suite.Provable(t, former, w); p != statements[f.Name] {
 				t.Errorf("%s, %s: it states %+v, want %+v", f.Name, form, p, statements[f.Name])
 			}
 			newest := variant(t, f, w.Variant)
@@ -101,7 +101,7 @@ func TestTakeFormer(t *testing.T) {
 		if want := former.Open(s.accounts, s.head, s.list); !bytes.Equal(taken.AppendBinary(nil), want.AppendBinary(nil)) {
 			t.Errorf("%s: not the witness that version 1 opens", name)
 		}
-		if p, q := proven(t, former, taken), proven(t, newest, w); p != q {
+		if p, q := suite.Provable(t, former, taken), suite.Provable(t, newest, w); p != q {
 			t.Errorf("%s: version 1 states %+v, version 2 %+v", name, p, q)
 		}
 	}
@@ -112,10 +112,7 @@ func TestSamplesSuitAll(t *testing.T) {
 	opened := 0
 	for _, f := range []*ledger.Family{transaction.Family, state.Family} {
 		for seed := range uint64(12) {
-			w, err := f.Variants[0].Sample(f.Variants[0].Transactions, seed)
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := suite.Sample(t, f.Variants[0], f.Variants[0].Transactions, seed)
 			if taken, err := f.Former[0].Take(w); err != nil || taken != w {
 				t.Errorf("%s, seed %d: version 1 takes another witness (%v)", f.Name, seed, err)
 			}
@@ -145,7 +142,7 @@ func TestNextFreeSlot(t *testing.T) {
 			t.Fatalf("%d slots are taken, want %d", s.accounts.Len(), taken)
 		}
 		w := s.witness()
-		proven(t, v, w)
+		suite.Provable(t, v, w)
 		for _, off := range []int{-1, 1, 2, 3, 8, 100} {
 			other := *w
 			other.Free = uint32(taken + off)

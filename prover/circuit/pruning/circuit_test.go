@@ -1,20 +1,20 @@
 package pruning
 
 import (
+	"flag"
 	"slices"
 	"testing"
 
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/lookup"
+	"rpp-node/prover/circuit/pruning/internal/tables"
 )
 
-func variant(t testing.TB, name string) Variant {
-	t.Helper()
-	v, err := VariantByName(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return v
+var suite = circuittest.Suite[Variant, *Witness, Publics]{
+	VariantByName: VariantByName, VariantOf: func(w *Witness) string { return w.Variant },
+	Circuit: Circuit, LogHeights: LogHeights, Traces: Traces, Statement: Statement, Lists: (*Publics).Lists,
+	DecodeJSON: DecodeJSON, DecodeBinary: DecodeBinary, MaxJSONBytes: MaxJSONBytes, MaxBinaryBytes: MaxBinaryBytes,
+	ErrWitness: ErrWitness, Update: flag.Bool("update", false, "rewrite the golden files"),
 }
 
 // The sizes that docs/circuits/pruning.md promises.
@@ -25,51 +25,24 @@ func TestShape(t *testing.T) {
 		"block-512":   {0, 9, 10, 10, 11, 8},
 		"range-4x512": {2, 11, 12, 12, 13, 8},
 	}
-	type shape struct {
-		name                     string
-		width, prep, publics     int
-		degree, columns, logQuot int
-	}
-	want := []shape{
-		{"chain", 51, 0, 58, 3, 9, 1},
-		{"slot", 21, 4, 0, 3, 5, 1},
-		{"tree", 24, 3, 0, 0, 4, 0},
-		{"sponge", 31, 0, 0, 3, 4, 1},
-		{"p2", 166, 0, 0, 3, 2, 1},
-		{"range8", 1, 1, 0, 0, 1, 0},
+	want := []circuittest.Shape{
+		{Name: "chain", Width: 51, Publics: 58, Degree: 3, Lookups: 9, LogChunks: 1},
+		{Name: "slot", Width: 21, Prep: 4, Degree: 3, Lookups: 5, LogChunks: 1},
+		{Name: "tree", Width: 24, Prep: 3, Lookups: 4},
+		{Name: "sponge", Width: 31, Degree: 3, Lookups: 4, LogChunks: 1},
+		{Name: "p2", Width: 166, Degree: 3, Lookups: 2, LogChunks: 1},
+		{Name: "range8", Width: 1, Prep: 1, Lookups: 1},
 	}
 	for _, v := range Variants() {
-		c := Circuit(v)
-		layout := lookup.New(c)
-		if got := LogHeights(v); len(got) != 1 || !slices.Equal(got[0], heights[v.Name]) {
-			t.Errorf("%s: heights %v, want %v", v.Name, got, heights[v.Name])
+		want := slices.Clone(want)
+		if v.Blocks > 1 {
+			want[0].Lookups++ // the lists of roots are messages of their own
 		}
-		if err := layout.CheckHeights(c.Field, LogHeights(v)[0]); err != nil {
-			t.Errorf("%s: %v", v.Name, err)
-		}
-		for i, w := range want {
-			if v.Blocks > 1 && w.name == "chain" {
-				w.columns++ // the lists of roots are messages of their own
-			}
-			tb, l := &c.Tables[i], layout.Tables[i]
-			got := shape{tb.Name, tb.Width, tb.PrepWidth, tb.Publics, tb.BaseDegree(tb.Degrees(c.Field)), len(l.Columns), l.LogChunks}
-			if got != w {
-				t.Errorf("%s: table %d is %+v, want %+v", v.Name, i, got, w)
-			}
-			if h := tb.PrepHeight(); h != 0 && h != 1<<heights[v.Name][i] {
-				t.Errorf("%s: %s has %d preprocessed rows, its height is 2^%d", v.Name, w.name, h, heights[v.Name][i])
-			}
-		}
+		suite.HasShape(t, v, heights[v.Name], want)
 		if v.Blocks > maxBlocks || v.Capacity() > maxTransactions {
 			t.Errorf("%s is larger than the decoders' limits", v.Name)
 		}
-		elements := 0
-		for _, f := range PublicFields() {
-			elements += f.Elements
-		}
-		if elements != c.Tables[PublicTable].Publics || elements > 100 {
-			t.Errorf("%s: %d public values named, the table has %d", v.Name, elements, c.Tables[PublicTable].Publics)
-		}
+		circuittest.PublicOffsets(t, PublicFields(), want[PublicTable].Publics)
 	}
 }
 
@@ -82,7 +55,7 @@ func TestVariantByName(t *testing.T) {
 	if _, err := VariantByName("block-17"); err == nil {
 		t.Error("block-17: no error")
 	}
-	if v := variant(t, Default); v.Capacity() != maxTransactions {
+	if v := suite.Variant(t, Default); v.Capacity() != maxTransactions {
 		t.Errorf("default variant: %+v", v)
 	}
 }
@@ -90,7 +63,10 @@ func TestVariantByName(t *testing.T) {
 // No domain of the family is another's, or the chain's.
 func TestDomainsDiffer(t *testing.T) {
 	seen := map[gadget.Domain]bool{}
-	for _, d := range domains() {
+	for _, d := range []gadget.Domain{
+		gadget.TransactionLeaf, gadget.EmptyLeaf, gadget.Header,
+		tables.RemovedIDs, tables.PreviousRoots, tables.PrunedRoots, tables.Segment, tables.Fold,
+	} {
 		if seen[d] {
 			t.Errorf("%+v stands for two messages", d)
 		}

@@ -1,11 +1,7 @@
 package pruning
 
 import (
-	"bytes"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -13,73 +9,22 @@ import (
 	"rpp-node/prover/circuit/gadget"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
-
 // golden is the witness of the golden files: small, but with every feature.
 func golden(t testing.TB) *Witness {
 	t.Helper()
-	w, err := variant(t, "range-4x16").Sample(19, 2026)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := suite.Sample(t, suite.Variant(t, "range-4x16"), 19, 2026)
 	w.Blocks[3] = Block{}
 	w.FirstHeight = 1<<64 - 4
 	return w
 }
 
 // The bytes of version 1 never change.
-func TestGolden(t *testing.T) {
-	w := golden(t)
-	for name, got := range map[string][]byte{
-		"witness-1.json": w.AppendJSON(nil),
-		"witness-1.bin":  w.AppendBinary(nil),
-	} {
-		path := filepath.Join("testdata", name)
-		if *update {
-			if err := os.WriteFile(path, got, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !bytes.Equal(got, want) {
-			t.Errorf("%s: the encoding changed; a new encoding needs a new version", name)
-		}
-	}
-	file, err := os.ReadFile(filepath.Join("testdata", "witness-1.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if back, err := DecodeJSON(file); err != nil || !reflect.DeepEqual(back, w) {
-		t.Errorf("JSON: another witness comes back (%v)", err)
-	}
-	if file, err = os.ReadFile(filepath.Join("testdata", "witness-1.bin")); err != nil {
-		t.Fatal(err)
-	}
-	if back, err := DecodeBinary(file); err != nil || !reflect.DeepEqual(back, w) {
-		t.Errorf("binary: another witness comes back (%v)", err)
-	}
-}
+func TestGolden(t *testing.T) { suite.GoldenWitness(t, "witness-1", golden(t)) }
 
 func TestRoundTrip(t *testing.T) {
 	for _, v := range Variants() {
 		for _, size := range []int{0, 1, 7, 8, 9, v.Blocks * v.Capacity()} {
-			w, err := v.Sample(size, 4)
-			if err != nil {
-				t.Fatal(err)
-			}
-			text, raw := w.AppendJSON(nil), w.AppendBinary(nil)
-			if len(text) > MaxJSONBytes || len(raw) > MaxBinaryBytes {
-				t.Errorf("%s, %d: encoded past the limits", v.Name, size)
-			}
-			if back, err := DecodeJSON(text); err != nil || !reflect.DeepEqual(back, w) {
-				t.Errorf("%s, %d: JSON: another witness comes back (%v)", v.Name, size, err)
-			}
-			if back, err := DecodeBinary(raw); err != nil || !reflect.DeepEqual(back, w) {
-				t.Errorf("%s, %d: binary: another witness comes back (%v)", v.Name, size, err)
-			}
+			suite.RoundTrip(t, suite.Sample(t, v, size, 4))
 		}
 	}
 }
@@ -131,13 +76,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		{"five blocks", "\"blocks\": [", "\"blocks\": [[],[],[],[],", "more than 4 elements"},
 		{"cut short", "\n  ]\n}\n", "", "$"},
 	} {
-		spoilt := strings.Replace(text, c.old, c.new, 1)
-		if spoilt == text {
-			t.Fatalf("%s: nothing was replaced", c.name)
-		}
-		if _, err := DecodeJSON([]byte(spoilt)); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		suite.RefusesJSON(t, c.name, text, c.old, c.new, c.says)
 	}
 	block := `[` + strings.Repeat(`{"id": "`+id+`", "removed": true},`, maxTransactions) + `{"id": "` + id + `", "removed": true}]`
 	spoilt := strings.Replace(text, `"blocks": [`, `"blocks": [`+block+`,`, 1)
@@ -183,9 +122,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
-		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
 	}
 	for n := range raw {
 		if _, err := DecodeBinary(raw[:n]); !errors.Is(err, ErrWitness) {
@@ -194,54 +131,16 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 	}
 }
 
-// Whatever is accepted is a witness that can be proven, and comes back from both forms.
-func accepted(t *testing.T, w *Witness) {
-	v, err := VariantByName(w.Variant)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Statement(v, w); err != nil {
-		t.Fatal(err)
-	}
-	if back, err := DecodeJSON(w.AppendJSON(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("JSON: another witness comes back (%v)", err)
-	}
-	if back, err := DecodeBinary(w.AppendBinary(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("binary: another witness comes back (%v)", err)
-	}
-}
-
 func FuzzDecodeJSON(f *testing.F) {
 	f.Add(golden(f).AppendJSON(nil))
 	f.Add([]byte(`{"format":"rpp-witness-pruning-1","blocks":[[{}]]}`))
 	f.Add([]byte(`[1,]`))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeJSON(data)
-		if err != nil {
-			if !errors.Is(err, ErrWitness) {
-				t.Fatalf("%v is no ErrWitness", err)
-			}
-			return
-		}
-		accepted(t, w)
-	})
+	f.Fuzz(suite.AnyJSON)
 }
 
 func FuzzDecodeBinary(f *testing.F) {
 	raw := golden(f).AppendBinary(nil)
 	f.Add(raw)
 	f.Add(raw[:20])
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeBinary(data)
-		if err != nil {
-			if !errors.Is(err, ErrWitness) {
-				t.Fatalf("%v is no ErrWitness", err)
-			}
-			return
-		}
-		if !bytes.Equal(w.AppendBinary(nil), data) {
-			t.Fatal("accepted bytes are not the witness's own")
-		}
-		accepted(t, w)
-	})
+	f.Fuzz(suite.AnyBinary)
 }

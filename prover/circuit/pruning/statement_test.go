@@ -1,14 +1,11 @@
 package pruning
 
 import (
-	"encoding/json"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 )
@@ -45,49 +42,21 @@ func TestTransactionRoot(t *testing.T) {
 func TestStatementGolden(t *testing.T) {
 	got := map[string]Publics{}
 	for _, v := range Variants() {
-		w, err := v.Sample(v.Blocks*v.Capacity()*3/4, 7)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got[v.Name], err = Statement(v, w); err != nil {
-			t.Fatal(err)
-		}
+		w := suite.Sample(t, v, v.Blocks*v.Capacity()*3/4, 7)
+		got[v.Name] = suite.StatementOf(t, w)
 	}
-	text, err := json.MarshalIndent(got, "", "  ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text = append(text, '\n')
-	path := filepath.Join("testdata", "statements.json")
-	if *update {
-		if err := os.WriteFile(path, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(text) != string(want) {
-		t.Errorf("the statements changed: chains that hold the old ones would not accept them\n%s", text)
-	}
+	suite.GoldenStatements(t, "statements", got)
 }
 
 // Segments chain: what one pruning leaves is what the next starts from.
 func TestFoldOfTwoSegments(t *testing.T) {
-	v := variant(t, "block-16")
+	v := suite.Variant(t, "block-16")
 	var fold gadget.Digest
 	var segments []gadget.Digest
 	for seed := range uint64(2) {
-		w, err := v.Sample(9, seed)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := suite.Sample(t, v, 9, seed)
 		w.FoldIn = fold
-		p, err := Statement(v, w)
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := suite.StatementOf(t, w)
 		fold = p.FoldOut
 		segments = append(segments, SegmentDigest(&p))
 	}
@@ -98,14 +67,8 @@ func TestFoldOfTwoSegments(t *testing.T) {
 
 func TestPublicsRoundTrip(t *testing.T) {
 	for _, v := range Variants() {
-		w, err := v.Sample(v.Capacity(), 8)
-		if err != nil {
-			t.Fatal(err)
-		}
-		p, err := Statement(v, w)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := suite.Sample(t, v, v.Capacity(), 8)
+		p := suite.StatementOf(t, w)
 		values := p.Encode()
 		if back, err := DecodePublics(values); err != nil || back != p {
 			t.Errorf("%s: %+v, %v", v.Name, back, err)
@@ -115,12 +78,7 @@ func TestPublicsRoundTrip(t *testing.T) {
 
 func TestDecodePublicsRefuses(t *testing.T) {
 	values := (&Publics{From: 5, To: 5}).Encode()
-	places := map[string]int{}
-	at := 0
-	for _, f := range PublicFields() {
-		places[f.Name] = at
-		at += f.Elements
-	}
+	places := circuittest.PublicOffsets(t, PublicFields(), len(values))
 	set := func(at int, v field.Elem) []field.Elem {
 		c := slices.Clone(values)
 		c[at] = v
@@ -138,9 +96,8 @@ func TestDecodePublicsRefuses(t *testing.T) {
 		{"from", "from: a limb", set(places["from"]+2, limb)},
 		{"to", "to: a limb", set(places["to"], limb)},
 	} {
-		if _, err := DecodePublics(c.values); !errors.Is(err, ErrPublics) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		_, err := DecodePublics(c.values)
+		circuittest.WantError(t, c.name, err, ErrPublics, c.says)
 	}
 }
 
@@ -168,10 +125,10 @@ func TestSample(t *testing.T) {
 	if _, err := Sample(2049, 0); !errors.Is(err, ErrVariant) {
 		t.Errorf("2049: %v", err)
 	}
-	if _, err := variant(t, "block-16").Sample(17, 0); !errors.Is(err, ErrVariant) {
+	if _, err := suite.Variant(t, "block-16").Sample(17, 0); !errors.Is(err, ErrVariant) {
 		t.Errorf("17 of 16: %v", err)
 	}
-	if _, err := variant(t, "block-16").Sample(-1, 0); !errors.Is(err, ErrVariant) {
+	if _, err := suite.Variant(t, "block-16").Sample(-1, 0); !errors.Is(err, ErrVariant) {
 		t.Errorf("-1: %v", err)
 	}
 	a, _ := Sample(20, 1)
@@ -179,5 +136,17 @@ func TestSample(t *testing.T) {
 	c, _ := Sample(20, 2)
 	if string(a.AppendBinary(nil)) != string(b.AppendBinary(nil)) || string(a.AppendBinary(nil)) == string(c.AppendBinary(nil)) {
 		t.Error("samples do not follow the seed")
+	}
+}
+
+// Every public value is bound.
+func TestEveryPublicValue(t *testing.T) {
+	for _, name := range []string{"block-16", "range-4x16"} {
+		v := suite.Variant(t, name)
+		for _, removed := range []int{0, 3} {
+			w := suite.Sample(t, v, 9*v.Blocks, 5)
+			w.mark(func(i int) bool { return i < removed })
+			suite.BindsPublics(t, v, w, 0)
+		}
 	}
 }

@@ -1,42 +1,14 @@
 package pruning
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"reflect"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 	"rpp-node/prover/field"
 )
-
-// proven checks the traces of w, and that they state what Statement computes without
-// them.
-func proven(t *testing.T, v Variant, w *Witness) {
-	t.Helper()
-	traces, publics, err := Traces(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := Circuit(v).Check(traces, publics); err != nil {
-		t.Fatal(err)
-	}
-	for i, h := range LogHeights(v)[0] {
-		if traces[i].Height() != 1<<h {
-			t.Errorf("table %d: %d rows, want 2^%d", i, traces[i].Height(), h)
-		}
-	}
-	p, err := Statement(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !reflect.DeepEqual(p.Lists(v), publics) {
-		t.Error("the traces state other public values than Statement")
-	}
-}
 
 // mark sets which transactions of all blocks are removed.
 func (w *Witness) mark(removed func(i int) bool) {
@@ -63,17 +35,14 @@ func TestHonest(t *testing.T) {
 			}
 		}
 		for _, n := range sizes {
-			w, err := v.Sample(n, 3)
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Run(fmt.Sprintf("%s/%d/sampled", v.Name, n), func(t *testing.T) { proven(t, v, w) })
+			w := suite.Sample(t, v, n, 3)
+			t.Run(fmt.Sprintf("%s/%d/sampled", v.Name, n), func(t *testing.T) { suite.Provable(t, v, w) })
 			for name, removed := range patterns {
 				if testing.Short() && v.Name == "range-4x512" && name != "all" {
 					continue
 				}
 				w.mark(removed)
-				t.Run(fmt.Sprintf("%s/%d/%s removed", v.Name, n, name), func(t *testing.T) { proven(t, v, w) })
+				t.Run(fmt.Sprintf("%s/%d/%s removed", v.Name, n, name), func(t *testing.T) { suite.Provable(t, v, w) })
 			}
 		}
 	}
@@ -82,31 +51,28 @@ func TestHonest(t *testing.T) {
 // A block's order, its repetitions and the ends of the heights are nobody's business but
 // the statement's.
 func TestHonestEdges(t *testing.T) {
-	v := variant(t, "range-4x16")
-	w, err := v.Sample(40, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	v := suite.Variant(t, "range-4x16")
+	w := suite.Sample(t, v, 40, 1)
 	same := w.Blocks[0][0]
 	for b := range w.Blocks {
 		for i := range w.Blocks[b] {
 			w.Blocks[b][i].ID = same.ID
 		}
 	}
-	proven(t, v, w)
+	suite.Provable(t, v, w)
 	for _, h := range []uint64{0, 0xfffe, 0xffff_fffe, 0xffff_ffff_fffd, math.MaxUint64 - 3} {
 		w.FirstHeight = h
-		proven(t, v, w)
+		suite.Provable(t, v, w)
 	}
 	w.Parent, w.FoldIn = gadget.Digest{}, gadget.Digest{}
 	w.Blocks[1], w.Blocks[2] = Block{}, Block{}
-	proven(t, v, w)
+	suite.Provable(t, v, w)
 }
 
 // All counts of kept and removed fit the one height of P2, and the worst of them needs
 // it.
 func TestPermutationCount(t *testing.T) {
-	v := variant(t, "block-16")
+	v := suite.Variant(t, "block-16")
 	used := func(w *Witness) int {
 		traces, _, err := Traces(v, w)
 		if err != nil {
@@ -124,10 +90,7 @@ func TestPermutationCount(t *testing.T) {
 	worst := 0
 	for n := range v.Capacity() + 1 {
 		for kept := range n + 1 {
-			w, err := v.Sample(n, 9)
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := suite.Sample(t, v, n, 9)
 			w.mark(func(i int) bool { return i >= kept })
 			worst = max(worst, used(w))
 		}
@@ -138,11 +101,8 @@ func TestPermutationCount(t *testing.T) {
 		t.Errorf("worst case: %d permutations, want 63", worst)
 	}
 
-	v = variant(t, "block-512")
-	w, err := v.Sample(512, 9)
-	if err != nil {
-		t.Fatal(err)
-	}
+	v = suite.Variant(t, "block-512")
+	w := suite.Sample(t, v, 512, 9)
 	// No two neighbours are kept, or the trees could have a node in common.
 	w.mark(func(i int) bool { return i%5 != 0 })
 	kept := 103
@@ -161,7 +121,7 @@ func TestPermutationCount(t *testing.T) {
 
 // Each fault is named, with what to do.
 func TestImpossibleWitness(t *testing.T) {
-	v := variant(t, "range-4x16")
+	v := suite.Variant(t, "range-4x16")
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
@@ -176,17 +136,8 @@ func TestImpossibleWitness(t *testing.T) {
 		{"block too full", "blocks[2]: 17 transactions", func(w *Witness) { w.Blocks[2] = make(Block, 17) }},
 		{"id", "blocks[1][4].id: an element", func(w *Witness) { w.Blocks[1][4].ID = unreduced }},
 	} {
-		w, err := v.Sample(40, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := suite.Sample(t, v, 40, 1)
 		c.spoil(w)
-		_, _, err = Traces(v, w)
-		if !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), ";") {
-			t.Errorf("%s: %v, want an error that says %q and a remedy", c.name, err, c.says)
-		}
-		if _, err := Statement(v, w); !errors.Is(err, ErrWitness) {
-			t.Errorf("%s: Statement: %v", c.name, err)
-		}
+		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }

@@ -1,11 +1,19 @@
 package uptime
 
 import (
+	"flag"
 	"slices"
 	"testing"
 
-	"rpp-node/prover/lookup"
+	"rpp-node/prover/circuit/circuittest"
 )
+
+var suite = circuittest.Suite[Variant, *Witness, Publics]{
+	VariantByName: VariantByName, VariantOf: func(w *Witness) string { return w.Variant },
+	Circuit: Circuit, LogHeights: LogHeights, Traces: Traces, Statement: Statement, Lists: (*Publics).Lists,
+	DecodeJSON: DecodeJSON, DecodeBinary: DecodeBinary, MaxJSONBytes: MaxJSONBytes, MaxBinaryBytes: MaxBinaryBytes,
+	ErrWitness: ErrWitness, Update: flag.Bool("update", false, "rewrite the golden files"),
+}
 
 // The sizes that docs/circuits/uptime.md promises.
 func TestShape(t *testing.T) {
@@ -15,51 +23,24 @@ func TestShape(t *testing.T) {
 		"batch-2x3":   {3, 10, 9, 5, 9, 8},
 		"batch-128x7": {10, 17, 16, 12, 16, 8},
 	}
-	type shape struct {
-		name                     string
-		width, prep, publics     int
-		degree, columns, logQuot int
-	}
-	want := []shape{
-		{"beat", 57, 3, 48, 3, 11, 1},
-		{"chains", 178, 1, 0, 3, 1, 1},
-		{"update", 46, 0, 0, 2, 4, 1},
-		{"sponge", 31, 0, 0, 3, 4, 1},
-		{"p2", 166, 0, 0, 3, 2, 1},
-		{"range8", 1, 1, 0, 0, 1, 0},
+	want := []circuittest.Shape{
+		{Name: "beat", Width: 57, Prep: 3, Publics: 48, Degree: 3, Lookups: 11, LogChunks: 1},
+		{Name: "chains", Width: 178, Prep: 1, Degree: 3, Lookups: 1, LogChunks: 1},
+		{Name: "update", Width: 46, Degree: 2, Lookups: 4, LogChunks: 1},
+		{Name: "sponge", Width: 31, Degree: 3, Lookups: 4, LogChunks: 1},
+		{Name: "p2", Width: 166, Degree: 3, Lookups: 2, LogChunks: 1},
+		{Name: "range8", Width: 1, Prep: 1, Lookups: 1},
 	}
 	for _, v := range Variants() {
-		c := Circuit(v)
-		layout := lookup.New(c)
-		if got := LogHeights(v); len(got) != 1 || !slices.Equal(got[0], heights[v.Name]) {
-			t.Errorf("%s: heights %v, want %v", v.Name, got, heights[v.Name])
+		want := slices.Clone(want)
+		if v.Batch() {
+			want[0] = circuittest.Shape{Name: "beat", Width: 67, Prep: 5, Publics: 37, Degree: 3, Lookups: 13, LogChunks: 1}
 		}
-		if err := layout.CheckHeights(c.Field, LogHeights(v)[0]); err != nil {
-			t.Errorf("%s: %v", v.Name, err)
-		}
-		for i, w := range want {
-			if v.Batch() && w.name == "beat" {
-				w = shape{"beat", 67, 5, 37, 3, 13, 1}
-			}
-			tb, l := &c.Tables[i], layout.Tables[i]
-			got := shape{tb.Name, tb.Width, tb.PrepWidth, tb.Publics, tb.BaseDegree(tb.Degrees(c.Field)), len(l.Columns), l.LogChunks}
-			if got != w {
-				t.Errorf("%s: table %d is %+v, want %+v", v.Name, i, got, w)
-			}
-			if h := tb.PrepHeight(); h != 0 && h != 1<<heights[v.Name][i] {
-				t.Errorf("%s: %s has %d preprocessed rows, its height is 2^%d", v.Name, w.name, h, heights[v.Name][i])
-			}
-		}
+		suite.HasShape(t, v, heights[v.Name], want)
 		if v.Windows > maxWindows || v.Heartbeats > maxHeartbeats || v.capacity() > maxWindows*7 {
 			t.Errorf("%s is larger than the decoders' limits", v.Name)
 		}
-		elements := 0
-		for _, f := range PublicFields(v) {
-			elements += f.Elements
-		}
-		if elements != c.Tables[PublicTable].Publics || elements > 100 {
-			t.Errorf("%s: %d public values named, the table has %d", v.Name, elements, c.Tables[PublicTable].Publics)
-		}
+		circuittest.PublicOffsets(t, PublicFields(v), want[PublicTable].Publics)
 	}
 }
 
@@ -72,7 +53,7 @@ func TestVariantByName(t *testing.T) {
 	if _, err := VariantByName("hour-4"); err == nil {
 		t.Error("hour-4: no error")
 	}
-	if v := variant(t, Default); v.Batch() || v.Heartbeats < 12 {
+	if v := suite.Variant(t, Default); v.Batch() || v.Heartbeats < 12 {
 		t.Errorf("default variant: %+v", v)
 	}
 }

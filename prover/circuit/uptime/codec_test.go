@@ -1,11 +1,7 @@
 package uptime
 
 import (
-	"bytes"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -13,47 +9,14 @@ import (
 	"rpp-node/prover/circuit/gadget"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
-
 // golden is the witness of the golden files: small, but with every feature.
 func golden(t testing.TB) *Witness {
 	t.Helper()
-	w, err := variant(t, "batch-2x3").Sample(4, 2026)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return w
+	return suite.Sample(t, suite.Variant(t, "batch-2x3"), 4, 2026)
 }
 
 // The bytes of version 1 never change.
-func TestGolden(t *testing.T) {
-	w := golden(t)
-	for _, c := range []struct {
-		name   string
-		got    []byte
-		decode func([]byte) (*Witness, error)
-	}{
-		{"witness-1.json", w.AppendJSON(nil), DecodeJSON},
-		{"witness-1.bin", w.AppendBinary(nil), DecodeBinary},
-	} {
-		path := filepath.Join("testdata", c.name)
-		if *update {
-			if err := os.WriteFile(path, c.got, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !bytes.Equal(c.got, want) {
-			t.Errorf("%s: the encoding changed; a new encoding needs a new version", c.name)
-		}
-		if back, err := c.decode(want); err != nil || !reflect.DeepEqual(back, w) {
-			t.Errorf("%s: another witness comes back (%v)", c.name, err)
-		}
-	}
-}
+func TestGolden(t *testing.T) { suite.GoldenWitness(t, "witness-1", golden(t)) }
 
 // The largest witnesses fit the limits of their encodings.
 func TestLimits(t *testing.T) {
@@ -89,13 +52,7 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		{"signature missing", `"signature"`, `"sign"`, `$.windows[0].heartbeats[0]: unknown key "sign"`},
 		{"trailing value", "\n  ]\n}\n", "\n  ]\n} 1", "unexpected data follows"},
 	} {
-		spoilt := strings.Replace(text, c.old, c.new, 1)
-		if spoilt == text {
-			t.Fatalf("%s: nothing was replaced", c.name)
-		}
-		if _, err := DecodeJSON([]byte(spoilt)); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		suite.RefusesJSON(t, c.name, text, c.old, c.new, c.says)
 	}
 }
 
@@ -118,9 +75,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
-		if _, err := DecodeBinary(c.spoil(bytes.Clone(raw))); !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
 	}
 	for n := range raw {
 		if _, err := DecodeBinary(raw[:n]); !errors.Is(err, ErrWitness) {
@@ -129,48 +84,15 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 	}
 }
 
-// decodes checks that what is accepted is a witness that can be proven, and comes back from
-// both forms.
-func decodes(t *testing.T, w *Witness, err error) {
-	if err != nil {
-		if !errors.Is(err, ErrWitness) {
-			t.Fatalf("%v is no ErrWitness", err)
-		}
-		return
-	}
-	v, err := VariantByName(w.Variant)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Statement(v, w); err != nil {
-		t.Fatal(err)
-	}
-	if back, err := DecodeJSON(w.AppendJSON(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("JSON: another witness comes back (%v)", err)
-	}
-	if back, err := DecodeBinary(w.AppendBinary(nil)); err != nil || !reflect.DeepEqual(back, w) {
-		t.Fatalf("binary: another witness comes back (%v)", err)
-	}
-}
-
 func FuzzDecodeJSON(f *testing.F) {
 	f.Add(golden(f).AppendJSON(nil))
 	f.Add([]byte(`{"format":"rpp-witness-uptime-1","windows":[{"heartbeats":[{}]}]}`))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeJSON(data)
-		decodes(t, w, err)
-	})
+	f.Fuzz(suite.AnyJSON)
 }
 
 func FuzzDecodeBinary(f *testing.F) {
 	raw := golden(f).AppendBinary(nil)
 	f.Add(raw)
 	f.Add(raw[:20])
-	f.Fuzz(func(t *testing.T, data []byte) {
-		w, err := DecodeBinary(data)
-		if err == nil && !bytes.Equal(w.AppendBinary(nil), data) {
-			t.Fatal("accepted bytes are not the witness's own")
-		}
-		decodes(t, w, err)
-	})
+	f.Fuzz(suite.AnyBinary)
 }

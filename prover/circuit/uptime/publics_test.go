@@ -1,15 +1,12 @@
 package uptime
 
 import (
-	"encoding/json"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/chain/header"
+	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 )
@@ -18,30 +15,10 @@ import (
 func TestStatementGolden(t *testing.T) {
 	got := map[string]Publics{}
 	for _, name := range []string{"hour-3", "hour", "batch-2x3"} {
-		v := variant(t, name)
-		var err error
-		if got[name], err = Statement(v, sample(t, v, v.capacity())); err != nil {
-			t.Fatal(err)
-		}
+		v := suite.Variant(t, name)
+		got[name] = suite.StatementOf(t, suite.Sample(t, v, v.capacity(), 3))
 	}
-	text, err := json.MarshalIndent(got, "", "  ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text = append(text, '\n')
-	path := filepath.Join("testdata", "statements.json")
-	if *update {
-		if err := os.WriteFile(path, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(text) != string(want) {
-		t.Errorf("the statements changed: chains that hold the old ones would not accept them\n%s", text)
-	}
+	suite.GoldenStatements(t, "statements", got)
 }
 
 // Every public value is bound.
@@ -50,32 +27,15 @@ func TestEveryPublicValue(t *testing.T) {
 		variant string
 		size    int
 	}{{"hour-3", 2}, {"hour-3", 3}, {"batch-2x3", 3}, {"batch-2x3", 6}} {
-		v := variant(t, c.variant)
-		circuit := Circuit(v)
-		traces, publics, err := Traces(v, sample(t, v, c.size))
-		if err != nil {
-			t.Fatal(err)
-		}
-		list := publics[PublicTable]
-		for i, was := range list {
-			for _, other := range []field.Elem{circuit.Field.Add(was, circuit.Field.One()), circuit.Field.Neg(circuit.Field.One())} {
-				list[i] = other
-				if err := circuit.Check(traces, publics); err == nil {
-					t.Errorf("%s: public value %d changed: no error", c.variant, i)
-				}
-			}
-			list[i] = was
-		}
+		v := suite.Variant(t, c.variant)
+		suite.BindsPublics(t, v, suite.Sample(t, v, c.size, 3))
 	}
 }
 
 func TestPublicsRoundTrip(t *testing.T) {
 	for _, name := range []string{"hour-3", "batch-2x3"} {
-		v := variant(t, name)
-		p, err := Statement(v, sample(t, v, v.capacity()))
-		if err != nil {
-			t.Fatal(err)
-		}
+		v := suite.Variant(t, name)
+		p := suite.StatementOf(t, suite.Sample(t, v, v.capacity(), 3))
 		if back, err := DecodePublics(v, p.Encode(v)); err != nil || back != p {
 			t.Errorf("%s: %+v, %v", name, back, err)
 		}
@@ -83,14 +43,9 @@ func TestPublicsRoundTrip(t *testing.T) {
 }
 
 func TestDecodePublicsRefuses(t *testing.T) {
-	v := variant(t, Default)
+	v := suite.Variant(t, Default)
 	values := (&Publics{Claim: Claim{Start: 5 * header.Hour, End: 7 * header.Hour}}).Encode(v)
-	places := map[string]int{}
-	at := 0
-	for _, f := range PublicFields(v) {
-		places[f.Name] = at
-		at += f.Elements
-	}
+	places := circuittest.PublicOffsets(t, PublicFields(v), len(values))
 	set := func(at int, v uint64) []field.Elem {
 		c := slices.Clone(values)
 		c[at] = gadget.Field.FromUint(v)
@@ -111,9 +66,8 @@ func TestDecodePublicsRefuses(t *testing.T) {
 		{"end", "end: the hour must be after", set(places["end"], 5)},
 		{"hours", "hours: 3", set(places["hours"], 3)},
 	} {
-		if _, err := DecodePublics(v, c.values); !errors.Is(err, ErrPublics) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
-		}
+		_, err := DecodePublics(v, c.values)
+		circuittest.WantError(t, c.name, err, ErrPublics, c.says)
 	}
 }
 
@@ -135,11 +89,11 @@ func TestSample(t *testing.T) {
 		t.Errorf("897: %v", err)
 	}
 	for _, size := range []int{-1, 0, 4} {
-		if _, err := variant(t, "hour-3").Sample(size, 0); !errors.Is(err, ErrVariant) {
+		if _, err := suite.Variant(t, "hour-3").Sample(size, 0); !errors.Is(err, ErrVariant) {
 			t.Errorf("%d of 3: %v", size, err)
 		}
 	}
-	a, b, c := sample(t, variant(t, "hour-3"), 2), sample(t, variant(t, "hour-3"), 2), sample(t, variant(t, "hour-3"), 3)
+	a, b, c := suite.Sample(t, suite.Variant(t, "hour-3"), 2, 3), suite.Sample(t, suite.Variant(t, "hour-3"), 2, 3), suite.Sample(t, suite.Variant(t, "hour-3"), 3, 3)
 	if string(a.AppendBinary(nil)) != string(b.AppendBinary(nil)) || a.Accumulator == c.Accumulator {
 		t.Error("samples do not follow their arguments")
 	}

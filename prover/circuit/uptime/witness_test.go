@@ -1,10 +1,8 @@
 package uptime
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -15,27 +13,9 @@ import (
 	"rpp-node/prover/field"
 )
 
-func variant(t testing.TB, name string) Variant {
-	t.Helper()
-	v, err := VariantByName(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return v
-}
-
-func sample(t testing.TB, v Variant, size int) *Witness {
-	t.Helper()
-	w, err := v.Sample(size, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return w
-}
-
 // Each fault is named, with what to do.
 func TestImpossibleWitness(t *testing.T) {
-	v := variant(t, "hour-3")
+	v := suite.Variant(t, "hour-3")
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
@@ -62,41 +42,10 @@ func TestImpossibleWitness(t *testing.T) {
 		{"signature", "heartbeats[1].signature: invalid signature", func(w *Witness, x *Window, h *Heartbeat) { h.Signature.Values[2][0] ^= 1 }},
 		{"no hour", "no full hour is completed", func(w *Witness, x *Window, h *Heartbeat) { x.Heartbeats = x.Heartbeats[:2] }},
 	} {
-		w := sample(t, v, 3)
+		w := suite.Sample(t, v, 3, 3)
 		x := &w.Windows[0]
 		c.spoil(w, x, &x.Heartbeats[1])
-		_, _, err := Traces(v, w)
-		if !errors.Is(err, ErrWitness) || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), ";") {
-			t.Errorf("%s: %v, want an error that says %q and a remedy", c.name, err, c.says)
-		}
-		if _, err := Statement(v, w); !errors.Is(err, ErrWitness) {
-			t.Errorf("%s: Statement: %v", c.name, err)
-		}
-	}
-}
-
-// proven checks the traces of w, and that they state what Statement computes without
-// them.
-func proven(t *testing.T, v Variant, w *Witness) {
-	t.Helper()
-	traces, publics, err := Traces(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := Circuit(v).Check(traces, publics); err != nil {
-		t.Fatal(err)
-	}
-	for i, h := range LogHeights(v)[0] {
-		if traces[i].Height() != 1<<h {
-			t.Errorf("table %d: %d rows, want 2^%d", i, traces[i].Height(), h)
-		}
-	}
-	p, err := Statement(v, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !reflect.DeepEqual(p.Lists(v), publics) {
-		t.Error("the traces state other public values than Statement")
+		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }
 
@@ -107,7 +56,7 @@ func TestHonest(t *testing.T) {
 			if n > v.capacity() || n == 0 || v.capacity() > 100 && (i != 3 || testing.Short()) {
 				continue
 			}
-			t.Run(fmt.Sprintf("%s/%d", v.Name, n), func(t *testing.T) { proven(t, v, sample(t, v, n)) })
+			t.Run(fmt.Sprintf("%s/%d", v.Name, n), func(t *testing.T) { suite.Provable(t, v, suite.Sample(t, v, n, 3)) })
 		}
 	}
 }
@@ -115,8 +64,8 @@ func TestHonest(t *testing.T) {
 // Consecutive proofs credit the hours of one long run, and no second twice: the record
 // that one leaves is the one that the next starts from.
 func TestConsecutiveWindows(t *testing.T) {
-	v := variant(t, "batch-2x3")
-	w := sample(t, v, 3)
+	v := suite.Variant(t, "batch-2x3")
+	w := suite.Sample(t, v, 3, 3)
 	first := w.Windows[0]
 	next, hours := first.Record.Credit(first.Heartbeats[2].Time)
 	if hours == 0 || next.Proven != first.Heartbeats[2].Time {
@@ -136,8 +85,8 @@ func TestConsecutiveWindows(t *testing.T) {
 }
 
 func TestClaims(t *testing.T) {
-	v := variant(t, "batch-2x3")
-	w := sample(t, v, 6)
+	v := suite.Variant(t, "batch-2x3")
+	w := suite.Sample(t, v, 6, 3)
 	claims, err := Claims(v, w)
 	if err != nil || len(claims) != 2 {
 		t.Fatalf("%d claims, %v", len(claims), err)

@@ -2,21 +2,21 @@ package small
 
 import (
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/circuit/circuittest/fixture"
+	"rpp-node/prover/circuit/circuittest"
 )
 
 // Chain is the chain ID of all samples whose statement names a chain.
-const Chain = fixture.Chain
+const Chain = circuittest.Chain
 
 // Sample describes a witness that can be generated.
 type Sample struct {
-	fixture.Sample
+	circuittest.Sample
 	family string
 }
 
 // Samples lists the samples of a family, the smallest variant first.
 func Samples(family string) (list []Sample) {
-	for _, s := range fixture.Of(family).Samples {
+	for _, s := range circuittest.FixtureOf(family).Samples {
 		list = append(list, Sample{s, family})
 	}
 	return list

@@ -14,9 +14,8 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-// Every cell of every table is changed, one at a time. Of vote exactly those are free that
-// Free lists; of the shared tables those that their packages' own tests list, and of P2
-// none.
+// The free cells of vote are exactly those that Free lists, and P2 has none. The packages of the
+// other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
 	shape := tables.Shape{Validators: 8, Witnesses: 8, Reputation: 4}
 	circuit := tables.Circuit("tampered", shape)
@@ -52,24 +51,9 @@ func TestEveryCell(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := circuit.Check(traces, publics); err != nil {
-				t.Fatal(err)
-			}
-			loose := map[circuittest.Cell]bool{}
-			for _, cell := range circuittest.Loose(circuit, traces, publics) {
-				loose[cell] = true
-				if cell.Table == tables.TableP2 {
-					t.Errorf("table p2, row %d, column %d is free", cell.Row, cell.Column)
-				}
-			}
-			vote := traces[tables.TableVote]
-			for row := range vote.Height() {
-				for column := range vote.Width {
-					if free := sheet.Free(row, column); free != loose[circuittest.Cell{Table: tables.TableVote, Row: row, Column: column}] {
-						t.Errorf("row %d, column %d: listed as free: %v, not so", row, column, free)
-					}
-				}
-			}
+			circuittest.CheckFree(t, circuit, traces, publics, map[int]func(row, column int) bool{
+				tables.TableVote: sheet.Free, tables.TableP2: nil,
+			})
 		})
 	}
 }

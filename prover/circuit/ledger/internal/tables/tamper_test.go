@@ -11,9 +11,8 @@ import (
 	"rpp-node/prover/circuit/transaction"
 )
 
-// Every cell of every table is changed, one at a time. Of access exactly those are free that
-// Free says; of the shared tables those that their packages' own tests list, and of P2 and
-// Range8 none.
+// The free cells of access are exactly those that Free lists, and P2 and Range8 have none. The packages of the
+// other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
 	opened := 0
 	for _, c := range []struct {
@@ -43,23 +42,13 @@ func TestEveryCell(t *testing.T) {
 		}
 		access := traces[tables.TableAccess]
 		opened += tables.Opens(access.Values)
-		circuit := v.Circuit()
-		loose := map[circuittest.Cell]bool{}
-		for _, cell := range circuittest.Loose(circuit, traces, publics) {
-			loose[cell] = true
-			if cell.Table == tables.TableP2 || cell.Table == tables.TableRange8 {
-				t.Errorf("%s: table %s, row %d, column %d is free", name, circuit.Tables[cell.Table].Name, cell.Row, cell.Column)
-			}
-		}
 		shape := tables.Shape{Transactions: v.Transactions, Block: c.f.Block, Appends: true}
-		for row := range access.Height() {
-			for column := range access.Width {
-				free := tables.Free(shape, access.Row(row), column)
-				if free != loose[circuittest.Cell{Table: tables.TableAccess, Row: row, Column: column}] {
-					t.Errorf("%s: row %d, column %d: listed as free: %v, not so", name, row, column, free)
-				}
-			}
-		}
+		free := func(row, column int) bool { return tables.Free(shape, access.Row(row), column) }
+		t.Run(name, func(t *testing.T) {
+			circuittest.CheckFree(t, v.Circuit(), traces, publics, map[int]func(row, column int) bool{
+				tables.TableAccess: free, tables.TableP2: nil, tables.TableRange8: nil,
+			})
+		})
 	}
 	if opened == 0 {
 		t.Error("no sample opens an account: choose other seeds")

@@ -12,9 +12,8 @@ import (
 // free lists, by table, the cells that no constraint and no message binds: those of rows
 // that stand for nothing, and the inverse of a count that is 0. That they are free is
 // tested, so the list is exact.
-func free(s Shape, traces []matrix.Matrix, removed int) [tableCount]func(row, col int) bool {
-	no := func(row, col int) bool { return false }
-	return [tableCount]func(row, col int) bool{
+func free(s Shape, traces []matrix.Matrix, removed int) map[int]func(row, col int) bool {
+	return map[int]func(row, col int) bool{
 		TableChain: func(row, col int) bool {
 			segment := col >= chainSegment && col < chainInverse
 			return segment && row != s.Blocks-1 || col == chainInverse && removed == 0
@@ -28,8 +27,8 @@ func free(s Shape, traces []matrix.Matrix, removed int) [tableCount]func(row, co
 			flags := len(r) - 2 // real, last
 			return r[flags] == 0 && col < flags
 		},
-		TableP2:     no,
-		TableRange8: no,
+		TableP2:     nil,
+		TableRange8: nil,
 	}
 }
 
@@ -63,22 +62,7 @@ func TestEveryCell(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := circuit.Check(traces, publics); err != nil {
-				t.Fatal(err)
-			}
-			loose := map[circuittest.Cell]bool{}
-			for _, cell := range circuittest.Loose(circuit, traces, publics) {
-				loose[cell] = true
-			}
-			freed := free(c.shape, traces, c.removed)
-			for table, m := range traces {
-				for i := range m.Values {
-					cell := circuittest.Cell{Table: table, Row: i / m.Width, Column: i % m.Width}
-					if is := freed[table](cell.Row, cell.Column); is != loose[cell] {
-						t.Errorf("table %s row %d column %d: listed as free %v, not so", circuit.Tables[table].Name, cell.Row, cell.Column, is)
-					}
-				}
-			}
+			circuittest.CheckFree(t, circuit, traces, publics, free(c.shape, traces, c.removed))
 		})
 	}
 }

@@ -13,9 +13,8 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-// Every cell of every table is changed, one at a time. Of beat exactly those are free that
-// Free lists; of the shared tables those that their packages' own tests list, and of P2
-// and Range8 none.
+// The free cells of beat are exactly those that Free lists, and P2 and Range8 have none. The packages of the
+// other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
 	single, batch := tables.Shape{Windows: 1, Rows: 4}, tables.Shape{Windows: 2, Rows: 4}
 	for _, c := range []struct {
@@ -46,24 +45,9 @@ func TestEveryCell(t *testing.T) {
 				t.Fatal(err)
 			}
 			circuit := tables.Circuit("tampered", c.shape)
-			if err := circuit.Check(traces, publics); err != nil {
-				t.Fatal(err)
-			}
-			loose := map[circuittest.Cell]bool{}
-			for _, cell := range circuittest.Loose(circuit, traces, publics) {
-				loose[cell] = true
-				if cell.Table == tables.TableP2 || cell.Table == tables.TableRange8 {
-					t.Errorf("table %s, row %d, column %d is free", circuit.Tables[cell.Table].Name, cell.Row, cell.Column)
-				}
-			}
-			beat := traces[tables.TableBeat]
-			for row := range beat.Height() {
-				for column := range beat.Width {
-					if free := sheet.Free(row, column); free != loose[circuittest.Cell{Table: tables.TableBeat, Row: row, Column: column}] {
-						t.Errorf("row %d, column %d: listed as free: %v, not so", row, column, free)
-					}
-				}
-			}
+			circuittest.CheckFree(t, circuit, traces, publics, map[int]func(row, column int) bool{
+				tables.TableBeat: sheet.Free, tables.TableP2: nil, tables.TableRange8: nil,
+			})
 		})
 	}
 }
