@@ -41,6 +41,9 @@ const (
 	baseRelease  = "37d3f8c"
 
 	hostCores, proofsInFlight = 8, 4
+	// referenceTime defines the simulated CPU, which resembles a Zen 3 core at 3 GHz: the host's CPU time for
+	// this proof in baseRelease. That program never changes, so scaling by it cannot hide a slower prover.
+	referenceTime = 100 * time.Millisecond
 )
 
 // feeding makes one proof over and over on the stand-in.
@@ -185,7 +188,7 @@ func median[T cmp.Ordered](values []T) T { return slices.Sorted(slices.Values(va
 // caches. A replay fails if the launches and downloads do not match the recording.
 func feedGate(t *testing.T) {
 	f, tape := newFeeding(t), filepath.Join(t.TempDir(), "tape")
-	turns, release := 1, func() time.Duration { return 0 }
+	turns, release := 1, func() time.Duration { return referenceTime }
 	if testenv.FullSize(t) {
 		turns, release = 9, f.release()
 	}
@@ -199,19 +202,20 @@ func feedGate(t *testing.T) {
 	t.Logf("%+v", n)
 	f.logKernels(warm.Calls)
 
-	var busy []float64
+	var busy, unscaled []float64
 	var kernels time.Duration
 	var bases, works, spans, turnWaits []time.Duration
 	for range turns {
 		bases = append(bases, release())
 		p := f.measure(want)
-		r := feed.Simulate(p, feed.H200, hostCores, proofsInFlight)
+		unscaled = append(unscaled, feed.Simulate(p, feed.H200, hostCores, proofsInFlight).Busy)
+		r := feed.Simulate(p.Scaled(referenceTime.Seconds()/bases[len(bases)-1].Seconds()), feed.H200, hostCores, proofsInFlight)
 		busy, kernels, works, spans = append(busy, r.Busy), r.Kernels, append(works, p.Host.Work()), append(spans, p.Host.Span())
 		turnWaits = append(turnWaits, r.TurnWait)
 		t.Logf("release %v; work %v, span %v; %+v", bases[len(bases)-1], p.Host.Work(), p.Host.Span(), r)
 	}
-	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f modelled_busy=%.2f\n",
-		n.Blocking, float64(n.UpBytes)/1e6, float64(n.DownBytes)/1e6, float64(n.NTTBytes)/1e9, median(busy))
+	fmt.Printf("gpu-feed blocking=%d up_mb=%.1f down_mb=%.1f ntt_gb=%.2f modelled_busy=%.2f unscaled_busy=%.2f\n",
+		n.Blocking, float64(n.UpBytes)/1e6, float64(n.DownBytes)/1e6, float64(n.NTTBytes)/1e9, median(busy), median(unscaled))
 	if n.Blocking > maxBlocking || n.Allocations > 0 || n.NTTBytes == 0 {
 		t.Errorf("%+v; a warm proof must run NTTs, allocate nothing, and block at most %d times", n, maxBlocking)
 	}

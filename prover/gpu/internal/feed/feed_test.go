@@ -2,6 +2,7 @@ package feed
 
 import (
 	"math"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -34,6 +35,20 @@ func TestCount(t *testing.T) {
 		if _, err := Parse(trace); err == nil {
 			t.Errorf("%q is accepted", trace)
 		}
+	}
+}
+
+func TestScaled(t *testing.T) {
+	proof := func(unit time.Duration) Proof {
+		return Proof{
+			Host:  span.Task{{Serial: 2 * unit, Loop: []span.Task{{{Serial: 3 * unit}}}}, {Serial: unit}},
+			Ends:  []time.Duration{2 * unit, 6 * unit},
+			Calls: []Call{{At: unit, Kind: "launch", Work: Work{Instructions: 1000}}},
+		}
+	}
+	slow := proof(4 * ms)
+	if got := slow.Scaled(0.25); !reflect.DeepEqual(got, proof(ms)) || !reflect.DeepEqual(slow, proof(4*ms)) {
+		t.Errorf("a quarter of %+v is %+v", slow, got)
 	}
 }
 

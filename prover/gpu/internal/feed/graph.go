@@ -14,6 +14,31 @@ type Proof struct {
 	Calls []Call
 }
 
+// Scaled returns the proof on a host that needs factor times as long for each task.
+func (p Proof) Scaled(factor float64) Proof {
+	scale := func(d time.Duration) time.Duration { return time.Duration(float64(d) * factor) }
+	scaled := Proof{Host: scaleTask(p.Host, scale)}
+	for _, end := range p.Ends {
+		scaled.Ends = append(scaled.Ends, scale(end))
+	}
+	for _, c := range p.Calls {
+		c.At = scale(c.At)
+		scaled.Calls = append(scaled.Calls, c)
+	}
+	return scaled
+}
+
+func scaleTask(task span.Task, scale func(time.Duration) time.Duration) span.Task {
+	scaled := make(span.Task, len(task))
+	for i, step := range task {
+		scaled[i].Serial = scale(step.Serial)
+		for _, inner := range step.Loop {
+			scaled[i].Loop = append(scaled[i].Loop, scaleTask(inner, scale))
+		}
+	}
+	return scaled
+}
+
 // A resource does one activity at a time, except that there are several cores and any number of delays.
 type resource int
 
