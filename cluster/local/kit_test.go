@@ -39,7 +39,7 @@ type world struct {
 
 	mu      sync.Mutex
 	callers map[string]*caller.Caller // guarded by mu; validators by tenant
-	nonce   atomic.Uint64             // of samples: each world proves its own
+	nonce   atomic.Uint64             // seeds the samples; all worlds prove the same series, whose nonces are recorded
 }
 
 // rules say how devices misbehave. The zero value has them behave.
@@ -105,13 +105,9 @@ func (j *journal) String() string {
 // count says how often nodes have logged a text.
 func (j *journal) count(text string) int { return strings.Count(j.String(), text) }
 
-// worlds counts those that were made. It seeds their samples, whose grinding is luck.
-var worlds atomic.Uint64
-
 // newWorld starts a cluster whose devices obey rules.
 func newWorld(ctx context.Context, dir string, voters, workers int, change ...func(*Options)) (*world, error) {
 	w := &world{callers: map[string]*caller.Caller{}}
-	w.nonce.Store(worlds.Add(1) << 32)
 	if os.Getenv("RPP_TEST_LOG") != "" {
 		w.log.also = os.Stderr
 	}
@@ -251,7 +247,7 @@ func (w *world) validator(ctx context.Context, t *testing.T, tenant string) *cal
 	return c
 }
 
-// witness makes a sample that nobody else has.
+// witness makes a sample that this world has not seen.
 func (w *world) witness(t *testing.T) []byte {
 	t.Helper()
 	return witnesses(t, []uint64{w.nonce.Add(1)})[0]

@@ -55,11 +55,10 @@ func TestFamilies(t *testing.T) {
 		}
 	}
 	p := scriptParams()
-	p.Dir = scripts
 	setup := p.Setup
 	p.Setup = func(env *testscript.Env) error {
 		env.Setenv("WITNESSES", witnesses)
 		return setup(env)
 	}
-	testscript.Run(t, p)
+	runScripts(t, scripts, p)
 }

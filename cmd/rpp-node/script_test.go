@@ -6,11 +6,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"rpp-node/prover/testenv"
 	"rpp-node/store/keydir"
 )
 
@@ -18,7 +20,7 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"rpp-node": main})
 }
 
-// scriptPatience ends scripts that hang.
+// scriptPatience ends a script that hangs.
 const scriptPatience = 12 * time.Minute
 
 // TestScripts runs the scripts of testdata/script, each a use of the command line as an
@@ -39,17 +41,37 @@ const scriptPatience = 12 * time.Minute
 //	hiding NAME [KEY=NUMBER]...  write NAME.circuit, NAME.statement and NAME.traces of a hiding circuit
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	p := scriptParams()
-	p.Dir = filepath.Join("testdata", "script")
-	testscript.Run(t, p)
+	runScripts(t, filepath.Join("testdata", "script"), scriptParams())
 }
+
+// runScripts runs the scripts of a folder in parallel. The deadline of each script counts from its own start.
+func runScripts(t *testing.T, dir string, p testscript.Params) {
+	files, err := filepath.Glob(filepath.Join(dir, "*.txt*"))
+	if len(files) == 0 {
+		t.Fatalf("%s has no scripts: %v", dir, err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), func(t *testing.T) {
+			t.Parallel()
+			p := p
+			p.Files, p.Deadline = []string{file}, time.Now().Add(scriptPatience)
+			testscript.RunT(startedTest{t}, p)
+		})
+	}
+}
+
+// startedTest runs a script in the test itself, instead of in a subtest that would have to wait for its turn.
+type startedTest struct{ *testing.T }
+
+func (t startedTest) Run(_ string, script func(testscript.T)) { script(t) }
+func (startedTest) Parallel()                                 {}
+func (startedTest) Verbose() bool                             { return testing.Verbose() }
 
 // scriptParams are those of all scripts, but for where they are.
 func scriptParams() testscript.Params {
 	return testscript.Params{
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Deadline:            time.Now().Add(scriptPatience),
 		Setup: func(env *testscript.Env) error {
 			root, err := filepath.Abs(filepath.Join("..", ".."))
 			env.Setenv("VECTORS", filepath.Join(root, "prover", "testdata", "vectors", "batch2"))
@@ -57,6 +79,7 @@ func scriptParams() testscript.Params {
 			env.Setenv("AGGREGATES", filepath.Join(root, "prover", "aggregate", "testdata"))
 			env.Setenv("DOCS", filepath.Join(root, "docs"))
 			env.Setenv("GOGC", os.Getenv("GOGC")) // as the child processes of other tests inherit it
+			env.Setenv(testenv.RecordVariable, os.Getenv(testenv.RecordVariable))
 			env.Values[processesKey{}] = processes{}
 			return err
 		},

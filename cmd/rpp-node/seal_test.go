@@ -1,6 +1,0 @@
-package main
-
-import "rpp-node/cluster/identity/identitytest"
-
-// These tests create many clusters, and none of them is about the cost of guessing a passphrase.
-func init() { identitytest.SealCheaply() }
