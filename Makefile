@@ -3,6 +3,12 @@
 
 .DEFAULT_GOAL := help
 
+export GOFLAGS := $(shell GOFLAGS='$(GOFLAGS)'; . .ci/env 2> /dev/null; echo "$$GOFLAGS")
+export CGO_ENABLED := 0
+
+# These targets mostly run the compiler, which is faster if it collects garbage less often.
+check lint kernels compat licence-check vuln generate: export GOGC = 400
+
 # How long each fuzz target runs.
 FUZZTIME ?= 5s
 
@@ -28,7 +34,7 @@ build: ## build bin/rpp-node
 	@.ci/build
 
 static: ## build a static bin/rpp-node, which needs no libraries and cannot use GPUs
-	CGO_ENABLED=0 go build -buildvcs=auto -tags nogpu -o bin/rpp-node ./cmd/rpp-node
+	go build -buildvcs=auto -tags nogpu -o bin/rpp-node ./cmd/rpp-node
 
 install: ## install the program, manual pages, shell completion and systemd units below PREFIX (default: /usr/local)
 	@.ci/build
@@ -58,11 +64,8 @@ compare-shards: ## time state/block-512 on one worker, shared among one-core wor
 
 ##### Check
 
-# The race target leaves out these packages, because their goroutines share no data.
-alone := /(scheduler|cmd/tools/(policy|release|requirements|licences/judge))$$|/prover/(lookup|codec|soundness|spec|container|interop|internal/unistark|chain/.*|circuit/(circuittest|witness|consensus|ledger|pruning|uptime|gadget)(/.*)?)$$
-
 .PHONY: test test-rust test-rust-full check race fuzz lint licence-check vuln
-test: ## run all Go tests, and list the skipped tests in the last line
+test: ## run all Go tests, and list the slowest, failed and skipped tests
 	scripts/test.sh --unit --integration
 
 test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3
@@ -72,11 +75,11 @@ test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tes
 	.ci/rust full
 
 check: ## run vet and the short tests; use it before every commit
-	GOGC=400 go vet ./...
-	GOGC=400 go test -vet=off -short ./...
+	go vet ./...
+	go test -vet=off -short ./...
 
-race: ## run the short tests of concurrent packages under the race detector
-	.ci/race '$(alone)'
+race: ## run the short tests of concurrent packages under the race detector; ALL=1 adds the sequential packages
+	.ci/race
 
 .PHONY: release release-check
 release: ## build a release of the commit into dist/ (see scripts/build_release.sh for options)
@@ -100,7 +103,7 @@ test-manipulation: ## forge quorums and manipulate proofs of every family, and s
 kernels: ## run the kernel tests with this CPU's other kernel sets; ALL=1 runs all tests of the prover
 	.ci/kernels
 
-cross: ## check that rpp-node compiles for Linux on arm64, and for macOS on arm64 and amd64
+cross: ## check that rpp-node compiles for Linux and macOS on arm64; ALL=1 adds macOS on amd64
 	.ci/cross
 
 arm64: ## compile for arm64, and run the short kernel tests under qemu-user
@@ -113,7 +116,11 @@ web := cluster/console/web
 $(web)/node_modules: $(web)/package-lock.json
 	npm ci --silent --prefix $(web)
 
-lint: $(web)/node_modules ## check formatting, project rules and go.mod; run vet, staticcheck, tsc and oxlint (needs Node 20)
+# These scripts are older than the rule that shell scripts must pass shellcheck. Add no script to the list.
+unlinted := .ci/differing .ci/fuzz .ci/gates .ci/kernels .ci/kubernetes scripts/build_release.sh scripts/try_gpu.sh
+lint: $(web)/node_modules ## check formatting, project rules and go.mod; run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
+	shellcheck -x -P SCRIPTDIR $(filter-out $(unlinted),$(shell git ls-files .ci '*.sh'))
+	go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 	npm run --silent --prefix $(web) lint
 	go vet -C $(web) .
 	go run ./cmd/tools/policy
@@ -129,12 +136,16 @@ vuln: ## scan for known vulnerabilities; VULNDB names an offline database (defau
 
 ##### Generate
 
-.PHONY: generate generate-check
+.PHONY: generate generate-check nonces
 generate: ## run all generators (needs clang-15 and npm)
 	go generate ./...
 
 generate-check: ## fail if a generated file differs from the output of its generator
 	.ci/generated
+
+nonces: ## run the tests, and record the proof-of-work nonces that they use
+	@used=$$(mktemp) && RPP_TEST_RECORD_NONCES=$$used GOFLAGS='$(GOFLAGS) -count=1' scripts/test.sh && \
+	LC_ALL=C sort -u $$used > prover/testenv/testdata/nonces.txt && rm $$used
 
 ##### Gates
 #

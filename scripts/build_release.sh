@@ -77,9 +77,10 @@ version=$version+$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=%
 
 # The environment of the machine must not influence the compiler.
 unset GOEXPERIMENT GODEBUG GOOS GOARCH
-export GOTOOLCHAIN GOFLAGS=-trimpath CGO_ENABLED=0 GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
+. .ci/env
+export GOTOOLCHAIN GOFLAGS=$build_flags GOAMD64=v1 GOARM64=v8.0 GOWORK=off LC_ALL=C
 GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
-program() { go build -buildvcs=true -tags "$tags" -ldflags='-s -w' -o "$1" ./cmd/rpp-node; }
+program() { go build -buildvcs=true -tags "$tags" -o "$1" ./cmd/rpp-node; }
 
 program bin/rpp-node # built for this machine, because it must run to write the manual pages
 go build -buildvcs=false -o "$work/release" ./cmd/tools/release

@@ -1,18 +1,19 @@
 #!/usr/bin/env bash
 # Runs the checks that take too long for every change, keeps their logs, and reports the results:
-#   scripts/nightly.sh run [NAME=COMMAND ...]
+#   scripts/nightly.sh run [NAME | NAME=COMMAND ...]
 #   scripts/nightly.sh report
 # Each night has a folder in NIGHTLY (default: nightly/), which is named by its date and holds one
 # log for each step. The last 30 folders are kept. A step also fails if the machine prevented one of
 # its checks. 'report' shows the last three nights. It exits with 0 only if all three ran and
-# passed, which is required for a release. This line makes cron start a run at 02:00:
+# passed, which is required for a release. Without the hosted workflow, use a line like this for cron:
 #   0 2 * * * cd /path/to/checkout && git pull -q && scripts/nightly.sh run
 set -euo pipefail
 
 steps=(
   'test=scripts/test.sh --backend plonky3 --unit --integration'
   'rust=make test-rust-full'
-  'race=make race'
+  'race=ALL=1 make race'
+  'cross=ALL=1 make cross'
   'kernels=ALL=1 make kernels'
   'arm64=ALL=1 make arm64'
   'fuzz=make fuzz FUZZTIME=30s'
@@ -32,12 +33,17 @@ today=$(date -u -d "${NIGHT:-today}" +%F) # NIGHT sets the date, to repeat a mis
 
 run() {
   [ $# -gt 0 ] || set -- "${steps[@]}"
-  local night=$nights/$today failed=0 step name start verdict
+  local night=$nights/$today failed=0 step name start verdict known chosen=()
+  for step; do
+    for known in "${steps[@]}"; do [ "${known%%=*}" != "$step" ] || step=$known; done
+    [[ $step == *=* ]] || { echo "nightly: there is no step '$step'; the steps are: ${steps[*]%%=*}" >&2; exit 2; }
+    chosen+=("$step")
+  done
   collect_skips
   rm -rf "$night"
   mkdir -p "$night"
   git rev-parse HEAD > "$night/commit"
-  for step; do
+  for step in "${chosen[@]}"; do
     name=${step%%=*} start=$SECONDS verdict=ok
     : > "$RPP_SKIPS"
     bash -c "${step#*=}" > "$night/$name.log" 2>&1 < /dev/null || verdict=FAILED failed=1

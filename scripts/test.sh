@@ -2,8 +2,8 @@
 # Runs the Go tests:
 #   scripts/test.sh [--backend plonky3] [--unit] [--integration] [--logs logs]
 # The unit tests cover the prover, the scheduler and the store. The integration tests start nodes
-# and clusters. Default: both. The output is also saved in LOGS/test.log, and the last line lists
-# the skipped tests. The exit code is 0 only if no test has failed.
+# and clusters. Default: both. The output is also saved in LOGS/test.log, which ends with
+# all skipped tests. The exit code is 0 only if no test has failed.
 set -euo pipefail
 
 unit=(./prover/... ./scheduler/... ./store/...)
@@ -18,7 +18,7 @@ while [ $# -gt 0 ]; do
   esac
   case $1 in
     --unit) packages+=("${unit[@]}") ;;
-    --integration) packages=("${integration[@]}" "${packages[@]}") ;;
+    --integration) packages=("${integration[@]}" ${packages[@]+"${packages[@]}"}) ;;
     --backend | --logs)
       [ -n "${2:-}" ] || usage "$1 needs a value"
       if [ "$1" = --logs ]; then logs=$2; elif [ "$2" != plonky3 ]; then usage "--backend $2: the only backend is plonky3"; fi
@@ -32,14 +32,18 @@ mkdir -p "$logs"
 log=$(realpath -- "$logs")/test.log
 
 cd "$(dirname "$0")/.."
+. .ci/env
 . .ci/skips
 collect_skips
 code=0
 # 'make check' and 'make lint' run vet. Tests have small heaps, so the garbage collector would run
-# all the time with the default GOGC.
-GOGC=${GOGC:-400} go test -json -vet=off -timeout 20m "${packages[@]}" 2>&1 | go run ./cmd/tools/testreport | tee "$log" || code=$?
+# all the time with the default GOGC. Tests of clusters mostly wait, so more of them run than there are cores.
+slots=$(($(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN) + 2))
+GOGC=${GOGC:-400} go test -json -vet=off -p "$slots" -parallel "$slots" -timeout 60m "${packages[@]}" 2>&1 | go run ./cmd/tools/testreport | tee "$log" || code=$?
 passed=$(grep -c '^ok ' "$log" || true)
 failed=$(grep -c $'^FAIL\t' "$log" || true)
 [ "$code" != 0 ] || [ "$passed" != 0 ] || { echo 'test: no test has run' >&2; code=1; }
-echo "test packages=$passed failed=$failed log=$log $(skip_summary)"
+skip_summary >> "$log"
+skips_of missing | sed 's/^/skipped: /'
+echo "test packages=$passed failed=$failed log=$logs/test.log skipped=$(skips_of missing | grep -c '') seconds=$SECONDS"
 exit "$code"

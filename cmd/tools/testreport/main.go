@@ -1,6 +1,6 @@
 // Command testreport turns the output of 'go test -json' back into text, and records the tests
-// that were skipped. Without -v, it prints one line for each package and the output of failed
-// tests. With -v, it prints everything.
+// that were skipped. Without -v, it prints one line for each package that has tests, the output of
+// failed tests, and lists of the slowest and the failed tests. With -v, it prints everything.
 //
 // It appends each skipped test to the file that RPP_SKIPS names, in the format of .ci/skips.
 // Its exit code does not depend on the results of the tests, so use it with 'set -o pipefail'.

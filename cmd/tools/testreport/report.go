@@ -16,11 +16,18 @@ import (
 // event is one line of 'go test -json'. Test is empty if the event concerns the whole package.
 type event struct {
 	Action, Package, Test, Output string
+	Elapsed                       float64 // in seconds
+}
+
+// name returns the folder of the event's package, followed by its test.
+func (e event) name() string {
+	return strings.TrimSuffix(strings.TrimPrefix(e.Package, "rpp-node/")+"."+e.Test, ".")
 }
 
 // report reads events from in. It writes text to out, and one line for each skipped test to skips.
 func report(in io.Reader, out, skips io.Writer, verbose bool) error {
 	pending := map[string][]event{} // by package: the output of tests that have not passed
+	var ends []event
 	for lines := bufio.NewReader(in); ; {
 		line, err := lines.ReadBytes('\n')
 		if len(line) == 0 {
@@ -35,6 +42,9 @@ func report(in io.Reader, out, skips io.Writer, verbose bool) error {
 		}
 		if verbose || e.Action == "build-output" {
 			io.WriteString(out, e.Output)
+		}
+		if e.Action == "pass" || e.Action == "fail" {
+			ends = append(ends, e)
 		}
 		switch {
 		case e.Action == "output":
@@ -53,7 +63,7 @@ func report(in io.Reader, out, skips io.Writer, verbose bool) error {
 				}
 			}
 		case e.Test == "" && (e.Action == "pass" || e.Action == "skip" || e.Action == "fail"):
-			if output := pending[e.Package]; !verbose && len(output) > 0 {
+			if output := pending[e.Package]; !verbose && len(output) > 0 && e.Action != "skip" { // a skipped package has no tests
 				if e.Action != "fail" {
 					output = output[len(output)-1:] // the line with "ok"
 				}
@@ -66,6 +76,7 @@ func report(in io.Reader, out, skips io.Writer, verbose bool) error {
 		for _, output := range pending { // 'go test' was interrupted
 			printOutput(out, output)
 		}
+		printSummary(out, ends)
 	}
 	return nil
 }
@@ -91,5 +102,5 @@ func skipLine(e event, output string) string {
 	if hardware, ok := strings.CutPrefix(reason, testenv.HardwarePrefix); ok {
 		return "hardware\t" + hardware + "\n"
 	}
-	return fmt.Sprintf("missing\t%s.%s (%s)\n", strings.TrimPrefix(e.Package, "rpp-node/"), e.Test, reason)
+	return fmt.Sprintf("missing\t%s (%s)\n", e.name(), reason)
 }

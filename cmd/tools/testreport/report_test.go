@@ -34,6 +34,23 @@ func TestReport(t *testing.T) {
 	}
 }
 
+func TestSummary(t *testing.T) {
+	const events = `{"Action":"output","Package":"rpp-node/none","Output":"?\trpp-node/none\t[no test files]\n"}
+{"Action":"skip","Package":"rpp-node/none"}
+{"Action":"pass","Package":"rpp-node/a","Test":"TestSlow","Elapsed":2}
+{"Action":"pass","Package":"rpp-node/a","Test":"TestSlower","Elapsed":30}
+{"Action":"fail","Package":"rpp-node/a","Test":"TestBad/case","Elapsed":0.1}
+{"Action":"fail","Package":"rpp-node/a","Test":"TestBad","Elapsed":0.1}
+{"Action":"fail","Package":"rpp-node/a","Elapsed":33}
+{"Action":"fail","Package":"rpp-node/unbuilt"}
+`
+	const want = "slow:  30.0s a.TestSlower\nslow:   2.0s a.TestSlow\nfailed: a.TestBad/case\nfailed: unbuilt\n"
+	var out strings.Builder
+	if err := report(strings.NewReader(events), &out, &out, false); err != nil || out.String() != want {
+		t.Errorf("error %v, output:\n%swant:\n%s", err, &out, want)
+	}
+}
+
 // Only a check that the machine prevented makes the strict form of .ci/skips fail.
 func TestLastLine(t *testing.T) {
 	const script = "../../../.ci/skips"

@@ -1,0 +1,12 @@
+name: tools
+description: Installs Go and Node in the Debian container of a job.
+runs:
+  using: composite
+  steps:
+    # The container runs as root, but the runner's user owns the checkout.
+    - run: git config --global --add safe.directory '*'
+      shell: bash
+    - uses: actions/setup-go@v5
+      with: {go-version-file: go.mod}
+    - uses: actions/setup-node@v4
+      with: {node-version: 20}

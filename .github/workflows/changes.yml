@@ -1,0 +1,41 @@
+name: changes
+on:
+  push: {branches: [main]}
+  pull_request:
+  workflow_call:
+permissions: {contents: read}
+
+jobs:
+  ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04]
+        steps: [gates-small, race kernels, compat test-rust, lint licence-check vuln cross generate-check]
+        include:
+          - {runner: ubuntu-24.04-arm, steps: kernels test-rust}
+    runs-on: ${{ matrix.runner }}
+    # The tests need Debian's packages, and the privilege to create namespaces and TAP devices.
+    container: {image: 'rust:1-bookworm', options: --privileged --init}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # The earlier releases are built from the history.
+      - uses: ./.github/actions/tools
+      - run: .ci/run ${{ matrix.steps }}
+
+  # This job does what a newcomer does, with only Go, git and make, and without root. '.ci/run test'
+  # would fail on these runners, because it permits no skipped test, and one test needs cgroup version 1.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
+      - uses: actions/setup-go@v5
+        with: {go-version-file: go.mod}
+      - run: make demo test

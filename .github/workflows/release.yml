@@ -1,0 +1,20 @@
+name: release
+on:
+  push: {tags: ['v*']}
+permissions: {contents: read}
+
+jobs:
+  checks:
+    uses: ./.github/workflows/changes.yml
+
+  # The result is not signed. A maintainer builds the same bytes with --sign-key, and publishes them.
+  build:
+    needs: checks
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with: {go-version-file: go.mod, cache: false}
+      - run: scripts/build_release.sh
+      - uses: actions/upload-artifact@v4
+        with: {name: dist, path: dist}
