@@ -17,10 +17,10 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 	"rpp-node/cmd/rpp-node/internal/votekey"
 	"rpp-node/prover/circuit/gadget"
 )
@@ -111,7 +111,7 @@ func readFiles(t *testing.T, dir string) {
 			return err
 		},
 		"root.sealed": func(file string) error {
-			sealed, err := rootca.ReadSealedRoot(file)
+			sealed, err := admin.ReadSealedRoot(file)
 			if err != nil {
 				return err
 			}

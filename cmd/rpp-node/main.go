@@ -19,7 +19,6 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/aggregatecmd"
-	"rpp-node/cmd/rpp-node/internal/auditcmd"
 	"rpp-node/cmd/rpp-node/internal/bench"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -31,7 +30,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/planner"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
@@ -63,12 +61,12 @@ type commands struct {
 	Console  webconsole.ConsoleCmd `cmd:"" group:"operate" help:"Open the cluster's web console in a browser."`
 	Keys     keycmd.Cmd            `cmd:"" group:"operate" help:"Derive, list, verify and rotate the keys of circuits."`
 	Capacity planner.Cmd           `cmd:"" group:"operate" help:"Report device use, forecast load and plan a fleet."`
-	Root     rootca.Cmd            `cmd:"" group:"operate" help:"Show, use or replace the root certificate authority."`
+	Root     admin.RootCmd         `cmd:"" group:"operate" help:"Show, use or replace the root certificate authority."`
 	Recover  serve.RecoverCmd      `cmd:"" group:"operate" help:"Rebuild a cluster from a backup after losing every voter."`
 
 	Diag     incident.DiagCmd     `cmd:"" group:"investigate" help:"Find out why proofs are slow."`
 	Incident incident.Cmd         `cmd:"" group:"investigate" help:"Freeze a circuit family and verify its proofs again."`
-	Audit    auditcmd.Cmd         `cmd:"" group:"investigate" help:"Show, export and verify a node's audit log."`
+	Audit    admin.AuditCmd       `cmd:"" group:"investigate" help:"Show, export and verify a node's audit log."`
 	Evidence incident.EvidenceCmd `cmd:"" group:"investigate" help:"Collect or verify a signed archive of a cluster's state."`
 
 	Demo      demo.Cmd           `cmd:"" group:"local" help:"Prove and verify a sample of every circuit family."`

@@ -10,7 +10,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cmd/rpp-node/internal/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -28,8 +27,8 @@ type ClusterCmd struct {
 	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
 	Circuits   clusterCircuitsCmd   `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
-	Backup     backup.Cmd           `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
-	Restore    backup.RestoreCmd    `cmd:"" help:"Replace the cluster's replicated state with a backup."`
+	Backup     backupCmd            `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
+	Restore    restoreCmd           `cmd:"" help:"Replace the cluster's replicated state with a backup."`
 	RotateKey  rotateGossipCmd      `cmd:"" name:"rotate-gossip-key" help:"Replace the key that encrypts gossip, the membership messages between nodes."`
 	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`
 	Control    controlCmd           `cmd:"" name:"dual-control" help:"Require two users to approve dangerous commands, and approve or reject requests."`

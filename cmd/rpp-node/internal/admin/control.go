@@ -15,7 +15,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
 // controlCmd is dual control.
@@ -116,7 +115,7 @@ type controlApproveCmd struct {
 	remote.Flags
 	Request uint64 `arg:"" help:"Number of the request, as shown by 'cluster dual-control show'."`
 	Root    string `help:"Approve with the root CA key in this file (root.sealed), so that no approvers are needed. Use this flag when too few approvers are left." placeholder:"FILE" type:"path"`
-	rootca.PassphraseFlag
+	PassphraseFlag
 }
 
 func (c *controlApproveCmd) Help() string {
@@ -129,7 +128,7 @@ func (c *controlApproveCmd) Help() string {
 func (c *controlApproveCmd) Run(e *cli.Env) error {
 	var root *identity.CA
 	if c.Root != "" {
-		sealed, err := rootca.ReadSealedRoot(c.Root)
+		sealed, err := ReadSealedRoot(c.Root)
 		if err != nil {
 			return err
 		}

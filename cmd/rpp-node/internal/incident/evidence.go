@@ -19,7 +19,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
-	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -118,7 +118,7 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 		to.SetAddresses([]string{v.ApiAddress})
 		var log bytes.Buffer
 		one, cancel := context.WithTimeout(ctx, nodePatience)
-		err := auditcmd.Read(one, to, of, func(lines []byte) error { log.Write(lines); return nil })
+		err := admin.ReadAudit(one, to, of, func(lines []byte) error { log.Write(lines); return nil })
 		cancel()
 		m.Add("nodes/"+v.Name+"/audit.jsonl", log.Bytes())
 		if err != nil {

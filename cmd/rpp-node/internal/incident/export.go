@@ -14,7 +14,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/evidence"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -134,7 +134,7 @@ func addJobs(ctx context.Context, to *caller.Caller, m *evidence.Manifest, jobs 
 	_ = t.Write([]string{"job", "state", "accepted", "finished", "proof", "made by", "code", "reason"}) // Flush tells its error
 	proofs := 0
 	for _, j := range jobs {
-		_ = t.Write(auditcmd.Cells(hex.EncodeToString(j.Id), validator.StateName(j.State), output.Timestamp(j.AcceptedMs), output.Timestamp(j.FinishedMs), hex.EncodeToString(j.ProofDigest), j.Device, j.Code, j.Reason))
+		_ = t.Write(admin.CSVCells(hex.EncodeToString(j.Id), validator.StateName(j.State), output.Timestamp(j.AcceptedMs), output.Timestamp(j.FinishedMs), hex.EncodeToString(j.ProofDigest), j.Device, j.Code, j.Reason))
 		if len(j.ProofDigest) == 0 || proofs == maxExportedProofs {
 			continue
 		}
@@ -158,7 +158,7 @@ func addTables(m *evidence.Manifest) error {
 		if !ok {
 			continue
 		}
-		table, err := auditcmd.Table(f.Content)
+		table, err := admin.AuditTable(f.Content)
 		if err != nil {
 			return err
 		}

@@ -44,7 +44,7 @@ func (c *capacityReportCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	r, err := c.read(c.Load, c.Range)
+	r, err := c.read(c.Load, c.TimeRange)
 	if err != nil {
 		return err
 	}

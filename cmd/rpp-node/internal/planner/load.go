@@ -15,7 +15,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/load"
-	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -32,12 +32,12 @@ const (
 
 // LoadSource says which cluster's load, and of which time.
 type LoadSource struct {
-	auditcmd.Range
+	admin.TimeRange
 	remote.Flags
 }
 
 // read takes a time of a file, or of the cluster's recording.
-func (f *LoadSource) read(name string, of auditcmd.Range) (*load.Recording, error) {
+func (f *LoadSource) read(name string, of admin.TimeRange) (*load.Recording, error) {
 	period := of.Request()
 	if period.UntilMs != 0 && period.UntilMs <= period.SinceMs {
 		return nil, exit.UsageError(errors.New("--until: must be later than --since"))
@@ -93,14 +93,14 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 // recordings reads --load and --rates. --since and --until are of the first that is a recording.
 // Unless withLoad is set, --load is ignored and jobs is nil.
 func (f *questionFlags) recordings(withLoad bool) (jobs, rates *load.Recording, err error) {
-	ofRates := f.Range
+	ofRates := f.TimeRange
 	switch _, absent := os.Stat(f.Load); {
 	case !withLoad:
 	case absent != nil && strings.Contains(f.Load, "="):
 		jobs, err = capacity.Generate(f.Load, f.For, f.Seed)
 	default:
-		jobs, err = f.read(f.Load, f.Range)
-		ofRates = auditcmd.Range{}
+		jobs, err = f.read(f.Load, f.TimeRange)
+		ofRates = admin.TimeRange{}
 	}
 	if err != nil || f.Rates == "" {
 		return jobs, cmp.Or(jobs, &load.Recording{}), err
@@ -121,7 +121,7 @@ func (c *capacityRecordCmd) Help() string {
 }
 
 func (c *capacityRecordCmd) Run(e *cli.Env) error {
-	r, err := c.read(live, c.Range)
+	r, err := c.read(live, c.TimeRange)
 	if err != nil {
 		return err
 	}

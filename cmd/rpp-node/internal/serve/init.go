@@ -17,11 +17,11 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
 // InitCmd is 'rpp-node init', which creates a cluster and the data directory of its first voter.
@@ -135,14 +135,14 @@ func (c *InitCmd) found(e *cli.Env, k config.Config, disk identity.FS, passphras
 // passphrase finds what seals the root, or makes it.
 func (c *InitCmd) passphrase() (text string, made bool, err error) {
 	if c.Passphrase != "" {
-		b, err := fileio.Read(c.Passphrase, rootca.MaxPassphraseFile)
+		b, err := fileio.Read(c.Passphrase, admin.MaxPassphraseFile)
 		if err != nil {
 			return "", false, fmt.Errorf("--passphrase-file: %w", err)
 		}
-		return rootca.PassphraseCandidates(b)[0], false, nil
+		return admin.PassphraseCandidates(b)[0], false, nil
 	}
 	if text := os.Getenv("RPP_PASSPHRASE"); text != "" {
-		return rootca.PassphraseCandidates([]byte(text))[0], false, nil
+		return admin.PassphraseCandidates([]byte(text))[0], false, nil
 	}
 	b := make([]byte, 20)
 	if _, err := rand.Read(b); err != nil {

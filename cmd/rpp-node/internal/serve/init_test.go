@@ -14,8 +14,8 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
 // failing is a disk on which only so many files can be written: the machine stopped then.
@@ -85,7 +85,7 @@ func TestInitIsRepeatable(t *testing.T) {
 
 func checkFounded(t *testing.T, data string, r initResult, again bool) {
 	t.Helper()
-	s, err := rootca.ReadSealedRoot(r.Root)
+	s, err := admin.ReadSealedRoot(r.Root)
 	if err != nil {
 		t.Fatal(err)
 	}

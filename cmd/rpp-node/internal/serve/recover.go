@@ -14,10 +14,9 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
-	"rpp-node/cmd/rpp-node/internal/backup"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/rootca"
 )
 
 // RecoverCmd is 'rpp-node recover', which rebuilds a cluster from a backup after the loss of every
@@ -28,7 +27,7 @@ type RecoverCmd struct {
 	Root    string   `help:"The cluster's sealed root: the root.sealed file from 'rpp-node init'." required:"" placeholder:"FILE" type:"path"`
 	ChainID *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. It is needed only if no job in the backup contains the chain ID." placeholder:"N"`
 	Floor   *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs. Use the same value as for 'rpp-node init'. Default: 100." placeholder:"100"`
-	rootca.PassphraseFlag
+	admin.PassphraseFlag
 	JSON bool `help:"Print the result as JSON."`
 }
 
@@ -83,11 +82,11 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	if err := notMember(k.Node.Data); err != nil {
 		return err
 	}
-	sealed, err := rootca.ReadSealedRoot(c.Root)
+	sealed, err := admin.ReadSealedRoot(c.Root)
 	if err != nil {
 		return fmt.Errorf("--root: %w", err)
 	}
-	f, closeBackup, err := backup.Open(c.Backup)
+	f, closeBackup, err := admin.OpenBackup(c.Backup)
 	if err != nil {
 		return fmt.Errorf("--backup: %w", err)
 	}

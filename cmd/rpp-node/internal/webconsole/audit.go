@@ -13,7 +13,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
-	"rpp-node/cmd/rpp-node/internal/auditcmd"
+	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/store/audit"
 )
@@ -69,9 +69,9 @@ func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames)
 			l := list[i]
 			r := &consolev1.AuditRecord{
 				Node: voter, Sequence: l.Sequence, AtMs: l.AtMS, Action: l.Action,
-				Actor: names.readable(l.Actor), Subject: names.readable(l.Subject), Detail: names.readable(auditcmd.Detail(l)),
+				Actor: names.readable(l.Actor), Subject: names.readable(l.Subject), Detail: names.readable(admin.AuditDetail(l)),
 			}
-			if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail, l.Actor, l.Subject, auditcmd.Detail(l))), search) {
+			if strings.Contains(strings.ToLower(fmt.Sprintln(r.Action, r.Subject, r.Actor, r.Detail, l.Actor, l.Subject, admin.AuditDetail(l))), search) {
 				found = append(found, r)
 			}
 		}
@@ -144,5 +144,5 @@ func (v *viewer) extend(ctx context.Context, tail *auditTail, voter *rppv1.Membe
 		return err
 	}
 	defer to.Close()
-	return auditcmd.Read(ctx, to, &rppv1.ReadAuditRequest{From: tail.next, Last: auditRead}, func(lines []byte) error { return auditcmd.EachRecord(lines, tail.add) })
+	return admin.ReadAudit(ctx, to, &rppv1.ReadAuditRequest{From: tail.next, Last: auditRead}, func(lines []byte) error { return admin.EachAuditRecord(lines, tail.add) })
 }

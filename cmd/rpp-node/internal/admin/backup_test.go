@@ -1,4 +1,4 @@
-package backup
+package admin
 
 import (
 	"os"
@@ -22,13 +22,13 @@ func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []fsm.JobID
-	for _, j := range (&Cmd{}).jobsWithProofs(s) {
+	for _, j := range (&backupCmd{}).jobsWithProofs(s) {
 		got = append(got, j.ID)
 	}
 	if want := []fsm.JobID{s.Histories("")[0].Head, s.LiveAggregations()[0].JobAt(1)}; !slices.Equal(got, want) {
 		t.Errorf("the backup has the proofs of %v, want %v", got, want)
 	}
-	if all := (&Cmd{Proofs: true}).jobsWithProofs(s); len(all) != 3 {
+	if all := (&backupCmd{Proofs: true}).jobsWithProofs(s); len(all) != 3 {
 		t.Errorf("a backup with all proofs has %d proofs, want 3", len(all))
 	}
 	var warnings strings.Builder

@@ -1,4 +1,4 @@
-package rootca
+package admin
 
 import (
 	"encoding/hex"
@@ -10,8 +10,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
-// Cmd is 'rpp-node root', the group of commands that use a cluster's sealed root CA.
-type Cmd struct {
+// RootCmd is 'rpp-node root', the group of commands that use a cluster's sealed root CA.
+type RootCmd struct {
 	Show    rootShowCmd    `cmd:"" help:"Show which cluster a sealed root belongs to, and when its certificate expires."`
 	Sign    rootSignCmd    `cmd:"" help:"Use the root CA to renew the voters' intermediate CA certificates (issuers)."`
 	Replace rootReplaceCmd `cmd:"" help:"Replace the root CA certificate with a new one before it expires."`

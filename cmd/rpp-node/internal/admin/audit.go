@@ -1,4 +1,4 @@
-package auditcmd
+package admin
 
 import (
 	"encoding/hex"
@@ -22,8 +22,8 @@ import (
 	"rpp-node/store/audit"
 )
 
-// Cmd is 'rpp-node audit', the group of commands that read and verify a node's audit log.
-type Cmd struct {
+// AuditCmd is 'rpp-node audit', the group of commands that read and verify a node's audit log.
+type AuditCmd struct {
 	Show   auditShowCmd   `cmd:"" help:"Show the latest audit records of a running node."`
 	Export auditExportCmd `cmd:"" help:"Write the audit records of a running node to a file."`
 	Verify auditVerifyCmd `cmd:"" help:"Verify the hash chain of a node's audit log, or of an exported log. Exits with code 1 if a record was changed."`

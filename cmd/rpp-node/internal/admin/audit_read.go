@@ -1,4 +1,4 @@
-package auditcmd
+package admin
 
 import (
 	"bytes"
@@ -66,8 +66,8 @@ func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Mem
 	return nil, fault.New(fault.CodeNoMember, "the cluster has no node %q", name)
 }
 
-// Read streams audit records from a node, and passes them to each as JSON lines.
-func Read(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
+// ReadAudit streams audit records from a node, and passes them to each as JSON lines.
+func ReadAudit(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
 	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
 	if err != nil {
 		return err
@@ -81,13 +81,13 @@ func Read(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, e
 	return stream.Err()
 }
 
-// Range holds the flags that select audit records by time.
-type Range struct {
+// TimeRange holds the flags that select audit records by time.
+type TimeRange struct {
 	Since cli.Time `help:"Include only records after this time: a duration before now (such as 24h) or a timestamp. Default: no limit." placeholder:"24h|TIME"`
 	Until cli.Time `help:"Include only records before this time, in the same format as --since. Default: no limit." placeholder:"1h|TIME"`
 }
 
-func (r *Range) Request() *rppv1.ReadAuditRequest {
+func (r *TimeRange) Request() *rppv1.ReadAuditRequest {
 	req := &rppv1.ReadAuditRequest{}
 	if !r.Since.IsZero() {
 		req.SinceMs = r.Since.UnixMilli()
@@ -100,7 +100,7 @@ func (r *Range) Request() *rppv1.ReadAuditRequest {
 
 type auditShowCmd struct {
 	auditSource
-	Range
+	TimeRange
 	Last uint32 `help:"Number of most recent records to show, or 0 for all. Default: 50." default:"50"`
 }
 
@@ -117,13 +117,13 @@ func (c *auditShowCmd) Run(e *cli.Env) error {
 		req := c.Request()
 		req.Last = c.Last
 		t := output.NewTable(e.Out, "RECORD", "TIME", "ACTION", "SUBJECT", "BY", "DETAIL")
-		err := Read(ctx, to, req, func(lines []byte) error {
+		err := ReadAudit(ctx, to, req, func(lines []byte) error {
 			if c.JSON {
 				_, err := e.Out.Write(lines)
 				return err
 			}
-			return EachRecord(lines, func(r audit.Record) error {
-				t.Row(fmt.Sprint(r.Sequence), output.Timestamp(r.AtMS), r.Action, r.Subject, r.Actor, Detail(r))
+			return EachAuditRecord(lines, func(r audit.Record) error {
+				t.Row(fmt.Sprint(r.Sequence), output.Timestamp(r.AtMS), r.Action, r.Subject, r.Actor, AuditDetail(r))
 				return nil
 			})
 		})
@@ -134,7 +134,7 @@ func (c *auditShowCmd) Run(e *cli.Env) error {
 	})
 }
 
-func EachRecord(lines []byte, do func(audit.Record) error) error {
+func EachAuditRecord(lines []byte, do func(audit.Record) error) error {
 	for line := range bytes.Lines(lines) {
 		var r audit.Record
 		if err := json.Unmarshal(line, &r); err != nil {
@@ -147,7 +147,7 @@ func EachRecord(lines []byte, do func(audit.Record) error) error {
 	return nil
 }
 
-func Detail(r audit.Record) string {
+func AuditDetail(r audit.Record) string {
 	var list []string
 	for _, p := range r.Detail {
 		list = append(list, p.Key+"="+p.Value)
@@ -157,7 +157,7 @@ func Detail(r audit.Record) string {
 
 type auditExportCmd struct {
 	auditSource
-	Range
+	TimeRange
 	Out string `short:"o" required:"" help:"File to write the records to." type:"output"`
 	CSV bool   `name:"csv" help:"Write CSV for a spreadsheet. Default: JSON with one record per line, which 'audit verify --export' can verify."`
 }
@@ -172,13 +172,13 @@ func (c *auditExportCmd) Run(e *cli.Env) error {
 			return err
 		}
 		var b bytes.Buffer
-		err := Read(ctx, to, c.Request(), func(lines []byte) error { b.Write(lines); return nil })
+		err := ReadAudit(ctx, to, c.Request(), func(lines []byte) error { b.Write(lines); return nil })
 		if err != nil {
 			return err
 		}
 		file, records := b.Bytes(), bytes.Count(b.Bytes(), []byte("\n"))
 		if c.CSV {
-			if file, err = Table(file); err != nil {
+			if file, err = AuditTable(file); err != nil {
 				return err
 			}
 		}
@@ -193,20 +193,20 @@ func (c *auditExportCmd) Run(e *cli.Env) error {
 	})
 }
 
-// Table converts exported JSON lines to CSV.
-func Table(lines []byte) ([]byte, error) {
+// AuditTable converts exported JSON lines to CSV.
+func AuditTable(lines []byte) ([]byte, error) {
 	var b bytes.Buffer
 	t := csv.NewWriter(&b)
 	_ = t.Write([]string{"record", "time", "action", "subject", "by", "detail"}) // Flush tells its error
-	err := EachRecord(lines, func(r audit.Record) error {
-		return t.Write(Cells(fmt.Sprint(r.Sequence), time.UnixMilli(r.AtMS).UTC().Format(time.RFC3339Nano), r.Action, r.Subject, r.Actor, Detail(r)))
+	err := EachAuditRecord(lines, func(r audit.Record) error {
+		return t.Write(CSVCells(fmt.Sprint(r.Sequence), time.UnixMilli(r.AtMS).UTC().Format(time.RFC3339Nano), r.Action, r.Subject, r.Actor, AuditDetail(r)))
 	})
 	t.Flush()
 	return b.Bytes(), errors.Join(err, t.Error())
 }
 
-// Cells escapes the values that a spreadsheet would otherwise interpret as formulas.
-func Cells(list ...string) []string {
+// CSVCells escapes the values that a spreadsheet would otherwise interpret as formulas.
+func CSVCells(list ...string) []string {
 	for i, s := range list {
 		if strings.ContainsAny(s[:min(len(s), 1)], "=+-@\t\r") {
 			list[i] = "'" + s
@@ -232,7 +232,7 @@ func (c *auditVerifyCmd) verifyRunning(e *cli.Env) error {
 		}
 		from, to_ := io.Pipe()
 		go func() {
-			to_.CloseWithError(Read(ctx, to, &rppv1.ReadAuditRequest{}, func(lines []byte) error {
+			to_.CloseWithError(ReadAudit(ctx, to, &rppv1.ReadAuditRequest{}, func(lines []byte) error {
 				_, err := to_.Write(lines)
 				return err
 			}))

@@ -1,4 +1,4 @@
-package rootca
+package admin
 
 import (
 	"context"

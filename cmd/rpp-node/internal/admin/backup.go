@@ -1,4 +1,4 @@
-package backup
+package admin
 
 import (
 	"bytes"
@@ -33,14 +33,14 @@ const (
 	backupDigestBytes = 32
 )
 
-// Cmd writes the replicated state to a file.
-type Cmd struct {
+// backupCmd writes the replicated state to a file.
+type backupCmd struct {
 	remote.Flags
 	Out    string `short:"o" help:"File to write the backup to." required:"" type:"output"`
 	Proofs bool   `help:"Include the released proofs, so that 'cluster restore' and 'rpp-node recover' can restore them too."`
 }
 
-func (c *Cmd) Help() string {
+func (c *backupCmd) Help() string {
 	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
 		"proofs. It contains the tenants' registered circuits, unencrypted. It contains the heads of histories, and " +
 		"the proofs that unfinished aggregations need. With --proofs, it also contains all other " +
@@ -63,7 +63,7 @@ type backupResult struct {
 	Lost     uint32 `json:"jobs_lost,omitempty"`
 }
 
-func (c *Cmd) Run(e *cli.Env) error {
+func (c *backupCmd) Run(e *cli.Env) error {
 	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
 		b, digest, err := c.fetch(ctx, to, &rppv1.BackupRequest{})
 		if err != nil {
@@ -118,7 +118,7 @@ func stateOf(b []byte) (*fsm.State, error) {
 }
 
 // withArtifacts writes a backup and, behind it, its registered circuits and its proofs.
-func (c *Cmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, s *fsm.State, r *backupResult) error {
+func (c *backupCmd) withArtifacts(ctx context.Context, e *cli.Env, from *caller.Caller, w io.Writer, state []byte, s *fsm.State, r *backupResult) error {
 	if _, err := w.Write(state); err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func warnOfHeads(w io.Writer, s *fsm.State, lacking fsm.JobID) {
 
 // jobsWithProofs lists the jobs whose proofs go into the backup. Without --proofs, these are the jobs that
 // unfinished aggregations and histories need.
-func (c *Cmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
+func (c *backupCmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
 	if !c.Proofs {
 		return s.NeededProofs()
 	}
@@ -183,7 +183,7 @@ func (c *Cmd) jobsWithProofs(s *fsm.State) (all []*fsm.Job) {
 }
 
 // fetch downloads the state or a blob of a circuit, and checks its digest.
-func (c *Cmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
+func (c *backupCmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupRequest) (b, digest []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, max(c.Timeout, remote.LongTimeout))
 	defer cancel()
 	stream, err := from.Cluster.Backup(ctx, connect.NewRequest(req))
@@ -210,26 +210,26 @@ func (c *Cmd) fetch(ctx context.Context, from *caller.Caller, req *rppv1.BackupR
 	return b, digest, nil
 }
 
-// RestoreCmd is 'rpp-node cluster restore', which replaces the replicated state with a backup.
-type RestoreCmd struct {
+// restoreCmd is 'rpp-node cluster restore', which replaces the replicated state with a backup.
+type restoreCmd struct {
 	remote.Flags
 	File   string `arg:"" help:"Backup file, written by 'cluster backup'." type:"path"`
 	Digest string `help:"Restore only if the backup has this digest, which 'cluster backup' printed. This detects tampering, because an attacker can also change the digest that is stored inside the file." placeholder:"HEX"`
 	Yes    bool   `help:"Confirm that everything that happened after the backup will be discarded. The command does nothing without this flag."`
 }
 
-func (c *RestoreCmd) Help() string {
+func (c *restoreCmd) Help() string {
 	return "Proofs that the cluster has deleted are restored if the backup was made with --proofs. A job whose proof " +
 		"or witness no longer exists fails with C410-lost, and can be submitted again. The restore does not change" +
 		" members, quarantines or voting keys.\n\nExamples:\n  rpp-node cluster restore cluster.backup --yes " +
 		"--data a\n  rpp-node cluster restore cluster.backup --digest 5a1e... --yes --data a"
 }
 
-func (c *RestoreCmd) Run(e *cli.Env) error {
+func (c *restoreCmd) Run(e *cli.Env) error {
 	if !c.Yes {
 		return exit.UsageError(fmt.Errorf("a restore discards everything that happened after the backup: add --yes to confirm"))
 	}
-	f, close, err := Open(c.File)
+	f, close, err := OpenBackup(c.File)
 	if err != nil {
 		return err
 	}
@@ -266,7 +266,7 @@ func (c *RestoreCmd) Run(e *cli.Env) error {
 }
 
 // returnProofs sends the leader the proofs and circuits of a backup that it lacks, and counts the proofs.
-func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Caller, f *backup.File) (count int, _ error) {
+func (c *restoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Caller, f *backup.File) (count int, _ error) {
 	circuits := map[fsm.Digest]bool{}
 	if s, err := stateOf(f.Restorable); err == nil { // otherwise the leader refuses the restore, or is newer
 		circuits = circuitBlobs(s)
@@ -302,8 +302,8 @@ func (c *RestoreCmd) returnProofs(ctx context.Context, e *cli.Env, to *caller.Ca
 	}
 }
 
-// Open opens a backup file. The caller must call close when it has finished reading.
-func Open(name string) (f *backup.File, close func() error, err error) {
+// OpenBackup opens a backup file. The caller must call close when it has finished reading.
+func OpenBackup(name string) (f *backup.File, close func() error, err error) {
 	r, err := os.Open(name)
 	if err != nil {
 		return nil, nil, exit.UsageError(err)

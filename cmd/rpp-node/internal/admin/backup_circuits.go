@@ -1,4 +1,4 @@
-package backup
+package admin
 
 import (
 	"context"
@@ -26,7 +26,7 @@ func circuitBlobs(s *fsm.State) map[fsm.Digest]bool {
 
 // addCircuits adds each blob of the registered circuits once. A circuit that the cluster has removed since the state
 // was read is left out, and its tenant registers it again at the next use.
-func (c *Cmd) addCircuits(ctx context.Context, e *cli.Env, from *caller.Caller, out *backup.Writer, s *fsm.State, r *backupResult) error {
+func (c *backupCmd) addCircuits(ctx context.Context, e *cli.Env, from *caller.Caller, out *backup.Writer, s *fsm.State, r *backupResult) error {
 	added := map[fsm.Digest]bool{}
 	for _, circuit := range s.Circuits("") {
 		for d := range circuit.Blobs() {
