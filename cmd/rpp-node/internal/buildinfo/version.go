@@ -40,8 +40,14 @@ var ID = sync.OnceValue(func() string {
 // changed marks a revision that is not all that was built from.
 const changed = "+changes"
 
+// commit is the revision that 'make build' sets through the linker.
+var commit string
+
 // Revision is the commit that the binary was built from, if the build recorded it.
 func Revision() string {
+	if commit != "" {
+		return commit
+	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "unknown"
