@@ -1,8 +1,8 @@
 package aggregate
 
 import (
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -20,7 +20,7 @@ const (
 )
 
 // Cost predicts what a node job takes on a device with that many workers, without compiling its program.
-// The cells count the work as registered.Cells does, so they include the blow-up and the grinding. The
+// The cells count the work as driver.Cells does, so they include the blow-up and the grinding. The
 // bits are those that Verify reports.
 func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 	own, l, err := s.locateJob(sp)
@@ -35,7 +35,7 @@ func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 	return c, nil
 }
 
-func (l *layer) cells() uint64 { return registered.Cells(l.system(), []int{l.logRows}) }
+func (l *layer) cells() uint64 { return driver.Cells(l.system(), []int{l.logRows}) }
 
 func (l *layer) peakBytes(workers int) int64 {
 	return proving.PeakBytes(l.system(), []int{l.logRows}, workers) + programBytes + runBytes

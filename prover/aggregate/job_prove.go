@@ -5,12 +5,11 @@ import (
 	"fmt"
 
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
-	"rpp-node/prover/verifier"
 )
 
 // Key is the proving key of one program. A device of a cluster holds such keys one by one, so that it
@@ -72,31 +71,19 @@ func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte,
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
 	}
-	want.Proof, err = proving.Accelerate(o, func(o proving.Options) ([]byte, error) { return k.prove(run, &want.Record, o) })
+	job := k.loaded.job(run, o.Device)
+	job.Admit = func(m driver.Mode) (driver.Tidy, error) {
+		if !m.GPU {
+			o.Accelerator = nil
+		}
+		how, err := o.AdmitTraces(k.loaded.key, []int{k.loaded.logRows}, programBytes+runBytes)
+		return how.Begin, err // it also calls o.Begin
+	}
+	want.Proof, err = job.Prove(stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator})
 	if err != nil {
 		return nil, err
 	}
 	return want.Encode(), nil
-}
-
-// prove proves a run within the memory limit. It verifies a proof to which an accelerator has contributed.
-func (k *Key) prove(run *program.Run, r *Record, o proving.Options) ([]byte, error) {
-	st := k.prover.set.statement(k.listing, r)
-	how, err := o.AdmitTraces(k.loaded.key, st.LogHeights, programBytes+runBytes)
-	if err != nil {
-		return nil, err
-	}
-	proof, err := k.loaded.prove(run, how)
-	switch {
-	case err == nil && o.Accelerator != nil:
-		err = verifier.VerifyBytesOn(o.Device.For, k.loaded.key.Sys, st, proof, codec.MaxProofBytes)
-	case !errors.Is(err, stark.ErrContradiction) && !errors.Is(err, stark.ErrResult):
-		return proof, err
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: %s accepts its children, but the proof is not valid: %v", proving.ErrFault, k.listing.Name, err)
-	}
-	return proof, nil
 }
 
 // witnessOf returns the witness of a program's nodes.

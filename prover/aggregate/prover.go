@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -91,7 +92,7 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
-	proof, err := l.prove(run, o)
+	proof, err := l.job(run, o.Device).Prove(o)
 	if err != nil {
 		return nil, err
 	}
@@ -139,16 +140,12 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 	return run, nil
 }
 
-// prove returns the encoded proof of a run.
-func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
-	s := l.key.Sys
-	trace := l.Code.Trace(run.Memory, l.logRows, o.Device.For)
-	o.Consume = true
-	proof, err := stark.Prove(l.key, &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{run.Public[:]}}, o)
-	if err != nil {
-		return nil, err
-	}
-	return s.Codec().Encode(nil, proof), nil
+// job describes the proof of a run to the driver. It needs no diagnosis, because the run has succeeded.
+func (l *loaded) job(run *program.Run, dev device.Device) *driver.Job {
+	return &driver.Job{Key: l.key, Policy: driver.BuiltIn, Witness: func(driver.Mode) (*stark.Witness, error) {
+		trace := l.Code.Trace(run.Memory, l.logRows, dev.For)
+		return &stark.Witness{Traces: []matrix.Matrix{trace}, Publics: [][]field.Elem{run.Public[:]}}, nil
+	}}
 }
 
 // task is a node that is ready to run.

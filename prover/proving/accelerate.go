@@ -2,26 +2,20 @@ package proving
 
 import (
 	"errors"
-	"fmt"
 
-	"rpp-node/prover/field"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
 )
-
-// accelerate proves the witness on the accelerator.
-func (p *Prepared) accelerate(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
-	if o.Frugal {
-		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
-	}
-	return Accelerate(o, func(o Options) (*Made, error) {
-		made, err := p.whole(k, chainID, want, o)
-		return k.verified(o.Device, made, err)
-	})
-}
 
 // Accelerate makes an attempt, which returns ErrFault if its proof is spoiled. The accelerator of the
 // options is blamed for that only if the processor does better: a fault of the program must not cost a
 // cluster its GPUs.
+//
+// Deprecated: Make, Order.Make and Custom.ProveChecked apply this rule themselves.
 func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ error) {
 	made, spoiled := attempt(o)
 	if o.Accelerator == nil || !errors.Is(spoiled, ErrFault) {
@@ -31,10 +25,24 @@ func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ e
 	if _, err := attempt(o); err != nil {
 		return none, err
 	}
-	return none, blameAccelerator(spoiled)
+	return none, driver.BlameGPU(spoiled)
 }
 
-// blameAccelerator is the error for a proof that an accelerator has spoiled.
-func blameAccelerator(spoiled error) error {
-	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
+// AcceleratedFootprint is CustomFootprint for a proof on an accelerator. The CPU may have to finish that
+// proof, and it then keeps the values from which each commitment is extended.
+func AcceleratedFootprint(s *system.System, st *verifier.Statement, workers int) stark.Footprint {
+	return driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{GPU: true})
+}
+
+// ProveChecked is ProveWithSeed for options that may have an accelerator, which must support the circuit
+// (package capability). It verifies a proof to which the accelerator has contributed. If there is no valid
+// proof, the CPU proves again: the error wraps shard.ErrWrong only if the CPU's outcome is different.
+func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
+	w := driver.NewWitness(c.Sys, st, traces, seed)
+	job := driver.Job{Key: c.Key, Policy: driver.Local, Witness: func(driver.Mode) (*stark.Witness, error) { return w, nil }}
+	if o.Accelerator != nil { // a second attempt needs the same traces
+		job.Borrowed = true
+		defer driver.PutTraces(traces)
+	}
+	return job.Prove(o)
 }

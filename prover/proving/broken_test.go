@@ -7,29 +7,26 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 )
 
-// liar changes the traces of a witness the first times that they are made.
+// liar changes the traces of a witness.
 type liar struct {
 	circuit.Witness
 	change func(traces []matrix.Matrix)
-	times  *int // left; always if nil
 }
 
 func (l liar) Traces() ([]matrix.Matrix, [][]field.Elem, error) {
 	traces, publics, err := l.Witness.Traces()
-	if err != nil || l.times != nil && *l.times == 0 {
-		return traces, publics, err
+	if err == nil {
+		l.change(traces)
 	}
-	if l.times != nil {
-		*l.times--
-	}
-	l.change(traces)
 	return traces, publics, err
 }
 
@@ -61,7 +58,7 @@ func TestBrokenCircuit(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := c.Check(traces, publics)
-			putAll(traces)
+			driver.PutTraces(traces)
 			if want == nil {
 				continue // a free cell
 			}
@@ -139,22 +136,16 @@ func TestBrokenAndOfAnotherStatement(t *testing.T) {
 	}
 }
 
-// TestFault: a machine that breaks the traces of a witness that is right does not blame the
-// witness.
-func TestFault(t *testing.T) {
-	f := fix(t)
-	p, err := Prepare(f.spec.Family, f.witness)
-	if err != nil {
-		t.Fatal(err)
-	}
-	once := 1
-	p.Witness = liar{Witness: p.Witness, change: add(0, 0), times: &once}
-	_, err = p.Prove(&f.keys, chain, options())
-	var w *InvalidWitness
-	if !errors.Is(err, ErrFault) || !errors.Is(err, stark.ErrContradiction) || errors.As(err, &w) {
-		t.Errorf("%v, want a fault", err)
-	}
-	if _, err := p.Prove(&f.keys, chain, options()); err != nil {
-		t.Errorf("the next attempt: %v", err)
+func TestAccelerateBlamesOnlyIfTheCPUDoesBetter(t *testing.T) {
+	for onCPU, want := range map[error]error{nil: shard.ErrWrong, ErrFault: ErrFault} {
+		_, err := Accelerate(Options{Accelerator: failing{}}, func(o Options) (int, error) {
+			if o.Accelerator != nil {
+				return 0, ErrFault
+			}
+			return 0, onCPU
+		})
+		if !errors.Is(err, want) {
+			t.Errorf("%v, want %v", err, want)
+		}
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
@@ -56,39 +56,25 @@ func KeyBytes(s *system.System) (n int64) {
 // CustomFootprint predicts the memory of Custom.Prove from the shapes alone. Unlike the proofs of
 // the built-in families, these can have long periodic columns, and can themselves be large.
 func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frugal bool) stark.Footprint {
-	shapes := stark.Key{Sys: s}
-	f := shapes.Footprint(st.LogHeights, workers, true, true)
-	if frugal {
-		f = shapes.FrugalFootprint(st.LogHeights, workers)
-	}
-	var periods, extended int64 // of the periodic columns
-	for i, columns := range st.Periodic {
-		longest := 0
-		for _, column := range columns {
-			longest = max(longest, len(column))
-		}
-		period := int64(field.WordBytes * len(columns) * longest)
-		periods, extended = max(periods, period), max(extended, period<<s.Layout.Tables[i].LogChunks)
-	}
-	// The proof exists as values and as bytes, and the bytes are copied as they grow.
-	const proofCopies = 4
-	heap := periods + proofCopies*s.LeastProofBytes(st.LogHeights)
-	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap, f.Buffers+extended, f.Heap+heap
-	return f
+	return driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{Frugal: frugal})
 }
 
 // ChooseMode selects frugal mode if the normal mode exceeds the limit and frugal mode needs less
 // memory. The process needs otherBytes beside CustomFootprint, and the returned footprint includes
 // them. A limit of 0 is no limit.
 func ChooseMode(s *system.System, st *verifier.Statement, workers int, otherBytes, limit int64) (f stark.Footprint, frugal bool) {
-	f = CustomFootprint(s, st, workers, false)
-	if CheckMemory(f.Peak+otherBytes, limit) != nil {
-		if less := CustomFootprint(s, st, workers, true); less.Peak < f.Peak {
-			f, frugal = less, true
-		}
-	}
-	f.Peak += otherBytes
-	return f, frugal
+	c := driver.Shape{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes}.Choose(driver.Mode{}, limit)
+	return c.Footprint, c.Frugal
+}
+
+// CustomCells measures the work of a proof by the size of its commitments and quotient domains.
+func CustomCells(s *system.System, logHeights []int) (n float64) {
+	return driver.CommittedCells(s, logHeights)
+}
+
+// GrindingTries is the expected number of witnesses that a proof tries.
+func GrindingTries(s *system.System, logHeights []int) float64 {
+	return driver.GrindingTries(s, logHeights)
 }
 
 // Prove returns the encoded proof of a statement. It uses the traces up, also when it fails. For
@@ -103,35 +89,7 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // as the witness. The same seed and inputs give the same proof.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
 	o.Consume = true
-	return c.prove(c.masked(st, traces, seed), o)
-}
-
-// masked returns the witness, with its masks if the circuit hides and there is a seed.
-func (c *Custom) masked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
-	w := witnessOf(st, traces)
-	if c.Sys.Hides() && seed != nil {
-		w.Masks = mask.New(c.Sys.Ext.Base, seed, definition.EncodeBody(c.Sys), definition.EncodeStatement(st), traces)
-	}
-	return w
-}
-
-func witnessOf(st *verifier.Statement, traces []matrix.Matrix) *stark.Witness {
-	return &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
-}
-
-func (c *Custom) prove(w *stark.Witness, o stark.Options) ([]byte, error) {
-	if c.Sys.Ext.Wide() {
-		return proveEncoded[field.E8](c.Key, w, o)
-	}
-	return proveEncoded[field.E](c.Key, w, o)
-}
-
-func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
-	p, err := stark.ProveOf[T](k, w, o)
-	if err != nil {
-		return nil, err
-	}
-	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
+	return driver.ProveUnchecked(c.Key, driver.NewWitness(c.Sys, st, traces, seed), o)
 }
 
 // Diagnose checks traces row by row and returns the first reason why they have no valid proof, or
@@ -139,7 +97,7 @@ func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Optio
 // ErrTooFewChunks. None of them contains the value of a cell. The traces are put back.
 // If stop is not nil, an error from stop ends the check.
 func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop func() error) error {
-	defer putAll(traces)
+	defer driver.PutTraces(traces)
 	s := c.Sys
 	err := s.Circuit.Locate(traces, st.Publics, st.Periodic, stop)
 	if unbalanced, ok := errors.AsType[*air.BalanceError](err); ok {

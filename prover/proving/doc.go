@@ -13,6 +13,8 @@
 //   - Custom proves a user's own circuit. Order is such a proof as a job of a cluster, with the
 //     memory limit, the helpers and the assignment of blame that Make has for the families.
 //
+// The rules for modes, GPUs, helpers and blame are in package driver.
+//
 // The command line, a worker's device process and the voters use this package. It uses no clock and
 // no files. A caller that measures the stages is notified of each stage. Options.MemoryLimit sets
 // the heap limit of the whole process, and Options.KeepMemory sets the pace of its garbage

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
@@ -13,7 +14,7 @@ import (
 // The ways in which a request can be wrong, besides its witness.
 var (
 	// ErrKey says that a key is not the one that the spec names.
-	ErrKey = errors.New("proving: the key does not match the spec")
+	ErrKey = driver.ErrKey
 	// ErrSpec says that a spec asks for what its own key rules out.
 	ErrSpec = errors.New("proving: the spec contradicts its key")
 	// ErrDigest says that the witness is not the one that the spec names. Whoever
@@ -22,7 +23,7 @@ var (
 )
 
 // ErrFault says that a proof went wrong whose witness is right: whoever asked is not to blame.
-var ErrFault = errors.New("proving: hardware fault or software bug")
+var ErrFault = driver.ErrFault
 
 // InvalidWitness says that a witness proves nothing: it cannot be read, it breaks the
 // circuit, or it is of another statement than the spec's.

@@ -1,14 +1,17 @@
 package proving
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
 	"unsafe"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
@@ -17,8 +20,7 @@ import (
 // expand makes the traces on a device, and checks their sizes, which index memory from there on. The proof
 // shows almost for free whether they satisfy the circuit, so only a witness that is refused is checked row by row.
 //
-// With deferring set, the permutation tables are left for an accelerator to fill. The caller must then
-// call putGiven when the proof has ended.
+// With deferring set, the permutation tables are left for an accelerator to fill.
 func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Witness, error) {
 	tracer := gadget.Tracer{Loop: dev.For}
 	var mu sync.Mutex
@@ -32,7 +34,7 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 	}
 	traces, publics, err := circuit.TracesOn(p.Witness, tracer)
 	if err != nil {
-		putGiven(slices.Collect(maps.Values(deferred)))
+		driver.PutDeferred(slices.Collect(maps.Values(deferred)))
 		return nil, &InvalidWitness{Err: err}
 	}
 	w := &stark.Witness{Traces: traces, Publics: publics}
@@ -40,18 +42,22 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 		w.Deferred = append(w.Deferred, deferred[unsafe.SliceData(t.Values)])
 	}
 	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
-		putAll(traces)
-		putGiven(w.Deferred)
+		driver.PutTraces(traces)
+		driver.PutDeferred(w.Deferred)
 		return nil, &InvalidWitness{Broken: true, Err: err}
 	}
 	return w, nil
 }
 
-// putGiven gives back the columns from which deferred traces are computed.
-func putGiven(deferred []*matrix.Deferred) {
-	for _, d := range deferred {
-		if d != nil {
-			d.Given.Put()
-		}
+// diagnose returns where the witness breaks the circuit, or nil. A proof has used the traces up, so they are made again.
+func (p *Prepared) diagnose(c *air.Circuit) error {
+	traces, publics, err := p.Witness.Traces()
+	if err != nil {
+		return fmt.Errorf("%w: the first trace generation from the witness succeeded, but the second failed: %w", ErrFault, err)
 	}
+	defer driver.PutTraces(traces)
+	if err := c.Check(traces, publics); err != nil {
+		return &InvalidWitness{Broken: true, Err: err}
+	}
+	return nil
 }

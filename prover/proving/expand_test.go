@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
@@ -44,7 +45,7 @@ func TestDeferredTraces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer putAll(want)
+	defer driver.PutTraces(want)
 	for _, permutes := range []bool{false, true} {
 		var deferred []string
 		o := options()

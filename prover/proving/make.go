@@ -9,10 +9,9 @@ import (
 
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
-	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -62,6 +61,11 @@ type Options struct {
 	Begin func(stark.Stage)
 }
 
+// prover returns the options of the prove function.
+func (o *Options) prover() stark.Options {
+	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: o.Begin}
+}
+
 // Made is a proof just made.
 type Made struct {
 	File   *container.File
@@ -107,97 +111,72 @@ func (p *Prepared) prove(k *Keys, chainID uint64, want [][]field.Elem, o Options
 	if err != nil {
 		return nil, err
 	}
-	if o.Seat == nil && len(o.Helpers) > 0 {
-		o.Seat = new(Seat)
-		defer o.Seat.Release()
+	f := &container.File{
+		Family: k.VK.Family, Variant: k.VK.Variant, Profile: k.VK.Profile.Name, Hash: k.VK.Hash.String(), Field: k.VK.Field,
+		ChainID: chainID, Fingerprint: k.VK.Fingerprint(),
 	}
-	if err := fitsAny(k.PK, p.Variant.Heights, &o); err != nil {
+	group, release := o.group(f.Fingerprint, chainID)
+	defer release()
+	if err := o.fitsAny(k.PK, p.Variant.Heights, driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: group != nil}); err != nil {
 		return nil, err
 	}
-	if o.Seat != nil {
-		return p.share(k, chainID, want, o)
+	if o.Frugal && o.Accelerator != nil {
+		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
 	}
-	if o.Accelerator != nil {
-		return p.accelerate(k, chainID, want, o)
+	if group != nil && !o.HelpersHaveWitness {
+		group.Invitation.Witness = p.Witness.Binary()
 	}
-	return p.whole(k, chainID, want, o)
+	made, job := &Made{File: f}, p.job(k, group, &o)
+	admit := job.AdmitWitness
+	job.AdmitWitness = func(m driver.Mode, w *stark.Witness) (driver.Tidy, error) {
+		if f.LogHeights == nil { // a second attempt has the same statement
+			if err := p.describe(made, k, w, want, &o); err != nil {
+				return nil, err
+			}
+		}
+		return admit(m, w)
+	}
+	if f.Proof, err = job.Prove(o.prover()); err != nil {
+		return nil, err
+	}
+	return made, nil
 }
 
-// whole proves the witness with one participant.
-func (p *Prepared) whole(k *Keys, chainID uint64, want [][]field.Elem, o Options) (*Made, error) {
-	w, err := p.expand(k, o.Device, shard.FillsPermutations(o.Accelerator, k.PK.Sys.Ext.Base))
-	if err != nil {
-		return nil, err
-	}
-	defer putGiven(w.Deferred)
-	return p.conduct(k, chainID, w, want, o, stark.Options{Consume: true, Accelerator: o.Accelerator})
-}
-
-// conduct proves the expanded witness. how says whose the traces are, and who runs the steps.
-func (p *Prepared) conduct(k *Keys, chainID uint64, w *stark.Witness, want [][]field.Elem, o Options, how stark.Options) (*Made, error) {
-	traces, publics, ours := w.Traces, w.Publics, how.Consume
-	defer func() {
-		if ours {
-			putAll(traces)
-		}
-	}()
-	if want != nil && !slices.EqualFunc(publics, want, slices.Equal) {
-		for table, d := range w.Deferred {
-			d.Complete(traces[table], o.Device.For)
-		}
-		if err := k.PK.Sys.Circuit.Check(traces, publics); err != nil {
-			return nil, &InvalidWitness{Broken: true, Err: err}
-		}
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: its public values differ from those in the spec")}
-	}
-	if err := p.Variant.CheckPublics(publics, chainID); err != nil {
-		return nil, &InvalidWitness{Err: fmt.Errorf("witness: %w", err)}
-	}
-	heights := heightsOf(traces)
-	report, err := acceptable(k.VK, k.PK.Sys, heights, o.Floor)
-	if err != nil {
-		return nil, err
-	}
-	if o.Checked != nil {
-		o.Checked(report)
-	}
-	keep, err := o.admit(k.PK, heights)
-	if err != nil {
-		return nil, err
-	}
-	cells := uint64(0)
-	for _, t := range traces {
-		cells += uint64(len(t.Values))
-	}
-	ours = false
-	how.Device, how.Plan, how.Frugal = o.Device, o.Plan, o.Frugal
-	how.Begin = func(s stark.Stage) {
-		keep(s)
-		if o.Begin != nil {
-			o.Begin(s)
-		}
-	}
-	proof, err := stark.Prove(k.PK, w, how)
-	if errors.Is(err, stark.ErrContradiction) {
-		return nil, p.broken(k.PK.Sys.Circuit, err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &Made{
-		File: &container.File{
-			Family: k.VK.Family, Variant: k.VK.Variant, Profile: k.VK.Profile.Name, Hash: k.VK.Hash.String(), Field: k.VK.Field,
-			ChainID: chainID, Fingerprint: k.VK.Fingerprint(), LogHeights: heights, Publics: publics,
-			Proof: k.PK.Sys.Codec().Encode(nil, proof),
+// job describes the proof to the driver. The heights, and so the memory, are known only from the traces.
+func (p *Prepared) job(k *Keys, g *driver.Group, o *Options) *driver.Job {
+	return &driver.Job{
+		Key: k.PK, Policy: driver.BuiltIn, Group: g,
+		Witness: func(m driver.Mode) (*stark.Witness, error) {
+			return p.expand(k, o.Device, m.GPU && !m.Split && shard.FillsPermutations(o.Accelerator, k.PK.Sys.Ext.Base))
 		},
-		Report: report, Cells: cells,
-	}, nil
+		AdmitWitness: func(m driver.Mode, w *stark.Witness) (driver.Tidy, error) {
+			return o.admit(footprint(k.PK, driver.LogHeights(w.Traces), o.Device.Workers(), m))
+		},
+		Diagnose: func() error { return p.diagnose(k.PK.Sys.Circuit) },
+	}
 }
 
-func heightsOf(traces []matrix.Matrix) []int {
-	heights := make([]int, len(traces))
-	for i, t := range traces {
-		heights[i] = ntt.Log(t.Height())
+// describe checks the statement and the security of the expanded witness, and records both in made.
+func (p *Prepared) describe(made *Made, k *Keys, w *stark.Witness, want [][]field.Elem, o *Options) (err error) {
+	if want != nil && !slices.EqualFunc(w.Publics, want, slices.Equal) {
+		for table, d := range w.Deferred {
+			d.Complete(w.Traces[table], o.Device.For)
+		}
+		if err := k.PK.Sys.Circuit.Check(w.Traces, w.Publics); err != nil {
+			return &InvalidWitness{Broken: true, Err: err}
+		}
+		return &InvalidWitness{Err: fmt.Errorf("witness: its public values differ from those in the spec")}
 	}
-	return heights
+	f := made.File
+	if err := p.Variant.CheckPublics(w.Publics, f.ChainID); err != nil {
+		return &InvalidWitness{Err: fmt.Errorf("witness: %w", err)}
+	}
+	f.LogHeights, f.Publics = driver.LogHeights(w.Traces), w.Publics
+	for _, t := range w.Traces {
+		made.Cells += uint64(len(t.Values))
+	}
+	if made.Report, err = acceptable(k.VK, k.PK.Sys, f.LogHeights, o.Floor); err == nil && o.Checked != nil {
+		o.Checked(made.Report)
+	}
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/soundness"
@@ -203,7 +204,7 @@ func TestPredictor(t *testing.T) {
 	}
 	var fromKey int64
 	for _, h := range f.keys.VK.Heights {
-		fromKey = max(fromKey, footprint(f.keys.PK, h, 1, false).Peak)
+		fromKey = max(fromKey, footprint(f.keys.PK, h, 1, driver.Mode{}).Peak)
 	}
 	if small.PeakBytes != fromKey {
 		t.Errorf("%d bytes without a key, %d with it", small.PeakBytes, fromKey)

@@ -8,13 +8,14 @@ import (
 	"slices"
 	"sync"
 
+	"rpp-node/prover/driver"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 
 // Mebibytes converts bytes to MiB. It rounds up, so that the result is enough as a limit.
-func Mebibytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
+func Mebibytes(bytes int64) int64 { return driver.Mebibytes(bytes) }
 
 // What a process has in memory besides its mappings and what the Go runtime counts: the
 // program, or the part of it that a proof runs.
@@ -28,85 +29,48 @@ const (
 const witnessBytes = 22 << 20
 
 // footprint predicts the memory of a family's proof: its traces lie outside the Go heap.
-func footprint(pk *stark.Key, heights []int, workers int, frugal bool) stark.Footprint {
-	f := pk.Footprint(heights, workers, true, true)
-	if frugal {
-		f = pk.FrugalFootprint(heights, workers)
-	}
+func footprint(pk *stark.Key, heights []int, workers int, m driver.Mode) stark.Footprint {
+	f := driver.BaseFootprint(pk, heights, workers, m)
 	f.Peak += witnessBytes
 	return f
 }
 
 // SeatBytes bounds the memory of a participant of a proof that takes so much alone. Any of them may be
 // left with all shards; beside these it keeps what they are made of, and what is on its way.
-func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }
+func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone, cells) }
 
-func (o *Options) footprint(pk *stark.Key, heights []int) stark.Footprint {
-	f := footprint(pk, heights, o.Device.Workers(), o.Frugal)
-	if o.Seat == nil && o.Accelerator == nil { // the processor may have to take over
-		return f
-	}
-	return seated(f, pk, heights)
-}
-
-// seated is the footprint of a participant, given that of the same proof made alone.
-func seated(f stark.Footprint, pk *stark.Key, heights []int) stark.Footprint {
-	var cells int64
-	for i, h := range heights {
-		cells += int64(pk.Sys.Circuit.Tables[i].Width) << h
-	}
-	f.Peak = SeatBytes(f.Peak, uint64(cells))
-	for stage := range f.Mapped {
-		f.Mapped[stage] += 6 * cells // traces, lookup columns and the quotient's chunks
-	}
-	return f
-}
-
-func (o *Options) admit(pk *stark.Key, heights []int) (begin func(stark.Stage), err error) {
-	return o.admitFootprint(o.footprint(pk, heights))
-}
-
-func (o *Options) admitFootprint(f stark.Footprint) (begin func(stark.Stage), err error) {
+func (o *Options) admit(f stark.Footprint) (begin func(stark.Stage), err error) {
 	if o.KeepMemory {
 		return admitRoomy(f, o.MemoryLimit)
 	}
 	return Admit(f, o.MemoryLimit)
 }
 
-// prover makes room for a proof with the given footprint, and returns the options of the prover.
-func (o *Options) prover(f stark.Footprint) (stark.Options, error) {
-	keep, err := o.admitFootprint(f)
-	return o.admitted(keep), err
-}
-
-// admitted returns the options of the prover. keep is the function that admitting the proof has returned.
-func (o *Options) admitted(keep func(stark.Stage)) stark.Options {
-	return stark.Options{Device: o.Device, Plan: o.Plan, Frugal: o.Frugal, Accelerator: o.Accelerator, Begin: func(s stark.Stage) {
-		keep(s)
-		if o.Begin != nil {
-			o.Begin(s)
-		}
-	}}
-}
-
 // PeakBytes predicts the memory of a process that proves a system alone, from traces that lie outside the
 // Go heap as those of the families do.
 func PeakBytes(s *system.System, heights []int, workers int) int64 {
-	return footprint(&stark.Key{Sys: s}, heights, workers, false).Peak
+	return footprint(&stark.Key{Sys: s}, heights, workers, driver.Mode{}).Peak
 }
 
 // AdmitTraces makes room for such a proof and for otherBytes beside it, and returns the options with
 // which to call stark.Prove. If the proof does not fit the memory limit, the error is a *MemoryError.
 func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (stark.Options, error) {
-	f := o.footprint(pk, heights)
+	f := footprint(pk, heights, o.Device.Workers(), driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
 	f.Peak += otherBytes
-	return o.prover(f)
+	tidy, err := o.admit(f)
+	how := o.prover()
+	how.Begin = func(s stark.Stage) {
+		if tidy(s); o.Begin != nil {
+			o.Begin(s)
+		}
+	}
+	return how, err
 }
 
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares
 // whole mebibytes, as the error prints them. A limit of 0 means no limit.
 func CheckMemory(need, limit int64) error {
-	if limit != 0 && Mebibytes(need) > limit>>20 {
+	if !driver.Fits(need, limit) {
 		return &MemoryError{need, limit}
 	}
 	return nil
@@ -114,13 +78,13 @@ func CheckMemory(need, limit int64) error {
 
 // fitsAny refuses, before a witness is expanded, what would not fit the limit at any of
 // the heights that its variant may have.
-func fitsAny(pk *stark.Key, heights [][]int, o *Options) error {
+func (o *Options) fitsAny(pk *stark.Key, heights [][]int, m driver.Mode) error {
 	if o.MemoryLimit == 0 {
 		return nil
 	}
 	var err error
 	for _, h := range heights {
-		if err = CheckMemory(o.footprint(pk, h).Peak, o.MemoryLimit); err == nil {
+		if err = CheckMemory(footprint(pk, h, o.Device.Workers(), m).Peak, o.MemoryLimit); err == nil {
 			return nil
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
@@ -54,7 +55,7 @@ func TestManyThreads(t *testing.T) {
 			if err != nil {
 				return nil, err
 			}
-			return benchmarkKey.Prove(&verifier.Statement{LogHeights: heightsOf(traces), Publics: publics}, traces, o)
+			return benchmarkKey.Prove(&verifier.Statement{LogHeights: driver.LogHeights(traces), Publics: publics}, traces, o)
 		},
 		"hiding": func(o stark.Options) ([]byte, error) {
 			st := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}

@@ -3,9 +3,8 @@ package registered
 import (
 	"slices"
 
-	"rpp-node/prover/air"
-	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/ntt"
@@ -13,13 +12,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// operations bounds the length of a system's compiled programs.
-func operations(s *system.System) (n int64) {
-	for i := range s.Circuit.Tables {
-		n += capability.Operations(s, i)
-	}
-	return n
-}
+// Cells counts the work of a proof; see driver.Cells.
+func Cells(s *system.System, logHeights []int) uint64 { return driver.Cells(s, logHeights) }
 
 // mostProofBytes bounds the size of a proof from above.
 func mostProofBytes(s *system.System, logHeights []int) int64 {
@@ -111,12 +105,12 @@ func otherBytes(s *system.System, in *outline, workers int) int64 {
 	const valuesCopies = 2
 	vectors, weights := 0, int64(0)
 	for i := range s.Circuit.Tables {
-		vectors, weights = max(vectors, liveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
+		vectors, weights = max(vectors, driver.LiveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
 	}
 	heights := in.statement.LogHeights
 	return slackBytes + witnesses + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
-		operationBytes*operations(s) + weights + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
+		operationBytes*driver.Operations(s) + weights + field.WordBytes*int64(vectors)*int64(checkRows+workers*packetRows)
 }
 
 // weightBytes is the memory of the factors by which the quotient folds a table's constraints. Each chunk has its own, in a
@@ -126,32 +120,4 @@ func weightBytes(s *system.System, table int) int64 {
 	l := &s.Layout.Tables[table]
 	outputs := len(s.Circuit.Tables[table].Constraints) + s.Ext.D*(len(l.Columns)+sumConstraints)
 	return 2 * field.WordBytes * int64(s.Ext.D*outputs) << l.LogChunks
-}
-
-// liveVectors estimates how many values of one row an evaluator of a table holds at once.
-func liveVectors(s *system.System, t *air.Table) int {
-	last := make([]int32, len(t.Nodes)) // the last node that reads each node
-	for i, n := range t.Nodes {
-		if !n.Op.Leaf() {
-			if last[n.A] = int32(i); n.Op != air.OpNeg {
-				last[n.B] = int32(i)
-			}
-		}
-	}
-	ending := make([]int32, len(t.Nodes)) // how many values each node is the last to read
-	live, most := 0, 0
-	for i, n := range t.Nodes {
-		if !n.Op.Leaf() && last[i] > 0 {
-			live++
-			ending[last[i]]++
-		}
-		most = max(most, live)
-		live -= int(ending[i])
-	}
-	for _, l := range t.Lookups {
-		for _, message := range l.Tuples {
-			most += len(message.Fields) + 4*s.Ext.D
-		}
-	}
-	return most + 2*(t.Width+t.PrepWidth) + t.Periodic
 }

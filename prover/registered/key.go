@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
@@ -34,7 +35,7 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error) 
 	if err != nil {
 		return nil, &proving.InvalidWitness{Err: err}
 	}
-	if err := room(slackBytes + int64(len(body)+len(values)) + keyBytes(s) + (operationBytes-programBytes)*operations(s)); err != nil {
+	if err := room(slackBytes + int64(len(body)+len(values)) + keyBytes(s) + (operationBytes-programBytes)*driver.Operations(s)); err != nil {
 		return nil, err
 	}
 	if err := definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err != nil {
@@ -58,7 +59,7 @@ func keyBytes(s *system.System) int64 {
 			leaves = max(leaves, int64(t.PrepHeight())<<s.LogCosets())
 		}
 	}
-	return definition.ValuesBytes(s) + proving.KeyBytes(s) + leafBytes*leaves + programBytes*operations(s)
+	return definition.ValuesBytes(s) + proving.KeyBytes(s) + leafBytes*leaves + programBytes*driver.Operations(s)
 }
 
 // Fingerprint names the key's circuit.

@@ -9,11 +9,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/stark"
 )
 
 // The golden cases have all four hash suites, periodic columns, other round constants and other
@@ -37,7 +35,7 @@ func TestProofsEqualPlonky3s(t *testing.T) {
 			if made.Cells != task.job.Cost.Cells {
 				t.Errorf("%d cells, but %d were predicted", made.Cells, task.job.Cost.Cells)
 			}
-			made, helped, err := task.split(new(proving.Seat))
+			made, helped, err := task.split()
 			if err != nil || !bytes.Equal(made.File.Proof, want) {
 				t.Fatalf("the split proof differs from Plonky3's (%v)", err)
 			}
@@ -89,7 +87,7 @@ func checkSplit(t *testing.T, task *task, shared bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, helped, err := task.split(new(proving.Seat))
+	got, helped, err := task.split()
 	if err != nil || !bytes.Equal(got.File.Encode(), want.File.Encode()) {
 		t.Fatalf("the split proof differs from the whole one (%v)", err)
 	}
@@ -127,7 +125,7 @@ func TestTenantFaults(t *testing.T) {
 			if err != nil && strings.Contains(err.Error(), "123456789") {
 				t.Errorf("the error reveals a cell: %v", err)
 			}
-			_, _, err = task.split(new(proving.Seat))
+			_, _, err = task.split()
 			wantTenantFault(t, err, c.want)
 		})
 	}
@@ -144,26 +142,6 @@ func TestLoadRefusesFalseValues(t *testing.T) {
 	} {
 		_, err := blobs{body: b.body, values: values}.load()
 		wantTenantFault(t, err, want)
-	}
-}
-
-// No real transcript without a solution is known, so the test panics where the search would.
-func TestUnsolvableProofOfWork(t *testing.T) {
-	task, o := newScene(4).blobs().accept(t), options()
-	o.Begin = func(s stark.Stage) {
-		if s == stark.StageGrind {
-			panic(challenger.ErrUnsolvable)
-		}
-	}
-	_, err := task.key.Make(task.spec, task.witness, o)
-	wantTenantFault(t, err, "no field element solves the proof of work")
-}
-
-func TestFalseHelperIsNotTheTenantsFault(t *testing.T) {
-	task := newScene(6).blobs().accept(t)
-	_, _, err := task.split(&proving.Seat{Expanded: func(traces []matrix.Matrix) { traces[0].Row(3)[0] = 1 }})
-	if _, tenant := errors.AsType[*proving.InvalidWitness](err); tenant || !errors.Is(err, proving.ErrFault) {
-		t.Errorf("%v, want a fault of a machine", err)
 	}
 }
 

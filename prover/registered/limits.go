@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/system"
 )
 
@@ -55,7 +56,7 @@ const (
 const MaxCells = 1 << 31
 
 // MaxWorkNanoseconds is the CPU time that MaxCells stand for on one AVX2 core.
-const MaxWorkNanoseconds = MaxCells * cellCost
+const MaxWorkNanoseconds = MaxCells * driver.CellCost
 
 var (
 	// ErrLimit is wrapped by the errors for a circuit or a job that exceeds one of the limits.
@@ -87,7 +88,7 @@ func Check(s *system.System) error {
 	}
 	return cmp.Or(
 		checkTables(s.Circuit), checkScheme(s),
-		atMost("operations of the constraints and lookups", operations(s), MaxOperations),
+		atMost("operations of the constraints and lookups", driver.Operations(s), MaxOperations),
 		atMost("bytes of preprocessed values", definition.ValuesBytes(s), MaxValuesBytes),
 	)
 }

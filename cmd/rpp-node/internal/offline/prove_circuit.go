@@ -11,12 +11,12 @@ import (
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/owncircuit"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
@@ -118,7 +118,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	}
 	if r.GPU != nil && r.GPU.Declined != "" {
 		r.Device = dev.Name()
-		fmt.Fprintf(e.Err, "note: %s\n", fit.OnCPU(r.GPU.Declined))
+		fmt.Fprintf(e.Err, "note: %s\n", driver.OnCPU(r.GPU.Declined))
 	}
 	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
 	if c.JSON {
@@ -145,15 +145,9 @@ func (c *ProveCmd) seed(e *cli.Env, s *system.System) (*secrecy.Seed, error) {
 
 // chooseMode decides whether the proof is made in frugal mode, or on the GPU. The prediction needs only the
 // shapes, so a proof that is too large is refused before any work.
-func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Statement, workers int) (mode fit.Choice, err error) {
-	switch limits := []int64{int64(c.Memory), host.TotalMemory(), host.AvailableMemory()}; {
-	case c.Frugal:
-		mode = fit.Choice{Frugal: true, Footprint: proving.CustomFootprint(s, st, workers, true)}
-	case e.GPU != nil:
-		mode = fit.PreferGPU(s, st, workers, limits...)
-	default:
-		mode = fit.Choose(s, st, workers, limits...)
-	}
+func (c *ProveCmd) chooseMode(e *cli.Env, s *system.System, st *verifier.Statement, workers int) (mode driver.Choice, err error) {
+	want := driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}
+	mode = driver.Shape{Sys: s, Statement: st, Workers: workers}.Choose(want, int64(c.Memory), host.TotalMemory(), host.AvailableMemory())
 	err = cmp.Or(fitsMachine(mode.Footprint.Peak), ExplainMemoryLimit(proving.CheckMemory(mode.Footprint.Peak, int64(c.Memory))))
 	if err == nil && mode.Notice != "" {
 		fmt.Fprintf(e.Err, "note: %s\n", mode.Notice)
@@ -189,23 +183,29 @@ func (c *ProveCmd) makeCircuitProof(s *system.System, st *verifier.Statement, se
 		return traces, nil
 	}
 	watch.Begin("read")
-	traces, err := read()
-	if err != nil {
-		return nil, err
-	}
 	custom, err := proving.NewCustom(s, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer custom.Release()
 	o.Begin = NotifyAll(tidy, watch.Begin)
-	proof, contradiction := custom.ProveChecked(st, traces, seed, o)
-	if !errors.Is(contradiction, stark.ErrContradiction) {
-		return proof, contradiction
+	job := driver.Job{
+		Key: custom.Key, Policy: driver.Local,
+		Witness: func(driver.Mode) (*stark.Witness, error) {
+			traces, err := read()
+			if err != nil {
+				return nil, err
+			}
+			return driver.NewWitness(s, st, traces, seed), nil
+		},
+		Diagnose: func() error {
+			watch.Begin("check")
+			traces, err := read()
+			if err != nil {
+				return err
+			}
+			return custom.Diagnose(st, traces, nil)
+		},
 	}
-	watch.Begin("check")
-	if traces, err = read(); err != nil {
-		return nil, err
-	}
-	return nil, cmp.Or(custom.Diagnose(st, traces, nil), contradiction)
+	return job.Prove(o)
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"sync/atomic"
 
-	"rpp-node/cmd/rpp-node/internal/fit"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/shard"
 )
@@ -53,7 +53,7 @@ func (c *call) usable() bool {
 	}
 	reason := c.GPU.unusable.Load()
 	if reason != nil {
-		c.notify(fit.OnCPU((*reason).Error()))
+		c.notify(driver.OnCPU((*reason).Error()))
 	}
 	return reason == nil
 }
@@ -76,7 +76,7 @@ func (c *call) onGPU(client context.Context, prove func(shard.Accelerator) ([]by
 		c.GPU.unusable.Store(&err)
 	}
 	if u := card.Usage(); u.Failure != "" || u.Declined != "" {
-		c.notify(fit.OnCPU(cmp.Or(u.Failure, u.Declined)))
+		c.notify(driver.OnCPU(cmp.Or(u.Failure, u.Declined)))
 	}
 	return proof, err
 }

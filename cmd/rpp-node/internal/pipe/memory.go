@@ -6,8 +6,8 @@ import (
 	"math"
 	"runtime/debug"
 
-	"rpp-node/cmd/rpp-node/internal/fit"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
@@ -33,12 +33,9 @@ func (s *Server) fits(need int64) error {
 
 // chooseMode selects frugal mode for a proof that does not fit otherwise. A shortage of available
 // memory may pass, so it is no reason to refuse the proof.
-func (c *call) chooseMode(s *system.System, st *verifier.Statement, preferGPU bool) (fit.Choice, error) {
-	choose := fit.Choose
-	if preferGPU {
-		choose = fit.PreferGPU
-	}
-	mode := choose(s, st, c.dev.Workers(), c.LimitBytes, c.MemoryBytes)
+func (c *call) chooseMode(s *system.System, st *verifier.Statement, preferGPU bool) (driver.Choice, error) {
+	shape, want := driver.Shape{Sys: s, Statement: st, Workers: c.dev.Workers()}, driver.Mode{GPU: preferGPU}
+	mode := shape.Choose(want, c.LimitBytes, c.MemoryBytes)
 	// Asking for the available memory reads several files, which would slow a small proof down.
 	if !mode.Frugal && isLarge(mode.Footprint) {
 		info, err := c.traces.Stat()
@@ -47,7 +44,7 @@ func (c *call) chooseMode(s *system.System, st *verifier.Statement, preferGPU bo
 		}
 		if available := c.Available(); available != 0 {
 			// The footprint includes the traces, whose memory the client has already taken.
-			mode = choose(s, st, c.dev.Workers(), c.LimitBytes, c.MemoryBytes, available+info.Size())
+			mode = shape.Choose(want, c.LimitBytes, c.MemoryBytes, available+info.Size())
 		}
 	}
 	return mode, c.fits(mode.Footprint.Peak)

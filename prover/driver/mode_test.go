@@ -1,4 +1,4 @@
-package fit
+package driver
 
 import (
 	"testing"
@@ -8,21 +8,28 @@ import (
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
-func TestChoose(t *testing.T) {
-	b := air.NewBuilder(field.KoalaBear, "wide", 200, 0)
+const testWidth = 200
+
+// testSystem has one table, whose first two columns must be equal.
+func testSystem(t *testing.T) *system.System {
+	b := air.NewBuilder(field.KoalaBear, "wide", testWidth, 0)
 	b.AssertEqual(b.Main(0), b.Main(1))
-	params := fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 1}
+	params := fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 16}
 	circuit := lookup.Pack(&air.Circuit{Field: field.KoalaBear, Tables: []air.Table{b.Table()}}, []lookup.Rules{{}})
 	s, err := system.NewCustom(circuit, field.ExtOf(circuit.Field, 4), merkle.Keccak, params, system.DefaultProtocol(merkle.Keccak, params))
 	if err != nil {
 		t.Fatal(err)
 	}
-	enough := proving.Mebibytes(proving.CustomFootprint(s, &verifier.Statement{LogHeights: []int{16}}, 1, false).Peak) << 20
+	return s
+}
+
+func TestChoose(t *testing.T) {
+	shape := Shape{Sys: testSystem(t), Statement: &verifier.Statement{LogHeights: []int{16}}, Workers: 1}
+	enough := Mebibytes(shape.Footprint(Mode{}).Peak) << 20
 	for _, c := range []struct {
 		name    string
 		logRows int
@@ -35,9 +42,9 @@ func TestChoose(t *testing.T) {
 		{"neither mode fits", 16, []int64{1}, true},
 		{"frugal mode saves nothing", 1, []int64{1}, false},
 	} {
-		st := &verifier.Statement{LogHeights: []int{c.logRows}}
-		got := Choose(s, st, 1, c.limits...)
-		if got.Frugal != c.frugal || (got.Notice != "") != c.frugal || got.Footprint.Peak != proving.CustomFootprint(s, st, 1, c.frugal).Peak {
+		shape.Statement.LogHeights[0] = c.logRows
+		got := shape.Choose(Mode{}, c.limits...)
+		if got.Frugal != c.frugal || (got.Notice != "") != c.frugal || got.Footprint.Peak != shape.Footprint(Mode{Frugal: c.frugal}).Peak {
 			t.Errorf("%s: %+v, want frugal: %t", c.name, got, c.frugal)
 		}
 	}

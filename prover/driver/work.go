@@ -1,13 +1,14 @@
-package registered
+package driver
 
 import (
 	"math"
 	"slices"
 
+	"rpp-node/prover/air"
+	"rpp-node/prover/capability"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 )
 
@@ -16,10 +17,10 @@ import (
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
 // constraintCost and missCost were measured separately, on tables of 2^20 constraints or nodes.
 const (
-	// cellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
-	cellCost = 100
+	// CellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
+	CellCost = 100
 	// leastCost is what a job costs however small it is.
-	leastCost = cellCost << 16
+	leastCost = CellCost << 16
 
 	// The costs of cells include the page faults of their buffers.
 	traceCellCost  = 11  // reading, checking and interpolating a cell of a trace
@@ -59,18 +60,44 @@ const (
 // can calibrate a device for users' circuits.
 func Cells(s *system.System, logHeights []int) uint64 {
 	h := hashCostsOf(s)
-	cost := leastCost + commitmentsCost(s, logHeights, h) + foldsCost(s, logHeights, h) + h.try*proving.GrindingTries(s, logHeights) +
-		proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(operations(s))
+	cost := leastCost + rowsCost(s, logHeights, h) + h.try*GrindingTries(s, logHeights) +
+		proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(Operations(s))
+	return uint64(min(cost/CellCost, 1<<62))
+}
+
+// CommittedCells is the part of the work that grows with the heights. Its unit is about one cell of a wide commitment.
+func CommittedCells(s *system.System, logHeights []int) float64 {
+	const committedCellCost = 20
+	return rowsCost(s, logHeights, hashCostsOf(s)) / committedCellCost
+}
+
+// rowsCost is the cost of all steps that go over rows.
+func rowsCost(s *system.System, logHeights []int, h hashCosts) float64 {
+	cost := commitmentsCost(s, logHeights, h) + foldsCost(s, logHeights, h)
 	for i, logHeight := range logHeights {
 		cost += tableCost(s, i, logHeight)
 	}
-	return uint64(min(cost/cellCost, 1<<62))
+	return cost
+}
+
+// GrindingTries is the expected number of witnesses that a proof tries.
+func GrindingTries(s *system.System, logHeights []int) float64 {
+	p := s.Protocol()
+	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.Arities(logHeights))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
+	if s.Circuit.HasLookups() {
+		bits = append(bits, p.LookupPoWBits)
+	}
+	var tries float64
+	for _, b := range bits {
+		tries += math.Ldexp(1, b)
+	}
+	return tries
 }
 
 // tableCost is the cost of reading a table's trace, and of evaluating its constraints and lookups.
 func tableCost(s *system.System, table, logHeight int) float64 {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
-	node := nodeCost + missCost*min(1, float64(liveVectors(s, t))/uncachedValues)
+	node := nodeCost + missCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
 	row := quotientRowCost*d + node*float64(len(t.Nodes)) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
 	traceRow := traceCellCost * float64(t.Width)
 	for _, l := range t.Lookups {
@@ -151,4 +178,40 @@ func rounds(p *poseidon2.Perm) float64 {
 // tree is the cost of hashing rows of the given width, with one node for each row.
 func (h hashCosts) tree(logRows, width int) float64 {
 	return math.Ldexp(h.leaf*float64((width+h.rate-1)/h.rate)+h.node, logRows)
+}
+
+// Operations bounds the length of a system's compiled programs.
+func Operations(s *system.System) (n int64) {
+	for i := range s.Circuit.Tables {
+		n += capability.Operations(s, i)
+	}
+	return n
+}
+
+// LiveVectors estimates how many values of one row an evaluator of a table holds at once.
+func LiveVectors(s *system.System, t *air.Table) int {
+	last := make([]int32, len(t.Nodes)) // the last node that reads each node
+	for i, n := range t.Nodes {
+		if !n.Op.Leaf() {
+			if last[n.A] = int32(i); n.Op != air.OpNeg {
+				last[n.B] = int32(i)
+			}
+		}
+	}
+	ending := make([]int32, len(t.Nodes)) // how many values each node is the last to read
+	live, most := 0, 0
+	for i, n := range t.Nodes {
+		if !n.Op.Leaf() && last[i] > 0 {
+			live++
+			ending[last[i]]++
+		}
+		most = max(most, live)
+		live -= int(ending[i])
+	}
+	for _, l := range t.Lookups {
+		for _, message := range l.Tuples {
+			most += len(message.Fields) + 4*s.Ext.D
+		}
+	}
+	return most + 2*(t.Width+t.PrepWidth) + t.Periodic
 }

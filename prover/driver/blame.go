@@ -1,0 +1,83 @@
+package driver
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"rpp-node/prover/challenger"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// Policy says how far a circuit is trusted. Under every policy, a failure is first blamed on the witness if
+// Job.Diagnose finds a reason. It is then blamed on a GPU without helpers (shard.ErrWrong) if the CPU does better.
+type Policy uint8
+
+const (
+	// BuiltIn is for the families and the programs of aggregates. Every valid witness has a proof, so any
+	// other failure is an ErrFault.
+	BuiltIn Policy = iota
+	// Local is for a user's circuit on the user's machine. The CPU's proof or error is final, because our
+	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
+	Local
+	// Tenant is for a user's circuit in a cluster, which may have no proof although every row is right. The
+	// voters would blame the device for that, so every proof is verified and every failure is repeated.
+	// Proving is deterministic: a second failure is ErrUnprovable, and a success shows an ErrFault.
+	Tenant
+)
+
+var maxProofBytes = [...]int{BuiltIn: codec.MaxProofBytes, Local: definition.MaxProofBytes, Tenant: container.MaxRegisteredProofBytes}
+
+var (
+	// ErrFault says that a proof of a valid witness went wrong.
+	ErrFault = errors.New("proving: hardware fault or software bug")
+	// ErrUnprovable says that a tenant's circuit rules a valid proof out.
+	ErrUnprovable = errors.New("every row satisfies the circuit, but two attempts gave no valid proof")
+)
+
+// spoils reports whether an error of the prove function may come from a false witness or a false result.
+func spoils(err error) bool {
+	return errors.Is(err, stark.ErrContradiction) || errors.Is(err, stark.ErrResult) ||
+		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable)
+}
+
+// blame finds out why the first attempt, in mode m, is spoiled. It returns a proof only if the policy is
+// Local and the CPU makes the same bytes.
+func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
+	if m.Split {
+		j.Group.Seat.vacate()
+	}
+	if j.Diagnose != nil {
+		if err := j.Diagnose(); err != nil {
+			return nil, err
+		}
+	}
+	last, gpuAlone := first, m.GPU && !m.Split
+	if gpuAlone || j.Policy == Tenant {
+		var err error
+		if last, err = j.attempt(j.choose(Mode{Frugal: o.Frugal}), o, j.Policy != Local); err != nil {
+			return nil, err
+		}
+	}
+	switch failed := last.spoiled != nil; {
+	case failed && j.Policy == Tenant:
+		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.spoiled)
+	case failed && j.Policy == Local && !m.Split:
+		return nil, last.spoiled
+	case failed || !gpuAlone:
+		return nil, fmt.Errorf("%w, on this machine or on a helper: %w", ErrFault, first.spoiled)
+	case j.Policy == Local && bytes.Equal(last.proof, first.proof):
+		return last.proof, nil
+	}
+	return nil, BlameGPU(first.spoiled)
+}
+
+// BlameGPU returns the error for a proof that a GPU has spoiled.
+func BlameGPU(spoiled error) error {
+	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
+}

@@ -1,0 +1,14 @@
+// Package driver is the policy around the prove function. For one proof, it chooses the mode, uses a GPU
+// and helpers, verifies the result, and decides what is to blame if there is no valid proof.
+//
+//   - Job describes a proof by its key and a source of traces. Job.Prove makes the proof, and Job.Help
+//     takes part in it from another process.
+//   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
+//   - Shape predicts the memory of each Mode and chooses a mode. Cells predicts the work.
+//
+// A proof to which a GPU or a helper has contributed is always verified. A GPU is blamed only if the CPU
+// does better with the same witness, so that a bug or a false witness cannot cost a cluster its GPUs.
+//
+// Packages proving and aggregate wrap the driver in their promised APIs, and the command line calls it
+// directly. This package is not promised. It uses no clock and no files, and no goroutine outlives a call.
+package driver

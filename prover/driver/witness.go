@@ -1,0 +1,45 @@
+package driver
+
+import (
+	"rpp-node/prover/definition"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// NewWitness returns the witness of a user's circuit, with its masks if the circuit hides and there is a seed.
+func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
+	if s.Hides() && seed != nil {
+		w.Masks = mask.New(s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+	}
+	return w
+}
+
+// LogHeights returns the base-2 logarithm of the height of each trace.
+func LogHeights(traces []matrix.Matrix) []int {
+	heights := make([]int, len(traces))
+	for i, t := range traces {
+		heights[i] = ntt.Log(t.Height())
+	}
+	return heights
+}
+
+// PutTraces gives back the buffers of traces.
+func PutTraces(traces []matrix.Matrix) {
+	for _, t := range traces {
+		t.Put()
+	}
+}
+
+// PutDeferred gives back the columns from which deferred traces are computed.
+func PutDeferred(deferred []*matrix.Deferred) {
+	for _, d := range deferred {
+		if d != nil {
+			d.Given.Put()
+		}
+	}
+}
