@@ -82,11 +82,8 @@ func (c *Circuit) checkValues() error {
 	if len(c.values) == 0 {
 		return nil
 	}
-	s, err := registered.Open(c.body) // c.system is shared, and must not change
+	s, err := c.SystemWithValues()
 	if err != nil {
-		return err
-	}
-	if err := definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s); err != nil {
 		return err
 	}
 	custom, err := proving.NewCustom(s, device.NewCPU(runtime.GOMAXPROCS(0)))
@@ -95,6 +92,15 @@ func (c *Circuit) checkValues() error {
 	}
 	custom.Release()
 	return nil
+}
+
+// SystemWithValues returns a new copy of the circuit that has its preprocessed values.
+func (c *Circuit) SystemWithValues() (*system.System, error) {
+	s, err := registered.Open(c.body) // c.system is shared, and must not change
+	if err != nil {
+		return nil, err
+	}
+	return s, definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s)
 }
 
 // System returns the circuit without its preprocessed values. It must not be changed.

@@ -103,6 +103,9 @@ func TestAttachedTraces(t *testing.T) {
 		if job.Code != string(fault.CodeInvalidWitness) || !strings.Contains(job.Reason, `table "squares": constraint 0 does not vanish on row 60`) {
 			t.Errorf("the job is %s: %s %s", job.State, job.Code, job.Reason)
 		}
+		if v := job.Violation; v.GetTable() != "squares" || v.Row != 60 {
+			t.Errorf("the violation is %v", v)
+		}
 		if q := must(w.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(q) != 0 {
 			t.Errorf("quarantined: %v", q)
 		}

@@ -1,21 +1,26 @@
 package leaderstate
 
-import "rpp-node/cluster/fsm"
+import (
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/prover/definition"
+)
 
 // attemptsMax bounds how many jobs that have ended are remembered.
 const attemptsMax = 10_000
 
-// attempts remembers how often the latest jobs were tried that have ended: the scheduler
-// forgets them, and the log does not hold what only people want to know.
-type attempts struct {
-	of    map[fsm.JobID]int
+// recent remembers one fact about each of the latest jobs. The scheduler forgets a job that
+// has ended, and the log does not hold what only people want to know.
+type recent[V any] struct {
+	of    map[fsm.JobID]V
 	order []fsm.JobID // a ring
 	next  int
 }
 
-func (a *attempts) add(id fsm.JobID, n int) {
+func (a *recent[V]) add(id fsm.JobID, fact V) {
 	if a.of == nil {
-		a.of = map[fsm.JobID]int{}
+		a.of = map[fsm.JobID]V{}
 	}
 	if _, known := a.of[id]; !known {
 		if len(a.order) < attemptsMax {
@@ -26,7 +31,7 @@ func (a *attempts) add(id fsm.JobID, n int) {
 			a.next = (a.next + 1) % attemptsMax
 		}
 	}
-	a.of[id] = n
+	a.of[id] = fact
 }
 
 // Attempts tells how often a job was given to a device, whether it has ended or not; 0 if
@@ -37,3 +42,19 @@ func (t *Term) Attempts(id fsm.JobID) int {
 	}
 	return t.attempts.of[id]
 }
+
+// noteViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
+// for the job's reason. Only known fields of bounded size are kept.
+func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
+	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.known[id] == 0 {
+		return
+	}
+	var kept *rppv1.Violation
+	if v := r.Violation; v != nil && max(len(v.Table), len(v.Bus)) <= definition.MaxNameBytes {
+		kept = &rppv1.Violation{Table: v.Table, Row: v.Row, Constraint: v.Constraint, Unbalanced: v.Unbalanced, Bus: v.Bus}
+	}
+	t.violations.add(id, kept)
+}
+
+// Violation returns where a worker has found a job's witness invalid in this term, or nil. It must not be changed.
+func (t *Term) Violation(id fsm.JobID) *rppv1.Violation { return t.violations.of[id] }

@@ -63,6 +63,9 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	}
 	// Bytes are kept of a job's holders only: others could fill its place with garbage.
 	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
+	if p != nil && !p.reported && p.job == id {
+		t.noteViolation(id, r)
+	}
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
 		t.tracked[e.Fence] = p

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/timeline"
 	"rpp-node/scheduler"
@@ -43,7 +44,8 @@ type Term struct {
 	events     []scheduler.Event // the one that the scheduler is deciding about, and those that wait
 	wake       time.Time         // when the scheduler wants a tick, zero if it does not
 	asking     time.Time         // when a voter is to be asked again, zero if none is
-	attempts   attempts
+	attempts   recent[int]
+	violations recent[*rppv1.Violation]
 	known      map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions   map[scheduler.WorkerID]*Session
 	tracked    map[scheduler.Fence]*part // granted or adopted, and not yet taken

@@ -72,7 +72,7 @@ func outcome(result *Result, err error) *internalv1.PartReport {
 	}
 	var e *device.Error
 	if errors.As(err, &e) {
-		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: plain(e.Reason)}
+		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: plain(e.Reason), Violation: e.Violation}
 		measure(r, &e.Usage)
 		return r
 	}

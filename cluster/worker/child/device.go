@@ -246,7 +246,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 	case *device.Failed:
 		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
 		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
-		return 0, failure(m)
+		return 0, m.Err()
 	}
 	return 0, d.confused(p, m)
 }
@@ -316,7 +316,7 @@ func (d *Device) answered(p *process, t *worker.Task, m device.Message) (*worker
 		if m.ID == d.waited || m.ID == 0 {
 			d.failures = 0
 			p.reported += m.Usage.CPU
-			f := failure(m)
+			f := m.Err()
 			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, f)
 			return nil, f
 		}
@@ -329,10 +329,6 @@ func (d *Device) confused(p *process, m device.Message) *device.Error {
 	p.end()
 	d.lose(p)
 	return d.crashed(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
-}
-
-func failure(m *device.Failed) *device.Error {
-	return &device.Error{Outcome: m.Outcome, Code: fault.Code(m.Code), Reason: m.Reason, Usage: m.Usage}
 }
 
 // Close ends the device's process, and with it the task that runs if there is one.

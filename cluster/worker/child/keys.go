@@ -69,7 +69,7 @@ func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 	switch m := refusal.(type) {
 	case nil:
 	case *device.Failed:
-		return failure(m)
+		return m.Err()
 	default:
 		return d.confused(p, m)
 	}

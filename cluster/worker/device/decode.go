@@ -67,6 +67,9 @@ func decode(k Kind, b []byte) (Message, error) {
 	case KindFailed:
 		f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}
 		f.Reason = string(r.take(r.count(uint32(r.u16()), MaxReasonBytes)))
+		if r.Left() > 0 {
+			f.Violation = r.rest(maxViolationBytes)
+		}
 		r.require(f.Outcome >= InvalidWitness && (f.Outcome <= Unavailable || f.Outcome == Orphaned))
 		m = f
 	case KindMeasured:

@@ -63,7 +63,7 @@ func (m *Failed) encode() (head, tail []byte) {
 	head = appendName(head, m.Code)
 	reason := m.Reason[:min(len(m.Reason), MaxReasonBytes)]
 	head = binary.LittleEndian.AppendUint16(head, uint16(len(reason)))
-	return append(head, reason...), nil
+	return append(head, reason...), m.Violation
 }
 
 func (m *Measured) encode() (head, tail []byte) { return m.Usage.append(nil), nil }

@@ -14,6 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -78,6 +84,20 @@ func TestRoundTrip(t *testing.T) {
 		got, err := Read(bytes.NewReader(frame(t, m)))
 		if err != nil || !reflect.DeepEqual(got, m) {
 			t.Errorf("%+v, %v, want %+v", got, err, m)
+		}
+	}
+}
+
+func TestFailureCarriesItsViolation(t *testing.T) {
+	long := strings.Repeat("n", definition.MaxNameBytes)
+	for cause, want := range map[error]*rppv1.Violation{
+		&air.ConstraintError{Table: "t", Row: 3, Constraint: 2}: {Table: "t", Row: 3, Constraint: 2},
+		&proving.BusError{Bus: long, Table: long, Row: 4}:       {Table: long, Row: 4, Unbalanced: true, Bus: long},
+		proving.ErrTooFewChunks:                                 nil,
+	} {
+		m, err := Read(bytes.NewReader(frame(t, failure(1, Usage{}, &proving.InvalidWitness{Err: cause}))))
+		if err != nil || !proto.Equal(m.(*Failed).Err().Violation, want) {
+			t.Errorf("%+v, %v, want %v", m, err, want)
 		}
 	}
 }

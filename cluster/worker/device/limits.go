@@ -3,6 +3,7 @@ package device
 import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -20,6 +21,8 @@ const (
 	MaxNameBytes = 64
 	// MaxReasonBytes bounds the reason of a failure.
 	MaxReasonBytes = 1 << 10
+	// maxViolationBytes is enough for the longest names of a table and a bus.
+	maxViolationBytes = 4 * definition.MaxNameBytes
 	// MaxStages bounds the stages of a proof.
 	MaxStages = 32
 	// MaxPieceBytes bounds a piece of a stream between participants, maxUnreadBytes what waits in one:
@@ -48,7 +51,7 @@ var maxPayload = map[Kind]int{
 	KindHeld:      1 + MaxKeys*40,
 	KindStage:     8 + 1 + MaxNameBytes,
 	KindProved:    8 + usageBytes + container.MaxRegisteredBytes,
-	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes,
+	KindFailed:    8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,
 	KindGPUWork:   8 + 4 + 8 + MaxReasonBytes,
 	KindMeasured:  usageBytes,
 }

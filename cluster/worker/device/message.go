@@ -144,6 +144,8 @@ type Failed struct {
 	Usage   Usage
 	Code    string
 	Reason  string
+	// Violation is an encoded rpp.v1.Violation, or nil.
+	Violation []byte
 }
 
 // Measured is what a calibration took.

@@ -4,7 +4,11 @@ import (
 	"errors"
 	"fmt"
 
+	"google.golang.org/protobuf/proto"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/air"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -39,10 +43,11 @@ func (o Outcome) String() string {
 
 // Error says why an attempt gave no proof.
 type Error struct {
-	Outcome Outcome
-	Code    fault.Code
-	Reason  string
-	Usage   Usage
+	Outcome   Outcome
+	Code      fault.Code
+	Reason    string
+	Usage     Usage
+	Violation *rppv1.Violation // of an invalid witness, if the place is known
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Outcome, e.Code, e.Reason) }
@@ -62,6 +67,7 @@ func failure(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
+		f.Violation, _ = proto.Marshal(violationOf(err)) // the names of a circuit are valid UTF-8
 	case errors.As(err, &memory):
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
 	case errors.Is(err, proving.ErrSpec), errors.Is(err, spec.ErrSpec):
@@ -72,4 +78,25 @@ func failure(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Unavailable, string(fault.CodeKeyMissing)
 	}
 	return f
+}
+
+// violationOf returns the place that an error names, or nil. It omits the table's position, so that a
+// hiding job reveals no more than the text of the error.
+func violationOf(err error) *rppv1.Violation {
+	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
+		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Constraint: uint32(e.Constraint)}
+	}
+	if e, ok := errors.AsType[*proving.BusError](err); ok {
+		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Unbalanced: true, Bus: e.Bus}
+	}
+	return nil
+}
+
+// Err returns the failure as an error.
+func (m *Failed) Err() *Error {
+	e := &Error{Outcome: m.Outcome, Code: fault.Code(m.Code), Reason: m.Reason, Usage: m.Usage}
+	if v := new(rppv1.Violation); m.Violation != nil && proto.Unmarshal(m.Violation, v) == nil {
+		e.Violation = v
+	}
+	return e
 }

@@ -37,6 +37,9 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	if !j.Live() && js.Leader != nil {
 		m.Attempts = uint32(js.Leader.Attempts(ctx, j.ID))
 	}
+	if j.Code == fault.CodeInvalidWitness && js.Leader != nil {
+		m.Violation = js.Leader.Violation(ctx, j.ID)
+	}
 	if j.State == fsm.Released {
 		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"runtime"
 
+	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/definition"
@@ -82,11 +83,11 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 // proveOrCheck serves a request on this machine.
 func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
-	key, err := c.keys.acquire(q.body, func() (*proving.Custom, error) { return c.newKey(q.body) })
+	key, done, err := c.key(q.body)
 	if err != nil {
 		return nil, err
 	}
-	defer c.keys.release(key)
+	defer done()
 	st, err := definition.DecodeStatement(q.statement, key.Sys)
 	if err != nil {
 		return nil, err
@@ -140,13 +141,21 @@ func (c *call) report(stage stark.Stage) {
 	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
 }
 
-// newKey receives a definition, and commits to its preprocessed values.
-func (c *call) newKey(body []byte) (*proving.Custom, error) {
-	s, err := c.receiveDefinition(body, func(s *system.System) error { return c.fits(proving.KeyBytes(s)) })
-	if err != nil {
-		return nil, err
+// key returns the proving key of a definition, and the function that ends its use. If the cache lacks
+// the key, it receives the preprocessed values and commits to them.
+func (c *call) key(body []byte) (key *proving.Custom, done func(), err error) {
+	digest := blake3.Sum256(body)
+	if found, done := c.keys.find(digest); found != nil {
+		return found.(*proving.Custom), done, nil
 	}
-	return proving.NewCustom(s, c.dev)
+	s, err := c.receiveDefinition(body, func(s *system.System) error { return c.fits(proving.KeyBytes(s)) })
+	if err == nil {
+		key, err = proving.NewCustom(s, c.dev)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return key, c.keys.add(digest, key, definitionBytes(body, s)+proving.KeyBytes(s)), nil
 }
 
 // receiveDefinition decodes a body. If admit accepts the circuit, it asks the client for the preprocessed values.

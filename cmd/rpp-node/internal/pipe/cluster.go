@@ -32,7 +32,8 @@ type Cluster struct {
 	down      error
 	downUntil time.Time
 
-	circuits circuitCache
+	circuits cache // of *caller.Circuit, which is needed again if the cluster has dropped its registration
+	stored   cache // of *submission, by the ID of a stored job that has not been collected
 	attached attachments
 }
 

@@ -1,6 +1,7 @@
 package pipe
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,26 +9,50 @@ import (
 	"syscall"
 	"testing"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
 )
 
-// The text of a failed job gives back the error of local mode, whatever the names contain.
+// The violation of a failed job gives back the error of local mode, whatever the names contain.
 func TestReasonOfAFailedJob(t *testing.T) {
 	odd := `a "table": constraint 1 does not vanish on row 2` + "\n"
 	tables := []string{"twin", odd, "twin"}
-	for _, want := range []error{
-		&air.ConstraintError{Table: odd, TableIndex: 1, Constraint: 3, Row: 70},
-		&air.ConstraintError{Table: "twin", TableIndex: unknown, Row: 9},
-		&proving.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4},
+	for want, v := range map[error]*rppv1.Violation{
+		&air.ConstraintError{Table: odd, TableIndex: 1, Constraint: 3, Row: 70}: {Table: odd, Constraint: 3, Row: 70},
+		&air.ConstraintError{Table: "twin", TableIndex: unknown, Row: 9}:        {Table: "twin", Row: 9},
+		&proving.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4}:     {Table: odd, Row: 4, Unbalanced: true, Bus: `"wire"`},
 	} {
-		if got := parseUnsatisfied("on worker-1/0: "+want.Error(), tables); !reflect.DeepEqual(got, want) {
+		if got := unsatisfied(v, tables); !reflect.DeepEqual(got, want) {
 			t.Errorf("got %#v, want %#v", got, want)
 		}
 	}
-	if class, message, _ := classifyRemote(parseUnsatisfied("no single row fails", tables)); class != classUnsatisfied || message != "no single row fails" {
+	vague := &rppv1.Job{Code: string(fault.CodeInvalidWitness), Reason: "no single row fails"}
+	if class, message, _ := classifyRemote(explainEnd(t.Context(), nil, vague)); class != classUnsatisfied || message != "no single row fails" {
 		t.Errorf("an unknown reason has class %d and the message %q", class, message)
+	}
+}
+
+func TestEngineFindsTheViolationWhileItHasTheTraces(t *testing.T) {
+	s, j, id := Server{Cluster: new(Cluster)}, newJob(4, 3, 0), [32]byte{1}
+	j.trace.Row(5)[2]++
+	var traces bytes.Buffer
+	must(0, definition.WriteTraces(&traces, []matrix.Matrix{j.trace}))
+	r, mapped := caller.CircuitRequest{Circuit: must(caller.CircuitOf(j.sys)), Traces: traces.Bytes()}, 2
+	for range mapped { // the same job is submitted twice
+		s.Cluster.stored.add(id, &submission{r, j.st, 0, func() { mapped-- }}, 2*maxCachedBytes)()
+	}
+	want := &air.ConstraintError{Table: "counters", Constraint: 1, Row: 5}
+	if got := s.findViolation(t.Context(), id); !reflect.DeepEqual(got, want) || mapped != 1 {
+		t.Errorf("got %v with %d mappings, want %v", got, mapped, want)
+	}
+	s.Cluster.stored.add([32]byte{2}, &submission{}, 1)()
+	if got := s.findViolation(t.Context(), id); got != nil || mapped != 0 {
+		t.Errorf("after the eviction: %v with %d mappings", got, mapped)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"connectrpc.com/connect"
+	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -41,11 +42,11 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err := c.Cluster.knownDown(); err != nil {
 		return nil, err
 	}
-	entry, err := c.Cluster.circuits.get(q.body, func() (*system.System, error) { return c.receiveDefinition(q.body, caller.CheckCircuit) })
+	circuit, err := c.circuit(q.body)
 	if err != nil {
 		return nil, err
 	}
-	st, err := definition.DecodeStatement(q.statement, entry.circuit.System())
+	st, err := definition.DecodeStatement(q.statement, circuit.System())
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +56,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 		return nil, err
 	}
 	c.report(stageSubmit)
-	fingerprint := entry.circuit.Fingerprint()
+	fingerprint := circuit.Fingerprint()
 	err = c.Cluster.probe(ctx, func(ctx context.Context) error {
 		_, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: fingerprint[:]}))
 		return err
@@ -67,23 +68,37 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := caller.CircuitRequest{Circuit: entry.circuit, Name: label(entry.circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces}
+	r := caller.CircuitRequest{Circuit: circuit, Name: label(circuit.System()), Statement: definition.EncodeStatement(st), Traces: traces}
 	if q.seed != nil {
 		r.Seed = new(*q.seed) // the request's own copy is cleared when the call ends
 	}
-	return c.hand(ctx, to, r, func() {
-		if unmap(); r.Seed != nil {
-			clear(r.Seed[:])
-		}
-	})
+	return c.hand(ctx, to, &submission{r, st, definitionBytes(q.body, circuit.System()), unmap})
 }
 
-// hand submits a request. It calls free as soon as the traces and the seed are no longer needed, which for an
-// attached job is after the call.
-func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequest, free func()) ([]byte, error) {
-	job, err := to.NewCircuitJob(r)
+// circuit returns the circuit of a definition. If the cache lacks the circuit, it receives the preprocessed values.
+func (c *call) circuit(body []byte) (*caller.Circuit, error) {
+	digest := blake3.Sum256(body)
+	if found, done := c.Cluster.circuits.find(digest); found != nil {
+		done()
+		return found.(*caller.Circuit), nil
+	}
+	s, err := c.receiveDefinition(body, caller.CheckCircuit)
 	if err != nil {
-		free()
+		return nil, err
+	}
+	circuit, err := caller.CircuitOf(s)
+	if err == nil {
+		c.Cluster.circuits.add(digest, circuit, definitionBytes(body, s)+int64(len(body)))()
+	}
+	return circuit, err
+}
+
+// hand submits a request, and releases it when the traces are no longer needed. If the cluster
+// accepts the job, that is after the call.
+func (c *call) hand(ctx context.Context, to *caller.Caller, r *submission) ([]byte, error) {
+	job, err := to.NewCircuitJob(r.CircuitRequest)
+	if err != nil {
+		r.Release()
 		return nil, err
 	}
 	id := job.ID()
@@ -95,8 +110,12 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 	}
 	if !job.Attached() {
 		c.large = len(r.Traces) > keptBytes
-		defer free()
-		return id[:], whileUp(ctx, to, silentPatience, submit)
+		if err := whileUp(ctx, to, silentPatience, submit); err != nil {
+			r.Release()
+			return nil, err
+		}
+		c.Cluster.stored.add(id, r, int64(len(r.Traces))+r.circuitBytes)()
+		return id[:], nil
 	}
 	var held *attachment
 	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
@@ -106,7 +125,7 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		return submit(ctx)
 	})
 	if err != nil {
-		free()
+		r.Release()
 		c.Cluster.attached.remove(held)
 		return nil, err
 	}
@@ -114,11 +133,13 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequ
 		end, err := job.Wait(held.ctx, nil)
 		if err == nil && wasNotFed(end) {
 			err = explainEnd(held.ctx, to, end) // only this copy of the job says why the last feed failed
+		} else if err == nil && lacksViolation(end) {
+			err = c.locate(held.ctx, r)
 		}
 		if held.ctx.Err() == nil {
 			held.failure = err
 		}
-		free()
+		r.Release()
 		c.Cluster.attached.remove(held)
 	}()
 	return id[:], nil
@@ -149,6 +170,10 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		}
 		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 		defer cancel()
+		if lacksViolation(job) {
+			return cmp.Or(c.findViolation(ctx, id), explainEnd(ctx, to, job))
+		}
+		c.Cluster.stored.lru().Remove(id)
 		if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 			return explainEnd(ctx, to, job)
 		}
@@ -235,7 +260,7 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 		return &fault.Error{Kind: fault.Conflict, Code: fault.CodeFinal, Message: "the job was cancelled", Remedy: "submit the job again"}
 	}
 	err := &fault.Error{Kind: fault.KindOf(code), Code: code, Message: job.Reason, Remedy: job.Remedy}
-	if code != fault.CodeInvalidWitness {
+	if job.Violation == nil {
 		return err
 	}
 	var tables []string // without them, the error names no table's position
@@ -247,5 +272,5 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 			}
 		}
 	}
-	return parseUnsatisfied(job.Reason, tables)
+	return unsatisfied(job.Violation, tables)
 }

@@ -190,7 +190,7 @@ func TestValuesAreAskedForOnce(t *testing.T) {
 func TestConcurrentCalls(t *testing.T) {
 	c := start(t)
 	var calls sync.WaitGroup
-	for i := range maxKeys + 8 {
+	for i := range maxCached + 8 {
 		j := newJob(3, 2, uint64(i))
 		if i%16 == 0 {
 			j = newJob(13, 40, uint64(i))
@@ -198,10 +198,8 @@ func TestConcurrentCalls(t *testing.T) {
 		calls.Go(func() { c.prove(j) })
 	}
 	calls.Wait()
-	c.server.keys.mu.Lock()
-	defer c.server.keys.mu.Unlock()
-	if n := len(c.server.keys.recent); n != maxKeys {
-		t.Errorf("the cache holds %d keys, want %d", n, maxKeys)
+	if n := c.server.keys.lru().Count(); n != maxCached {
+		t.Errorf("the cache holds %d keys, want %d", n, maxCached)
 	}
 }
 

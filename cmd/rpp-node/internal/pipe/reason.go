@@ -3,50 +3,28 @@ package pipe
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"unicode"
 	"unicode/utf8"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/proving"
 )
 
-// A failed job's reason is the text of an *air.ConstraintError or of a *proving.BusError.
-const quoted = `("(?:[^"\\]|\\.)*")`
-
-var (
-	constraintReason = regexp.MustCompile(`table ` + quoted + `: constraint (\d{1,9}) does not vanish on row (\d{1,9})`)
-	busReason        = regexp.MustCompile(`bus ` + quoted + ` is not balanced: the message of table ` + quoted + `, row (\d{1,9}),`)
-)
-
-// parseUnsatisfied turns the reason of a job whose traces break the circuit into the error of local
-// mode. The table's position is unknown unless exactly one of the tables has the name in the reason.
-func parseUnsatisfied(reason string, tables []string) error {
-	text := func(s string) string {
-		plain, _ := strconv.Unquote(s) // a damaged name is the empty name
-		return plain
+// unsatisfied turns a job's violation into the error of local mode. The table's position is unknown
+// unless exactly one of the tables has the name in the violation.
+func unsatisfied(v *rppv1.Violation, tables []string) error {
+	position := slices.Index(tables, v.Table)
+	if position < 0 || slices.Contains(tables[position+1:], v.Table) {
+		position = unknown
 	}
-	number := func(s string) int {
-		n, _ := strconv.Atoi(s) // the pattern allows only small numbers
-		return n
+	if v.Unbalanced {
+		return &proving.BusError{Bus: v.Bus, Table: v.Table, TableIndex: position, Row: int(v.Row)}
 	}
-	position := func(name string) int {
-		if i := slices.Index(tables, name); i >= 0 && !slices.Contains(tables[i+1:], name) {
-			return i
-		}
-		return unknown
-	}
-	if m := constraintReason.FindStringSubmatch(reason); m != nil {
-		return &air.ConstraintError{Table: text(m[1]), TableIndex: position(text(m[1])), Constraint: number(m[2]), Row: number(m[3])}
-	}
-	if m := busReason.FindStringSubmatch(reason); m != nil {
-		return &proving.BusError{Bus: text(m[1]), Table: text(m[2]), TableIndex: position(text(m[2])), Row: number(m[3])}
-	}
-	return &fault.Error{Kind: fault.Rejected, Code: fault.CodeInvalidWitness, Message: reason}
+	return &air.ConstraintError{Table: v.Table, TableIndex: position, Constraint: int(v.Constraint), Row: int(v.Row)}
 }
 
 // classifyRemote returns the class, the message and the remedy of an error that concerns the cluster.

@@ -41,7 +41,7 @@ type Server struct {
 	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
 	GPU *GPU
 
-	keys keyCache
+	keys cache // of *proving.Custom, by the digest of the definition's body
 }
 
 // highestVersion is the highest version of the protocol that the engine speaks.

@@ -2951,7 +2951,9 @@ type PartReport struct {
 	// Set for a split proof.
 	Journal *Journal `protobuf:"bytes,15,opt,name=journal,proto3" json:"journal,omitempty"`
 	// The positions in the proving group whose workers the coordinator could not reach.
-	Unreached     []uint32 `protobuf:"varint,16,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
+	Unreached []uint32 `protobuf:"varint,16,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
+	// Where an invalid witness breaks the circuit, if the device has found the place.
+	Violation     *v1.Violation `protobuf:"bytes,17,opt,name=violation,proto3" json:"violation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3094,6 +3096,13 @@ func (x *PartReport) GetJournal() *Journal {
 func (x *PartReport) GetUnreached() []uint32 {
 	if x != nil {
 		return x.Unreached
+	}
+	return nil
+}
+
+func (x *PartReport) GetViolation() *v1.Violation {
+	if x != nil {
+		return x.Violation
 	}
 	return nil
 }
@@ -4179,7 +4188,7 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\"L\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"L\n" +
 	"\x05Piece\x12*\n" +
 	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
 	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\"#\n" +
@@ -4406,7 +4415,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"running_ms\x18\x05 \x01(\x03R\trunningMs\x12%\n" +
 	"\x0eresident_bytes\x18\x06 \x01(\x04R\rresidentBytes\x12(\n" +
-	"\x03fed\x18\a \x03(\v2\x16.rpp.internal.v1.FenceR\x03fed\"\xd8\x04\n" +
+	"\x03fed\x18\a \x03(\v2\x16.rpp.internal.v1.FenceR\x03fed\"\x89\x05\n" +
 	"\n" +
 	"PartReport\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
@@ -4427,7 +4436,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tstages_ms\x18\r \x03(\v2).rpp.internal.v1.PartReport.StagesMsEntryR\bstagesMs\x12\x14\n" +
 	"\x05epoch\x18\x0e \x01(\x04R\x05epoch\x122\n" +
 	"\ajournal\x18\x0f \x01(\v2\x18.rpp.internal.v1.JournalR\ajournal\x12\x1c\n" +
-	"\tunreached\x18\x10 \x03(\rR\tunreached\x1a;\n" +
+	"\tunreached\x18\x10 \x03(\rR\tunreached\x12/\n" +
+	"\tviolation\x18\x11 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\x1a;\n" +
 	"\rStagesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xe4\x01\n" +
@@ -4627,6 +4637,7 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	nil,                           // 54: rpp.internal.v1.DeviceOffer.VariantRatesEntry
 	nil,                           // 55: rpp.internal.v1.PartReport.StagesMsEntry
 	(*v1.HealthFinding)(nil),      // 56: rpp.v1.HealthFinding
+	(*v1.Violation)(nil),          // 57: rpp.v1.Violation
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	31, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
@@ -4658,59 +4669,60 @@ var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
 	0,  // 26: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
 	55, // 27: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
 	41, // 28: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	42, // 29: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	31, // 30: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	45, // 31: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	47, // 32: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	50, // 33: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	51, // 34: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	52, // 35: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	33, // 36: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	34, // 37: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	46, // 38: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	31, // 39: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 40: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	31, // 41: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	31, // 42: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	48, // 43: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	49, // 44: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	31, // 45: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	31, // 46: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	31, // 47: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	31, // 48: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	5,  // 49: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	7,  // 50: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	9,  // 51: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	11, // 52: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	13, // 53: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	15, // 54: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	17, // 55: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	19, // 56: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	23, // 57: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	21, // 58: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	25, // 59: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	3,  // 60: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	32, // 61: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	2,  // 62: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	6,  // 63: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	8,  // 64: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	10, // 65: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	12, // 66: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	14, // 67: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	16, // 68: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	18, // 69: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	20, // 70: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	24, // 71: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	22, // 72: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	26, // 73: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	4,  // 74: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	44, // 75: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	2,  // 76: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	63, // [63:77] is the sub-list for method output_type
-	49, // [49:63] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	57, // 29: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	42, // 30: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	31, // 31: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	45, // 32: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	47, // 33: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	50, // 34: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	51, // 35: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	52, // 36: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	33, // 37: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	34, // 38: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	46, // 39: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	31, // 40: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 41: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	31, // 42: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	31, // 43: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	48, // 44: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	49, // 45: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	31, // 46: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	31, // 47: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	31, // 48: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	31, // 49: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	5,  // 50: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	7,  // 51: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	9,  // 52: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	11, // 53: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	13, // 54: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	15, // 55: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	17, // 56: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	19, // 57: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	23, // 58: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	21, // 59: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	25, // 60: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	3,  // 61: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	32, // 62: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	2,  // 63: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	6,  // 64: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	8,  // 65: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	10, // 66: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	12, // 67: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	14, // 68: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	16, // 69: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	18, // 70: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	20, // 71: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	24, // 72: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	22, // 73: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	26, // 74: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	4,  // 75: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	44, // 76: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	2,  // 77: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	64, // [64:78] is the sub-list for method output_type
+	50, // [50:64] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }

@@ -620,7 +620,10 @@ type Job struct {
 	ProvenBits      float64 `protobuf:"fixed64,19,opt,name=proven_bits,json=provenBits,proto3" json:"proven_bits,omitempty"`
 	ConjecturedBits float64 `protobuf:"fixed64,20,opt,name=conjectured_bits,json=conjecturedBits,proto3" json:"conjectured_bits,omitempty"`
 	// Set while a lease of an attached job waits for its traces.
-	Feed          *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
+	Feed *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
+	// For a job with an invalid witness: the place that the reason names. It is absent if no single row fails, if the
+	// worker or the leader runs version 0.3.0 or older, or if the leader has changed since the job ended.
+	Violation     *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -802,6 +805,94 @@ func (x *Job) GetFeed() *Feed {
 	return nil
 }
 
+func (x *Job) GetViolation() *Violation {
+	if x != nil {
+		return x.Violation
+	}
+	return nil
+}
+
+// Violation is the first place at which traces break their circuit. It contains no cell's value.
+type Violation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the table.
+	Table string `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
+	Row   uint32 `protobuf:"varint,2,opt,name=row,proto3" json:"row,omitempty"`
+	// The position of the failing constraint in its table, unless unbalanced is set.
+	Constraint uint32 `protobuf:"varint,3,opt,name=constraint,proto3" json:"constraint,omitempty"`
+	// Set if the row has a message that is not received as often as it is sent.
+	Unbalanced bool `protobuf:"varint,4,opt,name=unbalanced,proto3" json:"unbalanced,omitempty"`
+	// The bus of that message; for a local lookup, the name of its table.
+	Bus           string `protobuf:"bytes,5,opt,name=bus,proto3" json:"bus,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Violation) Reset() {
+	*x = Violation{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Violation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Violation) ProtoMessage() {}
+
+func (x *Violation) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Violation.ProtoReflect.Descriptor instead.
+func (*Violation) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Violation) GetTable() string {
+	if x != nil {
+		return x.Table
+	}
+	return ""
+}
+
+func (x *Violation) GetRow() uint32 {
+	if x != nil {
+		return x.Row
+	}
+	return 0
+}
+
+func (x *Violation) GetConstraint() uint32 {
+	if x != nil {
+		return x.Constraint
+	}
+	return 0
+}
+
+func (x *Violation) GetUnbalanced() bool {
+	if x != nil {
+		return x.Unbalanced
+	}
+	return false
+}
+
+func (x *Violation) GetBus() string {
+	if x != nil {
+		return x.Bus
+	}
+	return ""
+}
+
 // Feed says where the caller of an attached job must send the traces.
 type Feed struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -819,7 +910,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -831,7 +922,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[6]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -844,7 +935,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{6}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Feed) GetWorker() string {
@@ -891,7 +982,7 @@ type AttendRequest struct {
 
 func (x *AttendRequest) Reset() {
 	*x = AttendRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -903,7 +994,7 @@ func (x *AttendRequest) String() string {
 func (*AttendRequest) ProtoMessage() {}
 
 func (x *AttendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[7]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -916,7 +1007,7 @@ func (x *AttendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttendRequest.ProtoReflect.Descriptor instead.
 func (*AttendRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AttendRequest) GetId() []byte {
@@ -937,7 +1028,7 @@ type AttendResponse struct {
 
 func (x *AttendResponse) Reset() {
 	*x = AttendResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -949,7 +1040,7 @@ func (x *AttendResponse) String() string {
 func (*AttendResponse) ProtoMessage() {}
 
 func (x *AttendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[8]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -962,7 +1053,7 @@ func (x *AttendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttendResponse.ProtoReflect.Descriptor instead.
 func (*AttendResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AttendResponse) GetJob() *Job {
@@ -989,7 +1080,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1001,7 +1092,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[9]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1014,7 +1105,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Subscription) GetTenant() string {
@@ -1044,7 +1135,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1056,7 +1147,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[10]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1069,7 +1160,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Receipt) GetVoter() []byte {
@@ -1107,7 +1198,7 @@ type GetRequest struct {
 
 func (x *GetRequest) Reset() {
 	*x = GetRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1119,7 +1210,7 @@ func (x *GetRequest) String() string {
 func (*GetRequest) ProtoMessage() {}
 
 func (x *GetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[11]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1132,7 +1223,7 @@ func (x *GetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRequest.ProtoReflect.Descriptor instead.
 func (*GetRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *GetRequest) GetId() []byte {
@@ -1174,7 +1265,7 @@ type GetResponse struct {
 
 func (x *GetResponse) Reset() {
 	*x = GetResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1186,7 +1277,7 @@ func (x *GetResponse) String() string {
 func (*GetResponse) ProtoMessage() {}
 
 func (x *GetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[12]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1199,7 +1290,7 @@ func (x *GetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetResponse.ProtoReflect.Descriptor instead.
 func (*GetResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GetResponse) GetJob() *Job {
@@ -1229,7 +1320,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1241,7 +1332,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[13]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1254,7 +1345,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Timeline) GetSpans() []*Span {
@@ -1304,7 +1395,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1316,7 +1407,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[14]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1329,7 +1420,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Span) GetKind() string {
@@ -1453,7 +1544,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1465,7 +1556,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[15]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1478,7 +1569,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -1499,7 +1590,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1511,7 +1602,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1524,7 +1615,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -1561,7 +1652,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +1664,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1586,7 +1677,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -1650,7 +1741,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1662,7 +1753,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1675,7 +1766,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -1710,7 +1801,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1722,7 +1813,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1735,7 +1826,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -1768,7 +1859,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1780,7 +1871,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1793,7 +1884,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -1812,7 +1903,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1824,7 +1915,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1837,7 +1928,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -1857,7 +1948,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1869,7 +1960,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1882,7 +1973,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -1909,7 +2000,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1921,7 +2012,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1934,7 +2025,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -1959,7 +2050,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1971,7 +2062,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1984,7 +2075,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -2029,7 +2120,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2041,7 +2132,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2054,7 +2145,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -2099,7 +2190,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2111,7 +2202,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2124,7 +2215,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -2201,7 +2292,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2213,7 +2304,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2317,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -2265,7 +2356,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2277,7 +2368,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2290,7 +2381,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -2370,7 +2461,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\tstatement\x18\f \x01(\fR\tstatement\"K\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xac\x05\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexisting\"\xdd\x05\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -2397,7 +2488,18 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\vproven_bits\x18\x13 \x01(\x01R\n" +
 	"provenBits\x12)\n" +
 	"\x10conjectured_bits\x18\x14 \x01(\x01R\x0fconjecturedBits\x12 \n" +
-	"\x04feed\x18\x15 \x01(\v2\f.rpp.v1.FeedR\x04feed\"|\n" +
+	"\x04feed\x18\x15 \x01(\v2\f.rpp.v1.FeedR\x04feed\x12/\n" +
+	"\tviolation\x18\x16 \x01(\v2\x11.rpp.v1.ViolationR\tviolation\"\x85\x01\n" +
+	"\tViolation\x12\x14\n" +
+	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
+	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +
+	"\n" +
+	"constraint\x18\x03 \x01(\rR\n" +
+	"constraint\x12\x1e\n" +
+	"\n" +
+	"unbalanced\x18\x04 \x01(\bR\n" +
+	"unbalanced\x12\x10\n" +
+	"\x03bus\x18\x05 \x01(\tR\x03bus\"|\n" +
 	"\x04Feed\x12\x16\n" +
 	"\x06worker\x18\x01 \x01(\tR\x06worker\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\fR\x04node\x12\x18\n" +
@@ -2548,7 +2650,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),              // 0: rpp.v1.JobState
 	(*Spec)(nil),               // 1: rpp.v1.Spec
@@ -2557,29 +2659,30 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*SubmitRequest)(nil),      // 4: rpp.v1.SubmitRequest
 	(*SubmitResponse)(nil),     // 5: rpp.v1.SubmitResponse
 	(*Job)(nil),                // 6: rpp.v1.Job
-	(*Feed)(nil),               // 7: rpp.v1.Feed
-	(*AttendRequest)(nil),      // 8: rpp.v1.AttendRequest
-	(*AttendResponse)(nil),     // 9: rpp.v1.AttendResponse
-	(*Subscription)(nil),       // 10: rpp.v1.Subscription
-	(*Receipt)(nil),            // 11: rpp.v1.Receipt
-	(*GetRequest)(nil),         // 12: rpp.v1.GetRequest
-	(*GetResponse)(nil),        // 13: rpp.v1.GetResponse
-	(*Timeline)(nil),           // 14: rpp.v1.Timeline
-	(*Span)(nil),               // 15: rpp.v1.Span
-	(*WatchRequest)(nil),       // 16: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),      // 17: rpp.v1.WatchResponse
-	(*ListRequest)(nil),        // 18: rpp.v1.ListRequest
-	(*ListResponse)(nil),       // 19: rpp.v1.ListResponse
-	(*CancelRequest)(nil),      // 20: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),     // 21: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),  // 22: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil), // 23: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),   // 24: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),  // 25: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),      // 26: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),     // 27: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),      // 28: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),        // 29: rpp.v1.ErrorDetail
+	(*Violation)(nil),          // 7: rpp.v1.Violation
+	(*Feed)(nil),               // 8: rpp.v1.Feed
+	(*AttendRequest)(nil),      // 9: rpp.v1.AttendRequest
+	(*AttendResponse)(nil),     // 10: rpp.v1.AttendResponse
+	(*Subscription)(nil),       // 11: rpp.v1.Subscription
+	(*Receipt)(nil),            // 12: rpp.v1.Receipt
+	(*GetRequest)(nil),         // 13: rpp.v1.GetRequest
+	(*GetResponse)(nil),        // 14: rpp.v1.GetResponse
+	(*Timeline)(nil),           // 15: rpp.v1.Timeline
+	(*Span)(nil),               // 16: rpp.v1.Span
+	(*WatchRequest)(nil),       // 17: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),      // 18: rpp.v1.WatchResponse
+	(*ListRequest)(nil),        // 19: rpp.v1.ListRequest
+	(*ListResponse)(nil),       // 20: rpp.v1.ListResponse
+	(*CancelRequest)(nil),      // 21: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),     // 22: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),  // 23: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil), // 24: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),   // 25: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),  // 26: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),      // 27: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),     // 28: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),      // 29: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),        // 30: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -2587,45 +2690,46 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	6,  // 2: rpp.v1.SubmitResponse.job:type_name -> rpp.v1.Job
 	1,  // 3: rpp.v1.Job.spec:type_name -> rpp.v1.Spec
 	0,  // 4: rpp.v1.Job.state:type_name -> rpp.v1.JobState
-	11, // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
-	10, // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
-	7,  // 7: rpp.v1.Job.feed:type_name -> rpp.v1.Feed
-	6,  // 8: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
-	6,  // 9: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
-	14, // 10: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	15, // 11: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	6,  // 12: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 13: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 14: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 15: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 16: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 17: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 18: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	28, // 19: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 20: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 21: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	12, // 22: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	16, // 23: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	8,  // 24: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
-	18, // 25: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	20, // 26: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	22, // 27: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	26, // 28: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	24, // 29: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 30: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	13, // 31: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	17, // 32: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	9,  // 33: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
-	19, // 34: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	21, // 35: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	23, // 36: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	27, // 37: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	25, // 38: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	30, // [30:39] is the sub-list for method output_type
-	21, // [21:30] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	12, // 5: rpp.v1.Job.receipts:type_name -> rpp.v1.Receipt
+	11, // 6: rpp.v1.Job.subscriptions:type_name -> rpp.v1.Subscription
+	8,  // 7: rpp.v1.Job.feed:type_name -> rpp.v1.Feed
+	7,  // 8: rpp.v1.Job.violation:type_name -> rpp.v1.Violation
+	6,  // 9: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
+	6,  // 10: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
+	15, // 11: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
+	16, // 12: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	6,  // 13: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 14: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 15: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 16: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 17: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 18: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 19: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	29, // 20: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 21: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 22: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	13, // 23: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	17, // 24: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	9,  // 25: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	19, // 26: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	21, // 27: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	23, // 28: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	27, // 29: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	25, // 30: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 31: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	14, // 32: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	18, // 33: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	10, // 34: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	20, // 35: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	22, // 36: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	24, // 37: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	28, // 38: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	26, // 39: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	31, // [31:40] is the sub-list for method output_type
+	22, // [22:31] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -2639,7 +2743,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
