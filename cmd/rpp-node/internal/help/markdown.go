@@ -16,12 +16,18 @@ const referenceIntroduction = `# Command reference
 
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
-This page lists every command with its flags, defaults and examples. Each command prints the same text
-with the flag --help. [Errors](errors.md) explains the exit codes and the error codes.
+Each command prints its section with the flag --help.
+[Errors](errors.md) explains the exit codes and the error codes.
 `
 
-// sharedFlagCommands is how many commands must have a flag for it to be described only once.
+// sharedFlagCommands is how many commands must have a flag for it to be listed under "Shared flags".
 const sharedFlagCommands = 10
+
+const sharedFlagsLink = "[Shared flags](#shared-flags)"
+
+// linkedGroupFlags is how many flags a command must have in common with an earlier command to link
+// to it. Fewer flags are quicker to read in place.
+const linkedGroupFlags = 4
 
 // reference returns one Markdown page that describes every visible command.
 func reference(root *kong.Node) []byte {
@@ -35,11 +41,13 @@ func reference(root *kong.Node) []byte {
 	commands := visibleCommands(root)
 	shared := sharedFlags(commands)
 	b.WriteString("\n## Shared flags\n\nMany commands accept these flags. The section of each command names the shared flags that it accepts.\n\n")
+	described := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(shared)) {
 		b.WriteString(shared[name])
+		described[shared[name]] = sharedFlagsLink
 	}
 	for _, c := range commands {
-		writeCommand(&b, c, shared)
+		writeCommand(&b, c, described)
 	}
 	return b.Bytes()
 }
@@ -91,7 +99,7 @@ func commandItem(c *kong.Node) string {
 	return fmt.Sprintf("- [`%s`](#%s): %s\n", c.Name, pageName(c), markdown(c.Help))
 }
 
-func writeCommand(w io.Writer, c *kong.Node, shared map[string]string) {
+func writeCommand(w io.Writer, c *kong.Node, described map[string]string) {
 	fmt.Fprintf(w, "\n%s %s\n\n%s\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c), markdown(c.Help))
 	if len(c.Aliases) > 0 {
 		fmt.Fprintf(w, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))
@@ -103,27 +111,42 @@ func writeCommand(w io.Writer, c *kong.Node, shared map[string]string) {
 		usage := CommandLine(c) + " " + strings.TrimSpace(strings.TrimPrefix(c.Summary(), c.Path()))
 		fmt.Fprintf(w, "\nUsage: `%s`\n", strings.TrimSpace(usage))
 	}
-	var items, names []string
+	var items []string
 	for _, child := range visibleChildren(c) {
 		items = append(items, commandItem(child))
 	}
 	for _, p := range c.Positional {
 		items = append(items, valueItem(p.Summary(), p))
 	}
-	for _, f := range visibleFlags(c) {
-		if item := flagItem(f); item == shared[f.Name] {
-			names = append(names, "`--"+f.Name+"`")
-		} else {
-			items = append(items, item)
-		}
-	}
-	if len(names) > 0 {
-		items = append(items, "- [Shared flags](#shared-flags): "+strings.Join(names, ", ")+".\n")
-	}
+	items = append(items, flagItems(c, described)...)
 	if len(items) > 0 {
 		fmt.Fprintf(w, "\n%s", strings.Join(items, ""))
 	}
 	writeDetail(w, c.Detail)
+}
+
+// flagItems describes the flags of a command, but links to shared flags and to groups of flags that
+// an earlier command has. described maps a flag's list item to its link, and gains the new flags.
+func flagItems(c *kong.Node, described map[string]string) (items []string) {
+	count, names := map[string]int{}, map[string][]string{}
+	for _, f := range visibleFlags(c) {
+		count[described[flagItem(f)]]++
+	}
+	for _, f := range visibleFlags(c) {
+		item := flagItem(f)
+		link, ok := described[item]
+		if !ok {
+			described[item] = fmt.Sprintf("As for [`%s`](#%s)", CommandLine(c), pageName(c))
+		} else if link == sharedFlagsLink || count[link] >= linkedGroupFlags {
+			names[link] = append(names[link], "`--"+f.Name+"`")
+			continue
+		}
+		items = append(items, item)
+	}
+	for _, link := range slices.Sorted(maps.Keys(names)) {
+		items = append(items, fmt.Sprintf("- %s: %s.\n", link, strings.Join(names[link], ", ")))
+	}
+	return items
 }
 
 func flagItem(f *kong.Flag) string {

@@ -22,12 +22,17 @@ func TestReference(t *testing.T) {
 	type listCmd struct {
 		JSON bool `help:"Print as JSON."`
 	}
+	type moveCmd struct {
+		A, B, C, D bool `help:"In a group."`
+	}
 	options := []kong.Option{kong.Name("tool")}
 	for i := range sharedFlagCommands {
 		options = append(options, kong.DynamicCommand(fmt.Sprint("list", i), "List files.", "", &listCmd{}))
 	}
 	parser, err := kong.New(&struct {
 		Copy   copyCmd  `cmd:"" help:"Copy a file."`
+		Move   moveCmd  `cmd:"" help:"Move a file."`
+		Rename moveCmd  `cmd:"" help:"Rename a file."`
 		Secret struct{} `cmd:"" hidden:""`
 	}{}, options...)
 	if err != nil {
@@ -44,7 +49,9 @@ func TestReference(t *testing.T) {
 		"- `--json`: Print what was copied.\n":                                                                           1,
 		"- `--json`: Print as JSON.\n":                                                                                   1,
 		"(#shared-flags): `--json`.\n":                                                                                   sharedFlagCommands,
-		"secret":                                                                                                         0,
+		"- `--a`: In a group.\n":                                                                                         1,
+		"- As for [`tool move`](#tool-move): `--a`, `--b`, `--c`, `--d`.\n":                                              1,
+		"secret": 0,
 	} {
 		if got := strings.Count(page, text); got != want {
 			t.Errorf("the page has %q %d times, want %d:\n%s", text, got, want, page)
