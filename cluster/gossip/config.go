@@ -26,7 +26,7 @@ type Config struct {
 
 	// Transport is memberlist's; Open takes it over. Nil means UDP and TCP on Bind
 	// ("host:port"), reached by the others at Advertise (empty: Bind).
-	Transport    memberlist.Transport
+	Transport    Transport
 	Bind         string
 	Advertise    string
 	CIDRsAllowed []netip.Prefix // empty: all
@@ -43,6 +43,9 @@ type Config struct {
 	Log *slog.Logger
 	Now func() time.Time // for what is recorded; nil: time.Now
 }
+
+// Transport carries the packets and streams of gossip.
+type Transport = memberlist.Transport
 
 func orElse[T comparable](v *T, def T) {
 	var zero T

@@ -167,37 +167,6 @@ func TestPreloadAndRotate(t *testing.T) {
 	}
 }
 
-// A drained node gets nothing new, until that is taken back.
-func TestDrain(t *testing.T) {
-	ctx, w := shared(t)
-	v := w.validator(ctx, t, "acme")
-	drain := func(undo bool) {
-		t.Helper()
-		if _, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-1", Undo: undo})); err != nil {
-			t.Fatal(api.FromError(err))
-		}
-	}
-	drain(false)
-	for range 3 {
-		j, _, err := proofOf(ctx, v, w.witness(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if w.log.count("device=worker-1/0 job="+hex.EncodeToString(j.Id)) > 0 {
-			t.Errorf("a drained device proved job %x", j.Id[:6])
-		}
-	}
-	for _, m := range w.status(ctx, t).Members {
-		if m.Draining != (m.Name == "worker-1") {
-			t.Errorf("%s: draining %v", m.Name, m.Draining)
-		}
-	}
-	drain(true)
-	drain(true) // twice is as once
-	_, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "nobody"}))
-	wantCode(t, "a node that there is not", api.FromError(err), fault.CodeNoMember)
-}
-
 // The gossip key is rotated while jobs run: every node has the new one and only that, in
 // memory and on disk, and a node that starts with it is found by the others.
 func TestRotateGossipKey(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -85,28 +84,6 @@ func TestOverload(t *testing.T) {
 		if _, err := submit(ctx, impatient, w.witness(t), ""); err != nil {
 			t.Errorf("after the load: %v", err)
 		}
-	}
-}
-
-// Jobs are refused by the wait that is configured, long before the queue is full.
-func TestQueueWait(t *testing.T) {
-	t.Parallel()
-	ctx, w := start(t, 1, 1, func(o *Options) {
-		adapt := o.Adapt
-		o.Adapt = func(name string, c *config.Config) {
-			adapt(name, c)
-			c.Limits.QueueWait = config.Duration(time.Second)
-		}
-	})
-	w.validator(ctx, t, "acme")
-	impatient := w.callAt(t, w.validatorDir("acme"), w.Addresses()...)
-	defer w.held(t)()
-	var err error
-	for err == nil {
-		_, err = submit(ctx, impatient, w.witness(t), "")
-	}
-	if !fault.Is(err, fault.CodeOverload) || !strings.Contains(err.Error(), "the limit is 1s") || fault.Of(err).RetryAfter <= 0 {
-		t.Errorf("%v, again after %v", err, fault.Of(err).RetryAfter)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"log"
 	"net/http"
 	"testing"
+	"testing/synctest"
 
 	"connectrpc.com/connect"
 
@@ -36,26 +37,17 @@ func (h *holder) Chunk(context.Context, *connect.Request[internalv1.ChunkRequest
 }
 
 // at has the holder listen with a certificate of the cluster, for a role.
-func (h *holder) at(t *testing.T, n *Node, role identity.Role) string {
+func (h *holder) at(t *testing.T, w *world, role identity.Role) string {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	csr, err := identity.NewCSR(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	chain, err := n.identity.Issuer().Issue(csr, identity.Grant{Role: role})
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{
+	check(t, err)
+	chain, err := w.node("voter-1").identity.Issuer().Issue(csr, identity.Grant{Role: role})
+	check(t, err)
+	l := tls.NewListener(listen(w.net.Transport()), &tls.Config{
 		Certificates: []tls.Certificate{{Certificate: identity.EncodeChain(chain), PrivateKey: key}}, NextProtos: []string{"h2"}, MinVersion: tls.VersionTLS13,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	mux := http.NewServeMux()
 	mux.Handle(internalv1connect.NewPeerServiceHandler(h))
 	s := &http.Server{Handler: mux, ErrorLog: log.New(io.Discard, "", 0), Protocols: new(http.Protocols)}
@@ -67,43 +59,40 @@ func (h *holder) at(t *testing.T, n *Node, role identity.Role) string {
 
 // A voter that serves wrong bytes, of whatever kind, costs an attempt and not the artifact.
 func TestNextHolderIsAsked(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens a node")
-	}
-	f := newFounder(t)
-	n := f.open(t)
-	t.Cleanup(func() { n.Kill() })
-	// believe has the node take these addresses for the other voters'.
-	believe := func(list ...string) {
-		var all view.Told
-		for _, a := range list {
-			all.Voters = append(all.Voters, &internalv1.Peer{ApiAddress: a})
+	synctest.Test(t, func(t *testing.T) {
+		_, w := start(t, 1, 0)
+		n := w.leader()
+		// believe has the node take these addresses for the other voters'.
+		believe := func(list ...string) {
+			var all view.Told
+			for _, a := range list {
+				all.Voters = append(all.Voters, &internalv1.Peer{ApiAddress: a})
+			}
+			n.view.Learn(&all)
 		}
-		n.view.Learn(&all)
-	}
-	file := bytes.Repeat([]byte("a proof "), 1000)
-	wrong := bytes.Clone(file)
-	wrong[0] ^= 1
-	answer := func(b []byte, count uint32, size int) func() (*internalv1.ChunkResponse, error) {
-		return func() (*internalv1.ChunkResponse, error) {
-			return &internalv1.ChunkResponse{Data: b, Count: count, Size: uint64(size)}, nil
+		file := bytes.Repeat([]byte("a proof "), 1000)
+		wrong := bytes.Clone(file)
+		wrong[0] ^= 1
+		answer := func(b []byte, count uint32, size int) func() (*internalv1.ChunkResponse, error) {
+			return func() (*internalv1.ChunkResponse, error) {
+				return &internalv1.ChunkResponse{Data: b, Count: count, Size: uint64(size)}, nil
+			}
 		}
-	}
-	honest := &holder{serve: answer(file, 1, len(file))}
-	good := honest.at(t, n, identity.Voter)
-	for name, lie := range map[string]func() (*internalv1.ChunkResponse, error){
-		"other bytes":    answer(wrong, 1, len(file)),
-		"fewer bytes":    answer(file[:10], 1, 10),
-		"another length": answer(file[:10], 1, len(file)),
-		"a size of zero": answer(nil, 0, 0),
-		"a vast size":    answer(file, 1<<31, 1<<62),
-		"an error": func() (*internalv1.ChunkResponse, error) {
-			return nil, connect.NewError(connect.CodeInternal, io.ErrUnexpectedEOF)
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
+		honest := &holder{serve: answer(file, 1, len(file))}
+		good := honest.at(t, w, identity.Voter)
+		for name, lie := range map[string]func() (*internalv1.ChunkResponse, error){
+			"other bytes":    answer(wrong, 1, len(file)),
+			"fewer bytes":    answer(file[:10], 1, 10),
+			"another length": answer(file[:10], 1, len(file)),
+			"a size of zero": answer(nil, 0, 0),
+			"a vast size":    answer(file, 1<<31, 1<<62),
+			"an error": func() (*internalv1.ChunkResponse, error) {
+				return nil, connect.NewError(connect.CodeInternal, io.ErrUnexpectedEOF)
+			},
+		} {
+			t.Log("the liar answers with", name)
 			liar := &holder{serve: lie}
-			bad := liar.at(t, n, identity.Voter)
+			bad := liar.at(t, w, identity.Voter)
 			believe(bad, good)
 			d := fsm.DigestOf(file)
 			if err := n.replica.Fetch(t.Context(), artifact.Witness, d); err != nil {
@@ -118,17 +107,17 @@ func TestNextHolderIsAsked(t *testing.T) {
 			if err := n.stores.Artifacts.DropWitness(artifact.Digest(d)); err != nil {
 				t.Fatal(err)
 			}
-		})
-	}
-	t.Run("all lie", func(t *testing.T) {
-		believe((&holder{serve: answer(wrong, 1, len(file))}).at(t, n, identity.Voter))
+		}
+
+		// All holders lie.
+		believe((&holder{serve: answer(wrong, 1, len(file))}).at(t, w, identity.Voter))
 		if err := n.replica.Fetch(t.Context(), artifact.Proof, fsm.DigestOf(file)); !fault.Is(err, fault.CodeCorrupt) {
 			t.Errorf("%v, want %s", err, fault.CodeCorrupt)
 		}
-	})
-	t.Run("a worker where a voter was", func(t *testing.T) {
+
+		// A worker listens where a voter was.
 		worker := &holder{serve: answer(file, 1, len(file))}
-		believe(worker.at(t, n, identity.Worker))
+		believe(worker.at(t, w, identity.Worker))
 		if err := n.replica.Fetch(t.Context(), artifact.Proof, fsm.DigestOf(file)); err == nil || worker.asked > 0 {
 			t.Errorf("a worker was asked %d times for a proof: %v", worker.asked, err)
 		}

@@ -4,14 +4,16 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"testing"
+	"testing/synctest"
 )
 
 func TestVoterHasRoomForGarbage(t *testing.T) {
-	t.Parallel()
-	newFounder(t).open(t)
-	runtime.GC()
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	if metrics.Read(live); live[0].Value.Uint64() < ballastBytes {
-		t.Errorf("the collector counts %d bytes as live, want at least %d", live[0].Value.Uint64(), ballastBytes)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		found(t).open("voter-1")
+		runtime.GC()
+		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+		if metrics.Read(live); live[0].Value.Uint64() < ballastBytes {
+			t.Errorf("the collector counts %d bytes as live, want at least %d", live[0].Value.Uint64(), ballastBytes)
+		}
+	})
 }

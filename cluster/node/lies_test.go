@@ -44,15 +44,12 @@ func (n *Node) ReleaseAlone(ctx context.Context, id fsm.JobID, file []byte) erro
 		return err
 	}
 	var j *fsm.Job
-	n.View(func(s *fsm.State) { j, _ = s.Job(id) })
+	n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return n.Say(ctx, &fsm.ReleaseJob{
 		Job: id, ProofDigest: d, ProofBytes: uint64(len(file)), Assembler: n.self.ID,
 		Receipts: []fsm.Receipt{fsm.SignReceipt(n.self.Key, n.self.ID, release.Claim(n.self.Cluster, j, d, n.self.Build))},
 	}, n.self.Now().UnixMilli())
 }
-
-// View reads what the node believes.
-func (n *Node) View(read func(*fsm.State)) { n.machine.View(read) }
 
 // Complaints are what the node says about its own health.
 func (n *Node) Complaints() (list []string) {
@@ -61,9 +58,6 @@ func (n *Node) Complaints() (list []string) {
 	}
 	return list
 }
-
-// Dir is the node's data directory.
-func (n *Node) Dir() string { return string(n.self.Dir) }
 
 // FalseReleases is what the node has counted of released files that are no proofs.
 func (n *Node) FalseReleases() (count float64) {

@@ -106,6 +106,7 @@ func (n *Node) openGossip() error {
 	n.gossip, err = gossip.Open(gossip.Config{
 		ID: gossip.ID(s.ID), Name: s.Name, Cluster: s.Cluster, Keys: g.Keys, Meta: status.BaseMeta(s, health.Healthy),
 		Bind: s.Config.Listen.Gossip, Advertise: s.Config.Listen.AdvertiseGossip, CIDRsAllowed: cidrs, Log: s.Log, Now: s.Now,
+		Transport: n.cfg.Gossip,
 	})
 	if err != nil {
 		return err

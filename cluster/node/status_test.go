@@ -1,0 +1,119 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"connectrpc.com/connect"
+	"connectrpc.com/grpchealth"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/load"
+	"rpp-node/cluster/test/poll"
+)
+
+// A follower has the leader's samples by itself, so they outlast the leader.
+func TestHistoryOutlastsTheLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		w.release(ctx, w.validator("acme"), w.witness())
+		leader := w.leader().Name()
+		other := slices.DeleteFunc(slices.Clone(w.names[:3]), func(name string) bool { return name == leader })[0]
+		follower := w.callAt(w.operatorDir(), w.node(other).APIAddress())
+		hasTheJob := func() error {
+			resp, err := follower.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{History: &rppv1.HistoryQuery{Own: true}}))
+			if err != nil {
+				return err
+			}
+			if !slices.ContainsFunc(resp.Msg.History.GetSamples(), func(s *rppv1.HistorySample) bool { return s.Released == 1 && s.LatencyP95Ms > 0 }) {
+				return fmt.Errorf("no sample has the job: %v", resp.Msg)
+			}
+			return nil
+		}
+		poll.Until(ctx, t, "the follower's copy", 2*time.Minute, hasTheJob)
+		w.kill(leader)
+		poll.Until(ctx, t, "the copy without the leader", time.Minute, hasTheJob)
+	})
+}
+
+// Any voter gives the load that the leader has recorded, or says whose part is missing.
+func TestRecordedLoad(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		w.release(ctx, w.validator("acme"), w.witness())
+		leader := w.leader().Name()
+		others := slices.DeleteFunc(slices.Clone(w.names[:3]), func(name string) bool { return name == leader })
+		follower := w.callAt(w.operatorDir(), w.node(others[0]).APIAddress())
+		w.kill(others[1])
+		poll.Until(ctx, t, "the job's line", time.Minute, func() error {
+			stream, err := follower.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
+			if err != nil {
+				return err
+			}
+			defer stream.Close()
+			var r load.Recording
+			var missing string
+			for err == nil && stream.Receive() {
+				missing, err = missing+stream.Msg().Missing, r.Append(stream.Msg().Lines)
+			}
+			if err != nil || stream.Err() != nil || missing != others[1] || len(r.Jobs) != 1 || r.Jobs[0].Outcome != load.Released || len(r.Fleets) == 0 {
+				return fmt.Errorf("%+v without %q: %v, %v", r, missing, err, stream.Err())
+			}
+			return nil
+		})
+		poll.Until(ctx, t, "the worker's cores", time.Minute, func() error {
+			s, err := w.node(others[0]).ClusterStatus(ctx)
+			if len(s.GetCapacity().GetWorkers()) != 1 || !slices.ContainsFunc(s.Members, func(m *rppv1.Member) bool { return len(m.Machine.GetCores()) > 0 }) {
+				return fmt.Errorf("%v: %v", s, err)
+			}
+			return nil
+		})
+	})
+}
+
+// Any gRPC client may watch a node's health: it is told when the node stops serving, as one
+// does that is left without a quorum, when it serves again, and of a service that is none.
+func TestHealthIsWatched(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 2, 0)
+		own, err := identity.OpenDir(identity.OS, filepath.Join(w.dir, "voter-2", "identity")).Load("test")
+		check(t, err)
+		dial := w.dialer()
+		h := &http.Client{Transport: &http.Transport{
+			ForceAttemptHTTP2: true,
+			TLSClientConfig:   &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{*own.Certificate()}},
+			DialContext:       func(ctx context.Context, _, address string) (net.Conn, error) { return dial(ctx, address) },
+		}}
+		defer h.CloseIdleConnections()
+		c := grpchealth.NewClient(h, "https://"+w.node("voter-1").APIAddress(), connect.WithGRPC())
+		ctx, cancel := context.WithTimeout(ctx, time.Minute)
+		defer cancel()
+
+		if e := <-c.Watch(ctx, &grpchealth.CheckRequest{Service: "rpp.v1.Nothing"}); connect.CodeOf(e.Err) != connect.CodeNotFound {
+			t.Errorf("a service that is none: %v, %v", e.Response, e.Err)
+		}
+		events := c.Watch(ctx, &grpchealth.CheckRequest{Service: "rpp.v1.JobService"})
+		told := func(want grpchealth.Status) error {
+			for e := range events {
+				if e.Err != nil || e.Response.Status == want {
+					return e.Err
+				}
+			}
+			return fmt.Errorf("the stream has ended: %w", ctx.Err())
+		}
+		check(t, told(grpchealth.StatusServing))
+		w.kill("voter-2")
+		check(t, told(grpchealth.StatusNotServing))
+		w.open("voter-2")
+		check(t, told(grpchealth.StatusServing))
+	})
+}
