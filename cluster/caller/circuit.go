@@ -82,8 +82,11 @@ func (c *Circuit) checkValues() error {
 	if len(c.values) == 0 {
 		return nil
 	}
-	s, err := c.SystemWithValues()
+	s, err := registered.Open(c.body) // c.system is shared, and must not change
 	if err != nil {
+		return err
+	}
+	if err := definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s); err != nil {
 		return err
 	}
 	custom, err := proving.NewCustom(s, device.NewCPU(runtime.GOMAXPROCS(0)))
@@ -92,15 +95,6 @@ func (c *Circuit) checkValues() error {
 	}
 	custom.Release()
 	return nil
-}
-
-// SystemWithValues returns a new copy of the circuit that has its preprocessed values.
-func (c *Circuit) SystemWithValues() (*system.System, error) {
-	s, err := registered.Open(c.body) // c.system is shared, and must not change
-	if err != nil {
-		return nil, err
-	}
-	return s, definition.ReadValues(bytes.NewReader(c.values), int64(len(c.values)), s)
 }
 
 // System returns the circuit without its preprocessed values. It must not be changed.

@@ -36,8 +36,7 @@ type attachment struct {
 	bytes  int64
 	ctx    context.Context // ends when the engine gives the job up
 	cancel context.CancelFunc
-	// failure says why the engine could not serve the job, or where the engine found its traces invalid.
-	// It is set before the attachment is removed.
+	// failure says why the engine could not serve the job. It is set before the attachment is removed.
 	failure error
 }
 

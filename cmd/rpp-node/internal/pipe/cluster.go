@@ -33,7 +33,6 @@ type Cluster struct {
 	downUntil time.Time
 
 	circuits cache // of *caller.Circuit, which is needed again if the cluster has dropped its registration
-	stored   cache // of *submission, by the ID of a stored job that has not been collected
 	attached attachments
 }
 

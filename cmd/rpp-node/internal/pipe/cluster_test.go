@@ -1,7 +1,6 @@
 package pipe
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,11 +9,9 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/air"
-	"rpp-node/prover/definition"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/proving"
 )
 
@@ -27,32 +24,16 @@ func TestReasonOfAFailedJob(t *testing.T) {
 		&air.ConstraintError{Table: "twin", TableIndex: unknown, Row: 9}:        {Table: "twin", Row: 9},
 		&proving.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4}:     {Table: odd, Row: 4, Unbalanced: true, Bus: `"wire"`},
 	} {
-		if got := unsatisfied(v, tables); !reflect.DeepEqual(got, want) {
-			t.Errorf("got %#v, want %#v", got, want)
+		stored := &rppv1.Job{Code: string(fault.CodeInvalidWitness), Reason: "on worker-1/0: " + want.Error()}
+		for _, job := range []*rppv1.Job{{Violation: v}, stored} {
+			if got := unsatisfied(jobspec.ViolationOf(job), tables); !reflect.DeepEqual(got, want) {
+				t.Errorf("got %#v, want %#v", got, want)
+			}
 		}
 	}
 	vague := &rppv1.Job{Code: string(fault.CodeInvalidWitness), Reason: "no single row fails"}
 	if class, message, _ := classifyRemote(explainEnd(t.Context(), nil, vague)); class != classUnsatisfied || message != "no single row fails" {
 		t.Errorf("an unknown reason has class %d and the message %q", class, message)
-	}
-}
-
-func TestEngineFindsTheViolationWhileItHasTheTraces(t *testing.T) {
-	s, j, id := Server{Cluster: new(Cluster)}, newJob(4, 3, 0), [32]byte{1}
-	j.trace.Row(5)[2]++
-	var traces bytes.Buffer
-	must(0, definition.WriteTraces(&traces, []matrix.Matrix{j.trace}))
-	r, mapped := caller.CircuitRequest{Circuit: must(caller.CircuitOf(j.sys)), Traces: traces.Bytes()}, 2
-	for range mapped { // the same job is submitted twice
-		s.Cluster.stored.add(id, &submission{r, j.st, 0, func() { mapped-- }}, 2*maxCachedBytes)()
-	}
-	want := &air.ConstraintError{Table: "counters", Constraint: 1, Row: 5}
-	if got := s.findViolation(t.Context(), id); !reflect.DeepEqual(got, want) || mapped != 1 {
-		t.Errorf("got %v with %d mappings, want %v", got, mapped, want)
-	}
-	s.Cluster.stored.add([32]byte{2}, &submission{}, 1)()
-	if got := s.findViolation(t.Context(), id); got != nil || mapped != 0 {
-		t.Errorf("after the eviction: %v with %d mappings", got, mapped)
 	}
 }
 

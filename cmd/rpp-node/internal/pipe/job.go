@@ -13,6 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
@@ -72,7 +73,11 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if q.seed != nil {
 		r.Seed = new(*q.seed) // the request's own copy is cleared when the call ends
 	}
-	return c.hand(ctx, to, &submission{r, st, definitionBytes(q.body, circuit.System()), unmap})
+	return c.hand(ctx, to, r, func() {
+		if unmap(); r.Seed != nil {
+			clear(r.Seed[:])
+		}
+	})
 }
 
 // circuit returns the circuit of a definition. If the cache lacks the circuit, it receives the preprocessed values.
@@ -93,12 +98,12 @@ func (c *call) circuit(body []byte) (*caller.Circuit, error) {
 	return circuit, err
 }
 
-// hand submits a request, and releases it when the traces are no longer needed. If the cluster
-// accepts the job, that is after the call.
-func (c *call) hand(ctx context.Context, to *caller.Caller, r *submission) ([]byte, error) {
-	job, err := to.NewCircuitJob(r.CircuitRequest)
+// hand submits a request. It calls free as soon as the traces and the seed are no longer needed, which for an
+// attached job is after the call.
+func (c *call) hand(ctx context.Context, to *caller.Caller, r caller.CircuitRequest, free func()) ([]byte, error) {
+	job, err := to.NewCircuitJob(r)
 	if err != nil {
-		r.Release()
+		free()
 		return nil, err
 	}
 	id := job.ID()
@@ -110,12 +115,8 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r *submission) ([]by
 	}
 	if !job.Attached() {
 		c.large = len(r.Traces) > keptBytes
-		if err := whileUp(ctx, to, silentPatience, submit); err != nil {
-			r.Release()
-			return nil, err
-		}
-		c.Cluster.stored.add(id, r, int64(len(r.Traces))+r.circuitBytes)()
-		return id[:], nil
+		defer free()
+		return id[:], whileUp(ctx, to, silentPatience, submit)
 	}
 	var held *attachment
 	err = whileUp(ctx, to, silentPatience, func(ctx context.Context) (err error) {
@@ -125,7 +126,7 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r *submission) ([]by
 		return submit(ctx)
 	})
 	if err != nil {
-		r.Release()
+		free()
 		c.Cluster.attached.remove(held)
 		return nil, err
 	}
@@ -133,13 +134,11 @@ func (c *call) hand(ctx context.Context, to *caller.Caller, r *submission) ([]by
 		end, err := job.Wait(held.ctx, nil)
 		if err == nil && wasNotFed(end) {
 			err = explainEnd(held.ctx, to, end) // only this copy of the job says why the last feed failed
-		} else if err == nil && lacksViolation(end) {
-			err = c.locate(held.ctx, r)
 		}
 		if held.ctx.Err() == nil {
 			held.failure = err
 		}
-		r.Release()
+		free()
 		c.Cluster.attached.remove(held)
 	}()
 	return id[:], nil
@@ -170,10 +169,6 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 		}
 		ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 		defer cancel()
-		if lacksViolation(job) {
-			return cmp.Or(c.findViolation(ctx, id), explainEnd(ctx, to, job))
-		}
-		c.Cluster.stored.lru().Remove(id)
 		if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 			return explainEnd(ctx, to, job)
 		}
@@ -260,7 +255,8 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 		return &fault.Error{Kind: fault.Conflict, Code: fault.CodeFinal, Message: "the job was cancelled", Remedy: "submit the job again"}
 	}
 	err := &fault.Error{Kind: fault.KindOf(code), Code: code, Message: job.Reason, Remedy: job.Remedy}
-	if job.Violation == nil {
+	violation := jobspec.ViolationOf(job)
+	if violation == nil {
 		return err
 	}
 	var tables []string // without them, the error names no table's position
@@ -272,5 +268,5 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 			}
 		}
 	}
-	return unsatisfied(job.Violation, tables)
+	return unsatisfied(violation, tables)
 }
