@@ -149,7 +149,7 @@ func TestGPUWorkerGate(t *testing.T) {
 	if gpu == "" {
 		testenv.SkipToStep(t, "make gate-gpu")
 	}
-	s := newSharing(t, &shardTally{digests: 1}, failing)
+	s := newSharing(t, &shardTally{digests: 1})
 	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")
 	note := func(name string) { s.must(os.WriteFile(filepath.Join(s.notes, name), nil, 0o600)) }
 	s.only(1)

@@ -73,10 +73,10 @@ type sharing struct {
 	leaves  uint64
 }
 
-func newSharing(t *testing.T, n *shardTally, patches []patch) *sharing {
+func newSharing(t *testing.T, n *shardTally) *sharing {
 	s := &sharing{n: n, notes: t.TempDir(), samples: seed(t) << 32}
 	t.Setenv(stopsEnv, s.notes)
-	bin, err := faultyProgram(t.TempDir(), patches)
+	bin, err := faultyProgram(t.TempDir(), failing) // The faults of a GPU do not affect CPUs, so two gates share one build.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -241,7 +241,7 @@ func TestShardsGate(t *testing.T) {
 		}
 	}
 	t.Run("processes", func(t *testing.T) {
-		s := newSharing(t, n, stopping)
+		s := newSharing(t, n)
 		s.only(4)
 		conductor := s.first(s.prove("consensus", nil), "conduct")
 		s.rows, s.leaves = 4*conductor.RowsExtended, 4*conductor.LeavesHashed
