@@ -1,15 +1,14 @@
 package pipe
 
 import (
-	"context"
+	"slices"
 	"sync"
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/system"
-	"rpp-node/store/keycache/lru"
 )
 
-// A cache keeps at most so many unused values of at most so many bytes together, or one larger value.
+// A cache keeps at most so many values of at most so many bytes together, but always the newest.
 const (
 	maxCached      = 32
 	maxCachedBytes = 256 << 20
@@ -26,41 +25,62 @@ func definitionBytes(body []byte, s *system.System) int64 {
 //
 // Values are made outside the cache, because making them waits for the client, whose thread may in turn
 // be waiting for another call with the same definition.
-type cache struct {
-	once   sync.Once
-	values *lru.Cache[[32]byte, any]
+type cache[V any] struct {
+	mu     sync.Mutex
+	recent []*cached[V] // the least recently used first
 }
 
-func (c *cache) lru() *lru.Cache[[32]byte, any] {
-	c.once.Do(func() {
-		c.values = lru.New(lru.Options[[32]byte, any]{CapacityBytes: maxCachedBytes, Free: freeCached})
-	})
-	return c.values
+type cached[V any] struct {
+	value  V
+	digest [32]byte
+	bytes  int64
+	users  int // the calls that hold the value, and the cache itself; guarded by cache.mu
 }
 
-func freeCached(_ [32]byte, value any) {
-	if v, ok := value.(interface{ Release() }); ok {
+// find returns a value and the function that ends its use. The function is nil if the cache lacks the value.
+func (c *cache[V]) find(digest [32]byte) (value V, done func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	i := slices.IndexFunc(c.recent, func(e *cached[V]) bool { return e.digest == digest })
+	if i < 0 {
+		return value, nil
+	}
+	e := c.recent[i]
+	c.recent = slices.Delete(c.recent, i, i+1)
+	return e.value, c.use(e)
+}
+
+// add takes over a value, and returns the function that ends the caller's use of it. Two calls may add the same digest.
+func (c *cache[V]) add(digest [32]byte, value V, bytes int64) (done func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	total := bytes
+	for _, e := range c.recent {
+		total += e.bytes
+	}
+	for len(c.recent) > 0 && (len(c.recent) >= maxCached || total > maxCachedBytes) {
+		total -= c.recent[0].bytes
+		c.recent[0].drop()
+		c.recent = slices.Delete(c.recent, 0, 1)
+	}
+	return c.use(&cached[V]{value: value, digest: digest, bytes: bytes, users: 1})
+}
+
+// use appends an entry as the newest, and begins a use of it. The caller holds the lock.
+func (c *cache[V]) use(e *cached[V]) (done func()) {
+	c.recent = append(c.recent, e)
+	e.users++
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		e.drop()
+	}
+}
+
+// drop ends one use of the value, and frees the value after the last.
+func (e *cached[V]) drop() {
+	e.users--
+	if v, ok := any(e.value).(interface{ Release() }); ok && e.users == 0 {
 		v.Release()
 	}
-}
-
-// find returns a value and the function that ends its use, or nil for both.
-func (c *cache) find(digest [32]byte) (value any, done func()) {
-	// A cancelled load stores nothing, and fails no other caller.
-	value, done, _ = c.lru().Acquire(context.Background(), digest, func(context.Context) (any, int64, error) { return nil, 0, context.Canceled })
-	return value, done
-}
-
-// add takes over a value, and returns the function that ends the caller's use of it.
-func (c *cache) add(digest [32]byte, value any, bytes int64) (done func()) {
-	added := false
-	_, done, _ = c.lru().Acquire(context.Background(), digest, func(context.Context) (any, int64, error) { // it cannot fail
-		added = true
-		return value, min(max(bytes, maxCachedBytes/maxCached), maxCachedBytes), nil
-	})
-	if added {
-		return done
-	}
-	done() // another call has added the same value
-	return func() { freeCached(digest, value) }
 }

@@ -145,8 +145,8 @@ func (c *call) report(stage stark.Stage) {
 // the key, it receives the preprocessed values and commits to them.
 func (c *call) key(body []byte) (key *proving.Custom, done func(), err error) {
 	digest := blake3.Sum256(body)
-	if found, done := c.keys.find(digest); found != nil {
-		return found.(*proving.Custom), done, nil
+	if found, done := c.keys.find(digest); done != nil {
+		return found, done, nil
 	}
 	s, err := c.receiveDefinition(body, func(s *system.System) error { return c.fits(proving.KeyBytes(s)) })
 	if err == nil {

@@ -32,7 +32,7 @@ type Cluster struct {
 	down      error
 	downUntil time.Time
 
-	circuits cache // of *caller.Circuit, which is needed again if the cluster has dropped its registration
+	circuits cache[*caller.Circuit] // a circuit is needed again if the cluster has dropped its registration
 	attached attachments
 }
 

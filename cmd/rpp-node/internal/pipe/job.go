@@ -83,9 +83,9 @@ func (c *call) submit(q *request) ([]byte, error) {
 // circuit returns the circuit of a definition. If the cache lacks the circuit, it receives the preprocessed values.
 func (c *call) circuit(body []byte) (*caller.Circuit, error) {
 	digest := blake3.Sum256(body)
-	if found, done := c.Cluster.circuits.find(digest); found != nil {
+	if found, done := c.Cluster.circuits.find(digest); done != nil {
 		done()
-		return found.(*caller.Circuit), nil
+		return found, nil
 	}
 	s, err := c.receiveDefinition(body, caller.CheckCircuit)
 	if err != nil {

@@ -198,7 +198,9 @@ func TestConcurrentCalls(t *testing.T) {
 		calls.Go(func() { c.prove(j) })
 	}
 	calls.Wait()
-	if n := c.server.keys.lru().Count(); n != maxCached {
+	c.server.keys.mu.Lock()
+	defer c.server.keys.mu.Unlock()
+	if n := len(c.server.keys.recent); n != maxCached {
 		t.Errorf("the cache holds %d keys, want %d", n, maxCached)
 	}
 }
@@ -293,4 +295,26 @@ func FuzzRequest(f *testing.F) {
 			}
 		}
 	})
+}
+
+type releases int
+
+func (r *releases) Release() { *r++ }
+
+func TestCacheEviction(t *testing.T) {
+	var c cache[*releases]
+	var huge, others releases
+	done := c.add([32]byte{0}, &huge, 2*maxCachedBytes)
+	c.add([32]byte{1}, &others, maxCachedBytes-maxCached)()
+	for i := byte(2); i <= maxCached; i++ {
+		c.add([32]byte{i}, &others, 1)()
+	}
+	if huge != 0 || others != 0 {
+		t.Errorf("released: %d values in use, and %d values that fit", huge, others)
+	}
+	c.add([32]byte{maxCached + 1}, &huge, 2*maxCachedBytes)()
+	done()
+	if newest, _ := c.find([32]byte{maxCached + 1}); newest == nil || huge != 1 || others != maxCached {
+		t.Errorf("released: %d huge values and %d others, want all but the newest", huge, others)
+	}
 }

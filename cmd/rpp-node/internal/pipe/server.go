@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/memory"
+	"rpp-node/prover/proving"
 )
 
 // The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
@@ -41,7 +42,7 @@ type Server struct {
 	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
 	GPU *GPU
 
-	keys cache // of *proving.Custom, by the digest of the definition's body
+	keys cache[*proving.Custom] // by the digest of the definition's body
 }
 
 // highestVersion is the highest version of the protocol that the engine speaks.
