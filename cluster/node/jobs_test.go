@@ -22,7 +22,6 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
 )
 
 // cancelJob takes a tenant's subscription back.
@@ -106,7 +105,7 @@ func TestCancelAndRevive(t *testing.T) {
 		}
 		letGo()
 		file := w.proof(ctx, acme, id)
-		if want, _ := proved.Load(spec.ID(id)); string(file) != want {
+		if !bytes.Equal(file, w.independentProof(b)) {
 			t.Errorf("after its revival, the job has another proof, of %d bytes", len(file))
 		}
 	})

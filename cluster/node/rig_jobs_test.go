@@ -15,8 +15,10 @@ import (
 	"rpp-node/prover/circuit"
 	proverdevice "rpp-node/prover/device"
 	"rpp-node/prover/key/derive"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
 )
 
 // A rule runs before a device proves a task. A result or an error takes the place of the proof.
@@ -82,6 +84,23 @@ func proveOnce(t *worker.Task) ([]byte, error) {
 	file := made.File.Encode()
 	proved.Store(t.Spec.ID(), string(file))
 	return file, nil
+}
+
+// independentProof proves a witness without the cluster's keys, specs or devices.
+func (w *world) independentProof(witness []byte) []byte {
+	cpu := proverdevice.NewCPU(1)
+	p, err := proving.Prepare("pruning", witness)
+	check(w.t, err)
+	profile, err := soundness.ProfileByName("production")
+	check(w.t, err)
+	vk, err := derive.Verifying(p.Variant, profile, merkle.Poseidon2, cpu)
+	check(w.t, err)
+	pk, err := derive.Proving(vk, p.Variant.Circuit(), 0, cpu)
+	check(w.t, err)
+	defer pk.Release()
+	made, err := p.Prove(&proving.Keys{VK: vk, PK: pk}, 0, proving.Options{Device: cpu})
+	check(w.t, err)
+	return made.File.Encode()
 }
 
 // witness returns a witness of pruning that is new to this world.
